@@ -263,7 +263,7 @@ impl From<&Attempt> for ReceiptAttempt {
             outcome: outcome.map_or("sending", |outcome| outcome.class.as_str()).to_owned(),
             answer: outcome.map_or_else(String::new, |outcome| outcome.reason.clone()),
             cause: outcome.and_then(|it| it.cause).map_or_else(String::new, Cause::as_text),
-            said: outcome.map_or_else(String::new, |outcome| outcome.said.clone()),
+            said: outcome.map_or_else(String::new, |outcome| outcome.detail.clone()),
             node: attempt.node.to_string(),
         }
     }

@@ -58,7 +58,7 @@ impl From<Entry<'_>> for TimelineEntry {
                 .answer
                 .and_then(|answer| answer.cause)
                 .map_or_else(String::new, Cause::as_text),
-            said: entry.answer.map_or_else(String::new, |answer| answer.said.clone()),
+            said: entry.answer.map_or_else(String::new, |answer| answer.detail.clone()),
         }
     }
 }

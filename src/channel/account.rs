@@ -1,4 +1,4 @@
-//! Which channels share a rate limit. Services count by robot or account, however many channels lead there.
+//! Which channels share a rate limit. Services count per robot or account, however many channels use it.
 
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
@@ -22,7 +22,7 @@ pub struct Account {
 }
 
 impl Account {
-    /// Of the channel with this `spec`.
+    /// The account of the channel with this `spec`.
     #[must_use]
     pub fn of(spec: &Value, secrets: &SecretValue) -> Self {
         let mut hash = Sha256::new();

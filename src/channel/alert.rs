@@ -1,4 +1,4 @@
-//! One alert as the notifier keeps it: normalised, bounded, with what was odd about it noted.
+//! An alert as the notifier stores it: normalised, limited in size, and flagged where the input was unusual.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -12,23 +12,23 @@ pub use watchkeep_model::fingerprint::{Fingerprint, NoFingerprint};
 pub enum Status {
     /// The condition holds.
     Firing,
-    /// It held, and does no more.
+    /// The condition no longer holds.
     Resolved,
 }
 
-/// How bad an alert is, by its label `severity`; what is worse comes first.
+/// The severity of an alert, from its label `severity`. The worst sorts first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
-    /// Somebody has to act now.
+    /// Needs action now.
     Critical,
-    /// Also what says nothing that is known.
+    /// Also the default for a missing or unknown label.
     Warning,
     /// Good to know.
     Info,
 }
 
 impl Severity {
-    /// Of an alert with these labels.
+    /// The severity of an alert with these labels.
     #[must_use]
     pub fn of(labels: &Labels) -> Self {
         match labels.get("severity").map(String::as_str) {
@@ -42,18 +42,16 @@ impl Severity {
 /// One alert of a webhook. At most [`MAX_ALERT_BYTES`] as JSON text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alert {
-    /// Of the whole label set, also where labels were cut.
+    /// Computed from the complete label set, even if labels were truncated.
     pub fingerprint: Fingerprint,
-    /// What the sender asserts.
+    /// As reported by the sender.
     pub status: Status,
-    /// Identity.
     pub labels: Labels,
-    /// Text.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
-    /// Never later than it was received.
+    /// Never later than the time it was received.
     pub starts_at: UnixMs,
-    /// `None` while firing; never later than it was received.
+    /// `None` while firing; never later than the time it was received.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<UnixMs>,
     /// Link to the expression; may be empty.
@@ -62,7 +60,7 @@ pub struct Alert {
     /// Something was cut to fit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub truncated: bool,
-    /// What was odd about it: `labels`, `starts_at`, `clock_skew`, …
+    /// What was unusual in the input: `labels`, `starts_at`, `clock_skew`, …
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub flags: Vec<String>,
 }
@@ -82,43 +80,42 @@ pub const MAX_ALERT_BYTES: usize = 64 * 1024;
 const MIN_VALUE_BYTES: usize = 256;
 
 /// Marks a cut text.
-const MARK: &str = "…";
+const ELLIPSIS: &str = "…";
 
-/// Cuts the longest annotations, then the longest labels, until the alert fits; says in
-/// `truncated` that it did.
+/// Cuts the longest annotations, then the longest labels, until the alert fits. Sets `truncated` if it cut any.
 pub fn fit(alert: &mut Alert) {
     if json_len(&alert.generator_url) > MAX_ALERT_BYTES / 16 {
         cut(&mut alert.generator_url, MAX_ALERT_BYTES / 16);
         alert.truncated = true;
     }
-    let spent = |map: &BTreeMap<String, String>| {
+    let map_len = |map: &BTreeMap<String, String>| {
         map.iter().map(|(name, value)| json_len(name) + json_len(value) + 6).sum::<usize>()
     };
     let total = |alert: &Alert| {
-        spent(&alert.labels) + spent(&alert.annotations) + json_len(&alert.generator_url)
+        map_len(&alert.labels) + map_len(&alert.annotations) + json_len(&alert.generator_url)
     };
-    let mut over = total(alert).saturating_sub(MAX_ALERT_BYTES);
-    while over > 0 {
+    let mut excess = total(alert).saturating_sub(MAX_ALERT_BYTES);
+    while excess > 0 {
         alert.truncated = true;
-        if !(shrink(&mut alert.annotations, over) || shrink(&mut alert.labels, over)) {
+        if !(shrink(&mut alert.annotations, excess) || shrink(&mut alert.labels, excess)) {
             break;
         }
-        over = total(alert).saturating_sub(MAX_ALERT_BYTES);
+        excess = total(alert).saturating_sub(MAX_ALERT_BYTES);
     }
 }
 
-/// Makes `map` smaller by up to `over` bytes; false when there is nothing left to take.
-fn shrink(map: &mut BTreeMap<String, String>, over: usize) -> bool {
+/// Makes `map` smaller by up to `excess` bytes; false when there is nothing left to take.
+fn shrink(map: &mut BTreeMap<String, String>, excess: usize) -> bool {
     let longest = map.iter().map(|(name, value)| (json_len(value), name.clone())).max();
     let Some((length, name)) = longest else { return false };
     if let Some(value) = map.get_mut(&name)
         && length > MIN_VALUE_BYTES
     {
-        cut(value, length.saturating_sub(over).max(MIN_VALUE_BYTES));
+        cut(value, length.saturating_sub(excess).max(MIN_VALUE_BYTES));
         return true;
     }
     let mut freed = 0;
-    while freed < over
+    while freed < excess
         && let Some((name, value)) = map.pop_last()
     {
         freed += json_len(&name) + json_len(&value) + 6;
@@ -131,7 +128,7 @@ pub fn cut(text: &mut String, limit: usize) {
     if json_len(text) <= limit {
         return;
     }
-    let room = limit.saturating_sub(MARK.len());
+    let room = limit.saturating_sub(ELLIPSIS.len());
     let mut used = 0;
     let end = text
         .char_indices()
@@ -141,7 +138,7 @@ pub fn cut(text: &mut String, limit: usize) {
         })
         .map_or(text.len(), |(at, _)| at);
     text.truncate(end);
-    text.push_str(MARK);
+    text.push_str(ELLIPSIS);
 }
 
 fn json_len(text: &str) -> usize {
@@ -182,7 +179,7 @@ mod tests {
         let mut long = alert("警".repeat(60_000));
         fit(&mut long);
         assert!(long.truncated);
-        assert!(long.annotations["description"].ends_with(MARK));
+        assert!(long.annotations["description"].ends_with(ELLIPSIS));
         assert_eq!(long.annotations["summary"], "short");
         assert!(serde_json::to_vec(&long).unwrap().len() < MAX_ALERT_BYTES + 512);
         let mut control = alert("\0".repeat(60_000));
@@ -199,18 +196,18 @@ mod tests {
         let mut huge = alert(String::new());
         huge.labels.insert("x".into(), "y".repeat(100_000));
         fit(&mut huge);
-        assert!(huge.truncated && huge.labels["x"].ends_with(MARK));
+        assert!(huge.truncated && huge.labels["x"].ends_with(ELLIPSIS));
         assert_eq!(huge.labels["alertname"], "A");
     }
 
     #[test]
     fn cutting_keeps_characters_whole() {
-        for (text, limit, wanted) in
+        for (text, limit, expected) in
             [("aaaaa😀😀😀", 12, "aaaaa😀…"), ("告警中", 8, "告…"), ("short", 5, "short")]
         {
             let mut text = text.to_owned();
             cut(&mut text, limit);
-            assert_eq!(text, wanted);
+            assert_eq!(text, expected);
         }
     }
 }

@@ -1,8 +1,8 @@
-//! What services say back: that somebody has pressed a button of a message, or a key during a call, or that a message
-//! did not arrive. Each signs what it says in its own way; what is not signed is not read.
+//! Callbacks from services: a user pressed a button in a message or a key during a call, or a message was not
+//! delivered. Each service signs its callbacks in its own way; unsigned ones are rejected.
 //!
-//! A button holds what the link in the message would: a signed ticket for one firing of one alert. So nobody who
-//! may speak for a service can name another alert.
+//! A button carries the same signed ticket as the link in the message, valid for one firing of one alert. So
+//! even a caller who can sign as the service cannot acknowledge a different alert.
 
 use super::{
     ChannelDeps,
@@ -21,75 +21,75 @@ use subtle::ConstantTimeEq as _;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, language::Language, spec};
 
-/// For a [`tell_back`]: somebody looks at the button that they have pressed.
-const BACK_SECONDS: u32 = 2;
+/// Timeout of [`send_response`]. Short, because a user is waiting on the button they pressed.
+const RESPONSE_TIMEOUT_SECONDS: u32 = 2;
 
-/// A request of a service, as it came.
-pub struct Call<'a> {
-    /// The whole address that it was sent to, as the service knows it.
+/// A callback request, as received.
+pub struct CallbackRequest<'a> {
+    /// The full URL that the service sent it to.
     pub url: &'a str,
     pub headers: &'a HeaderMap,
-    /// Its body, byte by byte.
+    /// The raw body.
     pub body: &'a [u8],
-    /// When it came.
+    /// When it was received.
     pub now: UnixMs,
 }
 
-/// What it says.
+/// What a callback reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallbackEvent {
-    /// It asks whether this is the right address, and wants this answer.
-    Asked(CallbackResponse),
-    /// Somebody takes an alert.
-    Taken(Acknowledgement),
-    /// Nobody got a message that it had taken.
-    Lost {
-        /// What it is called there, as its receipt names it.
-        number: String,
+    /// Needs nothing but this response, as when the service verifies the callback URL.
+    RespondOnly(CallbackResponse),
+    /// A user acknowledges an alert.
+    Acknowledged(Acknowledgement),
+    /// A message that the service had accepted was not delivered.
+    Undelivered {
+        /// The service's ID of the message, as it appears in the receipt.
+        tracking_id: String,
         /// For the receipt.
-        why: String,
-        /// What the service wants to hear.
-        answer: CallbackResponse,
+        reason: String,
+        /// The response that the service expects.
+        response: CallbackResponse,
     },
-    /// Nothing that matters here.
+    /// An event that we ignore.
     Other,
 }
 
-/// Somebody takes an alert.
+/// A user's acknowledgement of an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Acknowledgement {
-    pub what: AlertRef,
-    /// Their id with the service, and what it calls them; `None` = whoever the message went to.
+    pub alert: AlertRef,
+    /// The user's ID and display name at the service; `None` means the recipient of the message.
     pub by: Option<(String, String)>,
-    /// How they are answered.
-    pub back: ReplyRoute,
+    /// How to show the user the result.
+    pub reply: ReplyRoute,
 }
 
-/// How an alert is named.
+/// How a callback identifies the alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AlertRef {
-    /// By what a button of ours holds.
+    /// By the signed ticket in one of our buttons.
     Ticket(String),
-    /// By itself: to be believed of alerts that the channel was told of, and of no others.
+    /// Directly. Trust this only for alerts that were sent over this channel.
     Item(Item),
 }
 
-/// How somebody hears what came of it.
+/// How a user is shown the result of their acknowledgement.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReplyRoute {
-    /// Not at all: the service shows it.
+    /// No reply: the service shows the result itself.
     Silent,
-    /// Over an address that is good for this alone.
+    /// By a separate request to this single-purpose URL.
     Later(String),
-    /// In the answer, in words that the service shows for a moment.
+    /// As a toast in the response.
     Feishu,
-    /// The same for a press of this id.
+    /// As a toast for the button press with this ID.
     Telegram(String),
     /// Read out, before the call ends.
     Spoken(Language),
 }
 
-/// The answer to a service.
+/// The HTTP response to a callback.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallbackResponse {
     /// Media type.
@@ -98,18 +98,17 @@ pub struct CallbackResponse {
     pub body: String,
 }
 
-/// Why it is not heard.
+/// Why a callback is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CallbackError {
-    /// Such a channel is never called back, or not as it is set up.
+    /// This kind of channel has no callbacks, or they are not configured.
     #[error("this channel does not accept calls")]
-    Closed,
-    /// Not signed as the service signs.
+    NotConfigured,
     #[error("the signature is missing, wrong or too old")]
-    Forged,
-    /// It is signed, but cannot be read.
+    BadSignature,
+    /// The signature is valid, but the request cannot be parsed.
     #[error("the request is not what the service sends")]
-    Odd,
+    Malformed,
 }
 
 impl CallbackResponse {
@@ -119,33 +118,36 @@ impl CallbackResponse {
 }
 
 impl ReplyRoute {
-    /// The answer that tells it; and the call that does so instead: address and body.
+    /// The response that shows `text` to the user, and the URL and body of a separate request if one is needed.
     #[must_use]
-    pub fn tell(&self, said: &str) -> (CallbackResponse, Option<(String, Value)>) {
-        let nothing = CallbackResponse { kind: "text/plain", body: String::new() };
+    pub fn respond(&self, text: &str) -> (CallbackResponse, Option<(String, Value)>) {
+        let empty = CallbackResponse { kind: "text/plain", body: String::new() };
         match self {
-            Self::Silent => (nothing, None),
-            Self::Later(url) => (nothing, Some((url.clone(), slack::answer(said)))),
-            Self::Feishu => (CallbackResponse::json(&feishu_app::answer(said)), None),
-            Self::Telegram(press) => (CallbackResponse::json(&telegram::answer(press, said)), None),
+            Self::Silent => (empty, None),
+            Self::Later(url) => (empty, Some((url.clone(), slack::callback_response(text)))),
+            Self::Feishu => (CallbackResponse::json(&feishu_app::callback_response(text)), None),
+            Self::Telegram(press) => {
+                (CallbackResponse::json(&telegram::callback_response(press, text)), None)
+            }
             Self::Spoken(language) => {
-                let body = twilio_voice::answer(said, *language);
+                let body = twilio_voice::callback_response(text, *language);
                 (CallbackResponse { kind: "text/xml", body }, None)
             }
         }
     }
 }
 
-/// Makes the call by which a service wants to hear what came of what it said; `false` = it did not take it.
-pub async fn tell_back(state: &DeclaredState, lookup: &Lookup, url: &str, body: Value) -> bool {
+/// Posts the result of a callback to the service's response URL. Returns whether the service accepted it.
+pub async fn send_response(state: &DeclaredState, lookup: &Lookup, url: &str, body: Value) -> bool {
     let secrets: SecretValue = Arc::new(|name| Err(format!("secret `{name}` is not for this")));
-    let means = ChannelDeps { guard: &Guard::of(state), lookup, secrets: &secrets };
+    let deps = ChannelDeps { guard: &Guard::of(state), lookup, secrets: &secrets };
     let Ok(url) = http::read_url(url) else { return false };
-    let told = Caller::new(means, BACK_SECONDS).call(caller::Call::new(url, body)).await;
-    told.is_ok_and(|reply| reply.status.is_success())
+    let result =
+        Caller::new(deps, RESPONSE_TIMEOUT_SECONDS).call(caller::Call::new(url, body)).await;
+    result.is_ok_and(|reply| reply.status.is_success())
 }
 
-/// The name of the secret by which a channel knows its service again; `None` = it hears nothing.
+/// The name of the secret that authenticates the channel's callbacks; `None` if it accepts none.
 #[must_use]
 pub fn secret(channel: &spec::Channel) -> Option<&str> {
     match channel {
@@ -163,7 +165,7 @@ pub fn secret(channel: &spec::Channel) -> Option<&str> {
     }
 }
 
-/// In which language people are answered over a channel.
+/// The language of replies to the channel's users.
 #[must_use]
 pub const fn language(channel: &spec::Channel) -> Language {
     match channel {
@@ -176,58 +178,57 @@ pub const fn language(channel: &spec::Channel) -> Language {
     }
 }
 
-/// Reads what the service of `channel` says, which knows `secret`.
-///
-/// # Errors
-/// It does not show that, or is not to be understood.
-pub fn hear(
+/// Verifies a callback to `channel` against `secret`, and parses it.
+pub fn parse_callback(
     channel: &spec::Channel,
     secret: &str,
-    call: &Call<'_>,
+    request: &CallbackRequest<'_>,
 ) -> Result<CallbackEvent, CallbackError> {
     let secret = secret.trim();
     if secret.is_empty() {
-        return Err(CallbackError::Closed);
+        return Err(CallbackError::NotConfigured);
     }
     match channel {
-        spec::Channel::Slack(_) => slack::hear(secret, call),
-        spec::Channel::Telegram(_) => telegram::hear(secret, call),
-        spec::Channel::FeishuApp(app) => feishu_app::hear(secret, call, app.language),
-        spec::Channel::WecomApp(app) => wecom_app::hear(secret, call, &app.corp_id),
-        spec::Channel::Pagerduty(_) => pagerduty::hear(secret, call),
-        spec::Channel::Wechat(_) => wechat::hear(secret, call),
-        spec::Channel::TencentVoice(_) => tencent_voice::hear(secret, call),
-        spec::Channel::TwilioVoice(voice) => twilio_voice::hear(secret, call, voice.language),
-        _ => Err(CallbackError::Closed),
+        spec::Channel::Slack(_) => slack::parse_callback(secret, request),
+        spec::Channel::Telegram(_) => telegram::parse_callback(secret, request),
+        spec::Channel::FeishuApp(app) => feishu_app::parse_callback(secret, request, app.language),
+        spec::Channel::WecomApp(app) => wecom_app::parse_callback(secret, request, &app.corp_id),
+        spec::Channel::Pagerduty(_) => pagerduty::parse_callback(secret, request),
+        spec::Channel::Wechat(_) => wechat::parse_callback(secret, request),
+        spec::Channel::TencentVoice(_) => tencent_voice::parse_callback(secret, request),
+        spec::Channel::TwilioVoice(voice) => {
+            twilio_voice::parse_callback(secret, request, voice.language)
+        }
+        _ => Err(CallbackError::NotConfigured),
     }
 }
 
-impl Call<'_> {
-    /// Empty where there is none.
+impl CallbackRequest<'_> {
+    /// Empty if the header is missing.
     pub fn header(&self, name: &str) -> &str {
         self.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
     }
 
-    /// The fields of its address, in order.
+    /// The query parameters, in order.
     pub fn query(&self) -> Result<Vec<(String, String)>, CallbackError> {
-        let url = Url::parse(self.url).map_err(|_| CallbackError::Odd)?;
+        let url = Url::parse(self.url).map_err(|_| CallbackError::Malformed)?;
         Ok(url.query_pairs().into_owned().collect())
     }
 
     pub fn json(&self) -> Result<Value, CallbackError> {
-        serde_json::from_slice(self.body).map_err(|_| CallbackError::Odd)
+        serde_json::from_slice(self.body).map_err(|_| CallbackError::Malformed)
     }
 
     /// The fields of a form, in order.
     pub fn form(&self) -> Result<Vec<(String, String)>, CallbackError> {
-        let text = str::from_utf8(self.body).map_err(|_| CallbackError::Odd)?;
-        let mut url = Url::parse("http://form/").map_err(|_| CallbackError::Odd)?;
+        let text = str::from_utf8(self.body).map_err(|_| CallbackError::Malformed)?;
+        let mut url = Url::parse("http://form/").map_err(|_| CallbackError::Malformed)?;
         url.set_query(Some(text));
         Ok(url.query_pairs().into_owned().collect())
     }
 }
 
-/// HMAC-SHA256 of these parts, one after the other.
+/// HMAC-SHA256 of the concatenated parts.
 pub(super) fn hmac_sha256(key: &str, parts: &[&[u8]]) -> Vec<u8> {
     let mac =
         Hmac::<Sha256>::new_from_slice(key.as_bytes()).expect("HMAC takes keys of any length");
@@ -235,14 +236,14 @@ pub(super) fn hmac_sha256(key: &str, parts: &[&[u8]]) -> Vec<u8> {
     mac.finalize().into_bytes().to_vec()
 }
 
-/// SHA-1 of these parts in order, as WeCom and WeChat sign.
+/// SHA-1 of the sorted and concatenated parts, which is how WeCom and WeChat sign.
 pub(super) fn sha1_of<const N: usize>(mut parts: [&str; N]) -> String {
     parts.sort_unstable();
     HEXLOWER.encode(digest(&SHA1_FOR_LEGACY_USE_ONLY, parts.concat().as_bytes()).as_ref())
 }
 
-/// The text of the first element of this name. Those of WeCom and WeChat are flat, and none of what is read here has
-/// markup.
+/// The text of the first element with this name. No real parser is needed: the XML of WeCom and WeChat is flat,
+/// and the fields that we read contain no markup.
 pub(super) fn xml_field<'a>(xml: &'a str, name: &str) -> &'a str {
     let after = xml.split_once(&format!("<{name}>")).map_or("", |(_, after)| after);
     let text = after.split_once(&format!("</{name}>")).map_or("", |(text, _)| text).trim();
@@ -250,12 +251,12 @@ pub(super) fn xml_field<'a>(xml: &'a str, name: &str) -> &'a str {
     data.unwrap_or(text)
 }
 
-/// Takes as long for a wrong one as for the right one.
-pub(super) fn is_same(shown: &str, right: &str) -> bool {
-    shown.as_bytes().ct_eq(right.as_bytes()).into()
+/// Compares in constant time.
+pub(super) fn constant_time_eq(given: &str, expected: &str) -> bool {
+    given.as_bytes().ct_eq(expected.as_bytes()).into()
 }
 
-/// A text field, empty where there is none.
+/// The string in `value`, or an empty one.
 pub(super) fn text(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_owned()
 }

@@ -1,5 +1,4 @@
-//! Calls to a service that know secrets: the address may be one, a token is another. What comes back
-//! never repeats any.
+//! HTTP calls that involve secrets, such as a secret URL or a token. Secrets are scrubbed from the outcomes.
 
 use super::{
     ChannelDeps, form_data,
@@ -21,33 +20,32 @@ use watchkeep_base::redact::{Secret, scrub};
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::PRODUCT;
 
-/// For a whole [`call`].
+/// Timeout of a whole [`call`].
 const CALL_SECONDS: u32 = 20;
-/// Parts of a secret that are as long as this are secrets by themselves.
-const TELLING: usize = 16;
+/// A part of a secret that has at least this length is scrubbed on its own as well.
+const MIN_SECRET_PART: usize = 16;
 
 /// One request.
 pub(super) struct Call {
     pub(super) method: Method,
     pub(super) url: Url,
-    /// `Authorization` and its like.
+    /// `Authorization` and the like.
     pub(super) headers: Vec<(&'static str, String)>,
-    /// Null = it has none, or a form.
+    /// JSON; null if there is no body, or a form.
     pub(super) body: Value,
-    /// Sent in a form with the fields of the body: the name that it has there, and a PNG.
+    /// A field name and a PNG. If set, it is sent as a multipart form together with the fields of `body`.
     pub(super) picture: Option<(&'static str, Bytes)>,
-    /// What is sent as a form instead.
+    /// A URL-encoded form, sent instead of `body`.
     pub(super) form: Vec<(&'static str, String)>,
 }
 
 impl Call {
-    /// A `POST` without headers of its own.
+    /// A `POST` without extra headers.
     pub(super) const fn new(url: Url, body: Value) -> Self {
         let form = Vec::new();
         Self { method: Method::POST, url, headers: Vec::new(), body, picture: None, form }
     }
 
-    /// A `GET`.
     pub(super) const fn get(url: Url) -> Self {
         let form = Vec::new();
         Self {
@@ -61,28 +59,28 @@ impl Call {
     }
 }
 
-/// Nobody was called, since the channel has to be put right first.
-pub(super) fn unusable(why: String) -> Outcome {
-    outcome(Class::Rejected, why.as_str()).because(Cause::Settings, why)
+/// The outcome when nothing was sent because the channel's settings are wrong.
+pub(super) fn unusable(reason: String) -> Outcome {
+    outcome(Class::Rejected, reason.as_str()).because(Cause::Settings, reason)
 }
 
-/// Calls the address that a secret holds, with a `POST` or else a `GET`, and nothing in it.
-pub async fn call(means: ChannelDeps<'_>, secret: &str, posts: bool) -> Outcome {
-    let caller = Caller::new(means, CALL_SECONDS);
+/// Sends an empty `POST` or `GET` to the URL that is stored in `secret`.
+pub async fn call(deps: ChannelDeps<'_>, secret: &str, use_post: bool) -> Outcome {
+    let caller = Caller::new(deps, CALL_SECONDS);
     let opened = match caller.open(&[secret]) {
         Ok(opened) => opened,
-        Err(why) => return unusable(why),
+        Err(reason) => return unusable(reason),
     };
     let url = match opened.address(secret) {
         Ok(url) => url,
-        Err(why) => return unusable(why),
+        Err(reason) => return unusable(reason),
     };
-    let call = if posts { Call::new(url, Value::Null) } else { Call::get(url) };
-    let told = match caller.call(call).await {
+    let call = if use_post { Call::new(url, Value::Null) } else { Call::get(url) };
+    let result = match caller.call(call).await {
         Ok(reply) => classify(reply.status, &reply.headers, &reply.body),
-        Err(broken) => broken,
+        Err(failure) => failure,
     };
-    opened.scrub(told)
+    opened.scrub(result)
 }
 
 /// Calls one service.
@@ -92,34 +90,34 @@ pub(super) struct Caller {
     secrets: SecretValue,
     timeout_seconds: u32,
     product: Option<Arc<str>>,
-    /// The server called last, with the connections to it: a secret may name another one any time.
+    /// The origin called last, with its connection pool. The URL may be a secret, so it can change at any time.
     service: Mutex<Option<(String, Arc<Service>)>>,
 }
 
 impl Caller {
-    pub(super) fn new(means: ChannelDeps<'_>, timeout_seconds: u32) -> Self {
-        let ChannelDeps { guard, lookup, secrets } = means;
+    pub(super) fn new(deps: ChannelDeps<'_>, timeout_seconds: u32) -> Self {
+        let ChannelDeps { guard, lookup, secrets } = deps;
         let (guard, lookup, secrets) = (guard.clone(), lookup.clone(), secrets.clone());
         let service = Mutex::default();
         Self { guard, lookup, secrets, timeout_seconds, product: None, service }
     }
 
-    /// The same for a product of another name.
-    pub(super) fn called(self, product: Option<Arc<str>>) -> Self {
+    /// Overrides the product name.
+    pub(super) fn with_product_name(self, product: Option<Arc<str>>) -> Self {
         Self { product, ..self }
     }
 
-    /// As what we speak to a service.
+    /// The product name that we use towards services.
     pub(super) fn product(&self) -> Arc<str> {
         self.product.clone().unwrap_or_else(|| PRODUCT.into())
     }
 
-    /// The values of secrets as they are now. The error is for people.
+    /// Reads the current values of secrets. The error is for people.
     pub(super) fn open(&self, names: &[&str]) -> Result<OpenSecrets, String> {
         OpenSecrets::of_secrets(&self.secrets, names)
     }
 
-    /// The answer, or how the exchange broke.
+    /// The response, or the outcome of a failed exchange.
     pub(super) async fn call(&self, call: Call) -> Result<Reply, Outcome> {
         let service = self.service(&call.url).map_err(|error| unusable(error.to_string()))?;
         let mut request = service.request(call.method, call.url);
@@ -154,56 +152,55 @@ impl Caller {
     }
 }
 
-/// Stands among the secrets; none can have this name.
+/// The key of the access token in [`OpenSecrets`]. It is not a valid name of a secret.
 const TOKEN: &str = "access token";
 
-/// Values of secrets by their names.
+/// Decrypted secrets by name.
 pub(super) struct OpenSecrets(BTreeMap<String, Secret<String>>);
 
 impl OpenSecrets {
-    /// The values as they are now. The error is for people.
+    /// Reads the current values. The error is for people.
     pub(super) fn of_secrets(secrets: &SecretValue, names: &[&str]) -> Result<Self, String> {
         let open = |&name: &&str| Ok((name.to_owned(), secrets(name)?));
         names.iter().map(open).collect::<Result<_, String>>().map(Self)
     }
 
-    /// Without the blanks that come with copying; empty when it was not asked for.
+    /// The value, trimmed of whitespace from copy and paste; empty if that secret was not opened.
     pub(super) fn of(&self, name: &str) -> &str {
         self.0.get(name).map_or("", |value| value.expose().trim())
     }
 
-    /// What calls are made with where the service gives tokens.
+    /// The access token, for services that issue them.
     pub(super) fn token(&self) -> &str {
         self.of(TOKEN)
     }
 
-    /// Another one from now on.
     pub(super) fn set_token(&mut self, token: Secret<String>) {
         self.0.insert(TOKEN.to_owned(), token);
     }
 
-    /// The address that a secret holds. The error is for people.
+    /// The URL that is stored in a secret. The error is for people.
     pub(super) fn address(&self, name: &str) -> Result<Url, String> {
-        let wrong = format!(
+        let error = format!(
             "the value of secret `{name}` is not an address: copy the complete address that the \
              service shows, including https://"
         );
-        read_url(self.of(name)).map_err(|_| wrong)
+        read_url(self.of(name)).map_err(|_| error)
     }
 
-    /// `told` without what it repeats of them.
-    pub(super) fn scrub(&self, told: Outcome) -> Outcome {
-        let mut telling: Vec<String> = Vec::new();
+    /// Removes these secrets from the texts of `result`.
+    pub(super) fn scrub(&self, result: Outcome) -> Outcome {
+        let mut sensitive: Vec<String> = Vec::new();
         for value in self.0.values() {
             let value = value.expose().trim();
-            telling.push(value.to_owned());
-            // An address has its secret in a part, and so has `Bearer …`.
+            sensitive.push(value.to_owned());
+            // In a URL or in `Bearer …`, only a part of the value is the secret.
             let parts = value.split(['/', '?', '&', '=', '#', ' ']);
-            telling.extend(parts.filter(|part| part.len() >= TELLING).map(str::to_owned));
+            sensitive.extend(parts.filter(|part| part.len() >= MIN_SECRET_PART).map(str::to_owned));
         }
-        let telling = Secret::new(telling);
-        let secrets: Vec<&str> = telling.expose().iter().map(String::as_str).collect();
-        let (reason, said) = (scrub(&told.reason, &secrets), scrub(&told.said, &secrets));
-        Outcome { reason, said, ..told }
+        let sensitive = Secret::new(sensitive);
+        let secrets: Vec<&str> = sensitive.expose().iter().map(String::as_str).collect();
+        let (reason, detail) = (scrub(&result.reason, &secrets), scrub(&result.detail, &secrets));
+        Outcome { reason, detail, ..result }
     }
 }

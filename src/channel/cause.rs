@@ -1,72 +1,69 @@
-//! What an answer comes down to, or what kept us from one: a few meanings for the hundreds of codes that
-//! services have. Here are their words for the API, the command line and logs; the portal has its own in
-//! each of its languages.
+//! Why a delivery failed: a few causes that stand for the hundreds of error codes that services have. The texts
+//! here are for the API, the command line and logs; the portal has its own translations.
 
 use serde::{Deserialize, Serialize};
 
-/// Why a message was not taken, or not yet.
+/// Why a message was not accepted, or not yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Cause {
-    /// The address, or what it led to, is no more.
+    /// The URL, or the robot or chat behind it, no longer exists.
     Gone,
     /// A token, key or password is wrong.
     Credentials,
-    /// Whatever it is signed with is wrong.
+    /// The signing secret is wrong.
     Signature,
-    /// Too far from the time there.
+    /// Our clock differs too much from the service's.
     Clock,
-    /// A word is missing that every message needs.
+    /// The robot requires a keyword in every message.
     Keyword,
-    /// Only listed addresses are listened to.
+    /// Our IP address is not on the service's allowlist.
     Sender,
-    /// Too many messages.
+    /// A rate limit was hit.
     TooMany,
-    /// Too long a message.
     TooLong,
-    /// It may be taken later.
+    /// A temporary failure of the service.
     Busy,
-    /// It is not taken; there is no better word.
+    /// Rejected for any other reason.
     Refused,
-    /// Words or links that are not allowed there.
+    /// The service does not allow some words or links in the message.
     Content,
-    /// Whom it is for.
+    /// The recipient does not exist or cannot be reached.
     Recipient,
-    /// Somebody has to allow it there.
+    /// An administrator of the service has to grant a permission.
     Permission,
-    /// A template, or what is filled into it.
+    /// The template or its variables were rejected.
     Template,
-    /// Money, or the state of the account.
+    /// The account has no credit or is blocked.
     Account,
     /// The chat has another id.
     Moved,
-    /// Somebody else has answered.
+    /// The response came from something other than the service, such as a proxy.
     Foreign,
-    /// It leads elsewhere.
+    /// The response is an HTTP redirect.
     Redirect,
-    /// A proxy wants to know who asks.
+    /// A proxy requires credentials.
     Proxy,
-    /// The name has no address.
+    /// The DNS lookup failed.
     NoName,
-    /// Nobody takes the connection.
     NoConnection,
-    /// It is not known who takes the connection.
+    /// The server's certificate is not trusted.
     Certificate,
-    /// Nothing came back, or not all of it.
+    /// No response, or an incomplete one.
     NoAnswer,
-    /// Nobody may be sent there.
+    /// The egress guard blocks the address.
     Forbidden,
-    /// The channel itself has to be put right.
+    /// The channel's settings are wrong.
     Settings,
-    /// The node that sent has stopped.
+    /// The sending node stopped before the result was known.
     Stopped,
-    /// One that a newer binary knows.
+    /// A cause written by a newer version.
     #[serde(other)]
     Other,
 }
 
 impl Cause {
-    /// All that are told.
+    /// All but [`Self::Other`].
     pub const ALL: [Self; 26] = [
         Self::Gone,
         Self::Credentials,
@@ -96,7 +93,7 @@ impl Cause {
         Self::Stopped,
     ];
 
-    /// For people: what it is, and what to do.
+    /// For people: what happened, and what to do about it.
     #[must_use]
     pub const fn words(self) -> &'static str {
         match self {
@@ -174,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn one_of_a_newer_binary_is_read_and_not_told() {
+    fn a_cause_from_a_newer_version_is_read_and_has_no_text() {
         let cause: Cause = serde_json::from_str("\"struck_by_lightning\"").unwrap();
         assert_eq!((cause, cause.as_text()), (Cause::Other, String::new()));
         assert_eq!(Cause::TooMany.as_text(), "too_many");

@@ -1,5 +1,5 @@
-//! What differs between services that take a message as JSON in one call: how it is said, and what their
-//! answers mean. [`JsonChannel`](super::json_channel::JsonChannel) speaks them all.
+//! What differs between services that take a message as JSON in one request: how to build the request, and what
+//! the response means. [`JsonChannel`](super::json_channel::JsonChannel) does the rest.
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -16,24 +16,23 @@ use crate::{
 use bytes::Bytes;
 use std::{sync::Arc, time::Duration};
 
-/// How one service is spoken to.
+/// The API of one service.
 pub(super) trait Dialect: Send + Sync + 'static {
-    /// What people call it.
+    /// The display name of the service.
     fn service(&self) -> &'static str;
 
     /// Names of the secrets that a call needs.
     fn secrets(&self) -> Vec<&str>;
 
-    /// The call that says `message`. The error is for people: nothing was sent then.
+    /// The request that sends `message`. The error is for people, and means that nothing was sent.
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String>;
 
-    /// What an answer means; `None` when it is not one of the service: a proxy's, or of a server that
-    /// has failed.
+    /// Interprets a response; `None` if it is not in the service's format, as from a proxy or a failing server.
     fn classify(&self, reply: &Reply) -> Option<SendResult>;
 
     /// Whether a message is the variables of an approved template.
@@ -47,167 +46,171 @@ pub(super) trait Dialect: Send + Sync + 'static {
         Ok(None)
     }
 
-    /// What the service calls the message that it has taken, if that can be changed there.
+    /// The service's ID of an accepted message, if the service lets us edit it later.
     fn message_id(&self, reply: &Reply) -> Option<String> {
         let _ = reply;
         None
     }
 
-    /// The call that puts `message` in the place of the one that the service calls so.
+    /// The request that replaces the message `message_id` by `message`.
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let _ = (named, message, manner, secrets);
+        let _ = (message_id, message, options, secrets);
         Err(format!("messages of {} cannot be changed", self.service()))
     }
 
-    /// The call that leaves a picture with the service, so that the message can name it; `None` where messages
-    /// carry theirs, or have none.
+    /// The request that uploads a picture for the message to refer to; `None` if messages embed their picture or
+    /// have none.
     fn upload(&self, picture: &Bytes, secrets: &OpenSecrets) -> Option<Call> {
         let _ = (picture, secrets);
         None
     }
 
-    /// What the service calls the picture that it was left.
+    /// The service's ID of an uploaded picture.
     fn picture_id(&self, reply: &Reply) -> Option<String> {
         let _ = reply;
         None
     }
 
-    /// The next of the calls that show a picture after the message, where it cannot be in it: those before were
-    /// answered `so_far`. `named` is what the service calls the message, or nothing.
+    /// For services that cannot show a picture in the message: the next of the requests that send it afterwards.
+    /// `replies` are the responses to the earlier ones. `message_id` may be empty.
     fn add_picture(
         &self,
         picture: &Bytes,
-        named: &str,
-        so_far: &[Reply],
+        message_id: &str,
+        replies: &[Reply],
         secrets: &OpenSecrets,
     ) -> Option<Call> {
-        let _ = (picture, named, so_far, secrets);
+        let _ = (picture, message_id, replies, secrets);
         None
     }
 
-    /// The call that gives a token for those that follow; `None` where they show the secret itself. The
-    /// service has `refused` the latest token before its end. The error is for people.
+    /// The request that obtains an access token; `None` if requests carry the secret itself. `refused` means that
+    /// the service rejected the latest token before its expiry. The error is for people.
     fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let _ = (secrets, refused);
         Ok(None)
     }
 
-    /// What that call has given; `None` when the answer is not the service's.
-    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+    /// Parses the response to [`Self::sign_in`]; `None` if it is not from the service.
+    fn parse_token(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
         let _ = reply;
         None
     }
 
-    /// Why nobody needs to be told of `message`, in words for the receipt.
+    /// Why `message` need not be sent, for the receipt.
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
         let _ = message;
         None
     }
 
-    /// So long it is asked what became of a message that was only queued there; zero where nobody can say.
+    /// How long to poll for the status of a queued message; zero if the service has no status API.
     fn tracked_for(&self) -> Duration {
         Duration::ZERO
     }
 
-    /// The call that asks for it, by the answer that the message had; `None` where that is nothing to go by.
-    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+    /// The request for the status of a queued message; `None` if the response `queued` does not identify it.
+    fn status_request(
+        &self,
+        message: &Message,
+        queued: &Reply,
+        secrets: &OpenSecrets,
+    ) -> Option<Call> {
         let _ = (message, queued, secrets);
         None
     }
 
-    /// What became of it; `None` while that is not known.
+    /// The final outcome according to a status response; `None` while it is pending.
     fn status(&self, message: &Message, queued: &Reply, reply: &Reply) -> Option<Outcome> {
         let _ = (message, queued, reply);
         None
     }
 
-    /// What the service calls a message that it has taken, for whoever asks it about that one.
-    fn number(&self, taken: &Reply) -> Option<String> {
-        let _ = taken;
+    /// The service's ID of an accepted message, by which people can look it up there.
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        let _ = accepted;
         None
     }
 }
 
-/// How a message is said.
+/// How to render a message. Most options are fallbacks after the service has rejected it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct SendOptions {
-    /// What the sender is called.
+    /// The name of the sender.
     pub(super) product: Arc<str>,
-    /// By name alone.
+    /// Only the names of alerts.
     pub(super) short: bool,
     /// With the shortest variables that a template may have.
     pub(super) shortest: bool,
     /// Mentions nobody.
     pub(super) no_mentions: bool,
-    /// Without what the service has refused: markup, or texts and links.
+    /// Without what the service has rejected: markup, or texts and links.
     pub(super) plain: bool,
-    /// The picture that was left with the service, by its name there.
+    /// The ID of the uploaded picture.
     pub(super) picture: Option<String>,
-    /// To where the service says that the chat has moved.
+    /// The new ID of the chat, if the service says that it has moved.
     pub(super) to: Option<String>,
 }
 
 impl SendOptions {
-    /// Those of the channel's `mention` that `message` has: people are mentioned when something fires.
+    /// Whom of the channel's `mention` list to mention. Only firing messages mention people.
     pub(super) fn mentions<'a>(&self, mention: &'a [String], message: &Message) -> &'a [String] {
         if message.data.status == Status::Firing && !self.no_mentions { mention } else { &[] }
     }
 }
 
-/// What an answer means.
+/// What a response means. Most variants suggest an immediate retry; their outcome applies if there is none.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum SendResult {
-    /// It ended so.
+    /// The final outcome of this attempt.
     Ended(Outcome),
-    /// It was too long: in fewer words it may be taken, else it ended so.
+    /// The message was too long; a shorter one may be accepted.
     TooLong(Outcome),
-    /// Its markup was refused, or something that it says: without that it may be taken, else it ended so.
+    /// The markup or some content was rejected; a plain message may be accepted.
     Garbled(Outcome),
-    /// It mentions somebody whom the service does not know: without mentions it may be taken, else it ended so.
+    /// The service does not know a mentioned user; a message without mentions may be accepted.
     BadMention(Outcome),
-    /// The chat is elsewhere now; it ended so if that does not hold either.
+    /// The chat has this new ID.
     Moved(String, Outcome),
-    /// The token is refused: with another one it may be taken, else it ended so.
+    /// The access token was rejected; a new one may be accepted.
     Expired(Outcome),
 }
 
 impl SendResult {
-    /// It was taken.
-    pub(super) fn taken(class: Class, how: impl Into<String>) -> Self {
+    pub(super) fn accepted(class: Class, how: impl Into<String>) -> Self {
         Self::Ended(outcome(class, how))
     }
 
-    /// It was not, for this reason and in the service's own words.
-    pub(super) fn ended(class: Class, cause: Cause, said: impl Into<String>) -> Self {
-        Self::Ended(Outcome::with_cause(class, cause, said))
+    /// A failure, with the service's own error text as `detail`.
+    pub(super) fn failed(class: Class, cause: Cause, detail: impl Into<String>) -> Self {
+        Self::Ended(Outcome::with_cause(class, cause, detail))
     }
 
     /// A refusal that is not known to be permanent.
-    pub(super) fn unrecognized(said: impl Into<String>) -> Self {
-        Self::Ended(Outcome::unrecognized(said))
+    pub(super) fn unrecognized(detail: impl Into<String>) -> Self {
+        Self::Ended(Outcome::unrecognized(detail))
     }
 
-    /// Held back by a limit: not before `wait_ms`.
-    pub(super) fn limited(wait_ms: u64, said: impl Into<String>) -> Self {
-        let told = Outcome::with_cause(Class::Limited, Cause::TooMany, said);
-        Self::Ended(Outcome { wait_ms: Some(wait_ms), ..told })
+    /// Rate limited: retry after `wait_ms`.
+    pub(super) fn limited(wait_ms: u64, detail: impl Into<String>) -> Self {
+        let limited = Outcome::with_cause(Class::Limited, Cause::TooMany, detail);
+        Self::Ended(Outcome { wait_ms: Some(wait_ms), ..limited })
     }
 
-    /// How it ended, if it is left at that.
+    /// The outcome if there is no immediate retry.
     pub(super) fn outcome(self) -> Outcome {
         match self {
-            Self::Ended(ended)
-            | Self::TooLong(ended)
-            | Self::Garbled(ended)
-            | Self::BadMention(ended)
-            | Self::Expired(ended)
-            | Self::Moved(_, ended) => ended,
+            Self::Ended(outcome)
+            | Self::TooLong(outcome)
+            | Self::Garbled(outcome)
+            | Self::BadMention(outcome)
+            | Self::Expired(outcome)
+            | Self::Moved(_, outcome) => outcome,
         }
     }
 }

@@ -1,40 +1,40 @@
-//! Markdown as DingTalk reads it, of its robots and applications.
+//! DingTalk's Markdown, for its robots and applications.
 
 use super::{
     markup::Markup,
-    script::{Script, json_bytes},
     text::{AlertText, MessageText},
+    text_format::{TextFormat, json_bytes},
 };
 
-/// Counted as in the JSON of a request.
-pub(super) const SCRIPT: Script = Script { put, size: json_bytes };
+/// Sizes are counted in bytes of the JSON request.
+pub(super) const FORMAT: TextFormat = TextFormat { escape, size: json_bytes };
 
 const MARKUP: Markup = Markup {
-    script: SCRIPT,
+    text_format: FORMAT,
     strong: |text| format!("**{text}**"),
     quote: "> ",
     link: |label, url| format!("[{label}]({url})"),
-    between: " · ",
+    link_separator: " · ",
 };
 
-fn put(c: char, _: Option<char>, into: &mut String) {
+fn escape(c: char, _: Option<char>, into: &mut String) {
     if "\\`*_[]<>#~|!".contains(c) {
         into.push('\\');
     }
     into.push(c);
 }
 
-/// A paragraph each, but for the lines of a list.
-pub(super) fn markdown(said: &AlertText) -> String {
-    let mut parts = vec![format!("### {}", said.headline)];
-    if said.apart {
-        parts.extend(MARKUP.lines(said).into_iter().filter(|line| !line.is_empty()));
+/// Every line is a paragraph of its own, except in a list of alerts.
+pub(super) fn markdown(content: &MessageText) -> String {
+    let mut parts = vec![format!("### {}", content.headline)];
+    if content.has_paragraphs {
+        parts.extend(MARKUP.lines(content).into_iter().filter(|line| !line.is_empty()));
     } else {
-        parts.extend(said.escalation.clone());
-        let line = |alert: &MessageText| format!("- {}", MARKUP.first_line(alert));
-        parts.push(said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
-        parts.extend(MARKUP.links(&said.links));
-        parts.extend(said.notes.iter().cloned());
+        parts.extend(content.escalation.clone());
+        let line = |alert: &AlertText| format!("- {}", MARKUP.first_line(alert));
+        parts.push(content.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
+        parts.extend(MARKUP.links(&content.links));
+        parts.extend(content.notes.iter().cloned());
     }
     parts.join("\n\n")
 }

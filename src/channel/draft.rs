@@ -1,4 +1,4 @@
-//! The words of a chat message or a mail, before they are fitted into a service's room and markup.
+//! The texts of a chat message or a mail, before they are fitted to a service's size limit and markup.
 
 use super::{
     headline::{self, Headline, place, summary},
@@ -11,10 +11,10 @@ use crate::{
 };
 use watchkeep_model::language::Language;
 
-/// Phones show a title of so many characters whole. After a longer one the summary is repeated.
-const VISIBLE: usize = 60;
+/// Phones show a title of up to this many characters in full. After a longer one the summary is repeated.
+const VISIBLE_CHARS: usize = 60;
 
-/// All of it is plain text.
+/// All fields are plain text.
 pub(super) struct Draft<'a> {
     /// What the notification on a phone shows.
     pub(super) title: String,
@@ -26,17 +26,17 @@ pub(super) struct Draft<'a> {
 /// One alert of a [`Draft`].
 pub(super) struct Entry<'a> {
     pub(super) alert: &'a AlertView,
-    /// Empty where the headline says it.
+    /// Empty if the headline already has it.
     pub(super) name: &'a str,
-    /// After the name, where the alert is shown in full.
+    /// Follows the name when the alert is shown in full.
     pub(super) about: String,
-    /// Below that. Empty where the headline says it.
+    /// The line below. Empty if the headline already has it.
     pub(super) summary: String,
     /// Whether its value and description follow.
     pub(super) has_details: bool,
-    /// After the name, where the alert is a line of a list.
+    /// Follows the name when the alert is a line of a list.
     pub(super) brief: String,
-    /// After that, if it fits whole.
+    /// Follows `brief` if it fits uncut.
     pub(super) gist: &'a str,
 }
 
@@ -51,19 +51,21 @@ impl<'a> Draft<'a> {
         let entry = |alert: &'a AlertView| {
             let (name, summary) =
                 (words::name(alert, language), summary(alert).unwrap_or_default());
-            let what = match alert.ours.is_message {
+            let subject = match alert.extras.is_message {
                 true => [alert.labels.get("sender").cloned(), None],
                 false => [place(alert).map(str::to_owned), Some(words::state(language, alert))],
             };
-            let what = words::list(language, what.into_iter().flatten());
-            let is_named = is_alone && name.chars().count() <= VISIBLE && headline.contains(name);
+            let subject = words::list(language, subject.into_iter().flatten());
+            let is_named =
+                is_alone && name.chars().count() <= VISIBLE_CHARS && headline.contains(name);
             let is_summarised =
-                is_alone && headline.chars().count() <= VISIBLE && headline.contains(summary);
+                is_alone && headline.chars().count() <= VISIBLE_CHARS && headline.contains(summary);
             // The texts of a resolved alert are those from when it fired. An all-clear has no host, and texts of its own.
             let is_past = alert.status == Status::Resolved
                 && place(alert).is_some()
                 && data.about == NotificationKind::Resolved;
-            let before_times = if is_named || alert.ours.is_message { "" } else { what.as_str() };
+            let before_times =
+                if is_named || alert.extras.is_message { "" } else { subject.as_str() };
             Entry {
                 alert,
                 name: if is_named { "" } else { name },
@@ -79,12 +81,12 @@ impl<'a> Draft<'a> {
                 has_details: !is_past,
                 brief: words::list(
                     language,
-                    [what].into_iter().chain(words::handled(language, alert)),
+                    [subject].into_iter().chain(words::handled(language, alert)),
                 ),
-                gist: if short || alert.status == Status::Resolved && !alert.ours.is_message {
+                gist: if short || alert.status == Status::Resolved && !alert.extras.is_message {
                     ""
                 } else {
-                    alert.ours.text.as_deref().unwrap_or(summary)
+                    alert.extras.text.as_deref().unwrap_or(summary)
                 },
             }
         };

@@ -1,5 +1,5 @@
-//! A card of Feishu's or Lark's, as robots and applications send it. Whatever alerts say stands in elements
-//! of plain text, where nothing is markup.
+//! Message cards of Feishu and Lark, for robots and applications. Texts of alerts go into plain-text elements, so
+//! they are never read as markup.
 
 use super::{
     feishu_app,
@@ -9,26 +9,31 @@ use super::{
 use crate::alert::Severity;
 use serde_json::{Value, json};
 
-/// With its headline, and the ids of those whom it mentions. Where it `presses`, buttons take an alert there.
-pub(super) fn card(said: &AlertText, headline: &str, mention: &[String], presses: bool) -> Value {
-    let template = match said.severity() {
+/// `mention` holds user IDs. If `interactive`, the acknowledge button sends a callback instead of opening a page.
+pub(super) fn card(
+    content: &MessageText,
+    headline: &str,
+    mention: &[String],
+    interactive: bool,
+) -> Value {
+    let template = match content.severity() {
         None => "green",
         Some(Severity::Info) => "blue",
         Some(Severity::Warning) => "orange",
         Some(Severity::Critical) => "red",
     };
-    let mut elements: Vec<Value> = if said.apart {
-        said.alerts.iter().flat_map(|alert| apart(alert, presses)).collect()
+    let mut elements: Vec<Value> = if content.has_paragraphs {
+        content.alerts.iter().flat_map(|alert| alert_elements(alert, interactive)).collect()
     } else {
-        let line = |alert: &MessageText| format!("{} {}", alert.name, alert.about);
-        let list = plain(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
-        [list].into_iter().chain(buttons(&said.links, false)).collect()
+        let line = |alert: &AlertText| format!("{} {}", alert.name, alert.about);
+        let list = plain(&content.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
+        [list].into_iter().chain(buttons(&content.links, false)).collect()
     };
-    if let Some(escalation) = &said.escalation {
+    if let Some(escalation) = &content.escalation {
         elements.insert(0, plain(escalation));
     }
-    if !said.notes.is_empty() {
-        elements.push(plain(&said.notes.join("\n")));
+    if !content.notes.is_empty() {
+        elements.push(plain(&content.notes.join("\n")));
     }
     if !mention.is_empty() {
         let mentions = mention.iter().map(|who| format!("<at id={who}></at>"));
@@ -46,21 +51,21 @@ fn plain(text: &str) -> Value {
     json!({"tag": "div", "text": {"tag": "plain_text", "content": text}})
 }
 
-fn apart(alert: &MessageText, presses: bool) -> Vec<Value> {
+fn alert_elements(alert: &AlertText, interactive: bool) -> Vec<Value> {
     let lines = [&alert.name, &alert.about].into_iter().chain(&alert.texts);
     let lines: Vec<&str> = lines.map(String::as_str).filter(|line| !line.is_empty()).collect();
-    [plain(&lines.join("\n"))].into_iter().chain(buttons(&alert.links, presses)).collect()
+    [plain(&lines.join("\n"))].into_iter().chain(buttons(&alert.links, interactive)).collect()
 }
 
-/// Each opens a page, but for those that are pressed.
-fn buttons(links: &[Link], presses: bool) -> Option<Value> {
+/// Each button opens its link, except for the acknowledge button of an interactive card.
+fn buttons(links: &[Link], interactive: bool) -> Option<Value> {
     let button = |link: &Link| {
-        let sort = if link.leads == LinkTarget::Acknowledge { "primary" } else { "default" };
+        let style = if link.target == LinkTarget::Acknowledge { "primary" } else { "default" };
         let text = json!({"tag": "plain_text", "content": link.label});
-        match link.ticket().filter(|_| presses) {
-            Some(ticket) => json!({"tag": "button", "type": sort, "text": text,
+        match link.ticket().filter(|_| interactive) {
+            Some(ticket) => json!({"tag": "button", "type": style, "text": text,
                 "value": feishu_app::value(ticket)}),
-            None => json!({"tag": "button", "type": sort, "url": link.url, "text": text}),
+            None => json!({"tag": "button", "type": style, "url": link.url, "text": text}),
         }
     };
     let buttons: Vec<Value> = links.iter().map(button).collect();

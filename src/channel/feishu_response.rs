@@ -7,7 +7,7 @@ use crate::{
 };
 use watchkeep_base::random;
 
-/// Says how many seconds a rate limit of their gateway still holds.
+/// The header with the seconds until the gateway's rate limit resets.
 const RESET: &str = "x-ogw-ratelimit-reset";
 
 pub(super) fn is_rate_limit(code: i64, message: &str) -> bool {
@@ -21,17 +21,17 @@ pub(super) fn is_rate_limit(code: i64, message: &str) -> bool {
 
 /// For every code that is not known to be permanent.
 pub(super) fn temporary(reply: &Reply, code: i64, message: &str) -> SendResult {
-    let said = format!("Feishu {code}: {message}");
+    let detail = format!("Feishu {code}: {message}");
     if is_rate_limit(code, message) {
         let reset = reply.headers.get(RESET).and_then(|it| it.to_str().ok()?.parse().ok());
         // Many clients are throttled at once, at full and half hours, so retries are spread over a minute.
         let wait_s: u64 = reset.unwrap_or_else(|| 5 + random::next_u64() % 56);
-        return SendResult::limited(wait_s.min(3_600) * 1_000, said);
+        return SendResult::limited(wait_s.min(3_600) * 1_000, detail);
     }
     match code {
         1_500 | 2_200 | 5_000 | 10_101 | 18_121 => {
-            SendResult::ended(Class::Retry, Cause::Busy, said)
+            SendResult::failed(Class::Retry, Cause::Busy, detail)
         }
-        _ => SendResult::Ended(Outcome::unrecognized(said)),
+        _ => SendResult::Ended(Outcome::unrecognized(detail)),
     }
 }

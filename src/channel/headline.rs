@@ -1,8 +1,8 @@
-//! The first line of a message, which is also its subject and its title on a phone: how bad, what and where.
+//! The first line of a message, also used as mail subject and as title on a phone: severity, alert and host.
 
 use super::{
     order::sorted,
-    script::shorten,
+    text_format::shorten,
     words::{self, name},
 };
 use crate::{
@@ -12,18 +12,18 @@ use crate::{
 use watchkeep_model::{language::Language, monitor};
 
 /// Longest name of an alert or a host, in characters.
-const NAME: usize = 60;
+const MAX_NAME: usize = 60;
 /// Longest summary, in characters.
-const SUMMARY: usize = 100;
-/// Of the titles of messages together, in characters.
-const TITLES: usize = 200;
-/// So many names, and hosts of one name, are listed; more are counted.
-const LISTED: usize = 3;
+const MAX_SUMMARY: usize = 100;
+/// Longest list of titles of pushed messages, in characters.
+const MAX_TITLES: usize = 200;
+/// Up to this many names, and hosts per name, are listed; more are only counted.
+const MAX_LISTED: usize = 3;
 
 /// `critical`, and `DiskFull on db-1: /data has 0.2 % free`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Headline {
-    /// The worst severity, or that all is resolved. Messages of programs have none.
+    /// The worst severity, or "resolved". Pushed messages have none.
     pub(super) state: Option<String>,
     pub(super) text: String,
 }
@@ -32,10 +32,10 @@ impl Headline {
     /// `with_summary` is false where a service has refused the alert's texts.
     pub(super) fn of(data: &Notification, language: Language, with_summary: bool) -> Self {
         let (messages, alerts): (Vec<&AlertView>, Vec<&AlertView>) =
-            sorted(&data.alerts).into_iter().partition(|alert| alert.ours.is_message);
+            sorted(&data.alerts).into_iter().partition(|alert| alert.extras.is_message);
         let Some(worst) = alerts.first() else {
             let titles = messages.iter().map(|message| name(message, language).to_owned());
-            return Self { state: None, text: shorten(&words::list(language, titles), TITLES) };
+            return Self { state: None, text: shorten(&words::list(language, titles), MAX_TITLES) };
         };
         let mut by_status =
             alerts.chunk_by(|a, b| words::status(language, a) == words::status(language, b));
@@ -76,11 +76,11 @@ pub(super) fn escalation(data: &Notification, language: Language) -> Option<Stri
     Some(words::not_acknowledged(language, escalation))
 }
 
-/// The headline that `alert` would have alone. A message of a program has none.
+/// The headline that `alert` would have alone. A pushed message has none.
 pub(super) fn with_state(alert: &AlertView, language: Language) -> Option<String> {
     let headline =
         Headline { state: Some(words::state(language, alert)), text: one(alert, language, true) };
-    (!alert.ours.is_message).then(|| headline.line())
+    (!alert.extras.is_message).then(|| headline.line())
 }
 
 fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
@@ -88,10 +88,11 @@ fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
     // The summary of a resolved alert describes what is over, and would read like an alarm.
     let is_current = alert.status == Status::Firing || host.is_none();
     // A receiver's template replaces the summary.
-    let is_shown = with_summary && is_current && alert.ours.text.is_none();
-    let summary = shorten(summary(alert).filter(|_| is_shown).unwrap_or_default(), SUMMARY);
-    let host = host.filter(|host| !names(&summary, host)).map(|host| shorten(host, NAME));
-    let name = shorten(name(alert, language), NAME);
+    let is_shown = with_summary && is_current && alert.extras.text.is_none();
+    let summary = shorten(summary(alert).filter(|_| is_shown).unwrap_or_default(), MAX_SUMMARY);
+    let host =
+        host.filter(|host| !mentions_host(&summary, host)).map(|host| shorten(host, MAX_NAME));
+    let name = shorten(name(alert, language), MAX_NAME);
     let subject = words::on(language, &name, &host.unwrap_or_default());
     words::with_text(language, &subject, &summary)
 }
@@ -100,15 +101,17 @@ fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
 fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String {
     let groups = by_name(alerts, language);
     let mut listed: Vec<String> = Vec::new();
-    for (name, hosts) in groups.iter().take(LISTED) {
+    for (name, hosts) in groups.iter().take(MAX_LISTED) {
         let hosts = match hosts.len() {
-            ..=LISTED => words::names(language, hosts.iter().map(|host| shorten(host, NAME))),
+            ..=MAX_LISTED => {
+                words::names(language, hosts.iter().map(|host| shorten(host, MAX_NAME)))
+            }
             n => words::hosts(language, n),
         };
-        listed.push(words::on(language, &shorten(name, NAME), &hosts));
+        listed.push(words::on(language, &shorten(name, MAX_NAME), &hosts));
     }
-    if groups.len() > LISTED {
-        listed.push(words::other_kinds(language, groups.len() - LISTED));
+    if groups.len() > MAX_LISTED {
+        listed.push(words::other_kinds(language, groups.len() - MAX_LISTED));
     }
     let count = words::alerts(language, alerts.len() + n_hidden);
     words::with_text(language, &count, &listed.join(words::semicolon(language)))
@@ -138,16 +141,17 @@ pub(super) fn summary(alert: &AlertView) -> Option<&str> {
     alert.annotations.get("summary").map(|text| text.trim()).filter(|text| !text.is_empty())
 }
 
+/// Where the alert is: the title of its monitor, or else a host or instance from its labels.
 pub(super) fn place(alert: &AlertView) -> Option<&str> {
     alert
-        .ours
+        .extras
         .monitor
         .as_ref()
         .map(|it| it.title.as_str())
         .or_else(|| monitor::place(&alert.labels))
 }
 
-/// The same without a port.
+/// [`place`] without a port.
 pub(super) fn host(alert: &AlertView) -> Option<&str> {
     place(alert).map(without_port)
 }
@@ -164,7 +168,7 @@ pub(super) fn without_port(address: &str) -> &str {
 }
 
 /// Whether `text` has `host` as a word: `db-10` does not name `db-1`.
-fn names(text: &str, host: &str) -> bool {
+fn mentions_host(text: &str, host: &str) -> bool {
     let continues = |c: char| c.is_ascii_alphanumeric() || c == '-';
     text.match_indices(host).any(|(at, _)| {
         !text[..at].ends_with(continues) && !text[at + host.len()..].starts_with(continues)
@@ -182,7 +186,7 @@ mod tests {
 
     #[test]
     fn the_host_is_named_once() {
-        for (label, value, summary, wanted) in [
+        for (label, value, summary, expected) in [
             ("instance", "db-1:9100", "/ is full", "DiskFull on db-1: / is full"),
             ("instance", "db-1:9100", "/ on db-1 is full", "DiskFull: / on db-1 is full"),
             ("instance", "db-1:9100", "db-1的磁盘满了", "DiskFull: db-1的磁盘满了"),
@@ -194,7 +198,7 @@ mod tests {
             let mut alert = alert("DiskFull", "critical");
             alert.labels.insert(label.into(), value.into());
             alert.annotations.insert("summary".into(), summary.into());
-            assert_eq!(line(vec![alert]), format!("CRITICAL {wanted}"));
+            assert_eq!(line(vec![alert]), format!("CRITICAL {expected}"));
         }
     }
 
@@ -222,7 +226,7 @@ mod tests {
         let ended = |reason| {
             let mut alert = alert("DiskFull", "critical");
             alert.labels.insert("instance".into(), "db-1".into());
-            (alert.status, alert.ours.end_reason) = (Status::Resolved, Some(reason));
+            (alert.status, alert.extras.end_reason) = (Status::Resolved, Some(reason));
             alert
         };
         for (reason, word) in [(Replaced, "REPLACED"), (Removed, "REMOVED"), (Changed, "CHANGED")] {
@@ -236,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_of_a_program_is_no_alert() {
+    fn a_pushed_message_is_not_counted_as_an_alert() {
         let backup = || pushed("Backup done", "12 GB");
         assert_eq!(line(vec![backup()]), "Backup done");
         assert_eq!(line(vec![backup(), pushed("Archive done", "")]), "Backup done, Archive done");

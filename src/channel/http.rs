@@ -1,8 +1,8 @@
-//! Exchanges over HTTP with a service whose address somebody has typed. Redirects are not followed
-//! and no proxy is taken from the environment: both would lead past the check of the address. One that an
-//! admin has set resolves names itself; what is known of them here is judged all the same.
+//! HTTP to a user-supplied URL. Redirects are not followed and proxy environment variables are ignored, since both
+//! would bypass the egress guard. A proxy that an admin has configured resolves names itself; we still check the
+//! addresses that we can resolve here.
 
-use super::reply::{classify, forbidden, judge_error};
+use super::reply::{classify, forbidden, classify_error};
 use crate::outcome::Outcome;
 use reqwest::{
     Client, Method, Proxy, RequestBuilder, Response, StatusCode, Url, header::HeaderMap,
@@ -14,30 +14,29 @@ use watchkeep_egress::outgoing::{BlockedAddress, ConnectError, Guard, GuardedRes
 
 /// Longest wait for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// For a name that a proxy will resolve anyway.
+/// Short, since it only applies to names that a proxy will resolve anyway.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
-/// Read of an answer; the rest is left.
+/// The rest of a longer response is ignored.
 pub(super) const MAX_REPLY_BYTES: usize = 256 << 10;
 
-/// Why an address cannot be used. Does not repeat it: it may hold a secret.
+/// Why a URL cannot be used. The message omits the URL, which may hold a secret.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum ServiceError {
     /// Not an `http` or `https` address with a host.
     #[error("the url is not an http:// or https:// address")]
     Url,
-    /// The HTTP client could not be made.
     #[error("the client cannot be made")]
     Client(#[source] reqwest::Error),
 }
 
-/// One service, with the connections to it.
+/// The HTTP client for one service.
 pub(super) struct Service {
-    /// The address when the URL names one: those are not resolved, so the resolver's guard does
-    /// not see them.
-    refused: Option<BlockedAddress>,
+    /// Set if the URL has a blocked IP address. Literal addresses are not resolved, so the guarded resolver never
+    /// sees them.
+    blocked: Option<BlockedAddress>,
     client: Client,
-    /// Where a proxy will connect to.
-    behind: Option<ProxiedService>,
+    /// Set if requests go through a proxy.
+    proxied: Option<ProxiedService>,
 }
 
 /// A service behind a proxy.
@@ -48,17 +47,14 @@ struct ProxiedService {
     lookup: Lookup,
 }
 
-/// A complete answer.
+/// A complete HTTP response.
 pub(super) struct Reply {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
     pub(super) body: Vec<u8>,
 }
 
-/// An address as somebody has typed it.
-///
-/// # Errors
-/// It is none that can be called.
+/// Parses a user-supplied `http` or `https` URL.
 pub(super) fn read_url(text: &str) -> Result<Url, ServiceError> {
     let url = Url::parse(text.trim()).map_err(|_| ServiceError::Url)?;
     match (url.scheme(), url.host_str()) {
@@ -67,20 +63,17 @@ pub(super) fn read_url(text: &str) -> Result<Url, ServiceError> {
     }
 }
 
-/// The address of something below that of a server. The error is for people.
-pub(super) fn below(server: &str, way: &[&str]) -> Result<Url, String> {
+/// Appends path segments to the URL of a server. The error is for people.
+pub(super) fn join_url(server: &str, path: &[&str]) -> Result<Url, String> {
     let mut url = read_url(server).map_err(|error| error.to_string())?;
     if let Ok(mut segments) = url.path_segments_mut() {
-        segments.pop_if_empty().extend(way);
+        segments.pop_if_empty().extend(path);
     }
     Ok(url)
 }
 
 impl Service {
-    /// The service at `url`. `timeout_seconds` is for a whole exchange; held between 1 and 120.
-    ///
-    /// # Errors
-    /// The address cannot be used.
+    /// A client for the service at `url`. `timeout_seconds` covers a whole exchange and is clamped to 1..=120.
     pub(super) fn new(
         url: &Url,
         timeout_seconds: u32,
@@ -89,14 +82,14 @@ impl Service {
     ) -> Result<Self, ServiceError> {
         let port = url.port_or_known_default().ok_or(ServiceError::Url)?;
         let host = url.host_str().ok_or(ServiceError::Url)?;
-        let refused = guard.check_written(url).err();
+        let blocked = guard.check_written(url).err();
         let proxy = guard.beyond.proxy(url);
         let connects_to = proxy.and_then(Url::port_or_known_default).unwrap_or(port);
         let (lookup, own) = (lookup.clone(), guard.clone());
         let resolver =
             GuardedResolver { lookup: lookup.clone(), guard: own.clone(), port: connects_to };
         let resolver = Arc::new(resolver);
-        let behind =
+        let proxied =
             proxy.map(|_| ProxiedService { host: host.to_owned(), port, guard: own, lookup });
         let proxy = proxy.map(|url| Proxy::all(url.clone())).transpose();
         let proxy = proxy.map_err(|error| ServiceError::Client(error.without_url()))?;
@@ -116,44 +109,44 @@ impl Service {
                 .pool_max_idle_per_host(4)
         })
         .map_err(|error| ServiceError::Client(error.without_url()))?;
-        Ok(Self { refused, client, behind })
+        Ok(Self { blocked, client, proxied })
     }
 
-    /// Whether a proxy would lead to where nobody may be sent, as far as that is known here.
-    async fn refused_behind(&self) -> Option<BlockedAddress> {
-        let ProxiedService { host, port, guard, lookup } = self.behind.as_ref()?;
+    /// Whether the proxy would connect to a blocked address, as far as we can resolve the name here.
+    async fn blocked_behind_proxy(&self) -> Option<BlockedAddress> {
+        let ProxiedService { host, port, guard, lookup } = self.proxied.as_ref()?;
         let addresses = guard.addresses(lookup, host, *port);
         match tokio::time::timeout(LOOKUP_TIMEOUT, addresses).await {
-            Ok(Err(ConnectError::Refused(refused))) => Some(refused),
+            Ok(Err(ConnectError::Refused(blocked))) => Some(blocked),
             _ => None,
         }
     }
 
-    /// To be filled in, for [`Self::exchange`].
+    /// Starts a request for [`Self::exchange`].
     pub(super) fn request(&self, method: Method, url: Url) -> RequestBuilder {
         self.client.request(method, url)
     }
 
-    /// The answer, or how the exchange broke.
+    /// The response, or the outcome of a failed exchange.
     pub(super) async fn exchange(&self, request: RequestBuilder) -> Result<Reply, Outcome> {
-        if let Some(refused) = self.refused {
-            return Err(forbidden(&refused));
+        if let Some(blocked) = self.blocked {
+            return Err(forbidden(&blocked));
         }
-        if let Some(refused) = self.refused_behind().await {
-            return Err(forbidden(&refused));
+        if let Some(blocked) = self.blocked_behind_proxy().await {
+            return Err(forbidden(&blocked));
         }
-        let mut reply = request.send().await.map_err(judge_error)?;
+        let mut reply = request.send().await.map_err(classify_error)?;
         let (status, headers) = (reply.status(), reply.headers().clone());
         match read(&mut reply).await {
             Ok(body) => Ok(Reply { status, headers, body }),
-            // The status line is there: an error stays one, a success is not certain.
+            // The body broke off. An error status still counts, but a success is uncertain.
             Err(_) if !status.is_success() => Err(classify(status, &headers, b"")),
-            Err(error) => Err(judge_error(error)),
+            Err(error) => Err(classify_error(error)),
         }
     }
 }
 
-/// The beginning of the answer.
+/// Reads up to [`MAX_REPLY_BYTES`] of the body.
 async fn read(reply: &mut Response) -> Result<Vec<u8>, reqwest::Error> {
     let mut body = Vec::new();
     while let Some(chunk) = reply.chunk().await? {

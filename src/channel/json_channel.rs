@@ -1,5 +1,5 @@
-//! Services that take a message as JSON in one call, and say in the answer what became of it; some want a
-//! token for it, which is had first. What differs between them is a [`Dialect`].
+//! Sends to services that take a message as JSON in one request and report the result in the response. Some need
+//! an access token first. What differs between them is a [`Dialect`].
 
 use super::{
     Channel,
@@ -22,12 +22,11 @@ use watchkeep_base::redact::Secret;
 
 /// A message waits no longer for its picture, nor its receipt. Tests are about what is sent.
 const PICTURE: Duration = Duration::from_secs(if cfg!(test) { 60 } else { 2 });
-/// The first wait before it is asked what became of a message; each further one is twice as long.
-const SOON: Duration = Duration::from_millis(500);
-/// But none longer than this.
-const LATER: Duration = Duration::from_secs(4);
+/// The delay before the first status poll. It doubles with each poll.
+const FIRST_POLL_DELAY: Duration = Duration::from_millis(500);
+const MAX_POLL_DELAY: Duration = Duration::from_secs(4);
 
-/// A channel over a service that is spoken to so.
+/// A channel to a service that is described by a [`Dialect`].
 pub(super) struct JsonChannel {
     dialect: Box<dyn Dialect>,
     caller: Caller,
@@ -42,7 +41,7 @@ impl JsonChannel {
     async fn deliver(&self, message: &Message, secrets: &mut OpenSecrets) -> Outcome {
         let mut token = match self.sign_in(secrets, None).await {
             Ok(token) => token,
-            Err(ended) => return ended,
+            Err(result) => return result,
         };
         let picture = self.upload(message, secrets).await;
         let product = self.caller.product();
@@ -51,129 +50,129 @@ impl JsonChannel {
         loop {
             let (message, options) = (&*sending.message, &sending.options);
             let call = match &message.data.changes {
-                Some(named) => self.dialect.change(named, message, options, secrets),
+                Some(message_id) => self.dialect.change(message_id, message, options, secrets),
                 None => self.dialect.call(message, options, secrets),
             };
             let call = match call {
                 Ok(call) => call,
-                Err(why) => return unusable(why),
+                Err(reason) => return unusable(reason),
             };
             let reply = match self.caller.call(call).await {
                 Ok(reply) => reply,
-                Err(broken) => return broken,
+                Err(failure) => return failure,
             };
             let result = self.classify(&reply);
-            let again = match &result {
+            let retry = match &result {
                 SendResult::Moved(to, refusal) => sending.redirect(to, refusal),
-                // Once: what is refused with a new token is refused for something else.
+                // Only once: if a fresh token is rejected too, expiry is not the reason.
                 SendResult::Expired(_) => match token.take() {
                     None => false,
                     refused => match self.sign_in(secrets, refused).await {
                         Ok(_) => true,
-                        Err(ended) => return ended,
+                        Err(failure) => return failure,
                     },
                 },
                 result => sending.reduce(result, self.dialect.has_variables()),
             };
-            if !again {
-                let ended = answered(&reply, result.outcome());
-                let named = self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
-                let ended = Outcome { message: named, ..ended };
-                let ended = self.track(&sending.message, &reply, ended, secrets).await;
-                return sending.annotate(ended);
+            if !retry {
+                let sent = with_http_status(&reply, result.outcome());
+                let message_id = self.dialect.message_id(&reply).filter(|_| sent.class.is_success());
+                let sent = Outcome { message: message_id, ..sent };
+                let sent = self.track(&sending.message, &reply, sent, secrets).await;
+                return sending.annotate(sent);
             }
         }
     }
 
     fn classify(&self, reply: &Reply) -> SendResult {
         let Some(result) = self.dialect.classify(reply) else {
-            return SendResult::Ended(foreign(self.dialect.service(), reply));
+            return SendResult::Ended(classify_foreign(self.dialect.service(), reply));
         };
         temporary_by_status(reply, &result.clone().outcome()).map_or(result, SendResult::Ended)
     }
 
-    /// The message has arrived whatever becomes of this, so a failure is only noted.
-    async fn follow_up(&self, message: &Message, told: Outcome, secrets: &OpenSecrets) -> Outcome {
+    /// The message has already arrived, so a failure here is only noted in the reason.
+    async fn follow_up(&self, message: &Message, result: Outcome, secrets: &OpenSecrets) -> Outcome {
         let followed = match self.dialect.follow_up(message, secrets) {
-            Ok(None) => return told,
+            Ok(None) => return result,
             Ok(Some(call)) => match self.caller.call(call).await {
                 Ok(reply) => self.classify(&reply).outcome(),
-                Err(broken) => broken,
+                Err(failure) => failure,
             },
-            Err(why) => unusable(why),
+            Err(reason) => unusable(reason),
         };
         if followed.class.is_success() {
-            return told;
+            return result;
         }
-        let reason = format!("{}; the next request failed: {}", told.reason, followed.reason);
-        Outcome { reason, ..told }
+        let reason = format!("{}; the next request failed: {}", result.reason, followed.reason);
+        Outcome { reason, ..result }
     }
 
-    /// Leaves the picture with the service, if it has to be there before the message.
+    /// Uploads the picture, if the service needs it before the message.
     async fn upload(&self, message: &Message, secrets: &OpenSecrets) -> Option<String> {
         let call = self.dialect.upload(message.picture()?, secrets)?;
         let reply = timeout(PICTURE, self.caller.call(call)).await.ok()?.ok()?;
         self.dialect.picture_id(&reply)
     }
 
-    /// Sends the picture after the message, which is there whatever becomes of that.
-    async fn add_picture(&self, message: &Message, named: &str, secrets: &OpenSecrets) {
+    /// Sends the picture after the message. A failure is ignored, since the message has arrived.
+    async fn add_picture(&self, message: &Message, message_id: &str, secrets: &OpenSecrets) {
         let Some(picture) = message.picture() else { return };
-        let shown = async {
-            let mut so_far = Vec::new();
-            while let Some(call) = self.dialect.add_picture(picture, named, &so_far, secrets) {
+        let send_all = async {
+            let mut replies = Vec::new();
+            while let Some(call) = self.dialect.add_picture(picture, message_id, &replies, secrets) {
                 let Ok(reply) = self.caller.call(call).await else { return };
-                so_far.push(reply);
+                replies.push(reply);
             }
         };
-        let _ = timeout(PICTURE, shown).await;
+        let _ = timeout(PICTURE, send_all).await;
     }
 
-    /// What became of a message, with its number there. If it was only queued, and more cannot be known in time,
-    /// it counts as on its way: sending it again would tell people twice.
+    /// Polls for the final outcome of a queued message, and adds its tracking ID. If the outcome is not known in
+    /// time, the message counts as accepted: sending it again could notify people twice.
     async fn track(
         &self,
         message: &Message,
         queued: &Reply,
-        ended: Outcome,
+        result: Outcome,
         secrets: &OpenSecrets,
     ) -> Outcome {
-        if !ended.class.is_success() {
-            return ended;
+        if !result.class.is_success() {
+            return result;
         }
         let tracked_for = self.dialect.tracked_for();
-        let known = match ended.class == Class::Accepted && !tracked_for.is_zero() {
+        let known = match result.class == Class::Accepted && !tracked_for.is_zero() {
             true => timeout(tracked_for, self.final_status(message, queued, secrets)).await,
             false => Ok(None),
         };
-        let ended = known.ok().flatten().unwrap_or(ended);
-        match self.dialect.number(queued) {
-            Some(number) => numbered(ended, &number),
-            None => ended,
+        let result = known.ok().flatten().unwrap_or(result);
+        match self.dialect.tracking_id(queued) {
+            Some(tracking_id) => with_tracking_id(result, &tracking_id),
+            None => result,
         }
     }
 
-    /// Asks until it is known; `None` where nobody can be asked.
+    /// Polls until the outcome is known; `None` if the service cannot be polled.
     async fn final_status(
         &self,
         message: &Message,
         queued: &Reply,
         secrets: &OpenSecrets,
     ) -> Option<Outcome> {
-        let mut wait = SOON;
+        let mut wait = FIRST_POLL_DELAY;
         loop {
-            let call = self.dialect.ask_status(message, queued, secrets)?;
+            let call = self.dialect.status_request(message, queued, secrets)?;
             tokio::time::sleep(wait).await;
-            wait = (wait * 2).min(LATER);
+            wait = (wait * 2).min(MAX_POLL_DELAY);
             let Ok(reply) = self.caller.call(call).await else { continue };
             if let Some(known) = self.dialect.status(message, queued, &reply) {
-                return Some(answered(&reply, known));
+                return Some(with_http_status(&reply, known));
             }
         }
     }
 
-    /// Has a token among the secrets, where the service gives any, and says which one it is. The one
-    /// that was `refused` is not taken again.
+    /// Puts an access token into `secrets` if the service issues them, and returns its generation. The generation
+    /// `refused` is not reused.
     async fn sign_in(
         &self,
         secrets: &mut OpenSecrets,
@@ -182,89 +181,89 @@ impl JsonChannel {
         let Some(usual) = self.dialect.sign_in(secrets, false).map_err(unusable)? else {
             return Ok(None);
         };
-        let asked = Secret::new(format!("{} {}", usual.url, usual.body));
+        let cache_key = Secret::new(format!("{} {}", usual.url, usual.body));
         let call = match refused {
             Some(_) => self.dialect.sign_in(secrets, true).map_err(unusable)?.unwrap_or(usual),
             None => usual,
         };
-        let pass = self.tokens.get(asked, refused, self.ask(call)).await?;
-        secrets.set_token(pass.token);
-        Ok(Some(pass.n))
+        let access = self.tokens.get(cache_key, refused, self.request_token(call)).await?;
+        secrets.set_token(access.token);
+        Ok(Some(access.generation))
     }
 
-    async fn ask(&self, call: Call) -> Result<TokenGrant, Outcome> {
+    async fn request_token(&self, call: Call) -> Result<TokenGrant, Outcome> {
         let reply = self.caller.call(call).await.map_err(nothing_sent)?;
-        match self.dialect.granted(&reply) {
-            Some(given) => given.map_err(|refused| {
-                answered(&reply, temporary_by_status(&reply, &refused).unwrap_or(refused))
+        match self.dialect.parse_token(&reply) {
+            Some(grant) => grant.map_err(|refused| {
+                with_http_status(&reply, temporary_by_status(&reply, &refused).unwrap_or(refused))
             }),
-            None => Err(nothing_sent(foreign(self.dialect.service(), &reply))),
+            None => Err(nothing_sent(classify_foreign(self.dialect.service(), &reply))),
         }
     }
 }
 
-/// Signing in went wrong: what is uncertain of a message is not here.
-fn nothing_sent(broken: Outcome) -> Outcome {
-    match (broken.class, broken.cause) {
+/// Signing in failed, so the message was certainly not sent: turns `Unknown` into `Retry`.
+fn nothing_sent(failure: Outcome) -> Outcome {
+    match (failure.class, failure.cause) {
         (Class::Unknown, Some(Cause::NoAnswer)) => {
             Outcome::with_cause(Class::Retry, Cause::Busy, "no response when signing in")
         }
-        (Class::Unknown, _) => Outcome { class: Class::Retry, ..broken },
-        _ => broken,
+        (Class::Unknown, _) => Outcome { class: Class::Retry, ..failure },
+        _ => failure,
     }
 }
 
-fn answered(reply: &Reply, ended: Outcome) -> Outcome {
-    Outcome { status: Some(reply.status.as_u16()), ..ended }
+fn with_http_status(reply: &Reply, result: Outcome) -> Outcome {
+    Outcome { status: Some(reply.status.as_u16()), ..result }
 }
 
-/// With what the service calls the message.
-fn numbered(ended: Outcome, number: &str) -> Outcome {
-    match ended.cause {
-        Some(_) if !ended.class.is_success() => {
-            let said = format!("{}, {number}", ended.said);
-            ended.in_words(said)
+/// Adds the service's ID of the message to the reason.
+fn with_tracking_id(result: Outcome, tracking_id: &str) -> Outcome {
+    match result.cause {
+        Some(_) if !result.class.is_success() => {
+            let detail = format!("{}, {tracking_id}", result.detail);
+            result.with_detail(detail)
         }
-        _ => Outcome { reason: format!("{} ({number})", ended.reason), ..ended },
+        _ => Outcome { reason: format!("{} ({tracking_id})", result.reason), ..result },
     }
 }
 
-/// An answer that is not the service's.
-fn foreign(service: &str, reply: &Reply) -> Outcome {
+/// Classifies a response that is not in the service's format.
+fn classify_foreign(service: &str, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
-        let judged = classify(reply.status, &reply.headers, &reply.body);
-        return match judged.cause {
+        let classified = classify(reply.status, &reply.headers, &reply.body);
+        return match classified.cause {
             // A firewall's 403 or a gateway's 404 says nothing about the channel's settings.
             Some(Cause::Refused | Cause::Credentials | Cause::Gone) => {
-                Outcome::unrecognized(judged.said)
+                Outcome::unrecognized(classified.detail)
             }
-            _ => judged,
+            _ => classified,
         };
     }
-    let what = format!(
+    let reason = format!(
         "the response is not from {service}: a proxy or sign-in page may have intercepted the message"
     );
     let status = format!("HTTP {}", reply.status.as_u16());
-    answered(reply, outcome(Class::Unknown, what).because(Cause::Foreign, status))
+    with_http_status(reply, outcome(Class::Unknown, reason).because(Cause::Foreign, status))
 }
 
 impl Channel for JsonChannel {
     fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome> {
         Box::pin(async move {
-            if let Some(why) = self.dialect.reason_to_skip(message) {
-                return outcome(Class::Delivered, why);
+            if let Some(reason) = self.dialect.reason_to_skip(message) {
+                return outcome(Class::Delivered, reason);
             }
             match self.caller.open(&self.dialect.secrets()) {
                 Ok(mut secrets) => {
-                    let mut told = self.deliver(message, &mut secrets).await;
-                    if told.class.is_success() {
-                        let named = told.message.as_deref().unwrap_or_default();
-                        self.add_picture(message, named, &secrets).await;
-                        told = self.follow_up(message, told, &secrets).await;
+                    let mut result = self.deliver(message, &mut secrets).await;
+                    if result.class.is_success() {
+                        let message_id = result.message.as_deref().unwrap_or_default();
+                        self.add_picture(message, message_id, &secrets).await;
+                        result = self.follow_up(message, result, &secrets).await;
                     }
-                    secrets.scrub(told)
+                    secrets.scrub(result)
                 }
-                Err(why) => unusable(why),
+                Err(reason) => unusable(reason),
             }
         })
     }

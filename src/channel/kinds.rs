@@ -1,4 +1,4 @@
-//! What a channel has by its kind alone: the compiler asks here for whatever kind is new.
+//! Everything that depends only on a channel's kind. The matches are exhaustive, so a new kind must be added here.
 
 use super::{
     Channel, ChannelDeps, aliyun_sms, bark, caller::Caller, dingtalk_app, dingtalk_robot, discord,
@@ -13,7 +13,7 @@ use watchkeep_model::spec::{self, ChannelKind};
 /// Microsoft 365 takes 30 mails a minute; QQ publishes no figure, and throttles earlier.
 const MAIL: RateLimit = RateLimit { per_minute: 20, gap_ms: 0, alerts_at_once: MAX_ITEMS };
 
-/// Whether each message over a `spec.type` costs money.
+/// Whether each message over a channel of this `spec.type` costs money.
 #[must_use]
 pub fn is_paid(kind: &str) -> bool {
     use ChannelKind::{AliyunSms, AliyunVoice, TencentSms, TencentVoice, TwilioSms, TwilioVoice};
@@ -23,14 +23,13 @@ pub fn is_paid(kind: &str) -> bool {
     )
 }
 
-/// Whether a message over a `spec.type` wakes people, whatever its severity.
+/// Whether a message over a channel of this `spec.type` wakes people, whatever its severity.
 #[must_use]
 pub fn pages(kind: &str) -> bool {
     is_paid(kind) || ChannelKind::of(kind) == Some(ChannelKind::Pagerduty)
 }
 
-/// How fast the service of a `spec.type` may be sent messages; `None` = as fast as it answers, and
-/// as much at once as there is.
+/// The rate limit of a `spec.type`; `None` if neither the rate nor the alerts per message are limited.
 #[must_use]
 pub fn rate_limit(kind: &str) -> Option<RateLimit> {
     match ChannelKind::of(kind)? {
@@ -61,8 +60,7 @@ pub fn rate_limit(kind: &str) -> Option<RateLimit> {
     }
 }
 
-/// Whether people are sent a line over the channels of a `spec.type` when somebody takes an alert that they
-/// were told of.
+/// Whether channels of this `spec.type` get a short update when an alert that they announced is acknowledged.
 #[must_use]
 pub fn takes_updates(kind: &str) -> bool {
     let Some(kind) = ChannelKind::of(kind) else { return false };
@@ -77,14 +75,14 @@ pub fn takes_updates(kind: &str) -> bool {
         | ChannelKind::Ntfy
         | ChannelKind::Gotify
         | ChannelKind::Bark => true,
-        // There the message itself says it.
+        // These show it in the original message.
         ChannelKind::Telegram
         | ChannelKind::Discord
         | ChannelKind::FeishuApp
         | ChannelKind::Pagerduty => false,
-        // Programs ask the API.
+        // Programs can query the API.
         ChannelKind::Webhook | ChannelKind::Syslog | ChannelKind::Exec => false,
-        // Each message costs money, or one of the few that somebody is sent in a day.
+        // Each message costs money, or counts against a small daily quota.
         ChannelKind::DingtalkApp
         | ChannelKind::Wechat
         | ChannelKind::AliyunSms
@@ -99,21 +97,21 @@ pub fn takes_updates(kind: &str) -> bool {
 /// The channel that these settings describe. The error is for people.
 pub(super) fn open(
     settings: spec::Channel,
-    means: ChannelDeps<'_>,
+    deps: ChannelDeps<'_>,
     outside: &Outside,
 ) -> Result<Arc<dyn Channel>, String> {
     let Outside { programs, product, .. } = outside;
-    let caller = Caller::new(means, settings.common().timeout_seconds).called(product.clone());
+    let caller = Caller::new(deps, settings.common().timeout_seconds).with_product_name(product.clone());
     Ok(match settings {
         spec::Channel::Webhook(webhook) => {
-            let opened = webhook::Webhook::new(&webhook, means);
+            let opened = webhook::Webhook::new(&webhook, deps);
             Arc::new(opened.map_err(|error| error.to_string())?)
         }
         spec::Channel::Mail(mail) => {
-            let opened = mail::Mail::new(mail, means).map_err(|error| error.to_string())?;
-            Arc::new(opened.called(product.as_deref()))
+            let opened = mail::Mail::new(mail, deps).map_err(|error| error.to_string())?;
+            Arc::new(opened.with_product_name(product.as_deref()))
         }
-        spec::Channel::Syslog(syslog) => Arc::new(syslog::Syslog::new(&syslog, means)?),
+        spec::Channel::Syslog(syslog) => Arc::new(syslog::Syslog::new(&syslog, deps)?),
         spec::Channel::Exec(exec) => Arc::new(exec::Exec::new(exec, programs.clone())),
         spec::Channel::DingtalkRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
         spec::Channel::WecomRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),

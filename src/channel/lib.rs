@@ -1,4 +1,4 @@
-//! Ways to reach somebody: one folder a kind, beside what several share.
+//! Notification channels: a folder for each kind, and these shared modules.
 //!
 //! | shared | what |
 //! | --- | --- |
@@ -7,22 +7,22 @@
 //! | `kinds` | what depends on a channel's kind alone: its rate limit, how it is opened |
 //! | `account` | which channels share a rate limit |
 //! | `registry` | the channels of the cluster, ready to send |
-//! | `headline`, `order`, `draft`, `words`, `times`, `measured` | what a message says, in each language |
-//! | `text` | fits that into the room that a chat gives |
-//! | `links` | where it leads, and what can be a button |
-//! | `script`, `markup` | how a service reads what is written |
+//! | `headline`, `order`, `draft`, `words`, `times`, `measured` | the wording of a message, in each language |
+//! | `text` | fits a message to the size limit of a chat |
+//! | `links` | the links and buttons of a message |
+//! | `text_format`, `markup` | a service's escaping, size counting and markup |
 //! | `json_channel`, `dialect` | services that take JSON in one request |
 //! | `reduce` | sends a message again without a part that was refused |
-//! | `token` | what is had for a secret, where calls do not show the secret itself |
-//! | `template` | what stands in the variables of an approved template |
+//! | `token` | caches access tokens |
+//! | `template` | the variables of templates that a vendor has approved |
 //! | `phone`, `aliyun`, `tencent`, `twilio` | what text messages and calls share |
 //! | `feishu_card`, `feishu_response`, `dingtalk_markdown` | what robots and applications of Feishu and DingTalk share |
-//! | `callback` | what services say back: a button was pressed |
+//! | `callback` | requests from services, such as a button press |
 //! | `caller`, `http`, `form_data` | calls with secrets, behind the guard of outgoing addresses |
-//! | `crypt` | texts that services encrypt |
-//! | `reply`, `refusal` | what an answer means that no service has words for |
+//! | `crypt` | AES for encrypted callbacks and messages |
+//! | `reply`, `refusal` | classifies responses that have no service-specific meaning |
 //!
-//! How a kind is added is said in the manual, `assets/manual/channel.md`.
+//! The manual explains how to add a kind: `assets/manual/channel.md`.
 
 mod account;
 pub mod alert;
@@ -66,7 +66,6 @@ mod reduce;
 mod refusal;
 mod registry;
 mod reply;
-mod script;
 mod slack;
 mod syslog;
 mod teams;
@@ -78,6 +77,7 @@ mod tencent_voice;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
 mod text;
+mod text_format;
 mod times;
 mod token;
 mod twilio;
@@ -100,13 +100,13 @@ use jiff::tz::TimeZone;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{UnixMs, language::Language};
 
-/// One configured way to reach somebody.
+/// A configured notification channel.
 pub trait Channel: Send + Sync {
-    /// Sends once. Ends by itself within the channel's time limit, whatever the other side does.
+    /// Makes one attempt. Always returns within the channel's timeout.
     fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome>;
 }
 
-/// What channels need of their surroundings.
+/// What channels need from the node.
 #[derive(Clone, Copy)]
 pub struct ChannelDeps<'a> {
     pub guard: &'a Guard,
@@ -114,10 +114,10 @@ pub struct ChannelDeps<'a> {
     pub secrets: &'a SecretValue,
 }
 
-/// A time as messages name it, to the minute and with its zone.
+/// Formats a time as messages do: to the minute, with its zone.
 #[must_use]
-pub fn format_time(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
-    times::minute(at, language, place)
+pub fn format_time(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> String {
+    times::minute(at, language, time_zone)
 }
 
 #[cfg(test)]

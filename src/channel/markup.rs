@@ -1,82 +1,81 @@
-//! How a service has a message written that is one text, line by line.
+//! Renders a message as a single text in a service's markup.
 
 use super::{
     links::Link,
-    script::Script,
     text::{AlertText, MessageText},
+    text_format::TextFormat,
 };
 
-/// What a service's markup is made of.
+/// The elements of a service's markup.
 #[derive(Clone, Copy)]
 pub(super) struct Markup {
-    /// How labels of links are written.
-    pub(super) script: Script,
+    /// Escapes the labels of links.
+    pub(super) text_format: TextFormat,
     /// Makes a name stand out.
     pub(super) strong: fn(&str) -> String,
-    /// Begins each text of an alert.
+    /// The prefix of each text of an alert.
     pub(super) quote: &'static str,
-    /// A link with this label, ready for the markup, and this address.
+    /// Renders a link from an escaped label and a URL.
     pub(super) link: fn(&str, &str) -> String,
-    /// Between two links.
-    pub(super) between: &'static str,
+    pub(super) link_separator: &'static str,
 }
 
 impl Markup {
-    /// For where no markup is read: each address stands in a line of its own.
-    pub(super) const fn none(script: Script) -> Self {
+    /// For services without markup: each link is on a line of its own.
+    pub(super) const fn none(text_format: TextFormat) -> Self {
         Self {
-            script,
+            text_format,
             strong: str::to_owned,
             quote: "",
             link: |label, url| format!("{label}: {url}"),
-            between: "\n",
+            link_separator: "\n",
         }
     }
 
-    /// `None` where there are none.
+    /// `None` if there are no links.
     pub(super) fn links(&self, links: &[Link]) -> Option<String> {
-        let link = |link: &Link| (self.link)(&self.script.whole(&link.label), &link.url);
+        let link = |link: &Link| (self.link)(&self.text_format.whole(&link.label), &link.url);
         let links: Vec<String> = links.iter().map(link).collect();
-        (!links.is_empty()).then(|| links.join(self.between))
+        (!links.is_empty()).then(|| links.join(self.link_separator))
     }
 
-    /// All but the headline; an empty line comes before each alert that stands apart under its name.
-    pub(super) fn lines(&self, said: &AlertText) -> Vec<String> {
-        let mut lines: Vec<String> = said.escalation.iter().cloned().collect();
-        for alert in &said.alerts {
-            if said.apart && !alert.name.is_empty() {
+    /// Everything but the headline. A blank line precedes each named alert that has its own paragraph.
+    pub(super) fn lines(&self, content: &MessageText) -> Vec<String> {
+        let mut lines: Vec<String> = content.escalation.iter().cloned().collect();
+        for alert in &content.alerts {
+            if content.has_paragraphs && !alert.name.is_empty() {
                 lines.push(String::new());
             }
             lines.push(self.first_line(alert));
             lines.extend(alert.texts.iter().map(|text| format!("{}{text}", self.quote)));
             lines.extend(self.links(&alert.links));
         }
-        if !said.apart {
-            lines.extend(self.links(&said.links));
+        if !content.has_paragraphs {
+            lines.extend(self.links(&content.links));
         }
-        lines.extend(said.notes.iter().cloned());
+        lines.extend(content.notes.iter().cloned());
         lines
     }
 
     /// Name and state.
-    pub(super) fn first_line(&self, alert: &MessageText) -> String {
+    pub(super) fn first_line(&self, alert: &AlertText) -> String {
         match alert.name.as_str() {
             "" => alert.about.clone(),
             name => format!("{} {}", (self.strong)(name), alert.about),
         }
     }
 
-    /// All of it, for below a title: what that says is not said again.
-    pub(super) fn below_title(&self, said: &AlertText) -> String {
-        match said.headline == said.title {
-            true => self.lines(said).join("\n").trim_start().to_owned(),
-            false => self.text(said),
+    /// The body to go below a title. Omits the headline if it equals the title.
+    pub(super) fn below_title(&self, content: &MessageText) -> String {
+        match content.headline == content.title {
+            true => self.lines(content).join("\n").trim_start().to_owned(),
+            false => self.text(content),
         }
     }
 
-    /// All of it, the headline made to stand out.
-    pub(super) fn text(&self, said: &AlertText) -> String {
-        let lines = [(self.strong)(&said.headline)].into_iter().chain(self.lines(said));
+    /// The whole message, with the headline in bold.
+    pub(super) fn text(&self, content: &MessageText) -> String {
+        let lines = [(self.strong)(&content.headline)].into_iter().chain(self.lines(content));
         lines.collect::<Vec<_>>().join("\n")
     }
 }

@@ -1,6 +1,5 @@
-//! The value of an alert against its threshold. Alertmanager tells neither: the value is in the annotation
-//! `value` where the rule writes one, the threshold in `threshold` or in the expression that the alert
-//! links to.
+//! The value of an alert and its threshold. Alertmanager sends neither: the value comes from the annotation
+//! `value`, the threshold from the annotation `threshold` or from the expression in the generator URL.
 
 use super::words;
 use crate::message::{AlertView, expression};
@@ -17,22 +16,22 @@ pub(super) fn measured(alert: &AlertView, language: Language) -> Option<String> 
     let threshold = match text("threshold").filter(|text| !text.is_empty()) {
         Some(threshold) => rounded(threshold),
         // An expression compares plain numbers: `95%` would stand beside `0.9`.
-        None if value.parse::<f64>().is_ok() => compared(&alert.generator_url)?,
+        None if value.parse::<f64>().is_ok() => threshold_from_url(&alert.generator_url)?,
         None => return None,
     };
     Some(words::measured(language, &rounded(value), &threshold))
 }
 
 /// `> 0.9`
-fn compared(generator_url: &str) -> Option<String> {
+fn threshold_from_url(generator_url: &str) -> Option<String> {
     let expression = expression(generator_url)?;
-    // Of a size that can be taken apart: anybody may send alerts.
+    // Check that the expression is small enough to parse: alerts are untrusted input.
     promql::find(&expression).ok()?;
     let Threshold { op, value } = split(&expression).threshold?;
     Some(format!("{} {value}", op.as_str()))
 }
 
-/// Prometheus writes all digits of a number: six tell enough.
+/// Rounds to six significant digits; Prometheus writes all of them.
 fn rounded(text: &str) -> String {
     let number = text.parse::<f64>().ok().filter(|number| number.is_finite());
     let short = number.and_then(|number| format!("{number:.5e}").parse::<f64>().ok());
@@ -44,7 +43,7 @@ mod tests {
     use super::*;
     use crate::testing::messages::alert;
 
-    fn said(annotations: &[(&str, &str)], url: &str) -> Option<String> {
+    fn measured_with(annotations: &[(&str, &str)], url: &str) -> Option<String> {
         let mut alert = alert("DiskFull", "critical");
         let own = |(name, text): &(&str, &str)| ((*name).to_owned(), (*text).to_owned());
         alert.annotations = annotations.iter().map(own).collect();
@@ -53,16 +52,16 @@ mod tests {
     }
 
     #[test]
-    fn a_value_stands_against_what_the_rule_compares_it_with() {
+    fn the_value_is_shown_with_the_threshold_of_the_rule() {
         let url = "https://10.0.0.1:8420/prometheus/graph?g0.expr=used+%2F+size+%3E+0.9&g0.tab=1";
         let value = ("value", "0.9523809523809523");
-        assert_eq!(said(&[value], url).unwrap(), "value 0.952381, threshold > 0.9");
+        assert_eq!(measured_with(&[value], url).unwrap(), "value 0.952381, threshold > 0.9");
         let both = [("value", "95%"), ("threshold", "90%")];
-        assert_eq!(said(&both, "").unwrap(), "value 95%, threshold 90%");
+        assert_eq!(measured_with(&both, "").unwrap(), "value 95%, threshold 90%");
     }
 
     #[test]
-    fn one_of_them_alone_says_nothing() {
+    fn nothing_is_shown_without_both_value_and_threshold() {
         let url = "http://node/graph?g0.expr=up+%3D%3D+0";
         let cases: [(&[(&str, &str)], &str); 7] = [
             (&[], url),
@@ -74,7 +73,7 @@ mod tests {
             (&[("value", "1")], "http://node/graph?g0.expr=up+%3E"),
         ];
         for (annotations, url) in cases {
-            assert_eq!(said(annotations, url), None, "{annotations:?} {url}");
+            assert_eq!(measured_with(annotations, url), None, "{annotations:?} {url}");
         }
     }
 }

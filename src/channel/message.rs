@@ -1,4 +1,4 @@
-//! What a notification says, as of the attempt that sends it.
+//! The content of a notification at the time of the attempt that sends it.
 
 use super::alert::{Fingerprint, Status};
 use bytes::Bytes;
@@ -10,12 +10,11 @@ use watchkeep_model::{UnixMs, firing::EndReason, label::Labels};
 /// The JSON body of the generic webhook, in the shape Standard Webhooks suggests.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Message {
-    /// `alert.firing`, `alert.resolved`, `alert.test`, or `message` where there is no alert in it.
+    /// `alert.firing`, `alert.resolved`, `alert.test`, or `message` if it contains no alert.
     #[serde(rename = "type")]
     pub kind: &'static str,
     /// When the alerts came in.
     pub timestamp: UnixMs,
-    /// The notification.
     pub data: Notification,
 }
 
@@ -26,14 +25,14 @@ pub struct Notification {
     pub id: String,
     /// Name of the cluster.
     pub cluster: String,
-    /// Who is told.
+    /// Name of the receiver.
     pub receiver: String,
-    /// Over what.
+    /// Name of the channel.
     pub channel: String,
     /// `firing` if any alert fires, else `resolved`.
     pub status: Status,
-    /// Why it is sent: new, a repeat, or over. A `firing` one with status `resolved` tells both
-    /// at once: the alert was over before it could be delivered.
+    /// Why it is sent: new, a repeat, or resolved. `firing` with status `resolved` means that the alert ended
+    /// before it could be delivered.
     pub about: NotificationKind,
     /// Labels of Alertmanager's group.
     pub group_labels: Labels,
@@ -41,22 +40,22 @@ pub struct Notification {
     pub local: bool,
     /// Further notifications merged into this one.
     pub merged: u32,
-    /// Alerts that had no room here.
+    /// The number of alerts that did not fit.
     pub omitted: u64,
     /// Alerts that Alertmanager had left out.
     pub truncated_alerts: u64,
-    /// Those that fire first.
+    /// Firing ones first.
     pub alerts: Vec<AlertView>,
-    /// Somebody tries the channel; the alert is made up.
+    /// A test of the channel, with a made-up alert.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub test: bool,
-    /// How often it was tried before.
+    /// The number of earlier attempts.
     #[serde(skip)]
     pub tries: u32,
-    /// Whom of the channel's recipients; for channels that have several.
+    /// The recipient, for channels that have several.
     #[serde(skip)]
     pub to: String,
-    /// The message that it takes the place of, as the service calls it.
+    /// The service's ID of an earlier message that this one replaces.
     #[serde(skip)]
     pub changes: Option<String>,
     /// Set when this is a later step of a policy.
@@ -73,19 +72,17 @@ pub struct Escalation {
     pub waited_ms: u64,
 }
 
-/// One alert as told, with Alertmanager's names.
+/// One alert of a notification, with Alertmanager's field names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AlertView {
     /// Sixteen hex digits.
     pub fingerprint: String,
-    /// From 1: which firing of it.
+    /// Which firing of this alert it is, counted from 1.
     pub episode: u32,
     /// As of this attempt.
     pub status: Status,
-    /// Identity.
     pub labels: Labels,
-    /// Text.
     pub annotations: BTreeMap<String, String>,
     /// RFC 3339.
     pub starts_at: UnixMs,
@@ -96,14 +93,13 @@ pub struct AlertView {
     pub generator_url: String,
     /// Texts were cut.
     pub truncated: bool,
-    /// What was odd about it.
+    /// What was unusual in the input.
     pub flags: Vec<String>,
-    /// What Alertmanager does not say.
     #[serde(flatten)]
-    pub ours: AlertExtras,
+    pub extras: AlertExtras,
 }
 
-/// Part of [`AlertView`]: where it leads, and who has it.
+/// What we add to Alertmanager's fields: links, acknowledgement and display options.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct AlertExtras {
     /// The monitor that it is about.
@@ -112,34 +108,34 @@ pub struct AlertExtras {
     /// Its condition with the threshold that applies: `Disk more than 70% full`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<String>,
-    /// Why it has ended; only of an alert that has.
+    /// Why it ended; `None` while it fires.
     #[serde(rename = "endReason", skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<EndReason>,
     /// It is still open only because its target has no data.
     #[serde(rename = "noData", skip_serializing_if = "std::ops::Not::not")]
     pub no_data: bool,
-    /// To its page in the portal.
+    /// Its page in the portal.
     #[serde(rename = "pageURL", skip_serializing_if = "Option::is_none")]
     pub page_url: Option<String>,
-    /// Asks whether to take it, without signing in; only while it fires and nobody has it.
+    /// A page that acknowledges it without signing in; only while it fires unacknowledged.
     #[serde(rename = "acknowledgeURL", skip_serializing_if = "Option::is_none")]
     pub acknowledge_url: Option<String>,
-    /// Who has it, for people.
+    /// The display name of the user who acknowledged it.
     #[serde(rename = "acknowledgedBy", skip_serializing_if = "Option::is_none")]
     pub acknowledged_by: Option<String>,
-    /// What was last said about this firing, and by whom, for people.
+    /// The latest comment on this firing, with its author, for people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comment: Option<String>,
-    /// It is no alert, but what a program has to say.
+    /// It is not an alert but a message that a program has pushed.
     #[serde(rename = "message", skip_serializing_if = "std::ops::Not::not")]
     pub is_message: bool,
-    /// The graph of what it watches, as PNG; at most one alert of a message has it.
+    /// The graph of its expression, as PNG; at most one alert of a message has one.
     #[serde(skip)]
     pub picture: Option<Bytes>,
-    /// Where its readers are; `None` = who knows.
+    /// The time zone of the recipients, if known.
     #[serde(skip)]
-    pub place: Option<TimeZone>,
-    /// What the receiver's template says of it, for people.
+    pub time_zone: Option<TimeZone>,
+    /// The output of the receiver's template.
     #[serde(skip)]
     pub text: Option<String>,
 }
@@ -148,36 +144,38 @@ pub struct AlertExtras {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AlertMonitor {
     pub id: String,
-    /// What people call it.
+    /// Its display name.
     pub title: String,
 }
 
 impl AlertView {
-    /// Why it has ended, unless that is good news.
+    /// Why it ended, unless it recovered.
     #[must_use]
     pub fn ended_without_recovery(&self) -> Option<EndReason> {
-        self.ours.end_reason.filter(|reason| *reason != EndReason::Recovered)
+        self.extras.end_reason.filter(|reason| *reason != EndReason::Recovered)
     }
 }
 
 impl Message {
-    /// The one that it shows.
+    /// The picture of the message, if any.
     #[must_use]
     pub fn picture(&self) -> Option<&Bytes> {
-        self.data.alerts.iter().find_map(|alert| alert.ours.picture.as_ref())
+        self.data.alerts.iter().find_map(|alert| alert.extras.picture.as_ref())
     }
 
-    /// The same with its times for whoever is there.
+    /// Shows its times in this zone.
     #[must_use]
-    pub fn read_in(mut self, place: &TimeZone) -> Self {
-        self.data.alerts.iter_mut().for_each(|alert| alert.ours.place = Some(place.clone()));
+    pub fn in_time_zone(mut self, time_zone: &TimeZone) -> Self {
+        self.data
+            .alerts
+            .iter_mut()
+            .for_each(|alert| alert.extras.time_zone = Some(time_zone.clone()));
         self
     }
 
-    /// The same in words alone.
     #[must_use]
     pub fn without_picture(mut self) -> Self {
-        self.data.alerts.iter_mut().for_each(|alert| alert.ours.picture = None);
+        self.data.alerts.iter_mut().for_each(|alert| alert.extras.picture = None);
         self
     }
 }
@@ -186,18 +184,17 @@ impl Message {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NotificationKind {
-    /// Alerts began to fire.
+    /// Alerts started firing.
     Firing,
-    /// They still do.
+    /// They are still firing.
     Repeat,
-    /// They do no more.
+    /// They have ended.
     Resolved,
 }
 
 /// One episode of one fingerprint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Item {
-    /// Of which alert.
     pub fingerprint: Fingerprint,
     /// Number of the episode.
     pub episode: u32,
@@ -213,9 +210,9 @@ pub fn expression(generator_url: &str) -> Option<String> {
     Some(expression.into_owned())
 }
 
-/// The links of a program's message, each with its name, which may be empty.
+/// The links of a pushed message, each with its name, which may be empty.
 pub fn pushed_links(annotations: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
     let lines = annotations.get("description").map_or("", String::as_str).lines();
-    // An address has no blank.
+    // A URL has no space, so the last `: ` ends the name.
     lines.map(|line| line.rsplit_once(": ").unwrap_or(("", line)))
 }

@@ -3,19 +3,19 @@
 use super::headline::place;
 use crate::{alert::Severity, message::AlertView};
 
-/// Firing before resolved. Messages of programs keep their order, after the alerts of their severity.
+/// Firing before resolved. Pushed messages keep their order, after the alerts of their severity.
 pub(super) fn sorted(alerts: &[AlertView]) -> Vec<&AlertView> {
     let mut sorted: Vec<&AlertView> = alerts.iter().collect();
     sorted.sort_by_cached_key(|alert| {
         let name = alert.labels.get("alertname").map_or("", String::as_str);
         let summary = alert.annotations.get("summary").map_or("", String::as_str);
         let texts = [name, place(alert).unwrap_or_default(), summary];
-        let texts = (!alert.ours.is_message).then(|| texts.map(natural_key));
+        let texts = (!alert.extras.is_message).then(|| texts.map(natural_key));
         (
             alert.status,
-            alert.ours.end_reason,
+            alert.extras.end_reason,
             Severity::of(&alert.labels),
-            alert.ours.is_message,
+            alert.extras.is_message,
             texts,
         )
     });

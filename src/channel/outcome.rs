@@ -1,4 +1,4 @@
-//! How an attempt ended, and what follows from that.
+//! The outcome of a delivery attempt.
 
 use crate::{alert::cut, cause::Cause};
 use serde::{Deserialize, Serialize};
@@ -8,17 +8,17 @@ use watchkeep_model::wording::Fault;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Class {
-    /// The other side has it.
+    /// The service has delivered it.
     Delivered,
-    /// The other side queued it.
+    /// The service has queued it.
     Accepted,
-    /// Not taken; try again.
+    /// Not accepted; try again.
     Retry,
-    /// Held back by a limit of the other side; does not count against the schedule.
+    /// Rate limited by the service; does not count against the retry schedule.
     Limited,
-    /// Refused for good.
+    /// Rejected permanently.
     Rejected,
-    /// It may have been taken; sent again under the same id.
+    /// It may have been accepted; it is sent again under the same ID.
     Unknown,
 }
 
@@ -46,54 +46,52 @@ impl Class {
         }
     }
 
-    /// The other side has it.
     #[must_use]
     pub const fn is_success(self) -> bool {
         matches!(self, Self::Delivered | Self::Accepted)
     }
 }
 
-/// How an attempt ended, in words.
+/// How an attempt ended, and why.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// What follows from it.
     pub class: Class,
     /// For people: short, without addresses or secrets.
     pub reason: String,
-    /// What it comes down to; none where it was taken, or `reason` alone says it. Level 3.
+    /// `None` on success, or if only `reason` explains the failure. Level 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Cause>,
-    /// The part of `reason` that is the other side's, or the system's: a code and its words. Level 3.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub said: String,
+    /// The part of `reason` that comes from the service or the operating system: a code and its text. Level 3.
+    #[serde(rename = "said", default, skip_serializing_if = "String::is_empty")]
+    pub detail: String,
     /// HTTP or SMTP status, where there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// The other side asked to wait this long, in milliseconds.
+    /// The service asked us to wait this long, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_ms: Option<u64>,
     /// How long the attempt took, in milliseconds.
     #[serde(default)]
     pub took_ms: u64,
-    /// What the service calls the message, where it can be changed there. Level 4.
+    /// The service's ID of the message, if it can be edited there. Level 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
-    /// What is wrong with the channel's own template, where the message went without it. Not kept.
+    /// The error in the channel's own template, if the message was sent without it. Not stored.
     #[serde(skip)]
     pub template: Option<Fault>,
 }
 
-/// Longest text of somebody else that is kept.
-const SAID: usize = 400;
+/// Longest `detail` that is kept, in bytes.
+const MAX_DETAIL: usize = 400;
 
 impl Outcome {
-    /// Without anything but its reason.
+    /// An outcome with only a reason.
     pub fn new(class: Class, reason: impl Into<String>) -> Self {
         Self {
             class,
             reason: reason.into(),
             cause: None,
-            said: String::new(),
+            detail: String::new(),
             status: None,
             wait_ms: None,
             took_ms: 0,
@@ -102,14 +100,14 @@ impl Outcome {
         }
     }
 
-    /// What `cause` means, with the other side's own words.
-    pub fn with_cause(class: Class, cause: Cause, said: impl Into<String>) -> Self {
-        Self::new(class, "").because(cause, said).in_full()
+    /// An outcome whose reason is the text of `cause`, followed by `detail`.
+    pub fn with_cause(class: Class, cause: Cause, detail: impl Into<String>) -> Self {
+        Self::new(class, "").because(cause, detail).with_reason_from_cause()
     }
 
     /// A refusal that is not known to be permanent. No list of a vendor's codes is complete, so it is retried.
-    pub fn unrecognized(said: impl Into<String>) -> Self {
-        Self::with_cause(Class::Retry, Cause::Refused, said)
+    pub fn unrecognized(detail: impl Into<String>) -> Self {
+        Self::with_cause(Class::Retry, Cause::Refused, detail)
     }
 
     /// The service works, and refused this message or could not reach this recipient. That gets a few retries, the
@@ -119,28 +117,28 @@ impl Outcome {
         self.class == Class::Retry && matches!(self.cause, Some(Cause::Refused | Cause::Recipient))
     }
 
-    /// Says what its reason comes down to, and which part of it is somebody else's.
+    /// Sets the cause and the detail, and keeps the reason.
     #[must_use]
-    pub fn because(self, cause: Cause, said: impl Into<String>) -> Self {
-        let mut said = said.into();
-        cut(&mut said, SAID);
-        Self { cause: Some(cause), said, ..self }
+    pub fn because(self, cause: Cause, detail: impl Into<String>) -> Self {
+        let mut detail = detail.into();
+        cut(&mut detail, MAX_DETAIL);
+        Self { cause: Some(cause), detail, ..self }
     }
 
-    /// The same cause in better words of the other side.
+    /// Replaces the detail and rebuilds the reason. Does nothing if there is no cause.
     #[must_use]
-    pub fn in_words(self, said: impl Into<String>) -> Self {
+    pub fn with_detail(self, detail: impl Into<String>) -> Self {
         match self.cause {
-            Some(cause) => self.because(cause, said).in_full(),
+            Some(cause) => self.because(cause, detail).with_reason_from_cause(),
             None => self,
         }
     }
 
-    fn in_full(self) -> Self {
+    fn with_reason_from_cause(self) -> Self {
         let words = self.cause.map_or("", Cause::words);
-        let reason = match self.said.as_str() {
+        let reason = match self.detail.as_str() {
             "" => words.to_owned(),
-            said => format!("{words} ({said})"),
+            detail => format!("{words} ({detail})"),
         };
         Self { reason, ..self }
     }

@@ -1,4 +1,4 @@
-//! Telephones: numbers as services want them (E.164), and how often somebody is called.
+//! Phone numbers in the format that services expect (E.164), and limits on calling people.
 
 use super::template::ALERTS_AT_ONCE;
 use crate::{
@@ -10,36 +10,36 @@ use crate::{
 };
 use watchkeep_model::language::Language;
 
-/// Who was called looks at the alerts: what comes within five minutes is for the next call. Services allow five
-/// calls an hour to the same number, also such as nobody answers.
+/// A person who was called will look at the alerts, so those of the next five minutes wait for the next call.
+/// Services allow five calls an hour to one number, unanswered ones included.
 pub(super) const CALLS: RateLimit =
     RateLimit { per_minute: 1, gap_ms: 300_000, alerts_at_once: ALERTS_AT_ONCE };
 
-/// So often somebody is called who does not answer; who is next is told by the steps of a policy.
-const TRIES: u32 = 3;
+/// How often to call a person who does not answer. Notifying someone else is up to the steps of a policy.
+const MAX_TRIES: u32 = 3;
 
-/// And no earlier than so long after the last call.
-const AGAIN_MS: u64 = 120_000;
+/// The minimum delay before calling again.
+const RETRY_DELAY_MS: u64 = 120_000;
 
-/// What follows from a call that nobody has answered, in the service's words.
-pub(super) fn unanswered(data: &Notification, said: String) -> Outcome {
-    match data.tries + 1 >= TRIES {
-        true => Outcome::with_cause(Class::Rejected, Cause::Recipient, said),
+/// The outcome of an unanswered call. `detail` is the service's description.
+pub(super) fn unanswered(data: &Notification, detail: String) -> Outcome {
+    match data.tries + 1 >= MAX_TRIES {
+        true => Outcome::with_cause(Class::Rejected, Cause::Recipient, detail),
         false => {
-            let told = Outcome::with_cause(Class::Retry, Cause::Recipient, said);
-            Outcome { wait_ms: Some(AGAIN_MS), ..told }
+            let retry = Outcome::with_cause(Class::Retry, Cause::Recipient, detail);
+            Outcome { wait_ms: Some(RETRY_DELAY_MS), ..retry }
         }
     }
 }
 
-/// Why nobody is called: an alert may be over by the time that it is somebody's turn.
-pub(super) fn over(message: &Message, send_resolved: bool) -> Option<&'static str> {
+/// Why no call is made: the alert may have been resolved while the call was waiting.
+pub(super) fn reason_to_skip(message: &Message, send_resolved: bool) -> Option<&'static str> {
     let is_over = message.data.status == Status::Resolved && !send_resolved;
     is_over.then_some("nobody was called: it was over by then")
 }
 
-/// With the country; a number of China may come without.
-pub(super) fn whole(number: &str) -> String {
+/// The number with its country code. Chinese mobile numbers may be given without one.
+pub(super) fn with_country_code(number: &str) -> String {
     match number.strip_prefix('+') {
         Some(_) => number.to_owned(),
         None if is_chinese(number) => format!("+86{number}"),
@@ -47,7 +47,7 @@ pub(super) fn whole(number: &str) -> String {
     }
 }
 
-/// The digits, without the country where that is China.
+/// The digits, without the country code if it is China's.
 pub(super) fn local(number: &str) -> &str {
     let digits = number.trim_start_matches('+');
     digits.strip_prefix("86").filter(|number| is_chinese(number)).unwrap_or(digits)
@@ -58,7 +58,11 @@ pub(super) fn local(number: &str) -> &str {
 pub(super) fn international(number: &str, language: Language) -> String {
     let is_american =
         matches!(number.as_bytes(), [b'1', b'2'..=b'9', _, _, b'2'..=b'9', _, _, _, _, _, _]);
-    if is_american && language != Language::Zh { format!("+{number}") } else { whole(number) }
+    if is_american && language != Language::Zh {
+        format!("+{number}")
+    } else {
+        with_country_code(number)
+    }
 }
 
 /// A mobile number of China, without the country.
@@ -85,14 +89,14 @@ mod tests {
 
     #[test]
     fn a_number_of_north_america_does_not_go_to_china() {
-        for (number, language, wanted) in [
+        for (number, language, expected) in [
             ("12025550123", Language::En, "+12025550123"),
             ("12025550123", Language::Zh, "+12025550123"),
             ("13125550123", Language::En, "+13125550123"),
             ("13125550123", Language::Zh, "+8613125550123"),
             ("13800000000", Language::En, "+8613800000000"),
         ] {
-            assert_eq!(international(number, language), wanted);
+            assert_eq!(international(number, language), expected);
         }
     }
 
@@ -111,7 +115,7 @@ mod tests {
             ("+4930123456", "+4930123456", "4930123456"),
             ("4930123456", "+4930123456", "4930123456"),
         ] {
-            assert_eq!((whole(number).as_str(), local(number)), (with, without));
+            assert_eq!((with_country_code(number).as_str(), local(number)), (with, without));
         }
     }
 }

@@ -1,9 +1,9 @@
-//! Public clients of the services sign as we do, and are heard where a service speaks to us. Only their signing
-//! functions are called; where they cannot be had, the examples in the tests of each channel have to do.
+//! Checks our signatures, and our verification of callbacks, against the services' public client libraries. Only
+//! their signing functions are called. If they cannot be installed, the examples in each channel's tests remain.
 
 use super::{
-    callback::{Call, CallbackEvent, hear},
-    tests::ready,
+    callback::{CallbackEvent, CallbackRequest, parse_callback},
+    tests::open_channel,
 };
 use crate::testing::{
     faulty::{FakeResponse, Faulty},
@@ -17,7 +17,7 @@ use std::{
 };
 use watchkeep_model::{UnixMs, spec};
 
-/// The versions that were tried, and what one of them needs.
+/// The tested versions, and the dependencies of one of them.
 const CLIENTS: [&str; 10] = [
     "DingtalkChatbot==1.5.7",
     "slack_sdk==3.53.0",
@@ -32,8 +32,8 @@ const CLIENTS: [&str; 10] = [
 ];
 const SECRET: &str = "SEC0123456789abcdef";
 const STANDARD: &str = "whsec_d2F0Y2hrZWVwLXRlc3Qtc2lnbmluZy1rZXktMzJieXQ=";
-const PRESSED: &str = "payload=%7B%22type%22%3A%22block_actions%22%7D";
-const CALLED: &str = "https://watchkeep.example/callback/phone?x=1";
+const BUTTON_PAYLOAD: &str = "payload=%7B%22type%22%3A%22block_actions%22%7D";
+const CALLBACK_URL: &str = "https://watchkeep.example/callback/phone?x=1";
 
 #[tokio::test]
 async fn public_clients_sign_as_we_do() {
@@ -45,16 +45,16 @@ async fn public_clients_sign_as_we_do() {
     let robot = json!({"type": "dingtalk-robot", "token_secret": "s", "sign_secret": "s"});
     let phones = json!({"type": "tencent-sms", "key_id": "k", "key_secret": "s", "app_id": "1",
         "sign_name": "值守", "template": "1", "to": ["13800000000"]});
-    let asked = json!({
+    let input = json!({
         "webhook": [STANDARD, sent(hook, STANDARD).await],
         "dingtalk": [SECRET, sent(robot, SECRET).await],
         "tencent": [SECRET, sent(phones, SECRET).await],
-        "slack": [SECRET, PRESSED],
-        "twilio": [SECRET, CALLED],
+        "slack": [SECRET, BUTTON_PAYLOAD],
+        "twilio": [SECRET, CALLBACK_URL],
     });
     #[expect(clippy::disallowed_methods, reason = "a test; there is no supervisor here")]
     let mut run = Command::new(python);
-    run.args(["-c", include_str!("public_clients.py")]).arg(asked.to_string());
+    run.args(["-c", include_str!("public_clients.py")]).arg(input.to_string());
     let run = run.output().unwrap();
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
     let signed: Value = serde_json::from_slice(&run.stdout).unwrap();
@@ -64,14 +64,18 @@ async fn public_clients_sign_as_we_do() {
     }
     let chat = json!({"type": "slack", "address_secret": "a", "callback_secret": "s"});
     let at = ("x-slack-request-timestamp", "1700000000");
-    is_heard(chat, PRESSED, &[at, ("x-slack-signature", signed["slack"].as_str().unwrap())]);
+    assert_callback_is_accepted(
+        chat,
+        BUTTON_PAYLOAD,
+        &[at, ("x-slack-signature", signed["slack"].as_str().unwrap())],
+    );
     let phone = json!({"type": "twilio-voice", "account": "AC1", "token_secret": "s",
         "from": "+15551234567", "to": ["+15557654321"], "acknowledge": true});
     let signature = ("x-twilio-signature", signed["twilio"].as_str().unwrap());
-    is_heard(phone, "Digits=1&CallSid=CA1", &[signature]);
+    assert_callback_is_accepted(phone, "Digits=1&CallSid=CA1", &[signature]);
 }
 
-/// A Python that has them.
+/// Creates a Python environment with the client libraries.
 fn with_clients(dir: &Path) -> Option<PathBuf> {
     let run = |program: &Path, args: &[&str]| {
         #[expect(clippy::disallowed_methods, reason = "a test; there is no supervisor here")]
@@ -85,17 +89,17 @@ fn with_clients(dir: &Path) -> Option<PathBuf> {
     Some(python)
 }
 
-/// The request that the channel of `spec` makes; its secret is `value`.
+/// The request that the channel of `spec` sends when its secret is `value`.
 async fn sent(mut spec: Value, value: &str) -> String {
     let server = Faulty::start(vec![FakeResponse::status(200, "{}")]).await;
     spec["url"] = format!("http://{}/", server.addr).into();
     let mut message = message(vec![alert("DiskFull", "critical")]);
     message.data.to = "13800000000".to_owned();
-    let _ = ready(spec, server.addr, &[("s", value)]).send(&message).await;
+    let _ = open_channel(spec, server.addr, &[("s", value)]).send(&message).await;
     server.requests().remove(0)
 }
 
-fn is_heard(spec: Value, body: &str, headers: &[(&'static str, &str)]) {
+fn assert_callback_is_accepted(spec: Value, body: &str, headers: &[(&'static str, &str)]) {
     let channel: spec::Channel = serde_json::from_value(spec).unwrap();
     let headers = headers.iter().map(|(name, value)| {
         let name: reqwest::header::HeaderName = name.parse().unwrap();
@@ -103,6 +107,7 @@ fn is_heard(spec: Value, body: &str, headers: &[(&'static str, &str)]) {
     });
     let headers: HeaderMap = headers.collect();
     let now = UnixMs(1_700_000_000_000);
-    let call = Call { url: CALLED, headers: &headers, body: body.as_bytes(), now };
-    assert_eq!(hear(&channel, SECRET, &call), Ok(CallbackEvent::Other));
+    let request =
+        CallbackRequest { url: CALLBACK_URL, headers: &headers, body: body.as_bytes(), now };
+    assert_eq!(parse_callback(&channel, SECRET, &request), Ok(CallbackEvent::Other));
 }

@@ -1,8 +1,8 @@
-//! How fast a service may be sent messages. Pure; what was sent is known from the attempts that
-//! are written down before they are made, so a limit holds over a restart and a new leader.
+//! Rate limits of services. No I/O: the send times come from the attempts, which are stored before they are made,
+//! so a limit holds across a restart or a change of leader.
 //!
-//! Nodes that are cut off from each other cannot know what the others send. So a part of each limit is
-//! left to every node for such times, always: what all of them send together is within the limit.
+//! Nodes that are cut off from each other cannot know what the others send. So a share of each limit is always
+//! reserved for every node, and their total stays within the limit.
 
 use std::collections::VecDeque;
 use watchkeep_model::UnixMs;
@@ -10,39 +10,38 @@ use watchkeep_model::UnixMs;
 /// The window that services count in.
 pub const WINDOW_MS: u64 = 60_000;
 
-/// What a channel's service takes.
+/// The limits of a channel's service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RateLimit {
     /// Messages in any minute. Not 0.
     pub per_minute: usize,
-    /// Between the beginnings of two of them, in milliseconds; 0 = they may go together.
+    /// The minimum time between the starts of two messages, in milliseconds; 0 allows concurrent ones.
     pub gap_ms: u64,
     /// Alerts that one message can name.
     pub alerts_at_once: usize,
 }
 
-/// On which side of a cluster that may have come apart.
+/// The sender's role in a cluster that may be partitioned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Side {
-    /// It leads, with a quorum.
+    /// The leader, with a quorum.
     #[default]
     Together,
-    /// On its own, from its spool.
+    /// A node without quorum, sending from its spool.
     Alone,
 }
 
-/// Who sends: the part of each limit that they may use.
+/// Determines the share of each limit that a sender may use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Quota {
-    /// With or without the others.
     pub side: Side,
-    /// Members of the cluster. Up to one there is nobody to share with.
+    /// Members of the cluster. With fewer than two, limits are not shared.
     pub n_nodes: usize,
 }
 
 impl Quota {
-    /// What of `pace` is theirs. A limit of a few messages, as for one person, cannot be shared: whoever is
-    /// cut off uses all of it.
+    /// This sender's share of `rate_limit`. A limit of only a few messages, such as one per person, cannot be
+    /// split: an isolated node uses all of it.
     #[must_use]
     pub fn of(self, rate_limit: RateLimit) -> RateLimit {
         if self.n_nodes < 2 || rate_limit.per_minute < 2 * self.n_nodes {
@@ -57,15 +56,15 @@ impl Quota {
     }
 }
 
-/// When the latest messages of a channel began to be sent.
+/// The start times of a channel's recent messages.
 #[derive(Debug, Clone, Default)]
 pub struct SendWindow(VecDeque<UnixMs>);
 
 impl SendWindow {
-    /// One more; in any order.
+    /// Records a message. Times may be added in any order.
     pub fn add(&mut self, at: UnixMs) {
-        let place = self.0.partition_point(|other| *other <= at);
-        self.0.insert(place, at);
+        let index = self.0.partition_point(|other| *other <= at);
+        self.0.insert(index, at);
     }
 
     /// Adds what another channel of the same account has sent.
@@ -73,7 +72,7 @@ impl SendWindow {
         other.0.into_iter().for_each(|at| self.add(at));
     }
 
-    /// How many more may go at `now`.
+    /// How many more may be sent at `now`.
     pub fn left(&mut self, rate_limit: RateLimit, now: UnixMs) -> usize {
         while self.0.front().is_some_and(|first| now.since(*first) >= WINDOW_MS) {
             self.0.pop_front();
@@ -81,7 +80,7 @@ impl SendWindow {
         rate_limit.per_minute.saturating_sub(self.0.len())
     }
 
-    /// When the next one may go, if none may at `now`.
+    /// When the next one may be sent; `None` if it may be sent now.
     pub fn free_at(&mut self, rate_limit: RateLimit, now: UnixMs) -> Option<UnixMs> {
         if self.left(rate_limit, now) > 0 {
             return None;
@@ -105,7 +104,7 @@ mod tests {
         };
         assert_eq!((of(Side::Together, 3, 18), of(Side::Alone, 3, 18)), (15, 1));
         assert_eq!((of(Side::Together, 3, 90), of(Side::Alone, 3, 90)), (69, 7));
-        // Nobody to share with, and nothing to share.
+        // A single node, and a limit too small to split.
         assert_eq!(
             (of(Side::Together, 1, 18), of(Side::Together, 3, 2), of(Side::Alone, 3, 2)),
             (18, 2, 2)
@@ -113,26 +112,26 @@ mod tests {
     }
 
     proptest! {
-        /// Whoever leads is led by what was sent before; each node on its own knows its own messages alone. The
-        /// cluster comes apart and together again at any time, as a node may send for both sides in one minute.
+        /// The leader knows what earlier leaders sent; an isolated node knows only its own messages. The cluster
+        /// splits and heals at any time, so one node may send in both roles within a minute.
         #[test]
-        fn however_a_cluster_comes_apart_no_minute_sees_more_than_are_allowed(
+        fn no_partition_exceeds_the_limit_in_any_minute(
             n_nodes in 2_usize..=7,
             per_minute in 14_usize..=120,
-            wishes in prop::collection::vec((0_u64..4_000, prop::option::of(0_usize..7)), 1..600),
+            attempts in prop::collection::vec((0_u64..4_000, prop::option::of(0_usize..7)), 1..600),
         ) {
             let rate_limit = RateLimit { per_minute, ..RATE_LIMIT };
-            let (mut led, mut alone) = (SendWindow::default(), vec![SendWindow::default(); n_nodes]);
+            let (mut leader, mut alone) = (SendWindow::default(), vec![SendWindow::default(); n_nodes]);
             let (mut now, mut all) = (UnixMs(1), Vec::new());
-            for (wait, who) in wishes {
+            for (wait, sender) in attempts {
                 now = UnixMs(now.0 + wait);
-                let (sent, side) = match who {
-                    None => (&mut led, Side::Together),
+                let (sent, side) = match sender {
+                    None => (&mut leader, Side::Together),
                     Some(node) => (&mut alone[node % n_nodes], Side::Alone),
                 };
                 let own = Quota { side, n_nodes }.of(rate_limit);
                 prop_assert!(own.per_minute > 0);
-                // As much as they may at once.
+                // Send as much as the quota allows.
                 while sent.left(own, now) > 0 {
                     sent.add(now);
                     all.push(now);
@@ -145,7 +144,7 @@ mod tests {
         }
 
         #[test]
-        fn no_minute_sees_more_than_are_allowed(waits in prop::collection::vec(0_u64..9_000, 1..200)) {
+        fn no_minute_exceeds_the_limit(waits in prop::collection::vec(0_u64..9_000, 1..200)) {
             let (mut sent, mut now, mut all) = (SendWindow::default(), UnixMs(1), Vec::new());
             for wait in waits {
                 now = UnixMs(now.0 + wait);

@@ -1,5 +1,5 @@
-//! A message goes without a part that the service refuses: its picture, its mentions, its texts and links, or
-//! some of the length of its variables. Each step takes something away, so the steps come to an end.
+//! Retries a message without a part that the service rejects: its picture, its mentions, its texts and links, or
+//! some of the length of its variables. Each step removes something, so the retries terminate.
 
 use super::dialect::{SendOptions, SendResult};
 use crate::{
@@ -67,26 +67,26 @@ impl<'a> ReducedMessage<'a> {
         is_reduced
     }
 
-    /// Sends it to where the chat has moved. Only once: two chats that name each other would have no end.
+    /// Switches to the new ID of the chat. Only once, since two chats could redirect to each other.
     pub(super) fn redirect(&mut self, to: &str, refusal: &Outcome) -> bool {
         self.note = Some(refusal.reason.clone());
         self.options.to.replace(to.to_owned()).is_none()
     }
 
-    /// A success also says what had to be changed for it.
-    pub(super) fn annotate(&self, ended: Outcome) -> Outcome {
-        match self.note.as_ref().filter(|_| ended.class.is_success()) {
-            Some(note) => Outcome { reason: format!("{}; {note}", ended.reason), ..ended },
-            None => ended,
+    /// Adds to a successful outcome what had to be changed.
+    pub(super) fn annotate(&self, outcome: Outcome) -> Outcome {
+        match self.note.as_ref().filter(|_| outcome.class.is_success()) {
+            Some(note) => Outcome { reason: format!("{}; {note}", outcome.reason), ..outcome },
+            None => outcome,
         }
     }
 }
 
 /// Whether a part of the message may be the reason, rather than the account, the recipient or the service's state.
-pub(super) fn is_about_message(ended: &Outcome) -> bool {
-    matches!(ended.class, Class::Rejected | Class::Retry)
+pub(super) fn is_about_message(outcome: &Outcome) -> bool {
+    matches!(outcome.class, Class::Rejected | Class::Retry)
         && matches!(
-            ended.cause,
+            outcome.cause,
             Some(Cause::Refused | Cause::Content | Cause::TooLong | Cause::Permission)
         )
 }

@@ -1,5 +1,5 @@
-//! Chat services answer 200 to what they refuse and say so in the body: a webhook that leads to one must
-//! not count as delivered.
+//! Chat services report errors in the body of an HTTP 200 response. A generic webhook that points at one must not
+//! count those as delivered.
 
 use crate::{
     cause::Cause,
@@ -8,41 +8,41 @@ use crate::{
 };
 use serde_json::Value;
 
-/// From here on `code` is one of Feishu's; others answer with `{"code": 200, "msg": "success"}`.
+/// Codes from here on are Feishu's errors. Lower ones may be successes: `{"code": 200, "msg": "success"}`.
 const FIRST_CODE: i64 = 1000;
 /// Rate limits of DingTalk's robots and of WeCom.
 const TOO_FAST: [i64; 5] = [130_101, 410_100, 660_026, 45_009, 45_033];
 /// All of them count by the minute.
 const WAIT_MS: u64 = 60_000;
 
-/// What the body of a good answer says against the message; `None` = nothing.
+/// The error in the body of a response; `None` if it reports none.
 pub(super) fn classify(body: &[u8]) -> Option<Outcome> {
-    let answer: Value = serde_json::from_slice(body).ok()?;
-    let number = |field: &str| answer[field].as_i64();
+    let response: Value = serde_json::from_slice(body).ok()?;
+    let number = |field: &str| response[field].as_i64();
     let code = number("errcode").filter(|code| *code != 0);
     let code = code.or_else(|| number("code").filter(|code| *code >= FIRST_CODE));
-    if code.is_none() && answer["ok"] != false {
+    if code.is_none() && response["ok"] != false {
         return None;
     }
-    let words = words(&answer);
-    let said = code.map_or_else(|| words.to_owned(), |code| format!("{code}: {words}"));
+    let text = error_text(&response);
+    let detail = code.map_or_else(|| text.to_owned(), |code| format!("{code}: {text}"));
     Some(match code {
-        Some(-1) => Outcome::with_cause(Class::Retry, Cause::Busy, said),
-        Some(code) if TOO_FAST.contains(&code) || feishu_response::is_rate_limit(code, words) => {
+        Some(-1) => Outcome::with_cause(Class::Retry, Cause::Busy, detail),
+        Some(code) if TOO_FAST.contains(&code) || feishu_response::is_rate_limit(code, text) => {
             Outcome {
                 wait_ms: Some(WAIT_MS),
-                ..Outcome::with_cause(Class::Limited, Cause::TooMany, said)
+                ..Outcome::with_cause(Class::Limited, Cause::TooMany, detail)
             }
         }
-        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, said),
+        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, detail),
     })
 }
 
-/// Why, in the answer's own words.
-pub(super) fn words(answer: &Value) -> &str {
-    let words = ["errmsg", "msg", "message", "description", "error"];
-    let words = words.into_iter().find_map(|field| answer[field].as_str());
-    words.unwrap_or("no reason given")
+/// The error text in a response.
+pub(super) fn error_text(response: &Value) -> &str {
+    let fields = ["errmsg", "msg", "message", "description", "error"];
+    let text = fields.into_iter().find_map(|field| response[field].as_str());
+    text.unwrap_or("no reason given")
 }
 
 #[cfg(test)]
@@ -50,9 +50,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_is_told_from_an_answer_that_only_looks_like_one() {
-        let class = |body: &str| classify(body.as_bytes()).map(|judged| judged.class);
-        for (body, wanted) in [
+    fn errors_in_the_body_are_distinguished_from_successes() {
+        let class = |body: &str| classify(body.as_bytes()).map(|outcome| outcome.class);
+        for (body, expected) in [
             (r#"{"errcode":310000,"errmsg":"keywords not in content"}"#, Class::Rejected),
             (r#"{"errcode":45009,"errmsg":"api freq out of limit"}"#, Class::Limited),
             (r#"{"errcode":660026,"errmsg":"sending too many messages"}"#, Class::Limited),
@@ -61,7 +61,7 @@ mod tests {
             (r#"{"code":19024,"msg":"Key Words Not Found","data":{}}"#, Class::Rejected),
             (r#"{"ok":false,"error":"channel_not_found"}"#, Class::Rejected),
         ] {
-            assert_eq!(class(body), Some(wanted), "{body}");
+            assert_eq!(class(body), Some(expected), "{body}");
         }
         for fine in [
             r#"{"errcode":0,"errmsg":"ok"}"#,
@@ -75,7 +75,7 @@ mod tests {
         ] {
             assert_eq!(class(fine), None, "{fine}");
         }
-        let said = classify(br#"{"errcode":310000,"errmsg":"keywords not in content"}"#).unwrap();
-        assert!(said.reason.contains("310000: keywords not in content"), "{}", said.reason);
+        let detail = classify(br#"{"errcode":310000,"errmsg":"keywords not in content"}"#).unwrap();
+        assert!(detail.reason.contains("310000: keywords not in content"), "{}", detail.reason);
     }
 }

@@ -1,4 +1,4 @@
-//! The channels as they are declared, ready to be sent over.
+//! Builds and caches the declared channels.
 
 use super::{Account, Channel, ChannelDeps, kinds, times};
 use crate::{
@@ -25,69 +25,68 @@ use watchkeep_model::{
 use watchkeep_picture::Zone;
 use watchkeep_scope::owner;
 
-/// A channel that is ready to be sent over. Cheap to clone.
+/// A channel that is ready to send. Cheap to clone.
 #[derive(Clone)]
 pub struct OpenChannel {
     pub kind: ChannelKind,
     pub channel: Arc<dyn Channel>,
     pub pictures: Option<Language>,
-    /// Where those are who read it, if that is said.
-    pub place: Option<TimeZone>,
+    /// The time zone of its recipients, if configured.
+    pub time_zone: Option<TimeZone>,
 }
 
 impl OpenChannel {
-    /// `spec.type` of it.
+    /// Its `spec.type`.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
         self.kind.as_str()
     }
 
-    /// By which clocks its pictures name their times, where the site's are those of `site`; `None` = its messages
-    /// have none.
+    /// The time zone for its pictures, with `site` as the default; `None` if its messages have no pictures.
     #[must_use]
     pub fn pictures(&self, now: UnixMs, site: Option<&TimeZone>) -> Option<Zone> {
-        Some(times::clocks(now, self.pictures?, self.place.as_ref().or(site)))
+        Some(times::zone_at(now, self.pictures?, self.time_zone.as_ref().or(site)))
     }
 
-    /// Whether a picture is one more message to the service.
+    /// Whether a picture counts as one more message against the rate limit.
     #[must_use]
     pub const fn pictures_count(&self) -> bool {
         matches!(self.kind, ChannelKind::WecomRobot | ChannelKind::Slack)
     }
 
-    /// Whether a message that is changed loses its picture, and needs another one.
+    /// Whether editing a message drops its picture, so that it needs a new one.
     #[must_use]
     pub const fn redraws(&self) -> bool {
         matches!(self.kind, ChannelKind::FeishuApp)
     }
 
-    /// Sends once, and says how long that took.
+    /// Makes one attempt, and measures how long it took.
     pub async fn send(&self, message: &Message) -> Outcome {
         let began = Instant::now();
-        let read_there = self.place.as_ref().map(|place| message.clone().read_in(place));
-        let message = read_there.as_ref().unwrap_or(message);
+        let localized = self.time_zone.as_ref().map(|time_zone| message.clone().in_time_zone(time_zone));
+        let message = localized.as_ref().unwrap_or(message);
         let outcome = self.attempt(message).await;
         let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
         Outcome { took_ms, ..outcome }
     }
 
-    /// A library that panics over what the other side says costs this attempt, and nobody else's.
+    /// If a library panics on a response, only this attempt fails.
     async fn attempt(&self, message: &Message) -> Outcome {
         AssertUnwindSafe(self.channel.send(message)).catch_unwind().await.unwrap_or_else(|_| {
             tracing::error!(kind = self.kind(), "a channel panicked");
-            let what = "the answer cannot be read; the message may have arrived";
-            Outcome::new(Class::Unknown, what).because(Cause::NoAnswer, what)
+            let reason = "the answer cannot be read; the message may have arrived";
+            Outcome::new(Class::Unknown, reason).because(Cause::NoAnswer, reason)
         })
     }
 }
 
-/// Why there is no such channel now.
+/// Why a channel is not available.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChannelError {
     /// Deleted, or never there.
     #[error("there is no channel `{0}` (any more)")]
     Missing(String),
-    /// Its settings make no sense.
+    /// Its settings are invalid.
     #[error("channel `{channel}` cannot be used: {reason}")]
     Unusable { channel: String, reason: String },
 }
@@ -107,7 +106,7 @@ struct CachedChannel {
 }
 
 impl Channels {
-    /// `outside` leads to the other sides, `secrets` opens their passwords.
+    /// `outside` gives access to the network and to programs; `secrets` decrypts the channels' credentials.
     #[must_use]
     pub fn new(outside: impl Into<Outside>, secrets: SecretValue) -> Self {
         Self { outside: outside.into(), secrets, built: Mutex::default() }
@@ -120,9 +119,6 @@ impl Channels {
     }
 
     /// The channel `name` as declared in `state`.
-    ///
-    /// # Errors
-    /// There is none, or it cannot be used as it is.
     pub fn find(&self, state: &DeclaredState, name: &str) -> Result<OpenChannel, ChannelError> {
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(resource) = state.get(Kind::Channel, name) else {
@@ -136,27 +132,27 @@ impl Channels {
             return Err(unusable(reason));
         }
         let guard = Guard::of(state);
-        if let Some(have) = built.get(name)
-            && (have.revision, &have.guard) == (resource.revision, &guard)
+        if let Some(cached) = built.get(name)
+            && (cached.revision, &cached.guard) == (resource.revision, &guard)
         {
-            return Ok(have.open.clone());
+            return Ok(cached.open.clone());
         }
         let settings: spec::Channel =
             resource.spec_as().map_err(|error| unusable(error.to_string()))?;
         let kind = settings.kind();
         let lookup = &self.outside.lookup;
-        let means = ChannelDeps { guard: &guard, lookup, secrets: &self.secrets };
+        let deps = ChannelDeps { guard: &guard, lookup, secrets: &self.secrets };
         let pictures = settings.pictures();
-        let place = settings.location().and_then(|name| wall_clock::zone(name).ok());
-        let channel = kinds::open(settings, means, &self.outside).map_err(unusable)?;
-        let open = OpenChannel { kind, channel, pictures, place };
+        let time_zone = settings.location().and_then(|name| wall_clock::zone(name).ok());
+        let channel = kinds::open(settings, deps, &self.outside).map_err(unusable)?;
+        let open = OpenChannel { kind, channel, pictures, time_zone };
         let entry = CachedChannel { revision: resource.revision, guard, open: open.clone() };
         built.insert(name.to_owned(), entry);
         Ok(open)
     }
 }
 
-/// Whose a secret is may change without its channel: a password goes nowhere it does not belong.
+/// A secret can move to another project while the channel stays unchanged, so ownership is checked on every use.
 fn misused_secret(state: &DeclaredState, channel: &Resource) -> Option<String> {
     let misused = owner::misused(Kind::Channel, channel.name.as_str(), &channel.spec, state);
     misused.into_iter().next().map(|reference| reference.name)

@@ -1,4 +1,4 @@
-//! What an HTTP answer means for a delivery (RFC 9110; the rows "outbound" of the fault matrix).
+//! What an HTTP response means for a delivery (RFC 9110; the rows "outbound" of the fault matrix).
 
 use super::{http::Reply, refusal};
 use crate::{
@@ -14,81 +14,80 @@ use watchkeep_base::{clock::now_unix_ms, error_chain::find};
 use watchkeep_egress::outgoing::{BlockedAddress, ConnectError, ResolveError};
 use watchkeep_model::UnixMs;
 
-/// How the HTTP client says that a proxy wants credentials before it leads to an `https` address. The error
-/// has no public type.
-const PROXY_IS_CLOSED: &str = "proxy authorization required";
-/// Asked-for waits are honoured up to this.
+/// The HTTP client's error text when a proxy wants credentials for an `https` URL. The error has no public type.
+const PROXY_AUTH_REQUIRED: &str = "proxy authorization required";
+/// `Retry-After` is honoured up to this.
 const MAX_WAIT_MS: u64 = 3_600_000;
-/// Wait after a 429 that names none.
+/// The wait after a 429 without `Retry-After`.
 const LIMITED_WAIT_MS: u64 = 60_000;
 
-/// The outcome without timing.
+/// An outcome whose reason is cut to a safe length.
 pub(super) fn outcome(class: Class, reason: impl Into<String>) -> Outcome {
     let mut reason = reason.into();
     crate::alert::cut(&mut reason, 500);
     Outcome::new(class, reason)
 }
 
-/// Judges a complete answer.
+/// Classifies a complete response.
 pub(super) fn classify(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Outcome {
     let wait_ms = retry_after_ms(headers, UnixMs(now_unix_ms()));
     let http = format!("HTTP {}", status.as_u16());
-    let told = |class, cause| Outcome::with_cause(class, cause, http.as_str());
-    let judged = match status.as_u16() {
+    let failure = |class, cause| Outcome::with_cause(class, cause, http.as_str());
+    let classified = match status.as_u16() {
         202 => outcome(Class::Accepted, format!("accepted ({http})")),
-        200..=299 if is_html(headers, body) => told(Class::Unknown, Cause::Foreign),
+        200..=299 if is_html(headers, body) => failure(Class::Unknown, Cause::Foreign),
         200..=299 => refusal::classify(body)
             .unwrap_or_else(|| outcome(Class::Delivered, format!("delivered ({http})"))),
-        300..=399 => told(Class::Rejected, Cause::Redirect),
-        407 => told(Class::Rejected, Cause::Proxy),
+        300..=399 => failure(Class::Rejected, Cause::Redirect),
+        407 => failure(Class::Rejected, Cause::Proxy),
         429 => Outcome {
             wait_ms: wait_ms.or(Some(LIMITED_WAIT_MS)),
-            ..told(Class::Limited, Cause::TooMany)
+            ..failure(Class::Limited, Cause::TooMany)
         },
-        408 | 425 => told(Class::Retry, Cause::Busy),
-        500..=599 => Outcome { wait_ms, ..told(Class::Retry, Cause::Busy) },
-        401 | 403 => told(Class::Rejected, Cause::Credentials),
-        404 | 410 => told(Class::Rejected, Cause::Gone),
+        408 | 425 => failure(Class::Retry, Cause::Busy),
+        500..=599 => Outcome { wait_ms, ..failure(Class::Retry, Cause::Busy) },
+        401 | 403 => failure(Class::Rejected, Cause::Credentials),
+        404 | 410 => failure(Class::Rejected, Cause::Gone),
         // Feishu sends its rate limit with HTTP 400.
         _ => refusal::classify(body)
             .filter(|refusal| refusal.class == Class::Limited)
-            .unwrap_or_else(|| told(Class::Rejected, Cause::Refused)),
+            .unwrap_or_else(|| failure(Class::Rejected, Cause::Refused)),
     };
-    Outcome { status: Some(status.as_u16()), ..judged }
+    Outcome { status: Some(status.as_u16()), ..classified }
 }
 
 /// Classifies a vendor's response by its status. Unlike a webhook's, a 4xx is final only if it says what is wrong.
 pub(super) fn classify_vendor(reply: &Reply) -> Outcome {
-    let judged = classify(reply.status, &reply.headers, b"");
-    match judged.cause {
-        Some(Cause::Refused) => Outcome { class: Class::Retry, ..judged },
-        _ => judged,
+    let classified = classify(reply.status, &reply.headers, b"");
+    match classified.cause {
+        Some(Cause::Refused) => Outcome { class: Class::Retry, ..classified },
+        _ => classified,
     }
 }
 
-/// HTTP 5xx and 429 are temporary, whatever code comes with them. `None` if `ended` needs no correction.
-pub(super) fn temporary_by_status(reply: &Reply, ended: &Outcome) -> Option<Outcome> {
+/// HTTP 5xx and 429 are temporary, whatever code comes with them. `None` if `result` needs no correction.
+pub(super) fn temporary_by_status(reply: &Reply, result: &Outcome) -> Option<Outcome> {
     let is_temporary =
         reply.status.is_server_error() || reply.status == StatusCode::TOO_MANY_REQUESTS;
-    let is_refusal = ended.class == Class::Rejected || ended.is_soft_refusal();
-    (is_temporary && is_refusal).then(|| classify_vendor(reply).in_words(ended.said.as_str()))
+    let is_refusal = result.class == Class::Rejected || result.is_soft_refusal();
+    (is_temporary && is_refusal).then(|| classify_vendor(reply).with_detail(result.detail.as_str()))
 }
 
-/// Judges an exchange that broke. The address is kept out of the words: it may hold a secret.
-pub(super) fn judge_error(error: reqwest::Error) -> Outcome {
+/// Classifies a failed exchange. The URL is left out of the reason, since it may hold a secret.
+pub(super) fn classify_error(error: reqwest::Error) -> Outcome {
     let error = error.without_url();
-    if let Some(refused) = find::<BlockedAddress>(&error) {
-        return forbidden(refused);
+    if let Some(blocked) = find::<BlockedAddress>(&error) {
+        return forbidden(blocked);
     }
     if let Some(unresolved) = find::<ResolveError>(&error) {
         return no_name(unresolved);
     }
     if error.is_builder() {
-        let what = "the request cannot be built from the channel's settings";
-        return outcome(Class::Rejected, what).because(Cause::Settings, what);
+        let reason = "the request cannot be built from the channel's settings";
+        return outcome(Class::Rejected, reason).because(Cause::Settings, reason);
     }
     let root = root(&error);
-    if root.contains(PROXY_IS_CLOSED) {
+    if root.contains(PROXY_AUTH_REQUIRED) {
         return Outcome::with_cause(Class::Rejected, Cause::Proxy, "HTTP 407");
     }
     if error.is_connect() {
@@ -101,36 +100,36 @@ pub(super) fn judge_error(error: reqwest::Error) -> Outcome {
         .because(Cause::NoAnswer, root)
 }
 
-/// Nobody can be connected to at a host.
-pub(super) fn no_way(why: &ConnectError) -> Outcome {
-    match why {
-        ConnectError::Refused(refused) => forbidden(refused),
+/// The outcome when a host is blocked or cannot be resolved.
+pub(super) fn unreachable_host(error: &ConnectError) -> Outcome {
+    match error {
+        ConnectError::Refused(blocked) => forbidden(blocked),
         ConnectError::Unresolved(unresolved) => no_name(unresolved),
     }
 }
 
 fn no_name(unresolved: &ResolveError) -> Outcome {
-    let told = outcome(Class::Retry, unresolved.to_string());
-    told.because(Cause::NoName, unresolved.0.as_str())
+    let failure = outcome(Class::Retry, unresolved.to_string());
+    failure.because(Cause::NoName, unresolved.0.as_str())
 }
 
-/// Nobody may be sent there.
-pub(super) fn forbidden(refused: &BlockedAddress) -> Outcome {
-    outcome(Class::Rejected, refused.to_string()).because(Cause::Forbidden, refused.0.to_string())
+/// The outcome when the egress guard blocks the address.
+pub(super) fn forbidden(blocked: &BlockedAddress) -> Outcome {
+    outcome(Class::Rejected, blocked.to_string()).because(Cause::Forbidden, blocked.0.to_string())
 }
 
-/// `why` in the words of the operating system or the TLS library.
-pub(super) fn no_connection(why: &str) -> Outcome {
-    let cause = match why.to_ascii_lowercase() {
-        // No service shows a certificate before its time.
-        why if why.contains("certificate not valid yet") => Cause::Clock,
-        why if why.contains("certificate") => Cause::Certificate,
+/// `error` is the text from the operating system or the TLS library.
+pub(super) fn no_connection(error: &str) -> Outcome {
+    let cause = match error.to_ascii_lowercase() {
+        // Services do not deploy certificates early, so our clock must be behind.
+        error if error.contains("certificate not valid yet") => Cause::Clock,
+        error if error.contains("certificate") => Cause::Certificate,
         _ => Cause::NoConnection,
     };
-    outcome(Class::Retry, format!("no connection: {why}")).because(cause, why)
+    outcome(Class::Retry, format!("no connection: {error}")).because(cause, error)
 }
 
-/// The innermost cause: the operating system's or TLS library's words.
+/// The text of the innermost error, from the operating system or the TLS library.
 fn root(error: &(dyn Error + 'static)) -> String {
     let mut last = error;
     while let Some(next) = last.source() {
@@ -139,15 +138,15 @@ fn root(error: &(dyn Error + 'static)) -> String {
     last.to_string()
 }
 
-/// Whether the other side's clock, as its answer says, is about an hour or more away from ours: signatures
-/// are refused then, in the same words as with a wrong secret.
-pub(super) fn is_other_time(headers: &HeaderMap, now: UnixMs) -> bool {
-    const FAR_MS: u64 = 55 * 60_000;
+/// Whether the `Date` header differs from our clock by about an hour or more. Services then reject signatures
+/// with the same error as for a wrong secret.
+pub(super) fn has_clock_skew(headers: &HeaderMap, now: UnixMs) -> bool {
+    const MAX_SKEW_MS: u64 = 55 * 60_000;
     let date = headers.get(DATE).and_then(|value| value.to_str().ok());
     let parser = jiff::fmt::rfc2822::DateTimeParser::new();
-    let there = date.and_then(|text| parser.parse_timestamp(text).ok());
-    let there = there.and_then(|at| u64::try_from(at.as_millisecond()).ok());
-    there.is_some_and(|there| there.abs_diff(now.0) >= FAR_MS)
+    let server_time = date.and_then(|text| parser.parse_timestamp(text).ok());
+    let server_time = server_time.and_then(|at| u64::try_from(at.as_millisecond()).ok());
+    server_time.is_some_and(|server_time| server_time.abs_diff(now.0) >= MAX_SKEW_MS)
 }
 
 fn is_html(headers: &HeaderMap, body: &[u8]) -> bool {
@@ -214,8 +213,9 @@ mod tests {
             (500, Class::Retry),
             (503, Class::Retry),
         ] {
-            let judged = classify(StatusCode::from_u16(status).unwrap(), &HeaderMap::new(), b"");
-            assert_eq!(judged.class, class, "{status}");
+            let classified =
+                classify(StatusCode::from_u16(status).unwrap(), &HeaderMap::new(), b"");
+            assert_eq!(classified.class, class, "{status}");
         }
         let too_fast = br#"{"code":9499,"msg":"too many request"}"#;
         let limited = classify(StatusCode::BAD_REQUEST, &HeaderMap::new(), too_fast);

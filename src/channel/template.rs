@@ -1,11 +1,11 @@
-//! What stands in the variables of a template that a service has approved: a few characters each, no
-//! address and no markup. Such a message cannot name every alert, so it names the worst and counts them.
+//! Fills the variables of a template that a vendor has approved. Each allows a few characters, and no address or
+//! markup. Such a message cannot name every alert, so it names the worst and counts the rest.
 
 use super::{
     dialect::SendOptions,
     headline::{host, summary, without_port},
     order::sorted,
-    script::shorten,
+    text_format::shorten,
     times,
     words::{self, name},
 };
@@ -16,11 +16,11 @@ use crate::{
 use std::net::{Ipv4Addr, Ipv6Addr};
 use watchkeep_model::{language::Language, spec::channel::TemplateWord};
 
-/// More alerts are not waited for than a message tells of anyway.
+/// Alerts are only counted, so one message covers as many as a notification can hold.
 pub(super) const ALERTS_AT_ONCE: usize = crate::message::MAX_ITEMS;
 
-/// In place of what is not there: services refuse empty variables.
-const NOTHING: &str = "-";
+/// For missing values: services reject empty variables.
+const PLACEHOLDER: &str = "-";
 
 /// Characters of a variable of Aliyun or Tencent. Which of these limits an account has shows only when it refuses.
 const USUAL: usize = 35;
@@ -70,14 +70,14 @@ fn fill_with(
     clean: fn(&str) -> String,
 ) -> String {
     let data = &message.data;
-    let (Some(word), Some(alert)) = (word, worst(message)) else { return NOTHING.to_owned() };
+    let (Some(word), Some(alert)) = (word, worst(message)) else { return PLACEHOLDER.to_owned() };
     let n_alerts = data.alerts.len() as u64 + data.omitted + data.truncated_alerts;
     // 【】 enclose the sender's signature.
     let clean = |text: &str| {
         clean(&text.replace("https://", "").replace("http://", "").replace(['【', '】'], " "))
     };
     let text = match word {
-        TemplateWord::Status => match words::standing(data) {
+        TemplateWord::Status => match words::leading_alert(data) {
             Some(it)
                 if it.status == Status::Resolved
                     && language == Language::En
@@ -96,7 +96,7 @@ fn fill_with(
         TemplateWord::Severity => words::severity(language, alert).unwrap_or_default(),
         TemplateWord::Instance => {
             let host = clean(host(alert).unwrap_or_default());
-            // Hosts that end with a number differ there.
+            // Numbered hosts differ at the end, so cut the start.
             let is_numbered = host.ends_with(|c: char| c.is_ascii_digit());
             let excess = if is_numbered { host.chars().count().saturating_sub(room) } else { 0 };
             host.chars().skip(excess).skip_while(|c| *c == '-').collect()
@@ -113,10 +113,10 @@ fn fill_with(
         TemplateWord::Cluster => clean(&data.cluster),
     };
     let text = cut(&text, room);
-    if text.is_empty() { NOTHING.to_owned() } else { text }
+    if text.is_empty() { PLACEHOLDER.to_owned() } else { text }
 }
 
-/// Of those that fire, or that are over where all are.
+/// The worst firing alert, or the worst resolved one if none fires.
 pub(super) fn worst(message: &Message) -> Option<&AlertView> {
     sorted(&message.data.alerts).into_iter().next()
 }
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn the_worst_is_named_and_all_are_counted() {
         let message = message(vec![alert("Slow", "warning"), alert("DiskFullAgain", "critical")]);
-        let said = |word, room| fill(word, &message, Language::Zh, room, &SendOptions::default());
+        let filled = |word, room| fill(word, &message, Language::Zh, room, &SendOptions::default());
         for (word, text) in [
             (TemplateWord::Status, "告警中"),
             (TemplateWord::Name, "DiskFullAgain +1"),
@@ -169,42 +169,42 @@ mod tests {
             (TemplateWord::Receiver, "ops"),
             (TemplateWord::Cluster, "lab"),
         ] {
-            assert_eq!(said(word, 20), text);
+            assert_eq!(filled(word, 20), text);
         }
-        assert_eq!(said(TemplateWord::Name, 12), "DiskFullA +1");
+        assert_eq!(filled(TemplateWord::Name, 12), "DiskFullA +1");
     }
 
     #[test]
     fn addresses_are_rewritten_and_numbers_are_not() {
-        for (text, wanted) in [
+        for (text, expected) in [
             ("10.0.1.5:9100 磁盘 0.2% v1.2", "10-0-1-5 磁盘 0.2% v1.2"),
             ("see db.shop.example.", "see db-shop-example."),
             ("[fd00::1] at 12:30, 1.5s late", "[fd00--1] at 12:30, 1.5s late"),
         ] {
-            assert_eq!(without_addresses(text), wanted);
+            assert_eq!(without_addresses(text), expected);
         }
     }
 
     #[test]
-    fn a_message_of_a_program_is_called_so() {
+    fn a_pushed_message_is_labelled_as_a_message() {
         let message = message(vec![pushed("Backup done", "12 GB")]);
-        let said = |word| fill(word, &message, Language::Zh, 20, &SendOptions::default());
+        let filled = |word| fill(word, &message, Language::Zh, 20, &SendOptions::default());
         assert_eq!(
-            (said(TemplateWord::Status), said(TemplateWord::Name)),
+            (filled(TemplateWord::Status), filled(TemplateWord::Name)),
             ("消息".into(), "Backup done".into())
         );
-        assert_eq!(said(TemplateWord::Summary), "12 GB");
+        assert_eq!(filled(TemplateWord::Summary), "12 GB");
     }
 
     #[test]
-    fn what_is_missing_or_an_address_is_not_refused() {
+    fn missing_values_and_addresses_are_replaced() {
         let mut odd = alert("", "");
         odd.labels.clear();
         odd.annotations.insert("summary".into(), "see https://wiki.example/【disk】\n".into());
         let message = message(vec![odd]);
-        let said = |word| variable(word, &message, Language::En, &SendOptions::default());
-        assert_eq!(said(TemplateWord::Instance), "-");
-        assert_eq!(said(TemplateWord::Name), "alert");
-        assert_eq!(said(TemplateWord::Summary), "see wiki-example/ disk");
+        let filled = |word| variable(word, &message, Language::En, &SendOptions::default());
+        assert_eq!(filled(TemplateWord::Instance), "-");
+        assert_eq!(filled(TemplateWord::Name), "alert");
+        assert_eq!(filled(TemplateWord::Summary), "see wiki-example/ disk");
     }
 }

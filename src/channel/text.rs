@@ -1,15 +1,14 @@
-//! What a chat message says, in the room that a service gives it: a headline, the alerts, the worst
-//! first, and what is not shown. Every alert is named, whatever else has no room; links are the last to
-//! go beside the names.
+//! Fits a chat message to a service's size limit: a headline, the alerts (worst first), and notes on what is not
+//! shown. Every alert is named even if nothing else fits; apart from the names, links are dropped last.
 //!
-//! Names and texts of alerts stay text: a [`Script`] says how a character is written so that it is no
-//! markup, and sizes are counted as the service counts them.
+//! Names and texts of alerts are never read as markup: a [`TextFormat`] escapes them, and counts sizes as the service
+//! does.
 
 use super::{
     draft::{Draft, Entry},
     links::{self, Link},
     measured::measured,
-    script::{Script, plain},
+    text_format::{TextFormat, plain},
     words::{self, Counts},
 };
 use crate::{
@@ -19,80 +18,80 @@ use crate::{
 use std::mem;
 use watchkeep_model::language::Language;
 
-/// So many alerts stand apart, each with its texts and links; more are a list.
-const APART: usize = 8;
-/// An alert needs so much room to be told in full.
-const LEAST_IN_FULL: usize = 240;
-/// Links beside the first leave so much for what the alert says.
-const LEAST_TEXT: usize = 80;
-/// Most room for the headline, and for the names that a phone shows first.
-const HEADLINE: usize = 200;
+/// Up to this many alerts get a paragraph each, with texts and links; more become a list.
+const MAX_PARAGRAPHS: usize = 8;
+/// The room that an alert needs to be shown in full.
+const MIN_ROOM_IN_FULL: usize = 240;
+/// Links after the first must leave this much room for the alert's text.
+const MIN_ROOM_FOR_TEXT: usize = 80;
+/// Largest size of the headline, and of the title on a phone.
+const MAX_HEADLINE: usize = 200;
 /// Longest summary in a line of a list, in characters.
-const GIST: usize = 100;
-/// Between two paragraphs, whatever the markup.
-const BREAK: usize = 4;
-/// What the markup of any service adds to a line of a text.
-const LINE: usize = 6;
+const MAX_GIST: usize = 100;
+/// The size of a paragraph break, in any markup.
+const PARAGRAPH_BREAK: usize = 4;
+/// The most that any service's markup adds to a line.
+const LINE_OVERHEAD: usize = 6;
 
-/// The room that a service gives a message, in its own unit.
+/// A service's size limit for a message and the overhead of its markup, in the service's unit.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Room {
-    /// For all that is said, addresses included.
+    /// The limit for the whole message, URLs included.
     pub(super) all: usize,
-    /// What the markup adds to an alert that stands apart.
-    pub(super) apart: usize,
-    /// What it adds to one that is a line of a list.
+    /// The overhead of an alert that has its own paragraph.
+    pub(super) paragraph: usize,
+    /// The overhead of an alert that is a line of a list.
     pub(super) line: usize,
-    /// What it adds to a link, beside label and address.
+    /// The overhead of a link, beyond its label and URL.
     pub(super) link: usize,
-    /// Alerts that surely can be named.
+    /// How many alerts can always be named.
     pub(super) alerts: usize,
 }
 
 impl Room {
-    /// Without what something else takes.
+    /// Reserves `taken` for something else.
     pub(super) const fn without(self, taken: usize) -> Self {
         Self { all: self.all.saturating_sub(taken), ..self }
     }
 }
 
-/// What a message says. All of it is ready for the service's markup but the title and links.
+/// A message that fits its service. Everything but the title and the links is already escaped.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct AlertText {
+pub(super) struct MessageText {
     /// What the notification on a phone shows, as plain text.
     pub(super) title: String,
-    /// `CRITICAL DiskFull on db-1: /data has 0.2 % free`; of a message that stands alone its title.
+    /// `CRITICAL DiskFull on db-1: /data has 0.2 % free`; for a single pushed message, its title.
     pub(super) headline: String,
     /// Below the headline: who did not answer, and for how long.
     pub(super) escalation: Option<String>,
     /// The worst first.
-    pub(super) alerts: Vec<MessageText>,
+    pub(super) alerts: Vec<AlertText>,
     /// Whether each has a paragraph of its own; else they are lines of a list.
-    pub(super) apart: bool,
+    pub(super) has_paragraphs: bool,
     /// To all alerts, where the message is about several.
     pub(super) links: Vec<Link>,
-    /// What is not shown one by one.
+    /// Notes on what is not shown.
     pub(super) notes: Vec<String>,
 }
 
-/// What it says of one alert.
+/// One alert of a [`MessageText`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct MessageText {
-    /// How bad it is; `None` = it is over.
+pub(super) struct AlertText {
+    /// `None` if it has recovered.
     pub(super) severity: Option<Severity>,
-    /// Of the alert; empty where the headline says it.
+    /// Empty if the headline already has it.
     pub(super) name: String,
-    /// State, severity, times and who has it; in a list what tells it from others of its name.
+    /// State, severity, times and who acknowledged it; in a list, what distinguishes it from others of its name.
     pub(super) about: String,
-    /// Summary, value, description and labels, a paragraph each; of a message, and where the receiver has a
-    /// template, the lines of the text.
+    /// Summary, value, description and labels, a paragraph each. For a pushed message or a receiver's template,
+    /// the lines of its text.
     pub(super) texts: Vec<String>,
     /// The most useful first.
     pub(super) links: Vec<Link>,
 }
 
-impl AlertText {
-    /// Of the worst alert; `None` = all are over.
+impl MessageText {
+    /// The worst severity; `None` if all alerts have recovered.
     pub(super) fn severity(&self) -> Option<Severity> {
         self.alerts.iter().filter_map(|alert| alert.severity).min()
     }
@@ -103,23 +102,27 @@ impl AlertText {
         self.links.iter().chain(of_alerts).map(|link| link.url.as_str()).next()
     }
 
-    /// For where an address in the text cannot be opened.
+    /// For services where URLs in the text cannot be opened.
     pub(super) fn without_links(mut self) -> Self {
         self.links.clear();
         self.alerts.iter_mut().for_each(|alert| alert.links.clear());
         self
     }
 
-    /// Takes out what can be buttons below the message: the links of the alert that it is about, or the
-    /// one to all of them. What does not fit stays a link in the text.
-    pub(super) fn take_buttons(&mut self, most: usize, fits: impl Fn(&Link) -> bool) -> Vec<Link> {
+    /// Removes and returns the links that can be buttons below the message: those of its only alert, or the link
+    /// to all alerts. Links that do not fit a button stay in the text.
+    pub(super) fn take_buttons(
+        &mut self,
+        max_buttons: usize,
+        fits: impl Fn(&Link) -> bool,
+    ) -> Vec<Link> {
         let links = match self.alerts.as_mut_slice() {
             [only] => &mut only.links,
             _ => &mut self.links,
         };
         let mut buttons = Vec::new();
         let rest = mem::take(links).into_iter().filter_map(|link| {
-            let is_button = buttons.len() < most && fits(&link);
+            let is_button = buttons.len() < max_buttons && fits(&link);
             if is_button {
                 buttons.push(link);
                 return None;
@@ -131,29 +134,29 @@ impl AlertText {
     }
 }
 
-/// Room of one alert, which is spent text by text.
+/// The remaining room of one alert.
 struct Budget {
-    script: Script,
+    text_format: TextFormat,
     /// What the markup adds to a link.
     link: usize,
     left: usize,
 }
 
 impl Budget {
-    /// At most one of so many `parts` of what is left.
+    /// Cuts `text` to at most `1 / parts` of the remaining room, and subtracts its size.
     fn spend(&mut self, text: &str, parts: usize) -> String {
-        let cut = self.script.cut(text, self.left / parts);
-        self.left = self.left.saturating_sub(self.script.size_of(&cut));
+        let cut = self.text_format.cut(text, self.left / parts);
+        self.left = self.left.saturating_sub(self.text_format.size_of(&cut));
         cut
     }
 
-    /// Links whole or not at all: the first that fits beside `rest`, and others that leave room for a text.
+    /// Keeps the links that fit uncut. The first must leave `rest` free, the others room for a text.
     fn keep(&mut self, mut links: Vec<Link>, mut rest: usize) -> Vec<Link> {
         links.retain(|link| {
-            let size = cost(link, self.script, self.link);
+            let size = cost(link, self.text_format, self.link);
             let fits = size.saturating_add(rest) <= self.left;
             if fits {
-                (self.left, rest) = (self.left - size, LEAST_TEXT);
+                (self.left, rest) = (self.left - size, MIN_ROOM_FOR_TEXT);
             }
             fits
         });
@@ -161,22 +164,22 @@ impl Budget {
     }
 }
 
-/// What a link takes, at the most: escaped, with what the markup adds.
-fn cost(link: &Link, script: Script, markup: usize) -> usize {
-    let size = |text: &str| script.size_of(&script.whole(text));
+/// An upper bound for the size of a link: escaped, and with its markup.
+fn cost(link: &Link, text_format: TextFormat, markup: usize) -> usize {
+    let size = |text: &str| text_format.size_of(&text_format.whole(text));
     size(&link.label) + size(&link.url) + markup
 }
 
-/// Says it; `short` is for a service that found it too long.
-pub(super) fn say(
+/// Lays out `message` within `room`. `short` is for a retry after the service found it too long.
+pub(super) fn layout(
     message: &Message,
     language: Language,
-    script: Script,
+    text_format: TextFormat,
     room: Room,
     short: bool,
-) -> AlertText {
+) -> MessageText {
     let draft = Draft::of(&message.data, language, short);
-    fit(draft, &message.data, language, script, room, short)
+    fit(draft, &message.data, language, text_format, room, short)
 }
 
 /// Fits the words of `draft` into `room`.
@@ -184,40 +187,44 @@ pub(super) fn fit(
     draft: Draft<'_>,
     data: &Notification,
     language: Language,
-    script: Script,
+    text_format: TextFormat,
     room: Room,
     short: bool,
-) -> AlertText {
+) -> MessageText {
     let mut alerts = draft.entries;
     let hidden = alerts.len().saturating_sub(room.alerts) as u64 + data.omitted;
     alerts.truncate(room.alerts);
-    let title = Script { put: plain, ..script }.cut(&draft.title, HEADLINE);
-    let headline = script.cut(&draft.headline, HEADLINE);
-    let escalation = draft.escalation.map(|text| script.cut(&text, HEADLINE));
+    let title = TextFormat { escape: plain, ..text_format }.cut(&draft.title, MAX_HEADLINE);
+    let headline = text_format.cut(&draft.headline, MAX_HEADLINE);
+    let escalation = draft.escalation.map(|text| text_format.cut(&text, MAX_HEADLINE));
     let notes = notes(data, hidden, language);
-    let list = links::list(data, language).map(|link| (cost(&link, script, room.link), link));
-    // Whoever reaches the portal at an endless address is told of the alerts all the same.
+    let list = links::list(data, language).map(|link| (cost(&link, text_format, room.link), link));
+    // A very long portal URL must not crowd out the alerts.
     let list = list.filter(|(size, _)| *size <= room.all / 8);
-    let around =
-        notes.iter().chain([&headline]).chain(&escalation).map(|text| script.size_of(text) + BREAK);
-    let around = around.sum::<usize>() + list.as_ref().map_or(0, |(size, _)| size + BREAK);
-    let each = room.all.saturating_sub(around) / alerts.len().max(1);
-    let apart = alerts.len() <= APART;
-    let left = each.saturating_sub(if apart { room.apart } else { room.line });
-    let in_full = apart && !short && left >= LEAST_IN_FULL;
-    let tell = |entry: &Entry<'_>| {
-        let budget = Budget { script, link: room.link, left };
+    let overhead = notes
+        .iter()
+        .chain([&headline])
+        .chain(&escalation)
+        .map(|text| text_format.size_of(text) + PARAGRAPH_BREAK);
+    let overhead =
+        overhead.sum::<usize>() + list.as_ref().map_or(0, |(size, _)| size + PARAGRAPH_BREAK);
+    let each = room.all.saturating_sub(overhead) / alerts.len().max(1);
+    let has_paragraphs = alerts.len() <= MAX_PARAGRAPHS;
+    let left = each.saturating_sub(if has_paragraphs { room.paragraph } else { room.line });
+    let in_full = has_paragraphs && !short && left >= MIN_ROOM_IN_FULL;
+    let entry_text = |entry: &Entry<'_>| {
+        let budget = Budget { text_format, link: room.link, left };
         match in_full {
-            true => in_full_of(entry, language, budget),
-            false => in_a_line(entry, language, budget, apart),
+            true => full_entry(entry, language, budget),
+            false => one_line_entry(entry, language, budget, has_paragraphs),
         }
     };
-    let alerts = alerts.iter().map(tell).collect();
+    let alerts = alerts.iter().map(entry_text).collect();
     let links = list.map(|(_, link)| link).into_iter().collect();
-    AlertText { title, headline, escalation, alerts, apart, links, notes }
+    MessageText { title, headline, escalation, alerts, has_paragraphs, links, notes }
 }
 
-/// What is not shown one by one.
+/// Notes on alerts that are not shown, and on a sender without quorum.
 fn notes(data: &Notification, hidden: u64, language: Language) -> Vec<String> {
     let counted = [(hidden, Counts::Hidden), (data.truncated_alerts, Counts::LeftOut)];
     let counted = counted.iter().filter(|(n, _)| *n > 0);
@@ -237,43 +244,43 @@ fn severity(alert: &AlertView) -> Option<Severity> {
     }
 }
 
-/// `DiskFull` and `db-1:9100, critical: /data is full`, and where it stands `apart` its first link.
-fn in_a_line(
+/// `DiskFull` and `db-1:9100, critical: /data is full`, with its first link if it has its own paragraph.
+fn one_line_entry(
     entry: &Entry<'_>,
     language: Language,
     mut budget: Budget,
-    apart: bool,
-) -> MessageText {
+    has_paragraphs: bool,
+) -> AlertText {
     let Entry { alert, name, brief, gist, .. } = entry;
-    let mut links = if apart { links::of(alert, language) } else { Vec::new() };
+    let mut links = if has_paragraphs { links::of(alert, language) } else { Vec::new() };
     links.truncate(1);
-    let links = budget.keep(links, LEAST_TEXT);
-    let Budget { script, left: room, .. } = budget;
-    // The name first; what tells it from others of its name has some room for sure.
-    let kept = script.size_of(brief).min(room * 2 / 5);
-    let name = script.cut(name, room - kept);
-    let room = room.saturating_sub(script.size_of(&name));
-    let with_gist = (gist.chars().count() <= GIST)
-        .then(|| script.whole(&words::with_text(language, brief, gist)));
+    let links = budget.keep(links, MIN_ROOM_FOR_TEXT);
+    let Budget { text_format, left: room, .. } = budget;
+    // The name has priority, but some room is reserved for what distinguishes the alert from others of its name.
+    let kept = text_format.size_of(brief).min(room * 2 / 5);
+    let name = text_format.cut(name, room - kept);
+    let room = room.saturating_sub(text_format.size_of(&name));
+    let with_gist = (gist.chars().count() <= MAX_GIST)
+        .then(|| text_format.whole(&words::with_text(language, brief, gist)));
     let about = with_gist
-        .filter(|text| script.size_of(text) <= room)
-        .unwrap_or_else(|| script.cut(brief, room));
-    MessageText { severity: severity(alert), name, about, texts: Vec::new(), links }
+        .filter(|text| text_format.size_of(text) <= room)
+        .unwrap_or_else(|| text_format.cut(brief, room));
+    AlertText { severity: severity(alert), name, about, texts: Vec::new(), links }
 }
 
-fn in_full_of(entry: &Entry<'_>, language: Language, mut room: Budget) -> MessageText {
+fn full_entry(entry: &Entry<'_>, language: Language, mut room: Budget) -> AlertText {
     let alert = entry.alert;
     let name = room.spend(entry.name, 4);
     let about = room.spend(&entry.about, 1);
     let links = room.keep(links::of(alert, language), 0);
-    let comment = room.spend(alert.ours.comment.as_deref().unwrap_or_default(), 4);
+    let comment = room.spend(alert.extras.comment.as_deref().unwrap_or_default(), 4);
     let text = |name| alert.annotations.get(name).map_or("", String::as_str);
-    let own = alert.ours.text.as_deref().or(alert.ours.is_message.then(|| text("summary")));
+    let own = alert.extras.text.as_deref().or(alert.extras.is_message.then(|| text("summary")));
     let texts: Vec<String> = if let Some(own) = own {
-        let lines = room.script.cut_lines(own, room.left, LINE);
+        let lines = room.text_format.cut_lines(own, room.left, LINE_OVERHEAD);
         lines.lines().map(|line| line.trim().to_owned()).collect()
     } else {
-        let value = alert.ours.check.clone().or_else(|| measured(alert, language));
+        let value = alert.extras.check.clone().or_else(|| measured(alert, language));
         let value = value.filter(|_| entry.has_details).unwrap_or_default();
         let description = if entry.has_details { text("description") } else { "" };
         let labels = labels(alert, language);
@@ -282,7 +289,7 @@ fn in_full_of(entry: &Entry<'_>, language: Language, mut room: Budget) -> Messag
             .to_vec()
     };
     let texts = texts.into_iter().chain([comment]).filter(|text| !text.is_empty()).collect();
-    MessageText { severity: severity(alert), name, about, texts, links }
+    AlertText { severity: severity(alert), name, about, texts, links }
 }
 
 /// `labels: instance=db-1:9100`

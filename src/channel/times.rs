@@ -1,4 +1,4 @@
-//! Times as people read them. A message goes to many who may be anywhere, so it names the zone.
+//! Formats times for messages. Recipients may be anywhere, so the zone is always named.
 
 use jiff::{
     Timestamp,
@@ -8,25 +8,25 @@ use jiff::{
 use watchkeep_model::{UnixMs, language::Language};
 use watchkeep_picture::Zone;
 
-/// China has one time.
+/// China has a single time zone.
 const CHINA: Offset = Offset::constant(8);
 
-/// `2023-11-14 22:13:20 UTC`, where clocks show that; in China's time for who reads Chinese anywhere.
-pub(super) fn second(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
-    zoned(at, offset(at, language, place), "%Y-%m-%d %H:%M:%S")
+/// `2023-11-14 22:13:20 UTC`. Without a `time_zone`, Chinese messages use China's time and English ones UTC.
+pub(super) fn second(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> String {
+    zoned(at, offset(at, language, time_zone), "%Y-%m-%d %H:%M:%S")
 }
 
 /// `2023-11-14 22:13 UTC`
-pub(super) fn minute(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
-    zoned(at, offset(at, language, place), "%Y-%m-%d %H:%M")
+pub(super) fn minute(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> String {
+    zoned(at, offset(at, language, time_zone), "%Y-%m-%d %H:%M")
 }
 
-/// Where the clocks of the readers stand at a time.
-pub(super) fn clocks(at: UnixMs, language: Language, place: Option<&TimeZone>) -> Zone {
-    named(offset(at, language, place))
+/// The recipients' UTC offset at the time `at`.
+pub(super) fn zone_at(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> Zone {
+    to_zone(offset(at, language, time_zone))
 }
 
-/// The same with milliseconds: tells apart messages that say the same.
+/// With milliseconds, which makes otherwise identical messages differ.
 pub(super) fn millisecond(at: UnixMs, language: Language) -> String {
     zoned(at, offset(at, language, None), "%Y-%m-%d %H:%M:%S%.3f")
 }
@@ -36,20 +36,20 @@ pub(super) fn minute_in_china(at: UnixMs) -> String {
     local(at, CHINA).strftime("%Y-%m-%d %H:%M").to_string()
 }
 
-fn offset(at: UnixMs, language: Language, place: Option<&TimeZone>) -> Offset {
-    match (place, language) {
-        (Some(place), _) => place.to_offset(timestamp(at)),
+fn offset(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> Offset {
+    match (time_zone, language) {
+        (Some(time_zone), _) => time_zone.to_offset(timestamp(at)),
         (None, Language::En) => Offset::UTC,
         (None, Language::Zh) => CHINA,
     }
 }
 
-fn named(offset: Offset) -> Zone {
+fn to_zone(offset: Offset) -> Zone {
     Zone { ahead_min: i16::try_from(offset.seconds() / 60).unwrap_or_default() }
 }
 
 fn zoned(at: UnixMs, offset: Offset, format: &str) -> String {
-    format!("{} {}", local(at, offset).strftime(format), named(offset).name())
+    format!("{} {}", local(at, offset).strftime(format), to_zone(offset).name())
 }
 
 fn local(at: UnixMs, offset: Offset) -> DateTime {

@@ -1,10 +1,10 @@
-//! Twilio's interface, for whatever goes to a telephone: something is made by a form, and asked after by its id.
+//! Twilio's REST API, for SMS and calls: a form creates a resource, which is then polled by its ID.
 
 use super::{
     caller::Call,
     dialect::SendResult,
-    http::{Reply, below},
-    reply::classify as judge_http,
+    http::{Reply, join_url},
+    reply::classify as classify_http,
 };
 use crate::{
     cause::Cause,
@@ -14,69 +14,69 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Who has failed too often is not heard for a while, which they do not say.
+/// After too many failures Twilio blocks a client for an undocumented time.
 const PAUSE_MS: u64 = 3_600_000;
 
-/// Of somebody at Twilio.
+/// The credentials of a Twilio account.
 pub(super) struct Account<'a> {
     pub(super) url: &'a str,
     pub(super) id: &'a str,
     pub(super) token: &'a str,
 }
 
-/// What was made, or why it was not.
+/// A resource, or an error.
 #[derive(Deserialize)]
 pub(super) struct ApiResponse {
     sid: Option<String>,
-    /// How far it is; of a refusal the HTTP status.
+    /// The state of a resource; in an error, the HTTP status.
     #[serde(default)]
     status: Value,
-    /// Why it came no further.
+    /// Why a resource failed.
     error_code: Option<i64>,
-    /// Of a refusal.
+    /// The code of an error.
     code: Option<i64>,
     message: Option<String>,
 }
 
 impl ApiResponse {
-    /// `None` when it is not an answer of Twilio's.
+    /// `None` if the response is not from Twilio.
     pub(super) fn of(reply: &Reply) -> Option<Self> {
         serde_json::from_slice(&reply.body).ok()
     }
 
-    /// Of what was made.
+    /// The ID of the resource.
     pub(super) fn id(&self) -> Option<&str> {
         self.sid.as_deref()
     }
 
-    /// How far something is that was made, and why no further.
+    /// The state of the resource, and its error code.
     pub(super) fn state(&self) -> (&str, Option<i64>) {
         (self.status.as_str().unwrap_or_default(), self.error_code)
     }
 }
 
 impl Account<'_> {
-    /// Makes one of `what`.
-    pub(super) fn make(
+    /// The request that creates a resource in `collection`.
+    pub(super) fn create(
         &self,
-        what: &str,
+        collection: &str,
         form: Vec<(&'static str, String)>,
     ) -> Result<Call, String> {
-        let url = self.below(&format!("{what}.json"), None)?;
+        let url = self.resource_url(&format!("{collection}.json"), None)?;
         Ok(Call { headers: self.headers(), form, ..Call::new(url, Value::Null) })
     }
 
-    /// Asks how far the one is that `made` tells of.
-    pub(super) fn ask(&self, what: &str, made: &Reply) -> Option<Call> {
-        let id = ApiResponse::of(made)?.sid?;
-        let url = self.below(what, Some(&format!("{id}.json"))).ok()?;
+    /// The request for the state of the resource in the response `created`.
+    pub(super) fn fetch(&self, collection: &str, created: &Reply) -> Option<Call> {
+        let id = ApiResponse::of(created)?.sid?;
+        let url = self.resource_url(collection, Some(&format!("{id}.json"))).ok()?;
         Some(Call { headers: self.headers(), ..Call::get(url) })
     }
 
-    fn below(&self, what: &str, one: Option<&str>) -> Result<reqwest::Url, String> {
-        let way: Vec<&str> =
-            ["2010-04-01", "Accounts", self.id, what].into_iter().chain(one).collect();
-        below(self.url, &way)
+    fn resource_url(&self, collection: &str, id: Option<&str>) -> Result<reqwest::Url, String> {
+        let path: Vec<&str> =
+            ["2010-04-01", "Accounts", self.id, collection].into_iter().chain(id).collect();
+        join_url(self.url, &path)
     }
 
     fn headers(&self) -> Vec<(&'static str, String)> {
@@ -85,27 +85,27 @@ impl Account<'_> {
     }
 }
 
-/// Whether something was made; `taken` says what that means.
-pub(super) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
-    let answer = ApiResponse::of(reply)?;
+/// Classifies the response to [`Account::create`]. `reason` is the text for a success.
+pub(super) fn classify(reply: &Reply, reason: &str) -> Option<SendResult> {
+    let response = ApiResponse::of(reply)?;
     if reply.status.is_success() {
-        return answer.sid.map(|_| SendResult::taken(Class::Accepted, taken));
+        return response.sid.map(|_| SendResult::accepted(Class::Accepted, reason));
     }
-    let code = answer.code?;
-    let said = format!("Twilio {code}: {}", answer.message.unwrap_or_default());
-    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    let code = response.code?;
+    let detail = format!("Twilio {code}: {}", response.message.unwrap_or_default());
+    let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
     Some(match code {
-        70_005 => SendResult::limited(PAUSE_MS, said),
-        // The header says how long.
+        70_005 => SendResult::limited(PAUSE_MS, detail),
+        // `Retry-After` gives the wait.
         _ if reply.status.as_u16() == 429 || reply.status.is_server_error() => {
-            SendResult::Ended(judge_http(reply.status, &reply.headers, b"").in_words(said))
+            SendResult::Ended(classify_http(reply.status, &reply.headers, b"").with_detail(detail))
         }
         20_003 => refused(Cause::Credentials),
         21_211 | 21_610 | 21_612 | 21_614 => refused(Cause::Recipient),
         21_606 => refused(Cause::Settings),
         21_608 => refused(Cause::Account),
-        21_617 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said)),
-        _ => SendResult::unrecognized(said),
+        21_617 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, detail)),
+        _ => SendResult::unrecognized(detail),
     })
 }
 
@@ -117,7 +117,7 @@ mod tests {
         header::{HeaderMap, RETRY_AFTER},
     };
 
-    fn judged(status: u16, body: &str) -> Option<SendResult> {
+    fn classified(status: u16, body: &str) -> Option<SendResult> {
         let headers = HeaderMap::from_iter([(RETRY_AFTER, "7".parse().unwrap())]);
         let status = StatusCode::from_u16(status).unwrap();
         classify(&Reply { status, headers, body: body.into() }, "queued")
@@ -125,8 +125,8 @@ mod tests {
 
     #[test]
     fn codes_have_their_class() {
-        let made = r#"{"sid":"SM1","status":"queued","error_code":null}"#;
-        assert_eq!(judged(201, made).unwrap().outcome().class, Class::Accepted);
+        let created = r#"{"sid":"SM1","status":"queued","error_code":null}"#;
+        assert_eq!(classified(201, created).unwrap().outcome().class, Class::Accepted);
         for (status, code, class, wait_ms) in [
             (400, 21_211, Class::Rejected, None),
             (401, 20_003, Class::Rejected, None),
@@ -136,12 +136,12 @@ mod tests {
         ] {
             let body =
                 format!(r#"{{"code":{code},"message":"x","more_info":"","status":{status}}}"#);
-            let outcome = judged(status, &body).unwrap().outcome();
+            let outcome = classified(status, &body).unwrap().outcome();
             assert_eq!((outcome.class, outcome.wait_ms), (class, wait_ms), "{code}");
             assert!(outcome.reason.contains(&code.to_string()), "{outcome:?}");
         }
         for foreign in ["<html>", "", r#"{"sid":"#, r#"{"errcode":0}"#] {
-            assert_eq!(judged(200, foreign), None, "{foreign}");
+            assert_eq!(classified(200, foreign), None, "{foreign}");
         }
     }
 }

@@ -1,8 +1,8 @@
-//! What messages say in each language. Names, labels and texts of alerts stay as they are.
+//! The wording of messages in each language. Names, labels and texts of alerts are not translated.
 
 use super::{
     links::LinkTarget,
-    script::{Script, plain, shorten, utf16},
+    text_format::{TextFormat, plain, shorten, utf16},
     times,
 };
 use crate::{
@@ -11,10 +11,10 @@ use crate::{
 };
 use watchkeep_model::{firing::EndReason, language::Language};
 
-/// Longest severity or name of somebody that is said, in characters.
-const BRIEF: usize = 40;
+/// Longest severity or name of a person, in characters.
+const MAX_NAME: usize = 40;
 
-const PLAIN: Script = Script { put: plain, size: utf16 };
+const PLAIN: TextFormat = TextFormat { escape: plain, size: utf16 };
 
 /// What a note counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) enum Counts {
     LeftOut,
 }
 
-/// Of an alert, or the title of a message.
+/// The name of an alert, or the title of a pushed message.
 pub(super) fn name(alert: &AlertView, language: Language) -> &str {
     let named = alert.labels.get("alertname").map(String::as_str);
     named.filter(|name| !name.trim().is_empty()).unwrap_or(match language {
@@ -36,7 +36,7 @@ pub(super) fn name(alert: &AlertView, language: Language) -> &str {
     })
 }
 
-/// Begins the subject of a mail that somebody asked for.
+/// The subject prefix of a test mail.
 pub(super) const fn test(language: Language) -> &'static str {
     match language {
         Language::En => "[test] ",
@@ -46,7 +46,7 @@ pub(super) const fn test(language: Language) -> &'static str {
 
 /// Only a recovery is called resolved.
 pub(super) fn status(language: Language, alert: &AlertView) -> &'static str {
-    let (english, chinese) = match (alert.status, alert.ours.end_reason) {
+    let (english, chinese) = match (alert.status, alert.extras.end_reason) {
         (Status::Firing, _) => ("FIRING", "告警中"),
         (Status::Resolved, Some(EndReason::Replaced)) => ("REPLACED", "已被替代"),
         (Status::Resolved, Some(EndReason::Changed)) => ("CHANGED", "规则已改"),
@@ -66,19 +66,19 @@ pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'sta
             ("its rule, threshold or monitor was changed", "规则、阈值或监控项已修改")
         }
         Some(EndReason::Removed) => ("its monitor or rule was removed", "监控项或规则已删除"),
-        _ if alert.ours.no_data => ("no data from its target", "目标没有数据"),
+        _ if alert.extras.no_data => ("no data from its target", "目标没有数据"),
         _ => return None,
     };
     Some(if language == Language::Zh { chinese } else { english })
 }
 
-/// The alert whose status stands for the whole message; `None` where there are only messages of programs.
-pub(super) fn standing(data: &Notification) -> Option<&AlertView> {
-    let alerts = data.alerts.iter().filter(|alert| !alert.ours.is_message);
-    alerts.min_by_key(|alert| (alert.status, alert.ours.end_reason))
+/// The alert whose status represents the whole message; `None` if there are only pushed messages.
+pub(super) fn leading_alert(data: &Notification) -> Option<&AlertView> {
+    let alerts = data.alerts.iter().filter(|alert| !alert.extras.is_message);
+    alerts.min_by_key(|alert| (alert.status, alert.extras.end_reason))
 }
 
-/// In place of the state of an alert.
+/// Shown in place of a state for a pushed message.
 pub(super) const fn message(language: Language) -> &'static str {
     match language {
         Language::En => "MESSAGE",
@@ -101,7 +101,7 @@ pub(super) fn severity(language: Language, alert: &AlertView) -> Option<String> 
         (Language::Zh, Severity::Critical) => "严重".to_owned(),
         (Language::Zh, Severity::Info) => "提示".to_owned(),
         (Language::Zh, Severity::Warning) if label == "warning" => "警告".to_owned(),
-        _ => PLAIN.cut(label, BRIEF),
+        _ => PLAIN.cut(label, MAX_NAME),
     })
 }
 
@@ -138,7 +138,7 @@ pub(super) fn with_remark(language: Language, text: &str, remark: &str) -> Strin
     }
 }
 
-/// Of hosts.
+/// Joins host names.
 pub(super) fn names(language: Language, names: impl IntoIterator<Item = String>) -> String {
     let names: Vec<String> = names.into_iter().collect();
     names.join(if language == Language::Zh { "、" } else { ", " })
@@ -160,9 +160,10 @@ pub(super) const fn escalated(language: Language) -> &'static str {
 
 /// Says who did not answer, and for how long.
 pub(super) fn not_acknowledged(language: Language, escalation: &Escalation) -> String {
-    let who: Vec<String> = escalation.notified.iter().map(|name| PLAIN.cut(name, BRIEF)).collect();
+    let who: Vec<String> =
+        escalation.notified.iter().map(|name| PLAIN.cut(name, MAX_NAME)).collect();
     let who = who.join(if language == Language::Zh { "、" } else { " or " });
-    let (who, waited) = (shorten(&who, 3 * BRIEF), duration(language, escalation.waited_ms));
+    let (who, waited) = (shorten(&who, 3 * MAX_NAME), duration(language, escalation.waited_ms));
     match (language, who.is_empty()) {
         (Language::En, true) => format!("Not acknowledged for {waited}"),
         (Language::En, false) => format!("Not acknowledged by {who} for {waited}"),
@@ -181,12 +182,12 @@ fn duration(language: Language, ms: u64) -> String {
         (if min == 0 { s.max(1) } else { 0 }, "second", "秒"),
     ];
     let largest = units.into_iter().skip_while(|(n, ..)| *n == 0).take(2).filter(|(n, ..)| *n > 0);
-    let said = largest.map(|(n, english, chinese)| match (language, n) {
+    let parts = largest.map(|(n, english, chinese)| match (language, n) {
         (Language::En, 1) => format!("1 {english}"),
         (Language::En, n) => format!("{n} {english}s"),
         (Language::Zh, n) => format!("{n} {chinese}"),
     });
-    said.collect::<Vec<_>>().join(" ")
+    parts.collect::<Vec<_>>().join(" ")
 }
 
 /// The summary of an alert that is over.
@@ -263,7 +264,7 @@ const fn comma(language: Language) -> &'static str {
     }
 }
 
-/// What is not shown one by one.
+/// A note on alerts or notifications that are not shown.
 pub(super) fn note(language: Language, counted: Counts, n: u64) -> String {
     match (language, counted) {
         (Language::En, Counts::Hidden) if n == 1 => "1 more alert is not shown".to_owned(),
@@ -278,7 +279,7 @@ pub(super) fn note(language: Language, counted: Counts, n: u64) -> String {
     }
 }
 
-/// Says that the sending node is on its own.
+/// Says that the sending node has no quorum.
 pub(super) const fn local(language: Language) -> &'static str {
     match language {
         Language::En => "sent by a node that could not reach the others",
@@ -286,12 +287,12 @@ pub(super) const fn local(language: Language) -> &'static str {
     }
 }
 
-/// `since T, Ann Li is handling it`, or `lasted 14 minutes, over at T`; of a message who sent it and when.
+/// `since T, Ann Li is handling it`, or `lasted 14 minutes, over at T`; for a pushed message, sender and time.
 pub(super) fn times(language: Language, alert: &AlertView) -> String {
-    let time = |at| times::second(at, language, alert.ours.place.as_ref());
+    let time = |at| times::second(at, language, alert.extras.time_zone.as_ref());
     let began = time(alert.starts_at);
-    if alert.ours.is_message {
-        let sender = alert.labels.get("sender").map(|text| PLAIN.cut(text, BRIEF));
+    if alert.extras.is_message {
+        let sender = alert.labels.get("sender").map(|text| PLAIN.cut(text, MAX_NAME));
         return list(language, sender.into_iter().chain([began]));
     }
     let (since, over) = since_and_over(language);
@@ -303,7 +304,7 @@ pub(super) fn times(language: Language, alert: &AlertView) -> String {
     list(language, explanation.into_iter().chain(parts.into_iter().flatten()))
 }
 
-/// Before the start of an alert, and before its end.
+/// The words before the start time and before the end time of an alert.
 pub(super) const fn since_and_over(language: Language) -> (&'static str, &'static str) {
     match language {
         Language::En => ("since", "over at"),
@@ -311,22 +312,22 @@ pub(super) const fn since_and_over(language: Language) -> (&'static str, &'stati
     }
 }
 
-/// Those that say something, with commas.
+/// Joins the non-empty parts with commas.
 pub(super) fn list(language: Language, parts: impl IntoIterator<Item = String>) -> String {
-    let said = parts.into_iter().filter(|part| !part.is_empty());
-    said.collect::<Vec<_>>().join(comma(language))
+    let non_empty = parts.into_iter().filter(|part| !part.is_empty());
+    non_empty.collect::<Vec<_>>().join(comma(language))
 }
 
-/// Says who has the alert.
+/// Says who has acknowledged the alert.
 pub(super) fn handled(language: Language, alert: &AlertView) -> Option<String> {
-    let name = PLAIN.cut(alert.ours.acknowledged_by.as_deref()?, BRIEF);
+    let name = PLAIN.cut(alert.extras.acknowledged_by.as_deref()?, MAX_NAME);
     Some(match language {
         Language::En => format!("{name} is handling it"),
         Language::Zh => format!("{name} 正在处理"),
     })
 }
 
-/// What an alert has reached, and what its rule allows.
+/// The value of an alert, and the threshold of its rule.
 pub(super) fn measured(language: Language, value: &str, threshold: &str) -> String {
     match language {
         Language::En => format!("value {value}, threshold {threshold}"),
@@ -342,7 +343,7 @@ pub(super) const fn labels(language: Language) -> &'static str {
     }
 }
 
-/// For whoever does not see the picture of a graph.
+/// The alt text of a graph.
 pub(super) const fn picture(language: Language) -> &'static str {
     match language {
         Language::En => "Graph of the last hour",
@@ -350,9 +351,9 @@ pub(super) const fn picture(language: Language) -> &'static str {
     }
 }
 
-/// Names a link.
-pub(super) const fn link(language: Language, leads: LinkTarget) -> &'static str {
-    match (language, leads) {
+/// The label of a link.
+pub(super) const fn link(language: Language, target: LinkTarget) -> &'static str {
+    match (language, target) {
         (Language::En, LinkTarget::Acknowledge) => "Acknowledge",
         (Language::En, LinkTarget::Page) => "Details",
         (Language::En, LinkTarget::Graph) => "Graph",
@@ -372,19 +373,19 @@ mod tests {
     use crate::testing::messages::alert;
 
     #[test]
-    fn whoever_has_an_alert_is_named_after_its_times() {
+    fn the_acknowledging_user_is_named_after_the_times() {
         let mut alert = alert("DiskFull", "critical");
-        alert.ours.acknowledged_by = Some("Ann Li".to_owned());
-        let wanted = "since 2023-11-14 22:13:20 UTC, Ann Li is handling it";
-        assert_eq!(times(Language::En, &alert), wanted);
+        alert.extras.acknowledged_by = Some("Ann Li".to_owned());
+        let expected = "since 2023-11-14 22:13:20 UTC, Ann Li is handling it";
+        assert_eq!(times(Language::En, &alert), expected);
     }
 
     #[test]
     fn a_duration_has_its_two_largest_units() {
-        for (seconds, wanted) in
+        for (seconds, expected) in
             [(45, "45 seconds"), (61, "1 minute"), (3_900, "1 hour 5 minutes"), (172_860, "2 days")]
         {
-            assert_eq!(duration(Language::En, seconds * 1_000), wanted);
+            assert_eq!(duration(Language::En, seconds * 1_000), expected);
         }
     }
 }

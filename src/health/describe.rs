@@ -49,8 +49,8 @@ impl AlertDescriber {
     ) {
         let (texts, packs, mut probes) = (AlertTexts::of(state), Packs::of(state), Vec::new());
         let former = OnceLock::new();
-        for alert in alerts.iter_mut().filter(|it| !it.ours.is_message) {
-            let is_gone = alert.ours.end_reason.is_some_and(|it| it != EndReason::Recovered)
+        for alert in alerts.iter_mut().filter(|it| !it.extras.is_message) {
+            let is_gone = alert.extras.end_reason.is_some_and(|it| it != EndReason::Recovered)
                 && texts.monitor(&alert.labels).is_none();
             let texts = match is_gone {
                 true => former.get_or_init(|| AlertTexts::of(&self.before_changes(state))),
@@ -64,12 +64,12 @@ impl AlertDescriber {
                 (language_of(alert), alert.labels.get("alertname").cloned().unwrap_or_default());
             let is_stock = texts.rewrite(&alert.labels, &mut alert.annotations, language);
             let Some(monitor) = texts.monitor(&alert.labels) else { continue };
-            alert.ours.monitor =
+            alert.extras.monitor =
                 Some(AlertMonitor { id: monitor.id.clone(), title: monitor.title.clone() });
-            if !is_stock || alert.status != Status::Firing || alert.ours.no_data {
+            if !is_stock || alert.status != Status::Firing || alert.extras.no_data {
                 continue;
             }
-            alert.ours.check = check(&packs, &name, &alert.generator_url, own_language);
+            alert.extras.check = check(&packs, &name, &alert.generator_url, own_language);
             if name == "JobFailed" {
                 let output = job_output(&self.store, state, monitor);
                 let summary = alert.annotations.entry("summary".to_owned()).or_default();

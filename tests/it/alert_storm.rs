@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::Instant;
-use watchkeep_channel::testing::dingtalk::{Asks, Robot, SECRET, TOKEN, text};
+use watchkeep_channel::testing::dingtalk::{Requirements, Robot, SECRET, TOKEN, text};
 
 const ALERTS: usize = 500;
 /// In which they all come in.
@@ -31,7 +31,7 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
     let mut machines = Machines::start(None).await;
     let mut robots = Vec::new();
     for _ in 0..2 * GROUPS {
-        robots.push(Robot::start_at(machines.outside(), Asks::default()).await);
+        robots.push(Robot::start_at(machines.outside(), Requirements::default()).await);
     }
     let (killed, cut) = robots.split_at(GROUPS);
     declare(&machines, &[("killed", killed), ("cut", cut)]).await;

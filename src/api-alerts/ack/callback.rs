@@ -17,8 +17,8 @@ use watchkeep_access::{Origin, Policy, audit::cut};
 use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::callback::{
-    self, Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, CallbackResponse,
-    tell_back,
+    self, Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest,
+    CallbackResponse, send_response,
 };
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
 use watchkeep_notify::{
@@ -64,20 +64,20 @@ async fn call_back(
     let query = uri.query().map_or_else(String::new, |query| format!("?{query}"));
     let portal = portal(&state, deps.node).unwrap_or_default();
     let url = format!("{portal}/callback/{name}{query}");
-    let call = Call { url: &url, headers: &headers, body: &body, now: now() };
-    let taken = match callback::hear(&channel, secret.expose(), &call).map_err(unheard)? {
+    let call = CallbackRequest { url: &url, headers: &headers, body: &body, now: now() };
+    let taken = match callback::parse_callback(&channel, secret.expose(), &call).map_err(unheard)? {
         CallbackEvent::Other => return Ok(StatusCode::OK.into_response()),
-        CallbackEvent::Asked(answer) => return Ok(answered(answer)),
-        CallbackEvent::Lost { number, why, answer } => {
+        CallbackEvent::RespondOnly(answer) => return Ok(answered(answer)),
+        CallbackEvent::Undelivered { tracking_id: number, reason: why, response: answer } => {
             lose(&deps, &name, &number, &why).await?;
             return Ok(answered(answer));
         }
-        CallbackEvent::Taken(taken) => taken,
+        CallbackEvent::Acknowledged(taken) => taken,
     };
     let came = take(&deps, &origin, &name, &channel, &taken).await;
-    let (answer, later) = taken.back.tell(&said(came, callback::language(&channel)));
+    let (answer, later) = taken.reply.respond(&said(came, callback::language(&channel)));
     if let Some((url, body)) = later
-        && !tell_back(&state, &deps.lookup, &url, body).await
+        && !send_response(&state, &deps.lookup, &url, body).await
     {
         tracing::info!(channel = name, "whoever acknowledged an alert could not be answered");
     }
@@ -118,7 +118,7 @@ fn listening(
 
 fn unheard(why: CallbackError) -> Problem {
     match why {
-        CallbackError::Forged => Problem::sign_in(why.to_string()),
+        CallbackError::BadSignature => Problem::sign_in(why.to_string()),
         _ => Problem::malformed(why.to_string()),
     }
 }
@@ -151,7 +151,7 @@ async fn take(
     channel: &spec::Channel,
     taken: &Acknowledgement,
 ) -> Result<(Person, bool), NoAlert> {
-    let LinkedAlert { episode, told, .. } = match &taken.what {
+    let LinkedAlert { episode, told, .. } = match &taken.alert {
         AlertRef::Ticket(text) => look(deps, text)?,
         // Whoever may speak for a service speaks for what that was told, and for nothing else.
         AlertRef::Item(item) => {

@@ -1,4 +1,4 @@
-//! What Aliyun's text messages and calls share: signed requests, and what their answers mean.
+//! Shared by Aliyun's SMS and voice channels: signing requests and classifying responses.
 
 mod response;
 mod sign;
@@ -9,7 +9,7 @@ use super::{caller::Call, http::read_url};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
-/// An access key, and where it is shown.
+/// An access key, and the API's URL.
 pub(super) struct Key<'a> {
     pub(super) url: &'a str,
     pub(super) id: &'a str,
@@ -17,7 +17,7 @@ pub(super) struct Key<'a> {
 }
 
 impl Key<'_> {
-    /// A call with its parameters in the order of their names. The error is for people.
+    /// A signed request. `query` must be sorted by name. The error is for people.
     pub(super) fn call(&self, action: &str, query: &[(&str, &str)]) -> Result<Call, String> {
         let mut nonce = [0_u8; 16];
         getrandom::fill(&mut nonce).map_err(|error| format!("no random bytes: {error}"))?;

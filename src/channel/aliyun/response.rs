@@ -1,4 +1,4 @@
-//! What an answer means: Aliyun says it in `Code`, whatever the HTTP status.
+//! Classifies Aliyun's responses by their `Code`, whatever the HTTP status.
 
 use super::super::{dialect::SendResult, http::Reply};
 use crate::{
@@ -7,7 +7,7 @@ use crate::{
 };
 use serde::Deserialize;
 
-/// Their limits are by the minute, the hour and the day; which one it was is said in Chinese.
+/// Aliyun has limits per minute, hour and day. Only the Chinese message says which one was hit.
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 3_600_000;
 
@@ -19,25 +19,25 @@ struct ApiResponse {
     message: String,
 }
 
-/// `taken` says what a good one means; `None` when it is not an answer of Aliyun's.
-pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
+/// `success_reason` is the text for a success. `None` if the response is not from Aliyun.
+pub(crate) fn classify(reply: &Reply, success_reason: &str) -> Option<SendResult> {
     let ApiResponse { code, message } = serde_json::from_slice(&reply.body).ok()?;
-    let said = format!("Aliyun {code}: {message}");
-    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    let detail = format!("Aliyun {code}: {message}");
+    let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
     Some(match code.as_str() {
-        "OK" => SendResult::taken(Class::Accepted, taken),
+        "OK" => SendResult::accepted(Class::Accepted, success_reason),
         "isv.BUSINESS_LIMIT_CONTROL" if message.contains("分钟") => {
-            SendResult::limited(MINUTE_MS, said)
+            SendResult::limited(MINUTE_MS, detail)
         }
-        "isv.BUSINESS_LIMIT_CONTROL" => SendResult::limited(HOUR_MS, said),
+        "isv.BUSINESS_LIMIT_CONTROL" => SendResult::limited(HOUR_MS, detail),
         "isp.SYSTEM_ERROR" | "ServiceUnavailable" | "InternalError" => {
-            SendResult::ended(Class::Retry, Cause::Busy, said)
+            SendResult::failed(Class::Retry, Cause::Busy, detail)
         }
-        code if code.starts_with("Throttling") => SendResult::limited(MINUTE_MS, said),
+        code if code.starts_with("Throttling") => SendResult::limited(MINUTE_MS, detail),
         "isv.PARAM_LENGTH_LIMIT" => {
-            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
+            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, detail))
         }
-        "isv.DAY_LIMIT_CONTROL" => SendResult::limited(HOUR_MS, said),
+        "isv.DAY_LIMIT_CONTROL" => SendResult::limited(HOUR_MS, detail),
         "isv.MONTH_LIMIT_CONTROL" => refused(Cause::TooMany),
         "isv.OUT_OF_SERVICE" | "isv.AMOUNT_NOT_ENOUGH" | "isv.ACCOUNT_ABNORMAL" => {
             refused(Cause::Account)
@@ -52,7 +52,7 @@ pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         | "isv.PARAM_NOT_SUPPORT_URL"
         | "isv.BLACK_KEY_CONTROL_LIMIT"
         | "isv.TEMPLATE_PARAMS_ILLEGAL" => {
-            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, detail))
         }
         "isv.MOBILE_NUMBER_ILLEGAL" => refused(Cause::Recipient),
         "isp.RAM_PERMISSION_DENY" | "Forbidden.RAM" => refused(Cause::Permission),
@@ -64,7 +64,7 @@ pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         }
         code if code.contains("TEMPLATE") || code.contains("TTS") => refused(Cause::Template),
         code if code.contains("DISPLAY_NUMBER") => refused(Cause::Settings),
-        _ => SendResult::unrecognized(said),
+        _ => SendResult::unrecognized(detail),
     })
 }
 
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
     use reqwest::{StatusCode, header::HeaderMap};
 
-    fn judged(code: &str, message: &str) -> Outcome {
+    fn classified(code: &str, message: &str) -> Outcome {
         let body = format!(r#"{{"Code":"{code}","Message":"{message}","RequestId":"r"}}"#).into();
         let reply = Reply { status: StatusCode::OK, headers: HeaderMap::new(), body };
         classify(&reply, "queued").unwrap().outcome()
@@ -98,10 +98,10 @@ mod tests {
             ("isv.MOBILE_NUMBER_ILLEGAL", "", Class::Rejected, None),
             ("SignatureDoesNotMatch", "", Class::Rejected, None),
         ] {
-            let outcome = judged(code, message);
+            let outcome = classified(code, message);
             assert_eq!((outcome.class, outcome.wait_ms), (class, wait_ms), "{code}");
         }
-        assert_eq!(judged("isv.DENY_IP_RANGE", "").cause, Some(Cause::Sender));
-        assert_eq!(judged("isv.TTS_TEMPLATE_ILLEGAL", "").cause, Some(Cause::Template));
+        assert_eq!(classified("isv.DENY_IP_RANGE", "").cause, Some(Cause::Sender));
+        assert_eq!(classified("isv.TTS_TEMPLATE_ILLEGAL", "").cause, Some(Cause::Template));
     }
 }

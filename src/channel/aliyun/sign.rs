@@ -9,14 +9,14 @@ use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use watchkeep_model::UnixMs;
 
-/// What does not stand for itself (RFC 3986).
-const MARKS: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+/// The characters that are percent-encoded (RFC 3986).
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
 /// A call whose parameters are all in its query.
 pub(super) struct Request<'a> {
     pub(super) action: &'a str,
     pub(super) version: &'a str,
-    /// In the order of the names.
+    /// Sorted by name.
     pub(super) query: &'a [(&'a str, &'a str)],
     pub(super) at: UnixMs,
     /// Never used twice.
@@ -24,9 +24,9 @@ pub(super) struct Request<'a> {
 }
 
 impl Request<'_> {
-    /// To be sent to `url`. The error is for people.
+    /// The signed request to `url`. The error is for people.
     pub(super) fn signed(&self, mut url: Url, key_id: &str, secret: &str) -> Result<Call, String> {
-        let encoded = |text: &str| utf8_percent_encode(text, MARKS).to_string();
+        let encoded = |text: &str| utf8_percent_encode(text, RESERVED).to_string();
         let pair = |(name, value): &(&str, &str)| format!("{}={}", encoded(name), encoded(value));
         let query = self.query.iter().map(pair).collect::<Vec<_>>().join("&");
         let host = url.host_str().ok_or("the url has no host")?;
@@ -34,12 +34,12 @@ impl Request<'_> {
         let at = self.at.to_string();
         let at =
             at.split_once('.').map_or_else(|| at.clone(), |(seconds, _)| format!("{seconds}Z"));
-        let nothing = HEXLOWER.encode(&Sha256::digest(b""));
-        // In the order of their names.
+        let empty_body_hash = HEXLOWER.encode(&Sha256::digest(b""));
+        // Sorted by name.
         let headers = [
             ("host", host),
             ("x-acs-action", self.action.to_owned()),
-            ("x-acs-content-sha256", nothing.clone()),
+            ("x-acs-content-sha256", empty_body_hash.clone()),
             ("x-acs-date", at),
             ("x-acs-signature-nonce", self.nonce.to_owned()),
             ("x-acs-version", self.version.to_owned()),
@@ -47,7 +47,8 @@ impl Request<'_> {
         let names = headers.each_ref().map(|(name, _)| *name).join(";");
         let lines: String =
             headers.iter().map(|(name, value)| format!("{name}:{value}\n")).collect();
-        let canonical = format!("POST\n{}\n{query}\n{lines}\n{names}\n{nothing}", url.path());
+        let canonical =
+            format!("POST\n{}\n{query}\n{lines}\n{names}\n{empty_body_hash}", url.path());
         let canonical = HEXLOWER.encode(&Sha256::digest(canonical.as_bytes()));
         let mut mac = Hmac::<Sha256>::new_from_slice(secret.as_bytes())
             .expect("HMAC takes keys of any length");
@@ -58,7 +59,7 @@ impl Request<'_> {
         );
         url.set_query(Some(&query));
         let mut call = Call::new(url, Value::Null);
-        // The client says itself whom it calls.
+        // The HTTP client sets `Host` itself.
         call.headers.extend(headers.into_iter().filter(|(name, _)| *name != "host"));
         call.headers.push(("authorization", authorization));
         Ok(call)
@@ -117,7 +118,7 @@ mod tests {
         let url = Url::parse("https://ecs.cn-shanghai.aliyuncs.com/").unwrap();
         let call = request.signed(url, "YourAccessKeyId", "YourAccessKeySecret").unwrap();
         let (_, authorization) = call.headers.last().unwrap();
-        let wanted = "06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0";
-        assert!(authorization.ends_with(wanted), "{authorization}");
+        let expected = "06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0";
+        assert!(authorization.ends_with(expected), "{authorization}");
     }
 }

@@ -1,4 +1,4 @@
-//! Whether a text message has arrived, as the operator tells Aliyun.
+//! Queries Aliyun for the carrier's delivery report of an SMS.
 
 use super::{
     super::{aliyun::Key, caller::Call, http::Reply, reply::outcome},
@@ -12,8 +12,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use watchkeep_model::UnixMs;
 
-/// Days are those of China.
-const AHEAD_MS: u64 = 8 * 3_600_000;
+/// `SendDate` is in China's time zone.
+const UTC_OFFSET_MS: u64 = 8 * 3_600_000;
 
 #[derive(Deserialize)]
 struct Detail {
@@ -23,10 +23,10 @@ struct Detail {
     code: String,
 }
 
-/// Asks for the message to `number` that `queued` names, on the day that it is there.
-pub(super) fn ask(key: &Key<'_>, number: &str, queued: &Reply, now: UnixMs) -> Option<Call> {
+/// The request for the report on the message in the response `queued`, which was sent to `number` today.
+pub(super) fn request(key: &Key<'_>, number: &str, queued: &Reply, now: UnixMs) -> Option<Call> {
     let id = id(queued)?;
-    let day = UnixMs(now.0 + AHEAD_MS).to_string();
+    let day = UnixMs(now.0 + UTC_OFFSET_MS).to_string();
     let day = day.get(..10)?.replace('-', "");
     let query = [
         ("BizId", id.as_str()),
@@ -38,20 +38,20 @@ pub(super) fn ask(key: &Key<'_>, number: &str, queued: &Reply, now: UnixMs) -> O
     key.call("QuerySendDetails", &query).ok()
 }
 
-/// What Aliyun calls the message that it has queued.
+/// Aliyun's ID of a queued message.
 pub(super) fn id(queued: &Reply) -> Option<String> {
     let queued: Value = serde_json::from_slice(&queued.body).ok()?;
     queued["BizId"].as_str().map(str::to_owned)
 }
 
-/// `None` while the operator has said nothing.
+/// `None` while the carrier has not reported.
 pub(super) fn read(reply: &Reply) -> Option<Outcome> {
-    let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-    if answer["Code"] != "OK" {
-        // The key may send, but not ask: nothing more will be known.
+    let response: Value = serde_json::from_slice(&reply.body).ok()?;
+    if response["Code"] != "OK" {
+        // The key may send but not query, so we will learn nothing more.
         return Some(outcome(Class::Accepted, ON_ITS_WAY));
     }
-    let detail = answer["SmsSendDetailDTOs"]["SmsSendDetailDTO"].get(0)?;
+    let detail = response["SmsSendDetailDTOs"]["SmsSendDetailDTO"].get(0)?;
     let Detail { status, code } = serde_json::from_value(detail.clone()).ok()?;
 
     match status {
@@ -61,9 +61,9 @@ pub(super) fn read(reply: &Reply) -> Option<Outcome> {
     }
 }
 
-/// By the operator's code.
+/// Classifies the carrier's error code.
 fn undelivered(code: &str) -> Outcome {
-    let said = format!("Aliyun {code}");
+    let detail = format!("Aliyun {code}");
     let (class, cause) = match code {
         // Also a phone that is off or has no network.
         "MOBILE_NOT_ON_SERVICE" | "MOBILE_ACCOUNT_ABNORMAL" | "MOBILE_SEND_LIMIT" => {
@@ -73,7 +73,7 @@ fn undelivered(code: &str) -> Outcome {
         // Aliyun replaces a route that was closed.
         "IS_CLOSE" => (Class::Retry, Cause::Busy),
         code if code.contains("CONTENT") => (Class::Rejected, Cause::Content),
-        _ => return Outcome::unrecognized(said),
+        _ => return Outcome::unrecognized(detail),
     };
-    Outcome::with_cause(class, cause, said)
+    Outcome::with_cause(class, cause, detail)
 }

@@ -1,6 +1,6 @@
-//! Text messages by Aliyun (阿里云短信服务): a template with short variables, to one number each time, so that
-//! each has its own answer. A good one means that the message is on its way to the operator; whether it has
-//! arrived is asked for a few seconds.
+//! SMS through Aliyun (阿里云短信服务): a template with short variables, sent to one number per request so that each
+//! has its own result. Success means that the message is on its way to the carrier; we then poll for the delivery
+//! report for a few seconds.
 
 mod arrived;
 
@@ -17,11 +17,11 @@ use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::AliyunSms};
 
-/// A telephone is not called upon more often; what had to wait is counted in the next message.
+/// Per phone. Alerts that had to wait are counted in the next message.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
 
-/// What is known until then.
+/// The reason in the receipt until there is a delivery report.
 const ON_ITS_WAY: &str = "on its way to the operator";
 
 impl Dialect for AliyunSms {
@@ -44,7 +44,7 @@ impl Dialect for AliyunSms {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
@@ -52,7 +52,7 @@ impl Dialect for AliyunSms {
         }
 
         let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(variable(*word, message, self.language, manner)))
+            (name.clone(), Value::from(variable(*word, message, self.language, options)))
         });
         let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
         let query = [
@@ -70,16 +70,21 @@ impl Dialect for AliyunSms {
         aliyun::classify(reply, ON_ITS_WAY)
     }
 
-    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+    fn status_request(
+        &self,
+        message: &Message,
+        queued: &Reply,
+        secrets: &OpenSecrets,
+    ) -> Option<Call> {
         let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
-        arrived::ask(&key, &message.data.to, queued, UnixMs(now_unix_ms()))
+        arrived::request(&key, &message.data.to, queued, UnixMs(now_unix_ms()))
     }
 
     fn status(&self, _: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
         arrived::read(reply)
     }
 
-    fn number(&self, queued: &Reply) -> Option<String> {
+    fn tracking_id(&self, queued: &Reply) -> Option<String> {
         Some(format!("BizId {}", arrived::id(queued)?))
     }
 }

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Aliyun's documentation.
+//! Tests against a fake written from Aliyun's documentation.
 
 use crate::{
     OpenChannel,
@@ -12,7 +12,7 @@ use crate::{
             aliyun::{self, GONE, KEY, SECRET, SIGN_NAME, TEMPLATE},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
         "key_secret": "key", "sign_name": SIGN_NAME, "template": TEMPLATE, "language": "zh",
         "to": ["+8613800000000"], "params": {"host": "instance", "what": "summary"}});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("key", secret)])
+    open_channel(spec, service.addr, &[("key", secret)])
 }
 
 fn to(to: &str, mut message: Message) -> Message {
@@ -30,7 +30,7 @@ fn to(to: &str, mut message: Message) -> Message {
 }
 
 #[tokio::test]
-async fn a_message_is_signed_and_its_variables_are_short_and_no_address() {
+async fn a_message_is_signed_and_its_variables_are_short_and_without_urls() {
     let service = aliyun::start().await;
     let open = channel(&service, SECRET, json!({}));
     let mut linked = message(vec![alert("DiskFull", "critical")]);
@@ -62,7 +62,7 @@ async fn a_refusal_says_what_to_do_and_never_the_key() {
 }
 
 #[tokio::test]
-async fn whom_the_operator_does_not_reach_is_known() {
+async fn a_failed_delivery_report_is_picked_up() {
     let service = aliyun::start().await;
     let message = to(GONE, message(vec![alert("DiskFull", "critical")]));
     let outcome = channel(&service, SECRET, json!({})).send(&message).await;

@@ -1,6 +1,6 @@
-//! Calls by Aliyun (阿里云语音服务): an approved text is read out twice, with short variables. It is asked whether
-//! somebody has answered: who has not is called again a while later, a few times. Where that is not known in time, a
-//! call that has begun counts as on its way.
+//! Calls through Aliyun (阿里云语音服务): an approved text with short variables is read out twice. We poll for whether
+//! the call was answered, and if not call again later, a few times. If that is not known in time, a started call
+//! counts as accepted.
 
 mod answered;
 
@@ -9,7 +9,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{local, over},
+    phone::{local, reason_to_skip},
     template::variable,
 };
 use crate::{message::Message, outcome::Outcome};
@@ -36,13 +36,13 @@ impl Dialect for AliyunVoice {
     }
 
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
-        over(message, self.send_resolved)
+        reason_to_skip(message, self.send_resolved)
     }
 
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
@@ -50,7 +50,7 @@ impl Dialect for AliyunVoice {
         }
 
         let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(variable(*word, message, self.language, manner)))
+            (name.clone(), Value::from(variable(*word, message, self.language, options)))
         });
         let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
         let mut query = vec![("CalledNumber", local(&message.data.to))];
@@ -68,17 +68,17 @@ impl Dialect for AliyunVoice {
         aliyun::classify(reply, "the telephone rings")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+    fn status_request(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
-        answered::ask(&key, queued, UnixMs(now_unix_ms()))
+        answered::request(&key, queued, UnixMs(now_unix_ms()))
     }
 
     fn status(&self, message: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
         answered::read(&message.data, reply)
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        Some(format!("CallId {}", answered::id(taken)?))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        Some(format!("CallId {}", answered::id(accepted)?))
     }
 }
 

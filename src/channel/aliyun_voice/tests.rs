@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Aliyun's documentation.
+//! Tests against a fake written from Aliyun's documentation.
 
 use crate::{
     OpenChannel,
@@ -14,7 +14,7 @@ use crate::{
             aliyun_voice::{self, OFF, TEMPLATE},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -23,7 +23,7 @@ fn channel(service: &StandIn, more: Value) -> OpenChannel {
         "key_secret": "key", "template": TEMPLATE, "params": {"what": "summary"},
         "to": ["+8613800000000"]});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("key", SECRET)])
+    open_channel(spec, service.addr, &[("key", SECRET)])
 }
 
 fn to(to: &str, mut message: Message) -> Message {
@@ -32,7 +32,7 @@ fn to(to: &str, mut message: Message) -> Message {
 }
 
 #[tokio::test]
-async fn somebody_is_called_and_not_again_at_once() {
+async fn a_number_is_called_but_not_twice_in_a_row() {
     let service = aliyun_voice::start().await;
     let open = channel(&service, json!({"from": "4001112222"}));
     for (number, class) in [
@@ -53,7 +53,7 @@ async fn somebody_is_called_and_not_again_at_once() {
 }
 
 #[tokio::test]
-async fn nobody_is_woken_to_hear_that_it_is_over_unless_they_want_to() {
+async fn a_resolved_alert_is_called_only_with_send_resolved() {
     let service = aliyun_voice::start().await;
     let mut over = alert("DiskFull", "critical");
     over.status = Status::Resolved;
@@ -66,7 +66,7 @@ async fn nobody_is_woken_to_hear_that_it_is_over_unless_they_want_to() {
 }
 
 #[tokio::test]
-async fn who_does_not_answer_is_called_again_later_but_not_for_ever() {
+async fn an_unanswered_call_is_retried_a_limited_number_of_times() {
     for (tries, class, wait_ms) in [(0, Class::Retry, Some(120_000)), (2, Class::Rejected, None)] {
         let service = aliyun_voice::start().await;
         let mut message = to(OFF, message(vec![alert("DiskFull", "critical")]));
@@ -74,6 +74,6 @@ async fn who_does_not_answer_is_called_again_later_but_not_for_ever() {
         let outcome = channel(&service, json!({})).send(&message).await;
         assert_eq!((outcome.class, outcome.wait_ms), (class, wait_ms), "{outcome:?}");
         assert_eq!(outcome.cause, Some(Cause::Recipient));
-        assert!(outcome.said.contains("200003"), "{outcome:?}");
+        assert!(outcome.detail.contains("200003"), "{outcome:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of the documentation of Bark's server.
+//! Tests against a fake written from the documentation of Bark's server.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
         messages::{alert, long, message},
         services::bark::{self, KEY},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ async fn notifications_fit_an_iphone_and_name_every_alert() {
     let server = bark::start().await;
     let spec = json!({"type": "bark", "url": server.url(""), "token_secret": "key",
         "language": "zh"});
-    let open = ready(spec.clone(), server.addr, &[("key", KEY)]);
+    let open = open_channel(spec.clone(), server.addr, &[("key", KEY)]);
     for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
@@ -29,7 +29,7 @@ async fn notifications_fit_an_iphone_and_name_every_alert() {
         }
         assert_eq!((&shown["level"], &shown["id"]), (&json!("critical"), &json!("msg_1")));
     }
-    let wrong = ready(spec, server.addr, &[("key", "of-another-phone")]);
+    let wrong = open_channel(spec, server.addr, &[("key", "of-another-phone")]);
     let refused = wrong.send(&message(vec![alert("X", "")])).await;
     assert_eq!(refused.class, Class::Rejected);
     assert!(!refused.reason.contains("another-phone"), "{refused:?}");
@@ -41,22 +41,22 @@ async fn only_the_app_reads_what_is_encrypted() {
     let server = bark::start().await;
     let spec = json!({"type": "bark", "url": server.url(""), "token_secret": "key",
         "encrypt_secret": "shared"});
-    let open = ready(spec.clone(), server.addr, &[("key", KEY), ("shared", SHARED)]);
+    let open = open_channel(spec.clone(), server.addr, &[("key", KEY), ("shared", SHARED)]);
     for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap();
         assert!(!shown.to_string().contains("告警") && shown["id"] == "msg_1", "{shown}");
-        let sealed = STANDARD.decode(shown["ciphertext"].as_str().unwrap()).unwrap();
-        let begin = shown["iv"].as_str().unwrap().as_bytes();
-        let text = decrypt(SHARED.as_bytes(), begin, &sealed, BLOCK).unwrap();
+        let ciphertext = STANDARD.decode(shown["ciphertext"].as_str().unwrap()).unwrap();
+        let iv = shown["iv"].as_str().unwrap().as_bytes();
+        let text = decrypt(SHARED.as_bytes(), iv, &ciphertext, BLOCK).unwrap();
         let read: Value = serde_json::from_slice(&text).unwrap();
         for alert in 0..n {
             let text = &read[if n == 1 { "title" } else { "body" }];
             assert!(text.as_str().unwrap().contains(&format!("告警{alert:03}")));
         }
     }
-    let wrong = ready(spec, server.addr, &[("key", KEY), ("shared", "too short")]);
+    let wrong = open_channel(spec, server.addr, &[("key", KEY), ("shared", "too short")]);
     let refused = wrong.send(&message(vec![alert("X", "")])).await;
     assert!(refused.class == Class::Rejected && refused.reason.contains("16, 24 or 32"));
 }

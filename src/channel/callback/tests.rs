@@ -1,4 +1,4 @@
-//! Services as their documentation has them speak, and what others would make of it.
+//! Callbacks as the services document them, and forged or malformed ones.
 
 use super::*;
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
             StandIn, feishu_app as feishu, slack as slack_service, telegram as telegram_service,
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
@@ -24,16 +24,16 @@ fn slack_channel() -> spec::Channel {
     channel(json!({"type": "slack", "address_secret": "a", "callback_secret": "s"}))
 }
 
-fn heard(
+fn parse(
     channel: &spec::Channel,
     secret: &str,
     headers: &[(&'static str, &str)],
     body: &str,
 ) -> Result<CallbackEvent, CallbackError> {
-    called("https://wk.example/callback/chat", channel, secret, headers, body)
+    parse_at("https://wk.example/callback/chat", channel, secret, headers, body)
 }
 
-fn called(
+fn parse_at(
     url: &str,
     channel: &spec::Channel,
     secret: &str,
@@ -45,54 +45,61 @@ fn called(
         (name, value.parse().unwrap())
     });
     let headers: HeaderMap = headers.collect();
-    hear(channel, secret, &Call { url, headers: &headers, body: body.as_bytes(), now: NOW })
+    parse_callback(
+        channel,
+        secret,
+        &CallbackRequest { url, headers: &headers, body: body.as_bytes(), now: NOW },
+    )
 }
 
-/// Who pressed it, and what they took.
-fn taken(heard: Result<CallbackEvent, CallbackError>) -> Acknowledgement {
-    match heard {
-        Ok(CallbackEvent::Taken(taken)) => taken,
+/// The acknowledgement in `result`; panics if there is none.
+fn acknowledgement(result: Result<CallbackEvent, CallbackError>) -> Acknowledgement {
+    match result {
+        Ok(CallbackEvent::Acknowledged(ack)) => ack,
         other => panic!("{other:?}"),
     }
 }
 
-/// What a channel of `spec` sends of one alert that can be taken.
+/// What a channel of `spec` sends for one alert that can be acknowledged.
 async fn shown(service: StandIn, spec: Value, values: &[(&str, &str)]) -> Value {
-    let open = ready(spec, service.addr, values);
-    let mut told = message(vec![linked(alert("DiskFull", "critical"))]);
-    told.data.to = feishu::GROUP.to_owned();
-    let outcome = open.send(&told).await;
+    let open = open_channel(spec, service.addr, values);
+    let mut notification = message(vec![linked(alert("DiskFull", "critical"))]);
+    notification.data.to = feishu::GROUP.to_owned();
+    let outcome = open.send(&notification).await;
     assert!(matches!(outcome.class, Class::Delivered | Class::Accepted), "{outcome:?}");
     service.shown().remove(0)
 }
 
 #[test]
-fn slack_is_known_by_its_signature_of_now() {
+fn slack_needs_a_valid_and_recent_signature() {
     const KEY: &str = "8f742231b10e8888abcd99yyyzzz85a5";
     const BODY: &str = "payload=%7B%22type%22%3A%22block_actions%22%7D";
-    const RIGHT: &str = "v0=8db5c6935539bab0224a57d21ee2f82f5789a9624fd2b92aa4529412fe007e74";
+    const VALID: &str = "v0=8db5c6935539bab0224a57d21ee2f82f5789a9624fd2b92aa4529412fe007e74";
     let signed = |at: &str, signature: &str, body: &str| {
         let headers = [("x-slack-request-timestamp", at), ("x-slack-signature", signature)];
-        heard(&slack_channel(), KEY, &headers, body)
+        parse(&slack_channel(), KEY, &headers, body)
     };
-    assert_eq!(signed("1700000000", RIGHT, BODY), Ok(CallbackEvent::Other));
-    assert_eq!(signed("1700000000", RIGHT, "payload=%7B%7D"), Err(CallbackError::Forged));
-    assert_eq!(signed("1700000001", RIGHT, BODY), Err(CallbackError::Forged));
-    assert_eq!(signed("", "", BODY), Err(CallbackError::Forged));
-    // Slack's own example: rightly signed, and long ago.
+    assert_eq!(signed("1700000000", VALID, BODY), Ok(CallbackEvent::Other));
+    assert_eq!(signed("1700000000", VALID, "payload=%7B%7D"), Err(CallbackError::BadSignature));
+    assert_eq!(signed("1700000001", VALID, BODY), Err(CallbackError::BadSignature));
+    assert_eq!(signed("", "", BODY), Err(CallbackError::BadSignature));
+    // Slack's own example: correctly signed, but too old.
     let old = "token=xyzz0WbapA4vBCDEFasx0q6G&team_id=T1DC2JH3J&team_domain=testteamnow&\
                channel_id=G8PSS9T3V&channel_name=foobar&user_id=U2CERLKJA&user_name=roadrunner&\
                command=%2Fwebhook-collect&text=&response_url=https%3A%2F%2Fhooks.slack.com%2F\
                commands%2FT1DC2JH3J%2F397700885554%2F96rGlfmibIGlgcZRskXaIFfN&trigger_id=\
                398738663015.47445629121.803a0bc887a14d10d2c447fce8b6703c";
     let signature = hmac_sha256(KEY, &[b"v0:1531420618:", old.as_bytes()]);
-    let wanted = "a2114d57b48eac39b9ad189dd8316235a7b4a8d21a10bd27519666489c69b503";
-    assert_eq!(HEXLOWER.encode(&signature), wanted);
-    assert_eq!(signed("1531420618", &format!("v0={wanted}"), old), Err(CallbackError::Forged));
+    let expected = "a2114d57b48eac39b9ad189dd8316235a7b4a8d21a10bd27519666489c69b503";
+    assert_eq!(HEXLOWER.encode(&signature), expected);
+    assert_eq!(
+        signed("1531420618", &format!("v0={expected}"), old),
+        Err(CallbackError::BadSignature)
+    );
 }
 
 #[tokio::test]
-async fn the_button_of_a_message_in_slack_takes_its_alert() {
+async fn a_slack_button_acknowledges_its_alert() {
     let service = slack_service::start().await;
     let address = slack_service::address(&service);
     let spec = json!({"type": "slack", "address_secret": "a", "callback_secret": "s"});
@@ -103,24 +110,24 @@ async fn the_button_of_a_message_in_slack_takes_its_alert() {
         (&json!("button"), &json!("Acknowledge"))
     );
     assert!(!shown.to_string().contains("/ack?t="), "{shown}");
-    let back = "https://hooks.slack.com/actions/T/1/x";
+    let response_url = "https://hooks.slack.com/actions/T/1/x";
     let payload = json!({"type": "block_actions", "user": {"id": "U1", "username": "ann"},
-        "actions": [button], "response_url": back});
+        "actions": [button], "response_url": response_url});
     let mut form = Url::parse("http://x/").unwrap();
     form.query_pairs_mut().append_pair("payload", &payload.to_string());
     let body = form.query().unwrap();
     let signature = hmac_sha256("k", &[b"v0:1700000000:", body.as_bytes()]);
     let signature = format!("v0={}", HEXLOWER.encode(&signature));
     let headers = [("x-slack-request-timestamp", "1700000000"), ("x-slack-signature", &signature)];
-    let taken = taken(heard(&slack_channel(), "k", &headers, body));
-    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
-    assert_eq!(taken.by, Some(("U1".to_owned(), "ann".to_owned())));
-    let (answer, later) = taken.back.tell("yours");
-    assert_eq!((answer.body.as_str(), later.unwrap().0.as_str()), ("", back));
+    let ack = acknowledgement(parse(&slack_channel(), "k", &headers, body));
+    assert_eq!(ack.alert, AlertRef::Ticket("AAAA".to_owned()));
+    assert_eq!(ack.by, Some(("U1".to_owned(), "ann".to_owned())));
+    let (response, later) = ack.reply.respond("yours");
+    assert_eq!((response.body.as_str(), later.unwrap().0.as_str()), ("", response_url));
 }
 
 #[tokio::test]
-async fn the_button_of_a_message_in_telegram_takes_its_alert() {
+async fn a_telegram_button_acknowledges_its_alert() {
     let service = telegram_service::start().await;
     let spec = json!({"type": "telegram", "url": service.url(""), "token_secret": "t",
         "chat": telegram_service::CHAT.to_string(), "callback_secret": "s"});
@@ -129,23 +136,23 @@ async fn the_button_of_a_message_in_telegram_takes_its_alert() {
     assert!(button["callback_data"].as_str().unwrap().len() <= 64 && button["url"].is_null());
     let update = json!({"update_id": 1, "callback_query": {"id": "q7", "data": button["callback_data"],
         "from": {"id": 42, "first_name": "Ann", "last_name": "Li"}}});
-    let shows = |secret| [("x-telegram-bot-api-secret-token", secret)];
+    let secret_header = |secret| [("x-telegram-bot-api-secret-token", secret)];
     let channel = channel(spec);
     assert_eq!(
-        heard(&channel, "k", &shows("other"), &update.to_string()),
-        Err(CallbackError::Forged)
+        parse(&channel, "k", &secret_header("other"), &update.to_string()),
+        Err(CallbackError::BadSignature)
     );
-    let taken = taken(heard(&channel, "k", &shows("k"), &update.to_string()));
-    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
-    assert_eq!(taken.by, Some(("42".to_owned(), "Ann Li".to_owned())));
-    let answer: Value = serde_json::from_str(&taken.back.tell("yours").0.body).unwrap();
-    let wanted =
+    let ack = acknowledgement(parse(&channel, "k", &secret_header("k"), &update.to_string()));
+    assert_eq!(ack.alert, AlertRef::Ticket("AAAA".to_owned()));
+    assert_eq!(ack.by, Some(("42".to_owned(), "Ann Li".to_owned())));
+    let response: Value = serde_json::from_str(&ack.reply.respond("yours").0.body).unwrap();
+    let expected =
         json!({"method": "answerCallbackQuery", "callback_query_id": "q7", "text": "yours"});
-    assert_eq!(answer, wanted);
+    assert_eq!(response, expected);
 }
 
 #[tokio::test]
-async fn the_button_of_a_card_in_feishu_takes_its_alert() {
+async fn a_feishu_button_acknowledges_its_alert() {
     let (service, _) = feishu::start().await;
     let spec = json!({"type": "feishu-app", "url": service.url(""), "app_id": feishu::APP,
         "app_secret": "s", "to": [feishu::GROUP], "callback_secret": "v"});
@@ -155,53 +162,56 @@ async fn the_button_of_a_card_in_feishu_takes_its_alert() {
     let button = &buttons["actions"][0];
     assert!(button["url"].is_null(), "{button}");
     let channel = channel(spec);
-    let asked = json!({"challenge": "c1", "token": "k", "type": "url_verification"});
-    let answer = CallbackResponse::json(&json!({"challenge": "c1"}));
-    assert_eq!(heard(&channel, "k", &[], &asked.to_string()), Ok(CallbackEvent::Asked(answer)));
+    let challenge = json!({"challenge": "c1", "token": "k", "type": "url_verification"});
+    let response = CallbackResponse::json(&json!({"challenge": "c1"}));
+    assert_eq!(
+        parse(&channel, "k", &[], &challenge.to_string()),
+        Ok(CallbackEvent::RespondOnly(response))
+    );
     let event = json!({"schema": "2.0",
         "header": {"event_id": "e1", "event_type": "card.action.trigger", "token": "k"},
         "event": {"operator": {"open_id": "ou_1", "user_id": "li.na"},
             "action": {"tag": "button", "value": button["value"]}}});
-    assert_eq!(heard(&channel, "other", &[], &event.to_string()), Err(CallbackError::Forged));
-    let taken = taken(heard(&channel, "k", &[], &event.to_string()));
-    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
-    assert_eq!(taken.by, Some(("ou_1".to_owned(), "li.na".to_owned())));
-    assert!(taken.back.tell("yours").0.body.contains("\"content\":\"yours\""));
+    assert_eq!(parse(&channel, "other", &[], &event.to_string()), Err(CallbackError::BadSignature));
+    let ack = acknowledgement(parse(&channel, "k", &[], &event.to_string()));
+    assert_eq!(ack.alert, AlertRef::Ticket("AAAA".to_owned()));
+    assert_eq!(ack.by, Some(("ou_1".to_owned(), "li.na".to_owned())));
+    assert!(ack.reply.respond("yours").0.body.contains("\"content\":\"yours\""));
 }
 
 #[test]
-fn who_acknowledges_an_incident_in_pagerduty_has_its_alert() {
+fn acknowledging_a_pagerduty_incident_acknowledges_its_alert() {
     let channel =
         channel(json!({"type": "pagerduty", "token_secret": "t", "callback_secret": "s"}));
     let right = "v1=44c0abc7ce4c39643489e171d2385da5de7e68cb0af9de7632ce3383b2b3bc8a";
     let event = r#"{"event":{"id":"e1"}}"#;
     let signed = |signature: &str, body: &str| {
-        heard(&channel, "pd-secret", &[("x-pagerduty-signature", signature)], body)
+        parse(&channel, "pd-secret", &[("x-pagerduty-signature", signature)], body)
     };
     assert_eq!(signed(&format!("v1=00,{right}"), event), Ok(CallbackEvent::Other));
-    assert_eq!(signed("v1=00", event), Err(CallbackError::Forged));
+    assert_eq!(signed("v1=00", event), Err(CallbackError::BadSignature));
     let event = json!({"event": {"event_type": "incident.acknowledged",
         "agent": {"id": "P1", "summary": "Ann Li"},
         "data": {"incident_key": "watchkeep/the/lab/00000000000000f1/3"}}});
     let event = event.to_string();
     let signature = HEXLOWER.encode(&hmac_sha256("pd-secret", &[event.as_bytes()]));
-    let taken = taken(signed(&format!("v1={signature}"), &event));
-    assert_eq!(taken.what, AlertRef::Item(Item { fingerprint: Fingerprint(0xf1), episode: 3 }));
-    assert_eq!(taken.back.tell("").1, None);
+    let ack = acknowledgement(signed(&format!("v1={signature}"), &event));
+    assert_eq!(ack.alert, AlertRef::Item(Item { fingerprint: Fingerprint(0xf1), episode: 3 }));
+    assert_eq!(ack.reply.respond("").1, None);
 }
 
 #[test]
-fn a_key_that_is_pressed_during_a_call_is_believed_of_twilio_alone() {
+fn a_key_press_needs_twilios_signature() {
     let channel = channel(json!({"type": "twilio-voice", "account": "AC1", "token_secret": "t",
         "from": "+15551234567", "to": ["+15557654321"], "acknowledge": true}));
     assert_eq!(secret(&channel), Some("t"));
     let signed = |url: &str, signature: &str, body: &str| {
-        called(url, &channel, "12345", &[("x-twilio-signature", signature)], body)
+        parse_at(url, &channel, "12345", &[("x-twilio-signature", signature)], body)
     };
     let url = "https://watchkeep.example/cb/twilio?x=1";
     let body = "MessageSid=SM123&MessageStatus=delivered&To=%2B15550001111";
     assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQw=", body), Ok(CallbackEvent::Other));
-    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQ0=", body), Err(CallbackError::Forged));
+    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQ0=", body), Err(CallbackError::BadSignature));
     // Twilio's own example.
     let url = "https://mycompany.com/myapp.php?foo=1&bar=2";
     let body = "Digits=1234&To=%2B18005551212&From=%2B14158675309&Caller=%2B14158675309&\
@@ -210,20 +220,20 @@ fn a_key_that_is_pressed_during_a_call_is_believed_of_twilio_alone() {
 }
 
 #[test]
-fn who_has_no_secret_for_it_hears_nobody() {
+fn callbacks_need_a_secret_and_a_valid_body() {
     let mute = channel(json!({"type": "slack", "address_secret": "a"}));
     let hook = channel(json!({"type": "webhook", "url": "http://x/"}));
     assert_eq!((secret(&mute), secret(&hook)), (None, None));
-    assert_eq!(heard(&slack_channel(), " ", &[], ""), Err(CallbackError::Closed));
-    assert_eq!(heard(&hook, "k", &[], ""), Err(CallbackError::Closed));
+    assert_eq!(parse(&slack_channel(), " ", &[], ""), Err(CallbackError::NotConfigured));
+    assert_eq!(parse(&hook, "k", &[], ""), Err(CallbackError::NotConfigured));
     for body in ["", "{", "[]", "null", "\u{0}", "payload"] {
         for spec in [
             json!({"type": "telegram", "token_secret": "t", "chat": "1"}),
             json!({"type": "feishu-app", "app_id": "a", "app_secret": "s", "to": []}),
         ] {
-            let shows = [("x-telegram-bot-api-secret-token", "k")];
-            let heard = heard(&channel(spec), "k", &shows, body);
-            assert!(!matches!(heard, Ok(CallbackEvent::Taken(_))), "{body}");
+            let secret_header = [("x-telegram-bot-api-secret-token", "k")];
+            let event = parse(&channel(spec), "k", &secret_header, body);
+            assert!(!matches!(event, Ok(CallbackEvent::Acknowledged(_))), "{body}");
         }
     }
 }

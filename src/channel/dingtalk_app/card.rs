@@ -1,19 +1,19 @@
-//! Cards of the application's robot: of all that DingTalk shows, only these can be changed. The request itself says
-//! what stands in them, by the protocol A2UI, so nobody has to make a template first. Sources:
+//! Cards of the application's robot, the only DingTalk messages that can be edited. The request describes the card
+//! in the A2UI protocol, so no template has to be created first. Sources:
 //! <https://open.dingtalk.com/document/development/robot-send-aicard> and `robot-update-aicard` beside it.
 //!
-//! An application needs a permission of its own for them, and private deployments may not have them. There a plain
-//! message says the same, and stays as it is.
+//! Cards need a separate permission, and private deployments may lack them. We then send a plain message, which
+//! cannot be edited.
 
 use super::{
     super::{
         caller::{Call, OpenSecrets},
         dialect::{SendOptions, SendResult},
-        dingtalk_markdown::{SCRIPT, markdown},
-        http::{Reply, below},
+        dingtalk_markdown::{FORMAT, markdown},
+        http::{Reply, join_url},
         markup::Markup,
-        script::{Script, bytes, plain},
-        text::{Room, say},
+        text::{Room, layout},
+        text_format::{TextFormat, bytes, plain},
     },
     chat,
 };
@@ -31,21 +31,21 @@ use std::{
 use watchkeep_base::random;
 use watchkeep_model::spec::channel::DingtalkApp;
 
-/// The parts that a card may be made of.
+/// The catalogue of components that a card may use.
 const CATALOG: &str = "https://dingtalk.com/card/a2ui/catalogs/public/catalog.json";
-/// Of the 2,048 bytes for clients that do not know such cards.
-const SUMMARY: Room = Room { all: 1_800, apart: 10, line: 2, link: 3, alerts: 25 };
-/// So long no card is tried after the application was told that it may not send any.
-const AGAIN: Duration = Duration::from_mins(10);
+/// The fallback text for clients without such cards may have 2,048 bytes.
+const SUMMARY: Room = Room { all: 1_800, paragraph: 10, line: 2, link: 3, alerts: 25 };
+/// After DingTalk has denied permission, no card is tried for this long.
+const RETRY_AFTER: Duration = Duration::from_mins(10);
 
-/// Whether cards are worth a try.
+/// When permission to send cards was last denied.
 #[derive(Default)]
 pub(super) struct Permission(Mutex<Option<Instant>>);
 
 impl Permission {
     pub(super) fn is_likely(&self) -> bool {
         let refused = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        refused.is_none_or(|at| at.elapsed() >= AGAIN)
+        refused.is_none_or(|at| at.elapsed() >= RETRY_AFTER)
     }
 
     pub(super) fn refuse(&self) {
@@ -61,9 +61,9 @@ struct ApiResponse {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Card {
-    /// What we call it.
+    /// Our ID of the card.
     out_track_id: String,
-    /// Of a new one: whether it is in the chat.
+    /// For a new card: whether it reached the chat.
     #[serde(default)]
     deliver_results: Vec<Arrival>,
 }
@@ -77,26 +77,26 @@ struct Arrival {
 }
 
 fn read(reply: &Reply) -> Option<Card> {
-    serde_json::from_slice::<ApiResponse>(&reply.body).ok().map(|answer| answer.result)
+    serde_json::from_slice::<ApiResponse>(&reply.body).ok().map(|response| response.result)
 }
 
 pub(super) fn call(
     app: &DingtalkApp,
     robot_code: &str,
     message: &Message,
-    manner: &SendOptions,
+    options: &SendOptions,
     secrets: &OpenSecrets,
 ) -> Result<Call, String> {
-    let url = below(app.server(), &["v1.0", "card", "ai", "instances", "createAndDeliver"])?;
-    let said = say(message, app.language, SCRIPT, chat::ROOM, manner.short);
-    let (id, title) = (&message.data.id, &said.title);
+    let url = join_url(app.server(), &["v1.0", "card", "ai", "instances", "createAndDeliver"])?;
+    let content = layout(message, app.language, FORMAT, chat::ROOM, options.short);
+    let (id, title) = (&message.data.id, &content.title);
     let parts = json!([
         {"id": "root", "component": "Column", "children": ["text"]},
         {"id": "text", "component": "Markdown", "content": {"path": "/text"}},
     ]);
     let messages = [
         part("createSurface", json!({"surfaceId": id, "catalogId": CATALOG})),
-        part("updateDataModel", text(id, &markdown(&said))),
+        part("updateDataModel", text(id, &markdown(&content))),
         part("updateComponents", json!({"surfaceId": id, "components": parts})),
     ];
     let body = json!({
@@ -109,9 +109,9 @@ pub(super) fn call(
             "notification": {"alertContent": title, "notificationOff": false},
         },
         "protocolVersion": "1.0",
-        "flowStatus": standing(message),
+        "flowStatus": flow_status(message),
         "a2uiMessages": messages,
-        // What is shown of it in the chat once it is finished.
+        // Marks what the chat still shows once the card is finished.
         "a2uiAnnotations": [{"surfaceId": id, "componentId": "text", "type": "artifact"}],
         "summary": summary(app, message),
     });
@@ -120,24 +120,24 @@ pub(super) fn call(
 
 pub(super) fn change(
     app: &DingtalkApp,
-    named: &str,
+    message_id: &str,
     message: &Message,
-    manner: &SendOptions,
+    options: &SendOptions,
     secrets: &OpenSecrets,
 ) -> Result<Call, String> {
-    let url = below(app.server(), &["v1.0", "card", "ai", "instances", "update"])?;
-    let said = say(message, app.language, SCRIPT, chat::ROOM, manner.short);
+    let url = join_url(app.server(), &["v1.0", "card", "ai", "instances", "update"])?;
+    let content = layout(message, app.language, FORMAT, chat::ROOM, options.short);
     let body = json!({
-        "outTrackId": named,
-        // All of the text is new each time, so one that comes twice does no harm.
+        "outTrackId": message_id,
+        // Each update replaces the whole text, so a duplicate does no harm.
         "outUpdateId": format!("{:016x}", random::next_u64()),
-        "flowStatus": standing(message),
-        "a2uiMessages": [part("updateDataModel", text(named, &markdown(&said)))],
+        "flowStatus": flow_status(message),
+        "a2uiMessages": [part("updateDataModel", text(message_id, &markdown(&content)))],
     });
     Ok(Call { method: Method::PUT, headers: chat::headers(secrets), ..Call::new(url, body) })
 }
 
-/// One message of the protocol, as the text that the interface takes it for.
+/// One A2UI message, as the JSON string that the API expects.
 fn part(kind: &str, content: Value) -> String {
     json!({"version": "v1.0", kind: content}).to_string()
 }
@@ -146,32 +146,32 @@ fn text(card: &str, text: &str) -> Value {
     json!({"surfaceId": card, "path": "/", "value": {"text": text}})
 }
 
-/// A card is finished when nothing that it speaks of goes on.
-fn standing(message: &Message) -> &'static str {
-    let is_over = message.data.alerts.iter().all(|it| it.ends_at.is_some() || it.ours.is_message);
+/// A card is finished when all of its alerts have ended.
+fn flow_status(message: &Message) -> &'static str {
+    let is_over = message.data.alerts.iter().all(|it| it.ends_at.is_some() || it.extras.is_message);
     if is_over { "FINISH" } else { "PROCESSING" }
 }
 
-/// The same for clients that do not know such cards.
+/// The fallback text for clients without such cards.
 fn summary(app: &DingtalkApp, message: &Message) -> String {
-    let script = Script { put: plain, size: bytes };
-    Markup::none(script).text(&say(message, app.language, script, SUMMARY, true))
+    let text_format = TextFormat { escape: plain, size: bytes };
+    Markup::none(text_format).text(&layout(message, app.language, text_format, SUMMARY, true))
 }
 
-/// What the service calls a card that it has taken.
-pub(super) fn named(reply: &Reply) -> Option<String> {
+/// The ID of an accepted card.
+pub(super) fn message_id(reply: &Reply) -> Option<String> {
     read(reply).map(|card| card.out_track_id)
 }
 
-/// `None` when it is no answer about a card that was taken.
+/// `None` unless the response is about an accepted card.
 pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let refused = read(reply)?.deliver_results.into_iter().find(|it| !it.success);
     Some(match refused {
-        None => SendResult::taken(Class::Delivered, "delivered"),
-        // A plain message is refused with a reason.
+        None => SendResult::accepted(Class::Delivered, "delivered"),
+        // Fall back to a plain message, whose rejection comes with a usable reason.
         Some(Arrival { error_msg, .. }) => {
-            let said = format!("DingTalk: {error_msg}");
-            SendResult::Garbled(Outcome::unrecognized(said))
+            let detail = format!("DingTalk: {error_msg}");
+            SendResult::Garbled(Outcome::unrecognized(detail))
         }
     })
 }

@@ -1,7 +1,7 @@
-//! An application of a company in DingTalk (钉钉企业内部应用), which writes to people one by one: by its number
-//! as a work notification (工作通知), by the code of its robot in the chat that each has with that. The two
-//! interfaces are of different ages: servers, tokens and the ways to refuse differ. Only what a robot sends can be
-//! changed later.
+//! A company's internal DingTalk application (钉钉企业内部应用), which messages people individually: with an
+//! `agent_id` as a work notification (工作通知), with a `robot_code` in each user's chat with its robot. The two APIs
+//! are of different generations, with different servers, tokens and error formats. Only a robot's messages can be
+//! edited.
 
 mod card;
 mod chat;
@@ -18,11 +18,11 @@ use reqwest::StatusCode;
 use std::time::Duration;
 use watchkeep_model::spec::channel::DingtalkApp;
 
-/// Somebody is shown 500 work notifications a day: what comes within half a minute goes out together.
+/// A user is shown only 500 work notifications a day, so alerts within half a minute are sent together.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: notice::ROOM.alerts };
 
-/// An application, with what is known of its robot.
+/// An application, and whether its robot may send cards.
 pub(super) struct App {
     app: DingtalkApp,
     cards: card::Permission,
@@ -33,21 +33,21 @@ impl App {
         Self { app, cards: card::Permission::default() }
     }
 
-    /// `None` when it is not an answer of DingTalk's.
-    fn judge_robot(&self, reply: &Reply) -> Option<SendResult> {
-        // A deployment without cards has no such address.
-        let is_nowhere =
+    /// `None` if the response is not from DingTalk.
+    fn classify_robot(&self, reply: &Reply) -> Option<SendResult> {
+        // A deployment without cards does not have their endpoint.
+        let is_unsupported =
             matches!(reply.status, StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED);
-        let nowhere = || {
+        let unsupported = || {
             SendResult::Garbled(Outcome::unrecognized(format!("HTTP {}", reply.status.as_u16())))
         };
-        let judged = card::classify(reply).or_else(|| chat::classify(reply));
-        let judged = judged.or_else(|| is_nowhere.then(nowhere));
-        let may_not = is_nowhere || reply.status == StatusCode::FORBIDDEN;
-        if may_not && matches!(judged, Some(SendResult::Garbled(_))) {
+        let classified = card::classify(reply).or_else(|| chat::classify(reply));
+        let classified = classified.or_else(|| is_unsupported.then(unsupported));
+        let is_denied = is_unsupported || reply.status == StatusCode::FORBIDDEN;
+        if is_denied && matches!(classified, Some(SendResult::Garbled(_))) {
             self.cards.refuse();
         }
-        judged
+        classified
     }
 }
 
@@ -72,17 +72,17 @@ impl Dialect for App {
         }
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+    fn parse_token(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
         match self.app.agent_id {
-            Some(_) => notice::granted(reply),
-            None => chat::granted(reply),
+            Some(_) => notice::parse_token(reply),
+            None => chat::parse_token(reply),
         }
     }
 
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
@@ -90,11 +90,11 @@ impl Dialect for App {
         }
         let app = &self.app;
         match (app.agent_id, &app.robot_code) {
-            (Some(agent_id), _) => notice::call(app, agent_id, message, manner, secrets),
-            (None, Some(robot)) if manner.plain || !self.cards.is_likely() => {
-                chat::call(app, robot, message, manner, secrets)
+            (Some(agent_id), _) => notice::call(app, agent_id, message, options, secrets),
+            (None, Some(robot)) if options.plain || !self.cards.is_likely() => {
+                chat::call(app, robot, message, options, secrets)
             }
-            (None, Some(robot)) => card::call(app, robot, message, manner, secrets),
+            (None, Some(robot)) => card::call(app, robot, message, options, secrets),
             (None, None) => Err("the channel has neither agent_id nor robot_code".to_owned()),
         }
     }
@@ -102,34 +102,34 @@ impl Dialect for App {
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         match self.app.agent_id {
             Some(_) => notice::classify(reply),
-            None => self.judge_robot(reply),
+            None => self.classify_robot(reply),
         }
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
-        card::named(reply)
+        card::message_id(reply)
     }
 
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        card::change(&self.app, named, message, manner, secrets)
+        card::change(&self.app, message_id, message, options, secrets)
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
-        notice::follow(&self.app, self.app.agent_id?, queued, secrets)
+    fn status_request(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+        notice::status_request(&self.app, self.app.agent_id?, queued, secrets)
     }
 
     fn status(&self, message: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
-        notice::became(&message.data.to, reply)
+        notice::status(&message.data.to, reply)
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        notice::number_of(taken).or_else(|| chat::number_of(taken))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        notice::tracking_id(accepted).or_else(|| chat::tracking_id(accepted))
     }
 }
 

@@ -1,18 +1,18 @@
-//! Work notifications. The interface answers 200 to everything and says in `errcode` what it thinks.
+//! Work notifications. This API always responds with HTTP 200 and reports the result in `errcode`.
 //!
-//! They are only queued there. What is too much for somebody, or was said to them before on the same day, is
-//! dropped without a word: so each message has its time to the millisecond, and it is asked what became of it.
-//! An attempt that may have arrived is safe to repeat for the same reason.
+//! DingTalk only queues them, and silently drops those that exceed a user's quota or repeat a message of the same
+//! day. So each message includes its time to the millisecond, and we poll for its result. The deduplication also
+//! makes it safe to repeat an attempt that may have arrived.
 
 use super::super::{
     caller::{Call, OpenSecrets},
     dialect::{SendOptions, SendResult},
-    dingtalk_markdown::{SCRIPT, markdown},
-    http::{Reply, below},
+    dingtalk_markdown::{FORMAT, markdown},
+    http::{Reply, join_url},
     links::Link,
     reply::outcome,
-    script::{Script, plain},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, plain},
     times,
     token::TokenGrant,
 };
@@ -25,15 +25,15 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::DingtalkApp;
 
-/// Of the 2,048 bytes that a message may have, with all that stands around title and text.
-pub(super) const ROOM: Room = Room { all: 1_850, apart: 40, line: 12, link: 30, alerts: 25 };
+/// A message may have 2,048 bytes, including the JSON around title and text.
+pub(super) const ROOM: Room = Room { all: 1_850, paragraph: 40, line: 12, link: 30, alerts: 25 };
 
 /// Longest title, in bytes.
 const TITLE: usize = 64;
-/// All buttons together have a thousand characters.
-const BUTTONS: usize = 3;
-/// Longest address of a button.
-const BUTTON: usize = 240;
+/// All buttons together may have a thousand characters.
+const MAX_BUTTONS: usize = 3;
+/// Longest URL of a button.
+const MAX_BUTTON_URL: usize = 240;
 /// Longest label of a button, in characters.
 const LABEL: usize = 20;
 
@@ -52,18 +52,18 @@ struct ApiResponse {
     #[serde(default)]
     sub_msg: String,
     access_token: Option<String>,
-    /// Of the token, in seconds.
+    /// The token's lifetime in seconds.
     #[serde(default)]
     expires_in: u64,
-    /// Of a message that was queued.
+    /// The ID of a queued message.
     task_id: Option<u64>,
 }
 
 impl ApiResponse {
-    /// The code that says what is wrong, and its words.
+    /// The effective error code, and its description.
     fn fault(&self) -> (i64, String) {
-        let behind = number(&self.sub_code).filter(|_| self.errcode == 88);
-        let (code, words) = match behind {
+        let nested = parse_code(&self.sub_code).filter(|_| self.errcode == 88);
+        let (code, words) = match nested {
             Some(code) => (code, &self.sub_msg),
             None => (self.errcode, &self.errmsg),
         };
@@ -71,29 +71,31 @@ impl ApiResponse {
     }
 }
 
-/// Codes are written as numbers and as texts.
-fn number(code: &Value) -> Option<i64> {
+/// DingTalk sends codes both as numbers and as strings.
+fn parse_code(code: &Value) -> Option<i64> {
     code.as_i64().or_else(|| code.as_str()?.parse().ok())
 }
 
 pub(super) fn sign_in(app: &DingtalkApp, secret: &str) -> Result<Call, String> {
-    let mut url = below(app.server(), &["gettoken"])?;
+    let mut url = join_url(app.server(), &["gettoken"])?;
     url.query_pairs_mut().append_pair("appkey", &app.app_id).append_pair("appsecret", secret);
     Ok(Call::get(url))
 }
 
-/// The token; `None` when it is not an answer of DingTalk's.
-pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
-    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
-    if answer.errcode == 0 {
-        let seconds = answer.expires_in;
-        return answer.access_token.map(|token| Ok(TokenGrant { token, seconds }));
+/// The token; `None` if the response is not from DingTalk.
+pub(super) fn parse_token(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+    let response: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
+    if response.errcode == 0 {
+        let seconds = response.expires_in;
+        return response.access_token.map(|token| Ok(TokenGrant { token, seconds }));
     }
-    let (code, said) = answer.fault();
+    let (code, detail) = response.fault();
     Some(Err(match code {
-        60_020 => Outcome::with_cause(Class::Rejected, Cause::Sender, said),
-        40_001 | 40_013 | 40_089 => Outcome::with_cause(Class::Rejected, Cause::Credentials, said),
-        code => dropped(code, said).outcome(),
+        60_020 => Outcome::with_cause(Class::Rejected, Cause::Sender, detail),
+        40_001 | 40_013 | 40_089 => {
+            Outcome::with_cause(Class::Rejected, Cause::Credentials, detail)
+        }
+        code => classify_code(code, detail).outcome(),
     }))
 }
 
@@ -101,17 +103,17 @@ pub(super) fn call(
     app: &DingtalkApp,
     agent_id: u64,
     message: &Message,
-    manner: &SendOptions,
+    options: &SendOptions,
     secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let at = times::millisecond(message.timestamp, app.language);
     let room = ROOM.without(at.len());
-    let mut said = say(message, app.language, SCRIPT, room, manner.short);
-    let title = Script { put: plain, ..SCRIPT }.cut(&said.title, TITLE);
-    let buttons = said.take_buttons(BUTTONS, |link| {
-        link.fits_button(BUTTON) && link.label.chars().count() <= LABEL
+    let mut rendered = layout(message, app.language, FORMAT, room, options.short);
+    let title = TextFormat { escape: plain, ..FORMAT }.cut(&rendered.title, TITLE);
+    let buttons = rendered.take_buttons(MAX_BUTTONS, |link| {
+        link.fits_button(MAX_BUTTON_URL) && link.label.chars().count() <= LABEL
     });
-    let text = format!("{}\n\n{at}", markdown(&said));
+    let text = format!("{}\n\n{at}", markdown(&rendered));
     let content = if buttons.is_empty() {
         json!({"msgtype": "markdown", "markdown": {"title": title, "text": text}})
     } else {
@@ -125,33 +127,33 @@ pub(super) fn call(
     Ok(Call::new(url(app, "asyncsend_v2", secrets)?, body))
 }
 
-fn url(app: &DingtalkApp, what: &str, secrets: &OpenSecrets) -> Result<reqwest::Url, String> {
-    let mut url = below(app.server(), &["topapi", "message", "corpconversation", what])?;
+fn url(app: &DingtalkApp, method: &str, secrets: &OpenSecrets) -> Result<reqwest::Url, String> {
+    let mut url = join_url(app.server(), &["topapi", "message", "corpconversation", method])?;
     url.query_pairs_mut().append_pair("access_token", secrets.token());
     Ok(url)
 }
 
-/// `None` when it is not an answer of DingTalk's.
+/// `None` if the response is not from DingTalk.
 pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
-    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
-    if answer.errcode == 0 {
-        return answer
+    let response: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
+    if response.errcode == 0 {
+        return response
             .task_id
-            .map(|_| SendResult::taken(Class::Accepted, "on its way to the recipient"));
+            .map(|_| SendResult::accepted(Class::Accepted, "on its way to the recipient"));
     }
-    let (code, said) = answer.fault();
-    let told = |cause| Outcome::with_cause(Class::Rejected, cause, said.as_str());
+    let (code, detail) = response.fault();
+    let rejected = |cause| Outcome::with_cause(Class::Rejected, cause, detail.as_str());
     Some(match code {
-        40_014 | 41_001 | 42_001 => SendResult::Expired(told(Cause::Credentials)),
-        34_016 => SendResult::TooLong(told(Cause::TooLong)),
-        60_011 => SendResult::Ended(told(Cause::Permission)),
-        60_020 => SendResult::Ended(told(Cause::Sender)),
-        code => dropped(code, said),
+        40_014 | 41_001 | 42_001 => SendResult::Expired(rejected(Cause::Credentials)),
+        34_016 => SendResult::TooLong(rejected(Cause::TooLong)),
+        60_011 => SendResult::Ended(rejected(Cause::Permission)),
+        60_020 => SendResult::Ended(rejected(Cause::Sender)),
+        code => classify_code(code, detail),
     })
 }
 
-/// The call that asks what became of a message.
-pub(super) fn follow(
+/// The request for the result of a queued message.
+pub(super) fn status_request(
     app: &DingtalkApp,
     agent_id: u64,
     queued: &Reply,
@@ -162,50 +164,50 @@ pub(super) fn follow(
     Some(Call::new(url(app, "getsendresult", secrets).ok()?, body))
 }
 
-/// What DingTalk calls a notification that it has queued.
-pub(super) fn number_of(taken: &Reply) -> Option<String> {
-    let ApiResponse { task_id, .. } = serde_json::from_slice(&taken.body).ok()?;
+/// DingTalk's ID of a queued notification.
+pub(super) fn tracking_id(accepted: &Reply) -> Option<String> {
+    let ApiResponse { task_id, .. } = serde_json::from_slice(&accepted.body).ok()?;
     Some(format!("task_id {}", task_id?))
 }
 
-/// What became of the message to somebody; `None` while they are in no list.
-pub(super) fn became(to: &str, reply: &Reply) -> Option<Outcome> {
-    let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-    let sent = &answer["send_result"];
+/// The result of the message to `to`; `None` while that user is in none of the result lists.
+pub(super) fn status(to: &str, reply: &Reply) -> Option<Outcome> {
+    let response: Value = serde_json::from_slice(&reply.body).ok()?;
+    let sent = &response["send_result"];
     let is_in =
         |list: &str| sent[list].as_array().is_some_and(|people| people.iter().any(|it| it == to));
     if is_in("read_user_id_list") || is_in("unread_user_id_list") {
         return Some(outcome(Class::Delivered, "delivered"));
     }
     if is_in("forbidden_user_id_list") {
-        let code = number(&sent["forbidden_list"][0]["code"]).unwrap_or_default();
+        let code = parse_code(&sent["forbidden_list"][0]["code"]).unwrap_or_default();
         return Some(
-            dropped(code, format!("DingTalk {code}: not shown to the recipient")).outcome(),
+            classify_code(code, format!("DingTalk {code}: not shown to the recipient")).outcome(),
         );
     }
     if is_in("invalid_user_id_list") {
-        let said = "DingTalk: no such user, or the application is not visible to them";
-        return Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said));
+        let detail = "DingTalk: no such user, or the application is not visible to them";
+        return Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, detail));
     }
     let failed = || Outcome::with_cause(Class::Retry, Cause::Busy, "DingTalk: sending failed");
     is_in("failed_user_id_list").then(failed)
 }
 
-/// Why a message is not shown, whether that is said at once or later.
-fn dropped(code: i64, said: String) -> SendResult {
+/// Classifies an error code, from either the send response or the status response.
+fn classify_code(code: i64, detail: String) -> SendResult {
     match code {
-        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
+        -1 => SendResult::failed(Class::Retry, Cause::Busy, detail),
         // 90002 is the limit of all customers together.
         90_002 | 90_005 | 90_006 | 90_018 | 143_103 | 143_104 => {
-            SendResult::limited(MINUTE_MS, said)
+            SendResult::limited(MINUTE_MS, detail)
         }
         // Five hundred a day.
-        143_105 => SendResult::limited(HOUR_MS, said),
-        // The same was said today: by an attempt whose answer was lost.
-        143_106 => SendResult::taken(Class::Accepted, "an earlier attempt was accepted"),
-        1_430_002 => SendResult::ended(Class::Rejected, Cause::Content, said),
-        1_430_004 => SendResult::ended(Class::Rejected, Cause::Recipient, said),
-        _ => SendResult::unrecognized(said),
+        143_105 => SendResult::limited(HOUR_MS, detail),
+        // A duplicate of a message of today, so an earlier attempt succeeded and its response was lost.
+        143_106 => SendResult::accepted(Class::Accepted, "an earlier attempt was accepted"),
+        1_430_002 => SendResult::failed(Class::Rejected, Cause::Content, detail),
+        1_430_004 => SendResult::failed(Class::Rejected, Cause::Recipient, detail),
+        _ => SendResult::unrecognized(detail),
     }
 }
 
@@ -219,13 +221,13 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_under_http_200_is_one_also_where_the_code_stands_behind_another() {
-        let judged = |body: &str| classify(&reply(body));
-        let behind =
+    fn errors_under_http_200_are_classified_including_sub_codes() {
+        let classified = |body: &str| classify(&reply(body));
+        let nested =
             r#"{"errcode":88,"errmsg":"ding talk error","sub_code":"40014","sub_msg":"x"}"#;
-        assert!(matches!(judged(behind), Some(SendResult::Expired(_))));
+        assert!(matches!(classified(nested), Some(SendResult::Expired(_))));
         let long = r#"{"errcode":34016,"errmsg":"x"}"#;
-        assert!(matches!(judged(long), Some(SendResult::TooLong(_))));
+        assert!(matches!(classified(long), Some(SendResult::TooLong(_))));
         for (code, class, wait_ms) in [
             (-1, Class::Retry, None),
             (60_011, Class::Rejected, None),
@@ -235,23 +237,23 @@ mod tests {
             (40_035, Class::Retry, None),
         ] {
             let outcome =
-                judged(&format!(r#"{{"errcode":{code},"errmsg":"x"}}"#)).unwrap().outcome();
+                classified(&format!(r#"{{"errcode":{code},"errmsg":"x"}}"#)).unwrap().outcome();
             assert_eq!((outcome.class, outcome.wait_ms), (class, wait_ms), "{code}");
         }
         for foreign in ["<html>sign in</html>", "", r#"{"errcode":0"#, r#"{"errcode":0}"#] {
-            assert_eq!(judged(foreign), None, "{foreign}");
-            assert!(granted(&reply(foreign)).is_none(), "{foreign}");
+            assert_eq!(classified(foreign), None, "{foreign}");
+            assert!(parse_token(&reply(foreign)).is_none(), "{foreign}");
         }
     }
 
     #[test]
-    fn what_became_of_a_message_is_known_once_its_recipient_is_in_a_list() {
-        let became = |list: &str, code: i64| {
+    fn the_status_is_known_once_the_recipient_is_in_a_result_list() {
+        let status = |list: &str, code: i64| {
             let body = json!({"errcode": 0, "send_result": {list: ["li"],
                 "forbidden_list": [{"code": code.to_string(), "count": 1, "userid": "li"}]}});
-            became("li", &reply(&body.to_string()))
+            status("li", &reply(&body.to_string()))
         };
-        assert_eq!(became("invalid_dept_id_list", 0), None);
+        assert_eq!(status("invalid_dept_id_list", 0), None);
         for (list, code, class) in [
             ("read_user_id_list", 0, Class::Delivered),
             ("unread_user_id_list", 0, Class::Delivered),
@@ -261,7 +263,7 @@ mod tests {
             ("forbidden_user_id_list", 143_106, Class::Accepted),
             ("forbidden_user_id_list", 1_430_002, Class::Rejected),
         ] {
-            assert_eq!(became(list, code).unwrap().class, class, "{list} {code}");
+            assert_eq!(status(list, code).unwrap().class, class, "{list} {code}");
         }
     }
 }

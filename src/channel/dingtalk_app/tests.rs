@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of DingTalk's documentation.
+//! Tests against a fake written from DingTalk's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -13,20 +13,20 @@ use crate::{
             dingtalk_app::{self, AGENT, APP, BUSY, PERSON, ROBOT, SECRET},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 use watchkeep_model::UnixMs;
 
-/// Work notifications that nobody counts.
+/// A daily quota of work notifications that these tests never reach.
 const ENOUGH: usize = 100;
 
-/// `by` is a work notification's number, or the code of a robot.
-fn channel(service: &StandIn, secret: &str, by: Value) -> OpenChannel {
+/// `sender` holds either `agent_id` or `robot_code`.
+fn channel(service: &StandIn, secret: &str, sender: Value) -> OpenChannel {
     let mut spec = json!({"type": "dingtalk-app", "url": service.url(""), "app_id": APP,
         "app_secret": "app", "to": [PERSON], "language": "zh"});
-    spec.as_object_mut().unwrap().extend(by.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("app", secret)])
+    spec.as_object_mut().unwrap().extend(sender.as_object().unwrap().clone());
+    open_channel(spec, service.addr, &[("app", secret)])
 }
 
 fn notices(service: &StandIn) -> OpenChannel {
@@ -59,12 +59,16 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
             }
         }
     }
-    // Two tokens, six messages; after the three notifications it was asked what became of them, once in vain.
-    assert_eq!((service.n_calls(), tokens.n_asked()), (2 + 6 + 4, 2), "none was too long at first");
+    // Two tokens, six messages, and four status polls for the three notifications, since the first is too early.
+    assert_eq!(
+        (service.n_calls(), tokens.n_requests()),
+        (2 + 6 + 4, 2),
+        "none was too long at first"
+    );
 }
 
 #[tokio::test]
-async fn what_is_dropped_without_a_word_is_found_out() {
+async fn silently_dropped_notifications_are_detected() {
     let (service, _) = dingtalk_app::start(2).await;
     let open = notices(&service);
     let mut message = named("DiskFull");
@@ -83,16 +87,16 @@ async fn what_is_dropped_without_a_word_is_found_out() {
 }
 
 #[tokio::test]
-async fn a_robot_says_at_once_whom_it_does_not_reach() {
+async fn a_robot_reports_unreachable_recipients_at_once() {
     let (service, _) = dingtalk_app::start(0).await;
     let open = chat(&service);
-    for (whom, class, cause) in [
+    for (recipient, class, cause) in [
         (PERSON, Class::Delivered, None),
         (BUSY, Class::Limited, Some(Cause::TooMany)),
         ("gone01", Class::Rejected, Some(Cause::Recipient)),
     ] {
-        let outcome = open.send(&to(whom, named("DiskFull"))).await;
-        assert_eq!((outcome.class, outcome.cause), (class, cause), "{whom}: {outcome:?}");
+        let outcome = open.send(&to(recipient, named("DiskFull"))).await;
+        assert_eq!((outcome.class, outcome.cause), (class, cause), "{recipient}: {outcome:?}");
     }
     let removed = channel(&service, SECRET, json!({"robot_code": "ding-removed"}));
     let outcome = removed.send(&named("DiskFull")).await;
@@ -100,26 +104,26 @@ async fn a_robot_says_at_once_whom_it_does_not_reach() {
 }
 
 #[tokio::test]
-async fn a_robots_card_says_who_has_taken_its_alert() {
+async fn a_robots_card_shows_who_acknowledged_its_alert() {
     let (service, _) = dingtalk_app::start(0).await;
     let open = chat(&service);
-    let mut told = named("DiskFull");
-    told.data.changes = open.send(&told).await.message;
-    assert_eq!(told.data.changes.as_deref(), Some("msg_1"));
-    // Taken, given back, and taken again by the same person.
-    for taken in [Some("李娜"), None, Some("李娜")] {
-        told.data.alerts[0].ours.acknowledged_by = taken.map(str::to_owned);
-        assert_eq!(open.send(&told).await.class, Class::Delivered);
+    let mut notification = named("DiskFull");
+    notification.data.changes = open.send(&notification).await.message;
+    assert_eq!(notification.data.changes.as_deref(), Some("msg_1"));
+    // Acknowledged, released, and acknowledged again by the same person.
+    for user in [Some("李娜"), None, Some("李娜")] {
+        notification.data.alerts[0].extras.acknowledged_by = user.map(str::to_owned);
+        assert_eq!(open.send(&notification).await.class, Class::Delivered);
         let shown = service.shown().pop().unwrap();
         assert_eq!(
             (&shown["changed"], &shown["standing"]),
             (&json!("msg_1"), &json!("PROCESSING"))
         );
-        assert_eq!(shown["card"].to_string().contains("李娜 正在处理"), taken.is_some(), "{shown}");
+        assert_eq!(shown["card"].to_string().contains("李娜 正在处理"), user.is_some(), "{shown}");
     }
     assert_eq!(service.shown().len(), 4);
-    told.data.alerts[0].ends_at = Some(UnixMs(1_700_000_600_000));
-    assert_eq!(open.send(&told).await.class, Class::Delivered);
+    notification.data.alerts[0].ends_at = Some(UnixMs(1_700_000_600_000));
+    assert_eq!(open.send(&notification).await.class, Class::Delivered);
     assert_eq!(service.shown()[4]["standing"], "FINISH");
 }
 
@@ -137,24 +141,24 @@ async fn a_robot_that_may_not_send_cards_writes_plain_messages() {
 }
 
 #[tokio::test]
-async fn a_token_is_renewed_and_a_wrong_secret_told_to_nobody() {
+async fn a_token_is_renewed_and_a_wrong_secret_is_not_leaked() {
     let (service, tokens) = dingtalk_app::start(ENOUGH).await;
     for open in [notices(&service), chat(&service)] {
         for name in ["DiskFull", "NodeDown"] {
             assert_eq!(open.send(&named(name)).await.class, Class::Delivered);
-            tokens.call_in();
+            tokens.revoke();
         }
     }
-    assert_eq!(tokens.n_asked(), 4);
-    for by in [json!({"agent_id": AGENT}), json!({"robot_code": ROBOT})] {
-        let outcome = channel(&service, "another-secret", by).send(&named("DiskFull")).await;
+    assert_eq!(tokens.n_requests(), 4);
+    for sender in [json!({"agent_id": AGENT}), json!({"robot_code": ROBOT})] {
+        let outcome = channel(&service, "another-secret", sender).send(&named("DiskFull")).await;
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Credentials)));
         assert!(!outcome.reason.contains("another-secret"), "{outcome:?}");
     }
 }
 
 #[tokio::test]
-async fn a_work_notification_is_a_card_with_buttons_and_what_alerts_say_no_markup() {
+async fn a_work_notification_has_buttons_and_escapes_alert_texts() {
     let (service, _) = dingtalk_app::start(ENOUGH).await;
     let open = notices(&service);
     let one = to(PERSON, message(vec![linked(alert("DiskFull", "critical"))]));

@@ -1,12 +1,11 @@
 //! A robot of a DingTalk group (钉钉自定义机器人): one HTTP call a message, signed with the robot's
 //! secret.
 //!
-//! Whether a message was taken is said in the body of the answer, under HTTP 200 either way. Who
-//! sends more than twenty a minute is not heard for ten, so the queue paces this channel
-//! ([`PACE`]) and tells what had to wait in digests that name every alert. A message that
-//! may have been taken is sent again under the same `msgUuid`, and shown once.
+//! The result is in the body of the response, always under HTTP 200. A robot that gets more than twenty messages
+//! a minute is blocked for ten minutes, so this channel has a [`RATE_LIMIT`], and alerts that had to wait are sent
+//! in digests that name them all. A retry uses the same `msgUuid`, so it is shown only once.
 //!
-//! Links are buttons on a card where there is one alert and nobody to mention: cards mention nobody.
+//! A message about one alert is a card with buttons, unless it mentions people: cards cannot do that.
 
 mod response;
 mod wire;
@@ -14,9 +13,9 @@ mod wire;
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
-    dingtalk_markdown::SCRIPT,
+    dingtalk_markdown::FORMAT,
     http::{Reply, read_url},
-    text::{Room, say},
+    text::{Room, layout},
 };
 use crate::{message::Message, rate_limit::RateLimit};
 use watchkeep_base::clock::now_unix_ms;
@@ -26,8 +25,8 @@ use watchkeep_model::spec::channel::DingtalkRobot;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 18, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
-/// Of the 20,000 bytes that a body may have.
-const ROOM: Room = Room { all: 18_500, apart: 52, line: 12, link: 32, alerts: 90 };
+/// A body may have 20,000 bytes.
+const ROOM: Room = Room { all: 18_500, paragraph: 52, line: 12, link: 32, alerts: 90 };
 
 impl Dialect for DingtalkRobot {
     fn service(&self) -> &'static str {
@@ -41,19 +40,19 @@ impl Dialect for DingtalkRobot {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let base = read_url(&self.url).map_err(|error| error.to_string())?;
         let sign = self.sign_secret.as_deref().map(|name| secrets.of(name));
         let url = wire::url(&base, secrets.of(&self.token_secret), sign, now_unix_ms());
-        // Each is in the text and in a list.
+        // Each mention appears twice: in the text and in a list.
         let mentioned: usize = self.mention.iter().map(|who| 2 * who.len() + 5).sum();
-        let room = ROOM.without(mentioned + 2 * SCRIPT.size_of(&self.keyword));
-        let said = say(message, self.language, SCRIPT, room, manner.short || manner.plain);
-        let said = if manner.plain { said.without_links() } else { said };
-        let mention = manner.mentions(&self.mention, message);
-        Ok(Call::new(url, wire::body(self, said, mention, &message.data)))
+        let room = ROOM.without(mentioned + 2 * FORMAT.size_of(&self.keyword));
+        let content = layout(message, self.language, FORMAT, room, options.short || options.plain);
+        let content = if options.plain { content.without_links() } else { content };
+        let mention = options.mentions(&self.mention, message);
+        Ok(Call::new(url, wire::body(self, content, mention, &message.data)))
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {

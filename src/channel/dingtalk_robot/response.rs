@@ -1,4 +1,4 @@
-//! What an answer means: DingTalk says it in the body.
+//! Classifies the responses of a DingTalk robot by their body.
 
 use super::super::dialect::SendResult;
 use crate::{
@@ -7,7 +7,7 @@ use crate::{
 };
 use serde::Deserialize;
 
-/// Who was too fast is not heard for this long, whatever `wait` in the answer says.
+/// How long DingTalk blocks a robot that exceeded the rate limit, whatever `wait` in the response says.
 const PENALTY_MS: u64 = 600_000;
 const MINUTE_MS: u64 = 60_000;
 
@@ -18,38 +18,41 @@ struct ApiResponse {
     errmsg: String,
 }
 
-/// `None` when it is not an answer of DingTalk's.
+/// `None` if the response is not from DingTalk.
 pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
     let ApiResponse { errcode, errmsg } = serde_json::from_slice(body).ok()?;
-    let said = format!("DingTalk {errcode}: {errmsg}");
-    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    let detail = format!("DingTalk {errcode}: {errmsg}");
+    let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
     Some(match errcode {
-        0 => SendResult::taken(Class::Delivered, "delivered"),
-        130_101 | 410_100 => SendResult::limited(PENALTY_MS, said),
-        660_026 => SendResult::limited(MINUTE_MS, said),
-        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
-        310_000 => refused(unsafe_by(&errmsg)),
+        0 => SendResult::accepted(Class::Delivered, "delivered"),
+        130_101 | 410_100 => SendResult::limited(PENALTY_MS, detail),
+        660_026 => SendResult::limited(MINUTE_MS, detail),
+        -1 => SendResult::failed(Class::Retry, Cause::Busy, detail),
+        310_000 => refused(violated_setting(&errmsg)),
         460_101 | 101_002 => {
-            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
+            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, detail))
         }
         300_001 | 300_005 | 400_101 | 400_102 | 400_106 | 400_013 => refused(Cause::Gone),
         430_101..=430_104 => {
-            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, detail))
         }
-        _ => SendResult::unrecognized(said),
+        _ => SendResult::unrecognized(detail),
     })
 }
 
 /// Which of the robot's security settings a message does not meet: one code for all, in English or Chinese.
-fn unsafe_by(errmsg: &str) -> Cause {
+fn violated_setting(errmsg: &str) -> Cause {
     let settings = [
         (["keyword", "关键词"], Cause::Keyword),
         (["whitelist", "白名单"], Cause::Sender),
         (["timestamp", "过期"], Cause::Clock),
         (["sign", "签名"], Cause::Signature),
     ];
-    let said = |words: [&str; 2]| words.iter().any(|word| errmsg.contains(word));
-    settings.into_iter().find(|(words, _)| said(*words)).map_or(Cause::Refused, |(_, cause)| cause)
+    let has_any = |words: [&str; 2]| words.iter().any(|word| errmsg.contains(word));
+    settings
+        .into_iter()
+        .find(|(words, _)| has_any(*words))
+        .map_or(Cause::Refused, |(_, cause)| cause)
 }
 
 #[cfg(test)]
@@ -57,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_under_http_200_is_one() {
+    fn errors_under_http_200_are_classified() {
         let class = |body: &str| {
             classify(body.as_bytes()).map(|it| it.outcome()).map(|it| (it.class, it.wait_ms))
         };
@@ -67,7 +70,7 @@ mod tests {
         assert_eq!(class(fast), Some((Class::Limited, Some(600_000))));
         let minute = r#"{"errcode":660026,"errmsg":"sending too many messages per minute"}"#;
         assert_eq!(class(minute), Some((Class::Limited, Some(60_000))));
-        for (code, wanted) in [
+        for (code, expected) in [
             (310_000, Class::Rejected),
             (400_102, Class::Rejected),
             (460_101, Class::Rejected),
@@ -76,7 +79,7 @@ mod tests {
             (-1, Class::Retry),
         ] {
             let body = format!(r#"{{"errcode":{code},"errmsg":"x"}}"#);
-            assert_eq!(class(&body), Some((wanted, None)), "{code}");
+            assert_eq!(class(&body), Some((expected, None)), "{code}");
         }
         assert_eq!(class("<html>sign in</html>"), None);
         assert_eq!(class(r#"{"ok":true}"#), None);

@@ -1,23 +1,27 @@
-//! Against a stand-in that is made of DingTalk's documentation.
+//! Tests against a fake written from DingTalk's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
     outcome::Class,
     testing::{
-        dingtalk::{Asks, Robot, SECRET, TOKEN, text},
+        dingtalk::{Requirements, Robot, SECRET, TOKEN, text},
         messages::{alert, hostile, linked, long, message, pushed},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 #[tokio::test]
 async fn the_longest_messages_are_taken_and_name_every_alert() {
-    let robot = Robot::start(Asks { keyword: Some("监控".to_owned()), ..Asks::default() }).await;
+    let robot = Robot::start(Requirements {
+        keyword: Some("监控".to_owned()),
+        ..Requirements::default()
+    })
+    .await;
     let people = vec!["13800000000"; 20];
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign", "keyword": "监控", "mention": people, "language": "zh"});
-    let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+    let open = open_channel(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
     for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let mut message = long(n);
         message.data.id = format!("msg_{n}");
@@ -33,11 +37,11 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
 }
 
 #[tokio::test]
-async fn what_alerts_say_is_no_markup() {
-    let robot = Robot::start(Asks::default()).await;
+async fn alert_texts_are_escaped() {
+    let robot = Robot::start(Requirements::default()).await;
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign"});
-    let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+    let open = open_channel(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
     assert_eq!(open.send(&hostile()).await.class, Class::Delivered);
     let shown = robot.shown().remove(0);
     let text = shown["markdown"]["text"].as_str().unwrap();
@@ -55,11 +59,12 @@ async fn an_alert_arrives_by_name_where_a_text_or_a_link_of_it_is_not_allowed() 
         ("/ack?t=", Class::Delivered),
         ("DiskFull", Class::Rejected),
     ] {
-        let asks = Asks { forbids: Some(forbids.to_owned()), ..Asks::default() };
-        let robot = Robot::start(asks).await;
+        let settings =
+            Requirements { forbids: Some(forbids.to_owned()), ..Requirements::default() };
+        let robot = Robot::start(settings).await;
         let mut spec = spec.clone();
         spec["url"] = robot.url().into();
-        let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+        let open = open_channel(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
         let outcome = open.send(&message(vec![linked(alert("DiskFull", "critical"))])).await;
         assert_eq!((outcome.class, robot.n_calls()), (class, 2), "{forbids}: {outcome:?}");
         assert!(outcome.reason.contains("430102"), "{outcome:?}");
@@ -70,14 +75,18 @@ async fn an_alert_arrives_by_name_where_a_text_or_a_link_of_it_is_not_allowed() 
 }
 
 #[tokio::test]
-async fn one_alert_is_a_card_with_buttons_unless_somebody_is_mentioned() {
-    let robot = Robot::start(Asks { keyword: Some("监控".to_owned()), ..Asks::default() }).await;
+async fn one_alert_is_a_card_with_buttons_unless_it_has_mentions() {
+    let robot = Robot::start(Requirements {
+        keyword: Some("监控".to_owned()),
+        ..Requirements::default()
+    })
+    .await;
     let mut spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign", "keyword": "监控"});
     let alert = linked(alert("DiskFull", "critical"));
     for (id, mention) in [("msg_1", json!([])), ("msg_2", json!(["13800000000"]))] {
         spec["mention"] = mention;
-        let open = ready(spec.clone(), robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+        let open = open_channel(spec.clone(), robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
         let mut message = message(vec![alert.clone()]);
         message.data.id = id.to_owned();
         let outcome = open.send(&message).await;
@@ -93,15 +102,15 @@ async fn one_alert_is_a_card_with_buttons_unless_somebody_is_mentioned() {
 
 #[tokio::test]
 async fn a_message_of_a_program_shows_its_title_and_the_lines_of_its_text() {
-    let robot = Robot::start(Asks::default()).await;
+    let robot = Robot::start(Requirements::default()).await;
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign"});
-    let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+    let open = open_channel(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
     open.send(&message(vec![pushed("Backup done", "db-1: 12 GB\ndb-2: 3 GB")])).await;
     let shown = robot.shown().remove(0);
-    let wanted = "### Backup done\n\ntoken/backup, 2023-11-14 22:13:20 UTC\n\n\
+    let expected = "### Backup done\n\ntoken/backup, 2023-11-14 22:13:20 UTC\n\n\
                   > db-1: 12 GB\n\n> db-2: 3 GB";
-    assert_eq!(text(&shown), wanted);
+    assert_eq!(text(&shown), expected);
     assert_eq!(shown["actionCard"]["title"], "Backup done");
     assert_eq!(shown["actionCard"]["singleTitle"], "Log");
     assert_eq!(shown["actionCard"]["singleURL"], "https://backup.example/42");
@@ -109,10 +118,10 @@ async fn a_message_of_a_program_shows_its_title_and_the_lines_of_its_text() {
 
 #[tokio::test]
 async fn a_numeric_user_id_is_mentioned_as_a_user() {
-    let robot = Robot::start(Asks::default()).await;
+    let robot = Robot::start(Requirements::default()).await;
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign", "mention": ["014728255240768602", "13800000000"]});
-    let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+    let open = open_channel(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
     open.send(&message(vec![alert("DiskFull", "critical")])).await;
     let at = &robot.shown()[0]["at"];
     assert_eq!(at["atUserIds"], json!(["014728255240768602"]));

@@ -1,6 +1,6 @@
-//! What goes over the wire: the signed address and the body.
+//! The signed URL and the body of a request.
 
-use super::super::{dingtalk_markdown::markdown, links::Link, text::AlertText};
+use super::super::{dingtalk_markdown::markdown, links::Link, text::MessageText};
 use crate::{message::Notification, phone::split_mentions};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 use sha2::Sha256;
 use watchkeep_model::spec::channel::DingtalkRobot;
 
-/// Longest address of a button.
-const BUTTON: usize = 500;
-/// On a card, one below the other.
-const BUTTONS: usize = 5;
+/// Longest URL of a button.
+const MAX_BUTTON_URL: usize = 500;
+/// The most buttons on a card, where they are stacked.
+const MAX_BUTTONS: usize = 5;
 
-/// The address of one call, made of the base each time; `now_ms` must be within an hour of theirs.
+/// The URL of one request. `now_ms` must be within an hour of DingTalk's clock.
 pub(super) fn url(base: &Url, token: &str, secret: Option<&str>, now_ms: u64) -> Url {
     let mut url = base.clone();
     let mut query = url.query_pairs_mut();
@@ -27,7 +27,7 @@ pub(super) fn url(base: &Url, token: &str, secret: Option<&str>, now_ms: u64) ->
     url
 }
 
-/// Of the time and the secret, with the secret.
+/// The HMAC of the time and the secret, keyed with the secret.
 fn sign(secret: &str, now_ms: u64) -> String {
     let mut mac =
         Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of any length");
@@ -37,20 +37,20 @@ fn sign(secret: &str, now_ms: u64) -> String {
 
 pub(super) fn body(
     robot: &DingtalkRobot,
-    mut said: AlertText,
+    mut content: MessageText,
     mention: &[String],
     data: &Notification,
 ) -> Value {
-    let is_card = mention.is_empty() && said.alerts.len() == 1;
-    let most = if is_card { BUTTONS } else { 0 };
-    let buttons = said.take_buttons(most, |link| link.fits_button(BUTTON));
-    let (mut title, mut text) = (said.title.clone(), markdown(&said));
+    let is_card = mention.is_empty() && content.alerts.len() == 1;
+    let max = if is_card { MAX_BUTTONS } else { 0 };
+    let buttons = content.take_buttons(max, |link| link.fits_button(MAX_BUTTON_URL));
+    let (mut title, mut text) = (content.title.clone(), markdown(&content));
     let keyword = &robot.keyword;
     if !keyword.is_empty() && !title.contains(keyword) && !text.contains(keyword) {
         title = format!("{keyword} {title}");
         text = format!("{keyword}\n\n{text}");
     }
-    // The same on every attempt: what was taken is not shown twice.
+    // The same on every attempt, so that DingTalk drops duplicates.
     let id = &data.id;
     if !buttons.is_empty() {
         let button = |link: &Link| json!({"title": link.label, "actionURL": link.url});

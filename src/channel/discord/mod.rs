@@ -1,7 +1,6 @@
-//! A webhook of a Discord channel: one embed a message. It is asked to answer when the message is
-//! there, since it says nothing of failures otherwise.
+//! A Discord webhook, with one embed per message. We set `wait=true`, since Discord otherwise reports no failures.
 //!
-//! Nobody is mentioned by what alerts say: who may be is listed with each message.
+//! Texts of alerts cannot mention anyone: each message lists the mentions that are allowed.
 
 mod response;
 
@@ -12,36 +11,36 @@ use super::{
     http::Reply,
     links::Link,
     markup::Markup,
-    script::{Script, utf16},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, utf16},
 };
 use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Discord;
 
-/// Their limits are said with each answer; these keep away from the usual ones, thirty a minute and
-/// five in two seconds.
+/// Discord states its limits in each response. This stays below the usual ones: thirty a minute, and five in two
+/// seconds.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 28, gap_ms: 500, alerts_at_once: ROOM.alerts };
 
-/// Of the 4,096 characters of a description. The headline is apart.
-const ROOM: Room = Room { all: 4_050, apart: 14, line: 6, link: 8, alerts: 35 };
+/// A description may have 4,096 characters. The headline is a separate field.
+const ROOM: Room = Room { all: 4_050, paragraph: 14, line: 6, link: 8, alerts: 35 };
 
-/// Longest address of a button.
-const BUTTON: usize = 512;
-/// In a row of buttons, of which there are as many.
+/// Longest URL of a button.
+const MAX_BUTTON_URL: usize = 512;
+/// The most buttons in a row, and also the most rows.
 const ROW: usize = 5;
 
 const MARKUP: Markup = Markup {
     strong: |text| format!("**{text}**"),
     link: |label, url| format!("[{label}]({url})"),
-    between: " · ",
-    ..Markup::none(Script { put, size: utf16 })
+    link_separator: " · ",
+    ..Markup::none(TextFormat { escape, size: utf16 })
 };
 
-/// Markdown of theirs, with its mentions and times.
-fn put(c: char, _: Option<char>, into: &mut String) {
+/// Escapes Discord's Markdown, including mentions and timestamps.
+fn escape(c: char, _: Option<char>, into: &mut String) {
     if "\\`*_~|<>[]()#-@:".contains(c) {
         into.push('\\');
     }
@@ -60,17 +59,17 @@ impl Dialect for Discord {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let mut url = secrets.address(&self.address_secret)?;
         url.query_pairs_mut().append_pair("wait", "true");
-        let mut said = say(message, self.language, MARKUP.script, ROOM, manner.short);
-        // What was refused may be one of them: they are judged more strictly than links.
-        let most = if manner.short { 0 } else { ROW * ROW };
-        let buttons = said.take_buttons(most, |link| link.fits_button(BUTTON));
-        let mention = manner.mentions(&self.mention, message);
-        let colour = match said.severity() {
+        let mut content = layout(message, self.language, MARKUP.text_format, ROOM, options.short);
+        // A button may have caused the rejection: Discord validates them more strictly than links.
+        let max = if options.short { 0 } else { ROW * ROW };
+        let buttons = content.take_buttons(max, |link| link.fits_button(MAX_BUTTON_URL));
+        let mention = options.mentions(&self.mention, message);
+        let colour = match content.severity() {
             None => 0x002b_8a3e,
             Some(Severity::Info) => 0x001c_7ed6,
             Some(Severity::Warning) => 0x00e6_7700,
@@ -80,8 +79,8 @@ impl Dialect for Discord {
             "content": mention.iter().map(|who| mentioned(who)).collect::<String>(),
             "allowed_mentions": allowed(mention),
             "embeds": [{
-                "title": said.headline,
-                "description": MARKUP.lines(&said).join("\n").trim_start(),
+                "title": content.headline,
+                "description": MARKUP.lines(&content).join("\n").trim_start(),
                 "color": colour,
             }],
         });
@@ -89,7 +88,7 @@ impl Dialect for Discord {
             url.query_pairs_mut().append_pair("with_components", "true");
             body["components"] = buttons.chunks(ROW).map(row).collect();
         }
-        // A message that is changed keeps the picture that it has.
+        // An edited message keeps its picture.
         let picture = message.picture().filter(|_| message.data.changes.is_none());
         let Some(png) = picture else { return Ok(Call::new(url, body)) };
         body["embeds"][0]["image"] = json!({"url": format!("attachment://{FILE}")});
@@ -102,20 +101,20 @@ impl Dialect for Discord {
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-        answer["id"].as_str().map(str::to_owned)
+        let response: Value = serde_json::from_slice(&reply.body).ok()?;
+        response["id"].as_str().map(str::to_owned)
     }
 
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let mut call = self.call(message, manner, secrets)?;
-        if let Ok(mut way) = call.url.path_segments_mut() {
-            way.pop_if_empty().push("messages").push(named);
+        let mut call = self.call(message, options, secrets)?;
+        if let Ok(mut path) = call.url.path_segments_mut() {
+            path.pop_if_empty().push("messages").push(message_id);
         }
         Ok(Call { method: Method::PATCH, ..call })
     }
@@ -138,7 +137,7 @@ fn allowed(mention: &[String]) -> Value {
     json!({"parse": parse, "users": users, "roles": roles})
 }
 
-/// Of buttons that open a page: a webhook may have no others.
+/// A row of link buttons, the only kind that a webhook may send.
 fn row(links: &[Link]) -> Value {
     let button = |link: &Link| json!({"type": 2, "style": 5, "label": link.label, "url": link.url});
     json!({"type": 1, "components": links.iter().map(button).collect::<Value>()})

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Discord's documentation.
+//! Tests against a fake written from Discord's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -8,13 +8,13 @@ use crate::{
         messages::{alert, hostile, linked, long, message, pictured},
         services::{StandIn, discord},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 fn channel(webhook: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "discord", "address_secret": "address", "mention": mention});
-    ready(spec, webhook.addr, &[("address", &discord::address(webhook))])
+    open_channel(spec, webhook.addr, &[("address", &discord::address(webhook))])
 }
 
 #[tokio::test]
@@ -72,13 +72,13 @@ async fn a_picture_comes_with_its_message() {
 }
 
 #[tokio::test]
-async fn a_message_says_who_has_taken_its_alert() {
+async fn an_edited_message_shows_who_acknowledged_its_alert() {
     let webhook = discord::start().await;
     let open = channel(&webhook, &[]);
-    let mut told = message(vec![linked(alert("DiskFull", "critical"))]);
-    told.data.changes = open.send(&told).await.message;
-    told.data.alerts[0].ours.acknowledged_by = Some("Ann Li".to_owned());
-    let outcome = open.send(&told).await;
+    let mut notification = message(vec![linked(alert("DiskFull", "critical"))]);
+    notification.data.changes = open.send(&notification).await.message;
+    notification.data.alerts[0].extras.acknowledged_by = Some("Ann Li".to_owned());
+    let outcome = open.send(&notification).await;
     assert_eq!((outcome.class, webhook.n_calls()), (Class::Delivered, 2), "{outcome:?}");
     let shown = webhook.shown().remove(1);
     let text = shown["embeds"][0]["description"].as_str().unwrap();

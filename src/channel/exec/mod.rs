@@ -1,5 +1,5 @@
-//! A program on the node that sends: it reads the message as JSON, the same as a webhook gets, and its exit code
-//! says what became of it. 0 is delivered, and 75 asks to be tried again (`EX_TEMPFAIL` of `sysexits.h`).
+//! Runs a program on the sending node. It reads the webhook's JSON on standard input, and its exit code gives the
+//! result: 0 means delivered, and 75 asks for a retry (`EX_TEMPFAIL` of `sysexits.h`).
 
 use super::{Channel, reply::outcome};
 use crate::{
@@ -13,17 +13,16 @@ use tokio::sync::Semaphore;
 use watchkeep_egress::program::{ProgramOutput, Programs};
 use watchkeep_model::{process::RunOutput, spec::channel};
 
-/// Of the same program at once.
-const PLACES: usize = 4;
+/// The most concurrent runs of one channel's program.
+const MAX_CONCURRENT: usize = 4;
 /// "Try again later."
 const TEMPFAIL: i32 = 75;
 
-/// A program.
 pub(super) struct Exec {
     program: String,
     timeout: Duration,
     programs: Programs,
-    places: Semaphore,
+    permits: Semaphore,
 }
 
 impl Exec {
@@ -32,7 +31,7 @@ impl Exec {
             program: settings.program,
             timeout: Duration::from_secs(u64::from(settings.timeout_seconds.clamp(1, 120))),
             programs,
-            places: Semaphore::new(PLACES),
+            permits: Semaphore::new(MAX_CONCURRENT),
         }
     }
 
@@ -42,37 +41,39 @@ impl Exec {
         };
         // Shells read lines.
         stdin.push(b'\n');
-        let Ok(_place) = self.places.acquire().await else {
+        let Ok(_permit) = self.permits.acquire().await else {
             return outcome(Class::Retry, "the channel is closed");
         };
         match self.programs.run(&self.program, stdin, self.timeout).await {
             ProgramOutput::Ended(output) => classify(&output),
-            ProgramOutput::Lost(why) => Outcome::with_cause(Class::Unknown, Cause::NoAnswer, why),
-            ProgramOutput::NotStarted(why) => {
-                Outcome::with_cause(Class::Retry, Cause::Settings, why)
+            ProgramOutput::Lost(reason) => {
+                Outcome::with_cause(Class::Unknown, Cause::NoAnswer, reason)
+            }
+            ProgramOutput::NotStarted(reason) => {
+                Outcome::with_cause(Class::Retry, Cause::Settings, reason)
             }
         }
     }
 }
 
-/// With the first words of the program itself.
+/// Classifies the exit code, and quotes the program's first line of output.
 fn classify(output: &RunOutput) -> Outcome {
     let lines = output.stderr.lines().chain(output.stdout.lines()).map(str::trim);
-    let words = lines.filter(|line| !line.is_empty()).map(printable).next();
-    let words = words.map(|line| format!(": {line}")).unwrap_or_default();
+    let first_line = lines.filter(|line| !line.is_empty()).map(printable).next();
+    let first_line = first_line.map(|line| format!(": {line}")).unwrap_or_default();
     let Some(code) = output.code else {
-        let said = format!("ended by a signal{words}");
-        return Outcome::with_cause(Class::Unknown, Cause::NoAnswer, said);
+        let detail = format!("ended by a signal{first_line}");
+        return Outcome::with_cause(Class::Unknown, Cause::NoAnswer, detail);
     };
-    let said = format!("exit code {code}{words}");
+    let detail = format!("exit code {code}{first_line}");
     match code {
-        0 => outcome(Class::Delivered, format!("delivered ({said})")),
-        TEMPFAIL => Outcome::with_cause(Class::Retry, Cause::Busy, said),
-        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, said),
+        0 => outcome(Class::Delivered, format!("delivered ({detail})")),
+        TEMPFAIL => Outcome::with_cause(Class::Retry, Cause::Busy, detail),
+        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, detail),
     }
 }
 
-/// Without what colours a terminal.
+/// Replaces control characters, such as a terminal's colour codes.
 fn printable(line: &str) -> String {
     line.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

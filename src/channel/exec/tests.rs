@@ -25,8 +25,8 @@ use watchkeep_supervise::{Runner, SuperviseError};
 
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The folder of a node, with this shell script in it. Another program writes it: what this one has open for
-/// writing stays open in whatever another test starts at that moment, and cannot be run then.
+/// A program folder with this shell script in it. A child process writes the file: if we had it open for writing,
+/// a process that another test forks at that moment would inherit it, and running the script would fail.
 async fn folder(script: &str) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
@@ -78,13 +78,13 @@ async fn a_program_reads_the_message_and_gets_no_arguments() {
     let outcome = channel(folder.path(), "call.sh").send(&hostile()).await;
     assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
     assert_eq!(outcome.reason, "delivered (exit code 0: called 4711)");
-    let said = fs::read(folder.path().join("said.0")).unwrap();
-    let said: Value = serde_json::from_slice(&said).unwrap();
-    assert_eq!(said, serde_json::to_value(hostile()).unwrap());
+    let input = fs::read(folder.path().join("said.0")).unwrap();
+    let input: Value = serde_json::from_slice(&input).unwrap();
+    assert_eq!(input, serde_json::to_value(hostile()).unwrap());
 }
 
 #[tokio::test]
-async fn the_exit_code_says_what_became_of_it() {
+async fn the_exit_code_determines_the_outcome() {
     for (script, class, cause, words) in [
         ("exit 75", Class::Retry, Cause::Busy, "exit code 75"),
         ("echo no such number >&2; exit 3", Class::Rejected, Cause::Refused, "3: no such number"),
@@ -97,7 +97,7 @@ async fn the_exit_code_says_what_became_of_it() {
 }
 
 #[tokio::test]
-async fn who_takes_too_long_is_asked_to_end_and_nothing_is_known() {
+async fn a_slow_program_is_terminated_and_the_outcome_is_unknown() {
     let folder =
         folder("trap 'echo asked > asked; exit 0' TERM; > up; while :; do sleep 0.1; done").await;
     let open = channel(folder.path(), "call.sh");
@@ -109,7 +109,7 @@ async fn who_takes_too_long_is_asked_to_end_and_nothing_is_known() {
 }
 
 #[tokio::test]
-async fn what_is_not_there_or_cannot_run_is_said_and_tried_again() {
+async fn a_missing_or_non_executable_program_is_retried() {
     let folder = folder("exit 0").await;
     for name in ["gone.sh", "../call.sh"] {
         let outcome = channel(folder.path(), name).send(&hostile()).await;

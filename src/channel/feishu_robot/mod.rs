@@ -1,8 +1,8 @@
 //! A custom bot of a Feishu or Lark group (飞书自定义机器人), which writes cards.
 //!
-//! Whatever alerts say stands in elements of plain text, where nothing is markup. The signature is in
-//! the body, made the other way round than DingTalk's. Whether a message was taken is said in the body
-//! of the answer, in one of two shapes.
+//! Texts of alerts go into plain-text elements, so they are never read as markup. The signature is in the body;
+//! unlike DingTalk's, it uses the time and the secret as the key. The result is in the body of the response, in one
+//! of two formats.
 
 mod response;
 mod wire;
@@ -11,8 +11,8 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    script::{Script, json_bytes, plain},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, json_bytes, plain},
 };
 use crate::{message::Message, rate_limit::RateLimit};
 use watchkeep_base::clock::now_unix_ms;
@@ -22,10 +22,10 @@ use watchkeep_model::spec::channel::FeishuRobot;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 90, gap_ms: 250, alerts_at_once: ROOM.alerts };
 
-/// Of the 20 KB that a request may have.
-const ROOM: Room = Room { all: 17_500, apart: 130, line: 4, link: 90, alerts: 90 };
+/// A request may have 20 KB.
+const ROOM: Room = Room { all: 17_500, paragraph: 130, line: 4, link: 90, alerts: 90 };
 
-const SCRIPT: Script = Script { put: plain, size: json_bytes };
+const FORMAT: TextFormat = TextFormat { escape: plain, size: json_bytes };
 
 impl Dialect for FeishuRobot {
     fn service(&self) -> &'static str {
@@ -39,14 +39,14 @@ impl Dialect for FeishuRobot {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
         let mentioned: usize = self.mention.iter().map(|who| who.len() + 16).sum();
-        let room = ROOM.without(mentioned + SCRIPT.size_of(&self.keyword));
-        let said = say(message, self.language, SCRIPT, room, manner.short);
-        let mut body = wire::body(self, &said, manner.mentions(&self.mention, message));
+        let room = ROOM.without(mentioned + FORMAT.size_of(&self.keyword));
+        let content = layout(message, self.language, FORMAT, room, options.short);
+        let mut body = wire::body(self, &content, options.mentions(&self.mention, message));
         if let Some(name) = &self.sign_secret {
             let now_s = now_unix_ms() / 1_000;
             body["timestamp"] = now_s.to_string().into();

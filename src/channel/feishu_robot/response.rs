@@ -1,10 +1,10 @@
-//! What an answer means: Feishu says it in the body, whatever the HTTP status.
+//! Classifies the responses of a Feishu bot by their body, whatever the HTTP status.
 
 use super::super::{
     dialect::SendResult,
     feishu_response::{is_rate_limit, temporary},
     http::Reply,
-    reply::is_other_time,
+    reply::has_clock_skew,
 };
 use crate::{
     cause::Cause,
@@ -14,7 +14,7 @@ use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
-/// Of two shapes; old bots answer in the second alone.
+/// There are two formats; old bots send only the second.
 #[derive(Deserialize)]
 struct ApiResponse {
     code: Option<i64>,
@@ -25,20 +25,20 @@ struct ApiResponse {
     status_message: Option<String>,
 }
 
-/// `None` when it is not an answer of Feishu's.
+/// `None` if the response is not from Feishu.
 pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
-    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
-    let code = answer.code.or(answer.status_code)?;
-    let words = answer.msg.or(answer.status_message).unwrap_or_default();
-    let said = format!("Feishu {code}: {words}");
-    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    let response: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
+    let code = response.code.or(response.status_code)?;
+    let words = response.msg.or(response.status_message).unwrap_or_default();
+    let detail = format!("Feishu {code}: {words}");
+    let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
     Some(match code {
-        0 => SendResult::taken(Class::Delivered, "delivered"),
-        9_499 if !is_rate_limit(code, &words) => SendResult::TooLong(Outcome::unrecognized(said)),
+        0 => SendResult::accepted(Class::Delivered, "delivered"),
+        9_499 if !is_rate_limit(code, &words) => SendResult::TooLong(Outcome::unrecognized(detail)),
         // The card is invalid, mostly because it mentions an unknown user.
-        11_246 => SendResult::BadMention(Outcome::unrecognized(said)),
+        11_246 => SendResult::BadMention(Outcome::unrecognized(detail)),
         // One code for a wrong secret and a wrong clock.
-        19_021 if is_other_time(&reply.headers, UnixMs(now_unix_ms())) => refused(Cause::Clock),
+        19_021 if has_clock_skew(&reply.headers, UnixMs(now_unix_ms())) => refused(Cause::Clock),
         19_021 => refused(Cause::Signature),
         19_022 => refused(Cause::Sender),
         19_024 => refused(Cause::Keyword),
@@ -52,7 +52,7 @@ mod tests {
     use super::*;
     use reqwest::{StatusCode, header::HeaderMap};
 
-    fn judged(status: u16, body: &str, reset: Option<&'static str>) -> Option<SendResult> {
+    fn classified(status: u16, body: &str, reset: Option<&'static str>) -> Option<SendResult> {
         let mut headers = HeaderMap::new();
         if let Some(reset) = reset {
             headers.insert("x-ogw-ratelimit-reset", reset.parse().unwrap());
@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn a_signature_that_is_refused_for_the_clock_is_said_to_be() {
+    fn a_signature_error_is_blamed_on_the_clock_if_that_is_off() {
         let body = br#"{"code":19021,"msg":"sign match fail or timestamp is not within one hour"}"#;
         let cause = |date: Option<&'static str>| {
             let mut headers = HeaderMap::new();
@@ -77,12 +77,12 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_one_whatever_the_status() {
+    fn errors_are_classified_whatever_the_status() {
         for good in [
             r#"{"code":0,"msg":"success","data":{},"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
             r#"{"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
         ] {
-            assert_eq!(judged(200, good, None).unwrap().outcome().class, Class::Delivered);
+            assert_eq!(classified(200, good, None).unwrap().outcome().class, Class::Delivered);
         }
         for (status, code, class) in [
             (200, 19_021, Class::Rejected),
@@ -96,19 +96,19 @@ mod tests {
             (429, 99_991_400, Class::Limited),
         ] {
             let body = format!(r#"{{"code":{code},"msg":"x"}}"#);
-            let outcome = judged(status, &body, None).unwrap().outcome();
+            let outcome = classified(status, &body, None).unwrap().outcome();
             assert_eq!(outcome.class, class, "{code}");
             let waits = outcome.wait_ms.is_some_and(|ms| (5_000..=60_000).contains(&ms));
             assert_eq!(waits, class == Class::Limited, "{outcome:?}");
         }
         let long = r#"{"code":9499,"msg":"Bad Request","data":{}}"#;
-        assert!(matches!(judged(400, long, None), Some(SendResult::TooLong(_))));
+        assert!(matches!(classified(400, long, None), Some(SendResult::TooLong(_))));
         let fast = r#"{"code":9499,"msg":"too many request","data":{}}"#;
-        assert_eq!(judged(400, fast, None).unwrap().outcome().class, Class::Limited);
+        assert_eq!(classified(400, fast, None).unwrap().outcome().class, Class::Limited);
         let limit = r#"{"code":99991400,"msg":"request trigger frequency limit"}"#;
-        assert_eq!(judged(400, limit, Some("7")).unwrap().outcome().wait_ms, Some(7_000));
+        assert_eq!(classified(400, limit, Some("7")).unwrap().outcome().wait_ms, Some(7_000));
         for foreign in ["<html>sign in</html>", "", r#"{"code":0"#, r#"{"ok":true}"#] {
-            assert_eq!(judged(200, foreign, None), None, "{foreign}");
+            assert_eq!(classified(200, foreign, None), None, "{foreign}");
         }
     }
 }

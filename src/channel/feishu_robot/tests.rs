@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Feishu's documentation.
+//! Tests against a fake written from Feishu's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -12,7 +12,7 @@ use crate::{
             feishu::{self, SECRET},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -20,7 +20,7 @@ fn channel(bot: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "feishu-robot", "address_secret": "address",
         "sign_secret": "sign", "language": "zh"});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, bot.addr, &[("address", &feishu::address(bot)), ("sign", SECRET)])
+    open_channel(spec, bot.addr, &[("address", &feishu::address(bot)), ("sign", SECRET)])
 }
 
 #[tokio::test]
@@ -40,7 +40,7 @@ async fn the_longest_cards_are_taken_and_name_every_alert() {
 }
 
 #[tokio::test]
-async fn what_alerts_say_stands_in_plain_text_and_the_card_has_the_colour_of_the_worst() {
+async fn alert_texts_are_plain_and_the_card_has_the_colour_of_the_worst() {
     let bot = feishu::start(None).await;
     assert_eq!(channel(&bot, json!({})).send(&hostile()).await.class, Class::Delivered);
     let card = &bot.shown()[0]["card"];
@@ -80,13 +80,13 @@ async fn people_are_mentioned_when_something_fires() {
 #[tokio::test]
 async fn a_refusal_says_which_setting_is_wrong() {
     let bot = feishu::start(Some("监控")).await;
-    let told = message(vec![alert("X", "")]);
-    let no_keyword = channel(&bot, json!({})).send(&told).await;
+    let notification = message(vec![alert("X", "")]);
+    let no_keyword = channel(&bot, json!({})).send(&notification).await;
     assert!(no_keyword.reason.contains("`keyword`"), "{no_keyword:?}");
     let address = feishu::address(&bot);
     let values = [("address", address.as_str()), ("sign", "another-secret")];
     let spec = json!({"type": "feishu-robot", "address_secret": "address", "sign_secret": "sign"});
-    let unsigned = ready(spec, bot.addr, &values).send(&told).await;
+    let unsigned = open_channel(spec, bot.addr, &values).send(&notification).await;
     assert_eq!(unsigned.class, Class::Rejected);
     assert!(unsigned.reason.contains("signature") && unsigned.reason.contains("19021"));
     assert!(bot.shown().is_empty());

@@ -1,5 +1,4 @@
-//! An application of a Gotify server, which may stand where nothing reaches the internet. It takes
-//! messages of any length, as fast as they come.
+//! An application on a Gotify server, which can run without internet access. It limits neither size nor rate.
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -7,8 +6,8 @@ use super::{
     http::{Reply, read_url},
     markup::Markup,
     reply::classify_vendor,
-    script::{Script, bytes, plain},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, bytes, plain},
 };
 use crate::{
     alert::Severity,
@@ -19,14 +18,14 @@ use serde::Deserialize;
 use serde_json::json;
 use watchkeep_model::spec::channel::Gotify;
 
-/// As much as anybody reads.
-const ROOM: Room = Room { all: 100_000, apart: 10, line: 2, link: 3, alerts: MAX_ITEMS };
+/// Gotify has no limit; this is more than anyone reads.
+const ROOM: Room = Room { all: 100_000, paragraph: 10, line: 2, link: 3, alerts: MAX_ITEMS };
 
-const SCRIPT: Script = Script { put: plain, size: bytes };
+const FORMAT: TextFormat = TextFormat { escape: plain, size: bytes };
 
 #[derive(Deserialize)]
 struct ApiResponse {
-    /// Of the message.
+    /// The ID of the created message.
     id: Option<u64>,
     error: Option<String>,
     #[serde(default, rename = "errorDescription")]
@@ -45,23 +44,23 @@ impl Dialect for Gotify {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let mut url = read_url(&self.url).map_err(|error| error.to_string())?;
-        if let Ok(mut way) = url.path_segments_mut() {
-            way.pop_if_empty().push("message");
+        if let Ok(mut path) = url.path_segments_mut() {
+            path.pop_if_empty().push("message");
         }
-        let said = say(message, self.language, SCRIPT, ROOM, manner.short);
-        // From 4 on a phone makes a sound, from 8 on it shows over everything else.
-        let priority = match said.severity() {
+        let content = layout(message, self.language, FORMAT, ROOM, options.short);
+        // From 4 on a phone makes a sound; from 8 on the notification pops up.
+        let priority = match content.severity() {
             None | Some(Severity::Info) => 2,
             Some(Severity::Warning) => 5,
             Some(Severity::Critical) => 8,
         };
-        let text = Markup::none(SCRIPT).below_title(&said);
-        let mut body = json!({"title": said.title, "message": text, "priority": priority});
-        if let Some(link) = said.first_link() {
+        let text = Markup::none(FORMAT).below_title(&content);
+        let mut body = json!({"title": content.title, "message": text, "priority": priority});
+        if let Some(link) = content.first_link() {
             body["extras"] = json!({"client::notification": {"click": {"url": link}}});
         }
         let token = secrets.of(&self.token_secret).to_owned();
@@ -71,11 +70,11 @@ impl Dialect for Gotify {
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         let ApiResponse { id, error, description } = serde_json::from_slice(&reply.body).ok()?;
         if reply.status.is_success() {
-            return id.map(|_| SendResult::taken(Class::Delivered, "delivered"));
+            return id.map(|_| SendResult::accepted(Class::Delivered, "delivered"));
         }
         let error = error?;
-        let judged = classify_vendor(reply);
-        Some(SendResult::Ended(judged.in_words(format!("Gotify: {error}, {description}"))))
+        let classified = classify_vendor(reply);
+        Some(SendResult::Ended(classified.with_detail(format!("Gotify: {error}, {description}"))))
     }
 }
 

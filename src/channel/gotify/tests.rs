@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Gotify's documentation.
+//! Tests against a fake written from Gotify's documentation.
 
 use crate::{
     message::MAX_ITEMS,
@@ -7,15 +7,15 @@ use crate::{
         messages::{alert, long, message},
         services::gotify::{self, TOKEN},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 #[tokio::test]
-async fn a_server_of_ones_own_is_told_everything_at_once() {
+async fn all_alerts_fit_in_one_message() {
     let server = gotify::start().await;
     let spec = json!({"type": "gotify", "url": server.url("/push/"), "token_secret": "token"});
-    let open = ready(spec.clone(), server.addr, &[("token", TOKEN)]);
+    let open = open_channel(spec.clone(), server.addr, &[("token", TOKEN)]);
     assert_eq!(open.send(&long(MAX_ITEMS)).await.class, Class::Delivered);
     let shown = server.shown().remove(0);
     let text = shown["message"].as_str().unwrap();
@@ -23,7 +23,7 @@ async fn a_server_of_ones_own_is_told_everything_at_once() {
         assert!(text.contains(&format!("告警{alert:03}")), "{alert}: {text}");
     }
     assert_eq!(shown["priority"], 8);
-    let wrong = ready(spec, server.addr, &[("token", "another")]);
+    let wrong = open_channel(spec, server.addr, &[("token", "another")]);
     let refused = wrong.send(&message(vec![alert("X", "")])).await;
     assert_eq!((refused.class, refused.status), (Class::Rejected, Some(401)));
     assert!(refused.reason.contains("Unauthorized"), "{refused:?}");

@@ -1,5 +1,5 @@
-//! Signing in as an application: a mail service that takes no password (Microsoft 365) gives a token for the
-//! application's secret (OAuth 2.0, client credentials), which is shown to the mail server (XOAUTH2).
+//! OAuth for mail services that accept no password, such as Microsoft 365. The application's secret obtains a token
+//! (OAuth 2.0 client credentials), which authenticates us to the SMTP server (XOAUTH2).
 
 use super::response::{self, Failure};
 use crate::{
@@ -40,31 +40,31 @@ struct TokenError {
 }
 
 impl Application {
-    /// `None` where the channel signs in with a password.
-    pub(super) fn of(settings: &channel::Mail, means: ChannelDeps<'_>) -> Option<Self> {
+    /// `None` if the channel signs in with a password.
+    pub(super) fn of(settings: &channel::Mail, deps: ChannelDeps<'_>) -> Option<Self> {
         Some(Self {
             url: settings.token_url.clone()?,
             client_id: settings.client_id.clone().unwrap_or_default(),
             scope: settings.token_scope.clone(),
-            caller: Caller::new(means, settings.timeout_seconds),
+            caller: Caller::new(deps, settings.timeout_seconds),
             tokens: Tokens::default(),
         })
     }
 
-    /// With another token once, where the first is refused: it may have been called in.
+    /// If the token is rejected, tries once more with a new one, since it may have been revoked.
     pub(super) async fn sign_in(
         &self,
         server: &mut AsyncSmtpConnection,
         user: &str,
         secret: &str,
     ) -> Result<(), Failure> {
-        let pass = self.token(secret, None).await?;
-        match show(server, user, pass.token.expose()).await {
-            Err(Failure::Token(told)) if told.class == Class::Rejected => {
-                let pass = self.token(secret, Some(pass.n)).await?;
-                show(server, user, pass.token.expose()).await
+        let access = self.token(secret, None).await?;
+        match authenticate(server, user, access.token.expose()).await {
+            Err(Failure::Token(outcome)) if outcome.class == Class::Rejected => {
+                let access = self.token(secret, Some(access.generation)).await?;
+                authenticate(server, user, access.token.expose()).await
             }
-            shown => shown,
+            result => result,
         }
     }
 
@@ -78,23 +78,23 @@ impl Application {
         let url = read_url(&self.url);
         let url = url.map_err(|error| Failure::Token(unusable(error.to_string())))?;
         let call = Call { form, ..Call::new(url, Value::Null) };
-        let ask = async {
+        let request = async {
             let reply = self.caller.call(call).await?;
-            granted(&reply).map_err(|told| without(&told, &[secret]))
+            parse_token(&reply).map_err(|outcome| scrubbed(&outcome, &[secret]))
         };
-        let asked = Secret::new(secret.to_owned());
-        self.tokens.get(asked, refused, ask).await.map_err(Failure::Token)
+        let cache_key = Secret::new(secret.to_owned());
+        self.tokens.get(cache_key, refused, request).await.map_err(Failure::Token)
     }
 }
 
-fn granted(reply: &Reply) -> Result<TokenGrant, Outcome> {
+fn parse_token(reply: &Reply) -> Result<TokenGrant, Outcome> {
     if let Ok(TokenResponse { access_token, expires_in }) = serde_json::from_slice(&reply.body) {
         return Ok(TokenGrant { token: access_token, seconds: expires_in });
     }
-    let judged = classify(reply.status, &reply.headers, b"");
+    let classified = classify(reply.status, &reply.headers, b"");
     Err(match serde_json::from_slice::<TokenError>(&reply.body) {
-        Ok(TokenError { error, error_description }) if judged.class == Class::Rejected => {
-            let said = format!("{error}: {error_description}");
+        Ok(TokenError { error, error_description }) if classified.class == Class::Rejected => {
+            let detail = format!("{error}: {error_description}");
             // RFC 6749, section 5.2.
             match error.as_str() {
                 "invalid_request"
@@ -103,38 +103,44 @@ fn granted(reply: &Reply) -> Result<TokenGrant, Outcome> {
                 | "invalid_scope"
                 | "unauthorized_client"
                 | "unsupported_grant_type" => {
-                    Outcome::with_cause(Class::Rejected, Cause::Credentials, said)
+                    Outcome::with_cause(Class::Rejected, Cause::Credentials, detail)
                 }
-                _ => Outcome::unrecognized(said),
+                _ => Outcome::unrecognized(detail),
             }
         }
-        // Nothing was sent yet, whatever came in place of a token.
-        _ if judged.class.is_success() => unusable("there is no token at `token_url`".to_owned()),
+        // No mail has been sent, whatever this response was.
+        _ if classified.class.is_success() => {
+            unusable("there is no token at `token_url`".to_owned())
+        }
         _ => classify_vendor(reply),
     })
 }
 
-async fn show(server: &mut AsyncSmtpConnection, user: &str, token: &str) -> Result<(), Failure> {
-    let shown = shown(user, token);
+async fn authenticate(
+    server: &mut AsyncSmtpConnection,
+    user: &str,
+    token: &str,
+) -> Result<(), Failure> {
+    let payload = xoauth2_payload(user, token);
     let refused = |error| {
-        let told = response::classify(&Failure::Smtp(error), false);
-        Failure::Token(without(&told, &[token, &shown]))
+        let outcome = response::classify(&Failure::Smtp(error), false);
+        Failure::Token(scrubbed(&outcome, &[token, &payload]))
     };
-    let answer = server.command(format!("AUTH XOAUTH2 {shown}\r\n")).await.map_err(refused)?;
-    if answer.has_code(334) {
-        // What is wrong stands in it; the refusal comes once that was heard.
+    let reply = server.command(format!("AUTH XOAUTH2 {payload}\r\n")).await.map_err(refused)?;
+    if reply.has_code(334) {
+        // The challenge holds the error details. The server sends its rejection after our empty reply.
         server.command("\r\n").await.map_err(refused)?;
     }
     Ok(())
 }
 
-fn shown(user: &str, token: &str) -> String {
+fn xoauth2_payload(user: &str, token: &str) -> String {
     BASE64.encode(format!("user={user}\u{1}auth=Bearer {token}\u{1}\u{1}").as_bytes())
 }
 
-fn without(told: &Outcome, secrets: &[&str]) -> Outcome {
-    let (reason, said) = (scrub(&told.reason, secrets), scrub(&told.said, secrets));
-    Outcome { reason, said, ..told.clone() }
+fn scrubbed(outcome: &Outcome, secrets: &[&str]) -> Outcome {
+    let (reason, detail) = (scrub(&outcome.reason, secrets), scrub(&outcome.detail, secrets));
+    Outcome { reason, detail, ..outcome.clone() }
 }
 
 #[cfg(test)]
@@ -142,8 +148,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_is_shown_as_mail_services_read_it() {
-        let wanted = "dXNlcj11c2VyQGV4YW1wbGUuY29tAWF1dGg9QmVhcmVyIHRvawEB";
-        assert_eq!(shown("user@example.com", "tok"), wanted);
+    fn the_xoauth2_payload_has_the_documented_format() {
+        let expected = "dXNlcj11c2VyQGV4YW1wbGUuY29tAWF1dGg9QmVhcmVyIHRvawEB";
+        assert_eq!(xoauth2_payload("user@example.com", "tok"), expected);
     }
 }

@@ -1,4 +1,4 @@
-//! A connection to a mail server, protected as declared. The caller bounds the time.
+//! Connects to a mail server with the configured TLS mode. The caller applies the timeout.
 
 use super::{MailError, own_certificate::OwnCertificate, response::Failure};
 use lettre::transport::smtp::{
@@ -18,18 +18,17 @@ use watchkeep_model::spec::MailTls;
 /// Longest wait for one address.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What is spoken on this port is TLS from the first byte (RFC 8314): nobody would answer a plain
-/// greeting.
-const TLS_AT_ONCE: u16 = 465;
+/// This port uses implicit TLS (RFC 8314), so a plain greeting would get no response.
+const IMPLICIT_TLS_PORT: u16 = 465;
 
-/// Where mail is handed in.
+/// The SMTP server of a channel.
 pub(super) struct Server {
     host: String,
     port: u16,
     pub(super) tls: MailTls,
-    /// `None` where nothing is protected: then no certificate authority is needed either.
+    /// `None` without TLS, so that no certificate authorities are needed then.
     parameters: Option<TlsParameters>,
-    /// Where the declared CA may be the server's own certificate.
+    /// Set if the configured CA may be the server's own, self-signed certificate.
     own: Option<OwnCertificate>,
     guard: Guard,
     lookup: Lookup,
@@ -47,12 +46,12 @@ impl Server {
     ) -> Result<Self, MailError> {
         // Set once per process; the application has done it before.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let tls = if tls == MailTls::Starttls && port == TLS_AT_ONCE { MailTls::Tls } else { tls };
+        let tls = if tls == MailTls::Starttls && port == IMPLICIT_TLS_PORT { MailTls::Tls } else { tls };
         let own = ca.filter(|_| tls != MailTls::None).map(|pem| OwnCertificate::of(pem, &host));
         let own = own.transpose().map_err(MailError::Tls)?.flatten();
         let root = ca.map(|pem| Certificate::from_pem(pem.as_bytes())).transpose();
         let root = root.map_err(MailError::Tls)?;
-        let protect = || {
+        let build_parameters = || {
             let mut parameters = TlsParametersBuilder::new(host.clone());
             if http_client::has_no_authorities() {
                 parameters = parameters.certificate_store(CertificateStore::WebpkiRoots);
@@ -67,15 +66,15 @@ impl Server {
             parameters.build_rustls()
         };
         let parameters =
-            (tls != MailTls::None).then(protect).transpose().map_err(MailError::Tls)?;
+            (tls != MailTls::None).then(build_parameters).transpose().map_err(MailError::Tls)?;
         Ok(Self { host, port, tls, parameters, own, guard: guard.clone(), lookup: lookup.clone() })
     }
 
-    /// Connected, greeted, and protected.
+    /// Connects, greets, and sets up TLS.
     pub(super) async fn connect(&self) -> Result<AsyncSmtpConnection, Failure> {
-        let mut last = Failure::NoWay(ResolveError("it has no address".to_owned()).into());
+        let mut last = Failure::Unreachable(ResolveError("it has no address".to_owned()).into());
         let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
-        for address in addresses.map_err(Failure::NoWay)? {
+        for address in addresses.map_err(Failure::Unreachable)? {
             match self.connect_to(address).await {
                 Ok(connection) => return Ok(connection),
                 Err(failure) => last = failure,
@@ -106,11 +105,11 @@ impl Server {
         parameters: Option<&TlsParameters>,
     ) -> Result<AsyncSmtpConnection, Failure> {
         let hello = hello(address);
-        let at_once = parameters.filter(|_| self.tls == MailTls::Tls).cloned();
-        // From a numeric address nothing is resolved.
+        let implicit_tls = parameters.filter(|_| self.tls == MailTls::Tls).cloned();
+        // The address is numeric, so lettre resolves nothing.
         let timeout = Some(CONNECT_TIMEOUT);
         let mut connection =
-            AsyncSmtpConnection::connect_tokio1(address, timeout, &hello, at_once, None).await?;
+            AsyncSmtpConnection::connect_tokio1(address, timeout, &hello, implicit_tls, None).await?;
         let Some(parameters) = parameters.filter(|_| self.tls == MailTls::Starttls) else {
             return Ok(connection);
         };
@@ -123,13 +122,13 @@ impl Server {
     }
 }
 
-/// Who we say we are: the address we speak from, as RFC 5321 asks of hosts without a name.
+/// Our name for `EHLO`: the local IP address, as RFC 5321 requires of hosts without a name.
 fn hello(to: SocketAddr) -> ClientId {
     let any: IpAddr = match to {
         SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
         SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
     };
-    // Connecting a datagram socket sends nothing; it only picks the way.
+    // Connecting a UDP socket sends nothing; it only selects the route.
     let own = UdpSocket::bind((any, 0))
         .and_then(|socket| socket.connect(to).and_then(|()| socket.local_addr()));
     match own.map(|own| own.ip()) {

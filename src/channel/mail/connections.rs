@@ -9,10 +9,10 @@ use tokio::sync::Semaphore;
 /// Microsoft 365 allows no more.
 const MAX_CONNECTIONS: usize = 3;
 
-/// Of the channels that are open in this process.
+/// One semaphore for each account that an open channel uses.
 static LIMITS: Mutex<BTreeMap<String, Weak<Semaphore>>> = Mutex::new(BTreeMap::new());
 
-/// An account is the same on all ports of its server. Without an account, the port stands for one.
+/// An account is the same on all ports of its server. Without an account, host and port are the key.
 pub(super) fn limit(host: &str, port: u16, username: Option<&str>) -> Arc<Semaphore> {
     let key = username.map_or_else(|| format!("{host}:{port}"), |user| format!("{user}@{host}"));
     let mut limits = LIMITS.lock().unwrap_or_else(PoisonError::into_inner);

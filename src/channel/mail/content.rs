@@ -1,15 +1,15 @@
-//! What a mail looks like: headers that keep one alert in one thread, text and HTML.
+//! Builds a mail: headers that keep each alert in one thread, and a text and an HTML body.
 //!
-//! Message-ID is the delivery's, so that a second copy is recognised. `References` names one root
-//! for each episode told (never sent itself), by which mail programs thread. The subject changes with the state.
+//! Message-ID is the delivery's ID, so that a duplicate is recognised. `References` names a root message for each
+//! episode, which is never sent but lets mail clients build a thread. The subject changes with the state.
 
 use super::super::{
     draft::{Draft, Entry},
     headline::Headline,
     links::{self, Link, LinkTarget},
     measured::measured,
-    script::shorten,
     text::labels,
+    text_format::shorten,
     words::{self, Counts},
 };
 use crate::{
@@ -25,14 +25,14 @@ use std::fmt::Write as _;
 use watchkeep_base::{clock::now_unix_ms, mailbox::Mailbox};
 use watchkeep_model::language::Language;
 
-/// Roots named in `References`; more would make a header nobody reads.
-const REFERENCES: usize = 20;
-/// So many alerts are shown in full; more are a list with a line for each.
-const IN_FULL: usize = 10;
+/// The most roots in `References`, to keep the header short.
+const MAX_REFERENCES: usize = 20;
+/// Up to this many alerts are shown in full; more become a list with a line for each.
+const MAX_IN_FULL: usize = 10;
 /// Longest summary in such a line, in characters.
-const GIST: usize = 120;
+const MAX_GIST: usize = 120;
 /// Longest subject, in characters.
-const SUBJECT: usize = 150;
+const MAX_SUBJECT: usize = 150;
 
 /// The mail for one recipient, as it is sent.
 pub(super) fn mail(message: &Message, from: &Mailbox, to: &Mailbox, language: Language) -> Vec<u8> {
@@ -47,7 +47,7 @@ pub(super) fn mail(message: &Message, from: &Mailbox, to: &Mailbox, language: La
         .header("Auto-Submitted", Raw::new("auto-generated"))
         .header("X-Watchkeep-Receiver", free_text(&data.receiver));
     let roots: Vec<String> =
-        data.alerts.iter().take(REFERENCES).map(|alert| root(alert, domain)).collect();
+        data.alerts.iter().take(MAX_REFERENCES).map(|alert| root(alert, domain)).collect();
     if let (Some(first), false) = (roots.first().cloned(), data.test) {
         builder = builder.in_reply_to(first).references(roots);
     }
@@ -73,11 +73,11 @@ fn free_text(text: &str) -> HeaderType<'static> {
     if text.is_ascii() { Raw::new(text).into() } else { Text::new(text).into() }
 }
 
-/// Text or HTML, the second with its picture.
+/// The text and HTML alternatives, the latter with the picture.
 fn content(message: &Message, language: Language) -> MimePart<'_> {
     let data = &message.data;
-    let text = MimePart::new("text/plain", whole_breaks(&text(data, language)));
-    let mut html = MimePart::new("text/html", whole_breaks(&html(data, language)));
+    let text = MimePart::new("text/plain", with_crlf(&text(data, language)));
+    let mut html = MimePart::new("text/html", with_crlf(&html(data, language)));
     if let Some(png) = message.picture() {
         let inline = ContentType::new("inline").attribute("filename", "graph.png");
         let png = MimePart::new("image/png", &png[..]).header("Content-Disposition", inline);
@@ -86,17 +86,17 @@ fn content(message: &Message, language: Language) -> MimePart<'_> {
     MimePart::new("multipart/alternative", vec![text, html])
 }
 
-/// Some servers take either half of a line break for a whole one, and a dot behind it for the end of the mail.
-fn whole_breaks(text: &str) -> String {
+/// Some servers take a bare CR or LF for a line break, and a dot after it for the end of the mail.
+fn with_crlf(text: &str) -> String {
     text.replace('\r', "").replace('\n', "\r\n")
 }
 
-/// By which the text shows the picture.
+/// The ID by which the HTML refers to the picture.
 fn content_id(data: &Notification) -> String {
     format!("{}.graph@watchkeep", data.id)
 }
 
-/// A message that was never sent, under which all mails of an episode hang.
+/// The ID of the thread of an episode. No message with this ID is ever sent.
 fn root(alert: &AlertView, domain: &str) -> String {
     format!("episode.{}.{}@{domain}", alert.fingerprint, alert.episode)
 }
@@ -109,7 +109,7 @@ pub(crate) fn subject(data: &Notification, language: Language) -> String {
         _ => "",
     };
     let Headline { state, text } = Headline::of(data, language, true);
-    let text = shorten(&text, SUBJECT);
+    let text = shorten(&text, MAX_SUBJECT);
     let Some(state) = state else { return format!("{before}{text}") };
     let mut projects = data.alerts.iter().map(|alert| alert.labels.get("project"));
     let project = projects.next().flatten().filter(|first| projects.all(|it| it == Some(*first)));
@@ -117,12 +117,12 @@ pub(crate) fn subject(data: &Notification, language: Language) -> String {
     format!("{before}[{state}] {text}{project}")
 }
 
-/// No line break can end a header or forge another one.
+/// Prevents header injection by replacing control characters.
 fn one_line(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// What is not shown one by one, and who sends the mail.
+/// Notes on what is not shown, and the footer.
 fn notes(data: &Notification, language: Language) -> Vec<String> {
     let counted = [
         (data.omitted, Counts::Hidden),
@@ -139,35 +139,35 @@ fn notes(data: &Notification, language: Language) -> Vec<String> {
     notes
 }
 
-/// Messages of programs are their text, so they are never a mere line.
+/// Pushed messages are always shown in full, since their text is all they have.
 fn is_listed(entry: &Entry<'_>, data: &Notification) -> bool {
-    data.alerts.len() > IN_FULL && !entry.alert.ours.is_message
+    data.alerts.len() > MAX_IN_FULL && !entry.alert.extras.is_message
 }
 
-/// After the name, in a list.
+/// Follows the name in a list.
 fn brief(entry: &Entry<'_>, language: Language) -> String {
-    one_line(&words::with_text(language, &entry.brief, &shorten(entry.gist, GIST)))
+    one_line(&words::with_text(language, &entry.brief, &shorten(entry.gist, MAX_GIST)))
 }
 
-/// What the rule says of it, the summary first; of a message its text.
+/// The annotations of an alert, the summary first; for a pushed message, its text.
 fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
     let alert = entry.alert;
     let annotation = |name| alert.annotations.get(name).cloned();
     let mut texts: Vec<String> = Vec::new();
-    if let Some(text) = &alert.ours.text {
+    if let Some(text) = &alert.extras.text {
         texts.push(text.clone());
-    } else if alert.ours.is_message {
+    } else if alert.extras.is_message {
         texts.extend(annotation("summary"));
     } else {
         let value = measured(alert, language);
-        let is_said = |name: &str| {
+        let is_shown_elsewhere = |name: &str| {
             matches!(name, "summary" | "description")
                 || value.is_some() && matches!(name, "value" | "threshold")
         };
         let others = alert
             .annotations
             .iter()
-            .filter(|(name, text)| !is_said(name) && !text.trim().is_empty());
+            .filter(|(name, text)| !is_shown_elsewhere(name) && !text.trim().is_empty());
         texts.push(entry.summary.clone());
         if entry.has_details {
             texts.extend(value.clone().into_iter().chain(annotation("description")));
@@ -175,7 +175,7 @@ fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
         }
         texts.push(one_line(&labels(alert, language)));
     }
-    texts.extend(alert.ours.comment.clone());
+    texts.extend(alert.extras.comment.clone());
     texts.retain(|text| !text.trim().is_empty());
     texts
 }
@@ -195,9 +195,9 @@ pub(crate) fn text(data: &Notification, language: Language) -> String {
         }
         let first_line = format!("{name} {}", one_line(&entry.about));
         let _ = write!(text, "\r\n{}\r\n", first_line.trim_start());
-        for said in texts(entry, language) {
-            let said = said.replace('\r', "").replace('\n', "\r\n    ");
-            let _ = write!(text, "  {said}\r\n");
+        for paragraph in texts(entry, language) {
+            let paragraph = paragraph.replace('\r', "").replace('\n', "\r\n    ");
+            let _ = write!(text, "  {paragraph}\r\n");
         }
         for link in links::of(entry.alert, language) {
             let _ = write!(text, "  {}: {}\r\n", link.label, link.url);
@@ -237,10 +237,10 @@ pub(super) fn html(data: &Notification, language: Language) -> String {
     html
 }
 
-/// The name leads to the alert's page.
+/// The name links to the alert's page.
 fn html_line(entry: &Entry<'_>, language: Language) -> String {
     let (name, brief) = (escape(entry.name), escape(&brief(entry, language)));
-    match links::of(entry.alert, language).iter().find(|link| link.leads == LinkTarget::Page) {
+    match links::of(entry.alert, language).iter().find(|link| link.target == LinkTarget::Page) {
         Some(page) => format!("<div><a href=\"{}\">{name}</a> {brief}</div>", escape(&page.url)),
         None => format!("<div><strong>{name}</strong> {brief}</div>"),
     }
@@ -249,7 +249,7 @@ fn html_line(entry: &Entry<'_>, language: Language) -> String {
 fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> String {
     let alert = entry.alert;
     let colour = match alert.status {
-        _ if alert.ours.is_message || alert.ended_without_recovery().is_some() => "#1c7ed6",
+        _ if alert.extras.is_message || alert.ended_without_recovery().is_some() => "#1c7ed6",
         Status::Firing => "#c92a2a",
         Status::Resolved => "#2b8a3e",
     };
@@ -259,25 +259,25 @@ fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> Str
         escape(entry.name),
         escape(&entry.about)
     );
-    for said in texts(entry, language) {
-        let said = escape(&said).replace('\n', "<br>");
-        let _ = write!(html, "<p style=\"margin:4px 0\">{said}</p>");
+    for paragraph in texts(entry, language) {
+        let paragraph = escape(&paragraph).replace('\n', "<br>");
+        let _ = write!(html, "<p style=\"margin:4px 0\">{paragraph}</p>");
     }
-    if alert.ours.picture.is_some() {
-        let (id, said) = (content_id(data), words::picture(language));
+    if alert.extras.picture.is_some() {
+        let (id, alt) = (content_id(data), words::picture(language));
         let _ = write!(
             html,
-            "<p style=\"margin:8px 0\"><img src=\"cid:{id}\" alt=\"{said}\" width=\"600\" \
+            "<p style=\"margin:8px 0\"><img src=\"cid:{id}\" alt=\"{alt}\" width=\"600\" \
              style=\"max-width:100%;height:auto\"></p>"
         );
     }
     html + &anchors(&links::of(alert, language)) + "</div>"
 }
 
-/// In one line, the one that acknowledges as a button.
+/// The links on one line, with the acknowledge link styled as a button.
 fn anchors(links: &[Link]) -> String {
     let anchor = |link: &Link| {
-        let style = match link.leads {
+        let style = match link.target {
             LinkTarget::Acknowledge => {
                 " style=\"display:inline-block;padding:6px 14px;border-radius:4px;\
                  background:#1864ab;color:#fff;text-decoration:none\""

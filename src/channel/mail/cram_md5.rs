@@ -13,18 +13,18 @@ pub(super) async fn sign_in(
     password: &str,
 ) -> Result<(), Failure> {
     let unsupported = || Failure::Unsupported("signing in with a password");
-    let asked = server.command("AUTH CRAM-MD5\r\n").await;
-    let asked = asked.map_err(|error| match error.is_permanent() {
+    let reply = server.command("AUTH CRAM-MD5\r\n").await;
+    let reply = reply.map_err(|error| match error.is_permanent() {
         true => unsupported(),
         false => error.into(),
     })?;
-    let challenge = asked.first_word().and_then(|text| BASE64.decode(text.as_bytes()).ok());
-    let answer = answer(user, password, &challenge.ok_or_else(unsupported)?);
-    server.command(format!("{answer}\r\n")).await?;
+    let challenge = reply.first_word().and_then(|text| BASE64.decode(text.as_bytes()).ok());
+    let response = challenge_response(user, password, &challenge.ok_or_else(unsupported)?);
+    server.command(format!("{response}\r\n")).await?;
     Ok(())
 }
 
-fn answer(user: &str, password: &str, challenge: &[u8]) -> String {
+fn challenge_response(user: &str, password: &str, challenge: &[u8]) -> String {
     BASE64.encode(format!("{user} {}", hmac(password.as_bytes(), challenge)).as_bytes())
 }
 

@@ -1,10 +1,9 @@
-//! Mail over SMTP (RFC 5321), one message a recipient: a refused address holds up no other, and a
-//! retry goes to those alone who have not got it.
+//! Mail over SMTP (RFC 5321), with one message per recipient: a rejected address holds up no other, and a retry
+//! goes only to those who have not got the mail.
 //!
-//! The name of the server is resolved by our own resolver and every address passes the guard.
-//! STARTTLS that was asked for is never done without. What happened before the content was sent
-//! may be tried again; a connection that broke after it leaves open whether the mail was taken,
-//! so it goes out again under the same Message-ID.
+//! The server's name is resolved by our own resolver, and every address passes the egress guard. If STARTTLS is
+//! configured, we never fall back to plain text. A failure before the content is sent can simply be retried. After
+//! that, the mail may have been accepted, so it is sent again under the same Message-ID.
 
 mod application;
 mod connect;
@@ -52,20 +51,14 @@ use watchkeep_model::{
     spec::{MailTls, channel},
 };
 
-/// For saying goodbye once the mail was taken.
-const GOODBYE: Duration = Duration::from_secs(2);
+/// The timeout of `QUIT` after the mail was accepted.
+const QUIT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Why a channel's settings cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum MailError {
-    /// No address one can send from.
     #[error("the sender `{from}` is not an email address")]
-    From {
-        /// What is written there.
-        from: String,
-        source: lettre::address::AddressError,
-    },
-    /// The TLS client could not be made.
+    From { from: String, source: lettre::address::AddressError },
     #[error("the TLS client cannot be made")]
     Tls(#[source] lettre::transport::smtp::Error),
 }
@@ -76,7 +69,7 @@ pub(super) struct Mail {
     from: Mailbox,
     username: Option<String>,
     password_secret: Option<String>,
-    /// In place of a password, which is its secret then.
+    /// Set for OAuth; `password_secret` then holds the application's secret.
     application: Option<Application>,
     secrets: SecretValue,
     timeout: Duration,
@@ -85,11 +78,10 @@ pub(super) struct Mail {
 }
 
 impl Mail {
-    /// # Errors
-    /// The sender, the CA or the TLS settings cannot be used.
-    pub(super) fn new(settings: channel::Mail, means: ChannelDeps<'_>) -> Result<Self, MailError> {
-        let application = Application::of(&settings, means);
-        let ChannelDeps { guard, lookup, secrets } = means;
+    /// Fails if the sender, the CA or the TLS settings are invalid.
+    pub(super) fn new(settings: channel::Mail, deps: ChannelDeps<'_>) -> Result<Self, MailError> {
+        let application = Application::of(&settings, deps);
+        let ChannelDeps { guard, lookup, secrets } = deps;
         let channel::Mail {
             host,
             port,
@@ -119,7 +111,7 @@ impl Mail {
     }
 
     /// A sender without a name gets that of the product.
-    pub(super) fn called(mut self, product: Option<&str>) -> Self {
+    pub(super) fn with_product_name(mut self, product: Option<&str>) -> Self {
         self.from.name = self.from.name.or_else(|| product.map(str::to_owned));
         self
     }
@@ -147,7 +139,7 @@ impl Mail {
         let content_sent = AtomicBool::new(false);
         let exchange = self.exchange(to.email, &mail, &content_sent);
         let outcome = match tokio::time::timeout(self.timeout, exchange).await {
-            Ok(Ok(taken)) => response::taken(&taken),
+            Ok(Ok(accepted)) => response::accepted(&accepted),
             Ok(Err(failure)) => response::classify(&failure, content_sent.load(Ordering::Relaxed)),
             Err(_) if content_sent.load(Ordering::Relaxed) => {
                 outcome(Class::Unknown, "no response in time; the mail may have been accepted")
@@ -158,24 +150,24 @@ impl Mail {
         self.without_password(outcome)
     }
 
-    /// Servers repeat in their errors what they were told: that must not end up in a receipt.
+    /// Servers echo credentials in their errors, which must not end up in a receipt.
     fn without_password(&self, outcome: Outcome) -> Outcome {
         let secret = self.password_secret.as_deref();
         let Some(password) = secret.and_then(|secret| (self.secrets)(secret).ok()) else {
             return outcome;
         };
         let (plain, user) = (password.expose(), self.username.as_deref().unwrap_or_default());
-        let said = [
+        let encoded = [
             Secret::new(BASE64.encode(plain.as_bytes())),
             Secret::new(BASE64.encode(format!("\0{user}\0{plain}").as_bytes())),
         ];
-        let forms = [plain, said[0].expose(), said[1].expose()];
+        let forms = [plain, encoded[0].expose(), encoded[1].expose()];
         let forms = forms.map(String::as_str);
-        let (reason, said) = (scrub(&outcome.reason, &forms), scrub(&outcome.said, &forms));
-        Outcome { reason, said, ..outcome }
+        let (reason, detail) = (scrub(&outcome.reason, &forms), scrub(&outcome.detail, &forms));
+        Outcome { reason, detail, ..outcome }
     }
 
-    /// One mail to one recipient; the server's words when it has taken it.
+    /// Sends one mail to one recipient, and returns the server's final response.
     async fn exchange(
         &self,
         to: Address,
@@ -190,10 +182,10 @@ impl Mail {
         server.command(Rcpt::new(to, Vec::new())).await.map_err(Failure::Recipient)?;
         server.command(Data).await?;
         content_sent.store(true, Ordering::Relaxed);
-        let taken = server.message(mail).await?;
-        // It is taken whatever comes now.
-        let _ = tokio::time::timeout(GOODBYE, server.quit()).await;
-        Ok(taken)
+        let accepted = server.message(mail).await?;
+        // The mail is accepted, whatever happens now.
+        let _ = tokio::time::timeout(QUIT_TIMEOUT, server.quit()).await;
+        Ok(accepted)
     }
 
     async fn sign_in(&self, server: &mut AsyncSmtpConnection) -> Result<(), Failure> {
@@ -201,7 +193,7 @@ impl Mail {
             return Ok(());
         };
         if self.server.tls == MailTls::None {
-            return Err(Failure::Clear);
+            return Err(Failure::PasswordWithoutTls);
         }
         let password = (self.secrets)(secret).map_err(Failure::Secret)?;
         if let Some(application) = &self.application {

@@ -1,8 +1,9 @@
 //! A server's own certificate, trusted because it was given as the channel's CA.
 //!
-//! `openssl req -x509` marks what it makes as a CA, and rustls takes no CA for a server, whoever trusts
-//! it. So one that is refused is compared with the declared ones, byte for byte: who has its key has
-//! shown so, its name and its time are checked, and nothing was said yet but a greeting.
+//! `openssl req -x509` marks its certificates as CAs, and rustls never accepts a CA as a server certificate, even a
+//! trusted one. So after a rejection we connect again and compare the certificate with the configured ones, byte
+//! for byte. That is safe: the handshake proves possession of the key, name and validity are checked, and nothing
+//! but a greeting has been sent by then.
 
 use lettre::transport::smtp::{
     Error,
@@ -10,24 +11,24 @@ use lettre::transport::smtp::{
 };
 use x509_parser::pem::Pem;
 
-/// Certificates that stand for themselves, and how to connect to see them.
+/// Self-signed certificates, and the TLS parameters for checking a server against them.
 pub(super) struct OwnCertificate {
     certificates: Vec<Vec<u8>>,
-    /// Take any certificate that has the server's name: only for [`Self::is_shown_by`].
+    /// These accept any certificate with the server's name. Use them only together with [`Self::is_shown_by`].
     pub(super) parameters: TlsParameters,
 }
 
 impl OwnCertificate {
-    /// Those in `pem` that signed themselves; `None` = there are none.
+    /// The self-signed certificates in `pem`; `None` if there are none.
     pub(super) fn of(pem: &str, host: &str) -> Result<Option<Self>, Error> {
         let blocks = Pem::iter_from_buffer(pem.as_bytes()).flatten();
-        let stands_for_itself = |block: &Pem| {
+        let is_self_signed = |block: &Pem| {
             block
                 .parse_x509()
                 .is_ok_and(|certificate| certificate.subject() == certificate.issuer())
         };
         let certificates: Vec<Vec<u8>> =
-            blocks.filter(stands_for_itself).map(|block| block.contents).collect();
+            blocks.filter(is_self_signed).map(|block| block.contents).collect();
         if certificates.is_empty() {
             return Ok(None);
         }
@@ -38,11 +39,11 @@ impl OwnCertificate {
         Ok(Some(Self { certificates, parameters }))
     }
 
-    /// Whether the other side is the one that a declared certificate is of, as long as that is valid.
+    /// Whether the server presented one of the configured certificates, and it is currently valid.
     pub(super) fn is_shown_by(&self, connection: &AsyncSmtpConnection) -> bool {
-        let Ok(shown) = connection.peer_certificate() else { return false };
-        let valid = x509_parser::parse_x509_certificate(&shown)
+        let Ok(presented) = connection.peer_certificate() else { return false };
+        let valid = x509_parser::parse_x509_certificate(&presented)
             .is_ok_and(|(_, certificate)| certificate.validity().is_valid());
-        valid && self.certificates.contains(&shown)
+        valid && self.certificates.contains(&presented)
     }
 }

@@ -1,7 +1,7 @@
 //! What an SMTP exchange means for a delivery. 4yz is retried. Providers also throttle with 5yz, so that is final
 //! only where it is known to be permanent.
 
-use super::super::reply::{no_connection, no_way, outcome};
+use super::super::reply::{no_connection, outcome, unreachable_host};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
@@ -34,24 +34,24 @@ const UNKNOWN_RECIPIENT: &[&str] = &[
 ];
 const MINUTE_MS: u64 = 60_000;
 
-/// Why a mail was not taken, as far as known.
+/// Why a mail was not accepted.
 #[derive(Debug)]
 pub(super) enum Failure {
-    /// The server may not be connected to, or has no address.
-    NoWay(ConnectError),
-    /// STARTTLS was asked for and is not offered.
+    /// The server's address is blocked or cannot be resolved.
+    Unreachable(ConnectError),
+    /// STARTTLS is configured but not offered.
     NoStarttls,
     /// A password would cross the network in the clear.
-    Clear,
-    /// The password cannot be had.
+    PasswordWithoutTls,
+    /// The password's secret cannot be read.
     Secret(String),
-    /// There is no token to sign in with, or the server refuses it.
+    /// No OAuth token could be obtained, or the server rejected it.
     Token(Outcome),
     /// The server lacks what this mail needs.
     Unsupported(&'static str),
-    /// The recipient was refused, for now or for good.
+    /// The recipient was rejected, temporarily or permanently.
     Recipient(SmtpError),
-    /// Anything else the server said, or the connection broke.
+    /// Any other SMTP error, or a broken connection.
     Smtp(SmtpError),
 }
 
@@ -61,8 +61,8 @@ impl From<SmtpError> for Failure {
     }
 }
 
-/// The first hop has it; nothing is known of what comes after.
-pub(super) fn taken(response: &Response) -> Outcome {
+/// The first server has accepted the mail; we know nothing of its further delivery.
+pub(super) fn accepted(response: &Response) -> Outcome {
     let words: Vec<&str> = response.message().collect();
     let accepted =
         outcome(Class::Accepted, format!("the mail server accepted it: {}", words.join(" ")));
@@ -72,34 +72,45 @@ pub(super) fn taken(response: &Response) -> Outcome {
 /// `content_sent`: the content had been sent when it failed.
 pub(super) fn classify(failure: &Failure, content_sent: bool) -> Outcome {
     match failure {
-        Failure::NoWay(why) => no_way(why),
+        Failure::Unreachable(why) => unreachable_host(why),
         Failure::NoStarttls => {
-            let what = "the mail server does not offer STARTTLS, and mail is not sent without it";
-            outcome(Class::Retry, what).because(Cause::Settings, what)
+            let reason = "the mail server does not offer STARTTLS, and mail is not sent without it";
+            outcome(Class::Retry, reason).because(Cause::Settings, reason)
         }
-        Failure::Clear => {
-            let what = "a password is not sent without TLS: set `tls`, or remove `username`";
-            outcome(Class::Rejected, what).because(Cause::Settings, what)
+        Failure::PasswordWithoutTls => {
+            let reason = "a password is not sent without TLS: set `tls`, or remove `username`";
+            outcome(Class::Rejected, reason).because(Cause::Settings, reason)
         }
         Failure::Secret(why) => {
             outcome(Class::Retry, format!("the password cannot be used: {why}"))
                 .because(Cause::Settings, why.as_str())
         }
-        Failure::Token(told) => told.clone(),
+        Failure::Token(failed) => failed.clone(),
         Failure::Unsupported(what) => {
             let what = format!("the mail server does not support {what}");
             outcome(Class::Rejected, what.as_str()).because(Cause::Refused, what)
         }
-        Failure::Recipient(error) => {
-            said("the mail server rejected the recipient", Cause::Recipient, error, false)
-        }
-        Failure::Smtp(error) => {
-            said("the mail server rejected the mail", Cause::Refused, error, content_sent)
-        }
+        Failure::Recipient(error) => classify_smtp_error(
+            "the mail server rejected the recipient",
+            Cause::Recipient,
+            error,
+            false,
+        ),
+        Failure::Smtp(error) => classify_smtp_error(
+            "the mail server rejected the mail",
+            Cause::Refused,
+            error,
+            content_sent,
+        ),
     }
 }
 
-fn said(what: &str, cause: Cause, error: &SmtpError, content_sent: bool) -> Outcome {
+fn classify_smtp_error(
+    summary: &str,
+    cause: Cause,
+    error: &SmtpError,
+    content_sent: bool,
+) -> Outcome {
     let words = root(error);
     let Some(code) = error.status().and_then(|code| code.to_string().parse::<u16>().ok()) else {
         return without_code(error, words, content_sent);
@@ -107,7 +118,7 @@ fn said(what: &str, cause: Cause, error: &SmtpError, content_sent: bool) -> Outc
     let lower = words.to_ascii_lowercase();
     let has = |phrases: &[&str]| phrases.iter().any(|phrase| lower.contains(phrase));
     let account = "the mail server rejected the account or its password";
-    let (class, cause, what) = match code {
+    let (class, cause, summary) = match code {
         // Before rate limits: QQ Mail's 535 names one among several possible reasons.
         530 | 534 | 535 | 538 => (Class::Rejected, Cause::Credentials, account),
         _ if has(RATE_LIMITS) => {
@@ -116,15 +127,17 @@ fn said(what: &str, cause: Cause, error: &SmtpError, content_sent: bool) -> Outc
         421 => (Class::Retry, Cause::Busy, "the mail server is closing"),
         454 => (Class::Retry, Cause::Credentials, account),
         // Greylisting outlasts the few retries of a soft refusal.
-        ..500 => (Class::Retry, Cause::Busy, what),
-        _ if cause == Cause::Recipient && has(UNKNOWN_RECIPIENT) => (Class::Rejected, cause, what),
-        552 if cause == Cause::Refused => (Class::Rejected, Cause::TooLong, what),
-        _ => (Class::Retry, Cause::Refused, what),
+        ..500 => (Class::Retry, Cause::Busy, summary),
+        _ if cause == Cause::Recipient && has(UNKNOWN_RECIPIENT) => {
+            (Class::Rejected, cause, summary)
+        }
+        552 if cause == Cause::Refused => (Class::Rejected, Cause::TooLong, summary),
+        _ => (Class::Retry, Cause::Refused, summary),
     };
-    let told = outcome(class, format!("{what}: {words} (SMTP {code})"))
+    let failed = outcome(class, format!("{summary}: {words} (SMTP {code})"))
         .because(cause, format!("SMTP {code}: {words}"));
     let wait_ms = (class == Class::Limited).then_some(MINUTE_MS);
-    Outcome { status: Some(code), wait_ms, ..told }
+    Outcome { status: Some(code), wait_ms, ..failed }
 }
 
 /// The exchange broke, or a response could not be read.
@@ -149,7 +162,7 @@ fn without_code(error: &SmtpError, words: String, content_sent: bool) -> Outcome
     }
 }
 
-/// The innermost cause: the server's, the TLS library's or the operating system's words.
+/// The text of the innermost error, from the server, the TLS library or the operating system.
 fn root(error: &SmtpError) -> String {
     let Some(mut last) = error.source() else { return error.to_string() };
     while let Some(next) = last.source() {

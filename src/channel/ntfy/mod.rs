@@ -1,4 +1,4 @@
-//! A topic of ntfy: plain text with a priority that phones ring by, and up to three buttons.
+//! An ntfy topic: plain text with a priority that decides how phones ring, and up to three buttons.
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -7,8 +7,8 @@ use super::{
     links::Link,
     markup::Markup,
     reply::classify_vendor,
-    script::{Script, bytes, plain},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, bytes, plain},
 };
 use crate::{
     alert::Severity,
@@ -24,15 +24,15 @@ use watchkeep_model::spec::channel::Ntfy;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 12, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
-/// Of 4,096 bytes: longer messages become a file.
-const ROOM: Room = Room { all: 4_050, apart: 10, line: 2, link: 3, alerts: 35 };
+/// Messages over 4,096 bytes become attachments.
+const ROOM: Room = Room { all: 4_050, paragraph: 10, line: 2, link: 3, alerts: 35 };
 
-/// A notification has no more buttons.
-const BUTTONS: usize = 3;
+/// The most buttons that a notification can have.
+const MAX_BUTTONS: usize = 3;
 
-const SCRIPT: Script = Script { put: plain, size: bytes };
+const FORMAT: TextFormat = TextFormat { escape: plain, size: bytes };
 
-/// Of the topic, for everything that is no message.
+/// A published message, or an error.
 #[derive(Deserialize)]
 struct ApiResponse {
     event: Option<String>,
@@ -41,8 +41,8 @@ struct ApiResponse {
     error: String,
 }
 
-/// What is used up for today.
-const DAILY: u64 = 42_908;
+/// The error code for an exhausted daily quota.
+const DAILY_QUOTA_REACHED: u64 = 42_908;
 
 impl Dialect for Ntfy {
     fn service(&self) -> &'static str {
@@ -56,21 +56,21 @@ impl Dialect for Ntfy {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = read_url(&self.url).map_err(|error| error.to_string())?;
-        let mut said = say(message, self.language, SCRIPT, ROOM, manner.short);
-        let (priority, tag) = match said.severity() {
+        let mut content = layout(message, self.language, FORMAT, ROOM, options.short);
+        let (priority, tag) = match content.severity() {
             None => (3, "white_check_mark"),
             Some(Severity::Info) => (2, "information_source"),
             Some(Severity::Warning) => (4, "warning"),
             Some(Severity::Critical) => (5, "rotating_light"),
         };
-        let tap = said.first_link().map(str::to_owned);
-        let buttons = said.take_buttons(BUTTONS, |_| true);
-        let text = Markup::none(SCRIPT).below_title(&said);
-        let mut body = json!({"topic": self.topic, "title": said.title, "message": text,
+        let tap = content.first_link().map(str::to_owned);
+        let buttons = content.take_buttons(MAX_BUTTONS, |_| true);
+        let text = Markup::none(FORMAT).below_title(&content);
+        let mut body = json!({"topic": self.topic, "title": content.title, "message": text,
             "priority": priority, "tags": [tag]});
         if let Some(link) = tap {
             body["click"] = link.into();
@@ -90,14 +90,15 @@ impl Dialect for Ntfy {
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         let ApiResponse { event, code, error } = serde_json::from_slice(&reply.body).ok()?;
         if reply.status.is_success() {
-            let is_there = event.as_deref() == Some("message");
-            return is_there.then(|| SendResult::taken(Class::Delivered, "delivered"));
+            let is_published = event.as_deref() == Some("message");
+            return is_published.then(|| SendResult::accepted(Class::Delivered, "delivered"));
         }
         let code = code?;
-        let judged = classify_vendor(reply);
-        let wait_ms = if code == DAILY { Some(3_600_000) } else { judged.wait_ms };
-        let told = judged.in_words(format!("ntfy {code}: {error}"));
-        Some(SendResult::Ended(Outcome { wait_ms, ..told }))
+        let classified = classify_vendor(reply);
+        let wait_ms =
+            if code == DAILY_QUOTA_REACHED { Some(3_600_000) } else { classified.wait_ms };
+        let failure = classified.with_detail(format!("ntfy {code}: {error}"));
+        Some(SendResult::Ended(Outcome { wait_ms, ..failure }))
     }
 }
 

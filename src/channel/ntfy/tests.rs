@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of ntfy's documentation.
+//! Tests against a fake written from ntfy's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -8,16 +8,16 @@ use crate::{
         messages::{alert, long, message},
         services::ntfy::{self, TOKEN},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 #[tokio::test]
-async fn messages_stay_messages_and_phones_ring_by_the_worst_alert() {
+async fn messages_fit_inline_and_have_the_priority_of_the_worst_alert() {
     let server = ntfy::start().await;
     let spec = json!({"type": "ntfy", "url": server.url(""), "topic": "ops",
         "token_secret": "token", "language": "zh"});
-    let open = ready(spec.clone(), server.addr, &[("token", TOKEN)]);
+    let open = open_channel(spec.clone(), server.addr, &[("token", TOKEN)]);
     for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
@@ -36,7 +36,7 @@ async fn messages_stay_messages_and_phones_ring_by_the_worst_alert() {
     assert_eq!(shown[0]["click"], take["url"]);
     assert_eq!(shown[1]["click"], "https://wk.example/alerts");
     assert_eq!((&shown[3]["priority"], &shown[3]["topic"]), (&json!(3), &json!("ops")));
-    let wrong = ready(spec, server.addr, &[("token", "tk_of-somebody-else")]);
+    let wrong = open_channel(spec, server.addr, &[("token", "tk_of-somebody-else")]);
     let refused = wrong.send(&message(vec![alert("X", "")])).await;
     assert_eq!((refused.class, refused.status), (Class::Rejected, Some(403)));
     assert!(refused.reason.contains("40301"), "{refused:?}");

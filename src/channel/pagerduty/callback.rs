@@ -1,37 +1,40 @@
-//! Who acknowledges an incident in PagerDuty has its alert here, too.
+//! Acknowledging an incident in PagerDuty also acknowledges its alert here.
 
 use crate::{
     callback::{
-        Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, ReplyRoute, hmac_sha256,
-        is_same, text,
+        Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest, ReplyRoute,
+        constant_time_eq, hmac_sha256, text,
     },
     message::Item,
 };
 use data_encoding::HEXLOWER;
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
-    let right = format!("v1={}", HEXLOWER.encode(&hmac_sha256(secret, &[call.body])));
-    // While a secret is exchanged there is one of each.
-    let mut shown = call.header("x-pagerduty-signature").split(',');
-    if !shown.any(|one| is_same(one.trim(), &right)) {
-        return Err(CallbackError::Forged);
+pub(crate) fn parse_callback(
+    secret: &str,
+    request: &CallbackRequest<'_>,
+) -> Result<CallbackEvent, CallbackError> {
+    let expected = format!("v1={}", HEXLOWER.encode(&hmac_sha256(secret, &[request.body])));
+    // While a secret is being rotated, there is a signature for each.
+    let mut signatures = request.header("x-pagerduty-signature").split(',');
+    if !signatures.any(|one| constant_time_eq(one.trim(), &expected)) {
+        return Err(CallbackError::BadSignature);
     }
-    let said = call.json()?;
-    let event = &said["event"];
+    let payload = request.json()?;
+    let event = &payload["event"];
     let key = event["data"]["incident_key"].as_str().and_then(item);
     let Some(item) = key.filter(|_| event["event_type"] == "incident.acknowledged") else {
         return Ok(CallbackEvent::Other);
     };
-    let who = &event["agent"];
-    let by = Some((text(&who["id"]), text(&who["summary"])));
-    Ok(CallbackEvent::Taken(Acknowledgement {
-        what: AlertRef::Item(item),
+    let agent = &event["agent"];
+    let by = Some((text(&agent["id"]), text(&agent["summary"])));
+    Ok(CallbackEvent::Acknowledged(Acknowledgement {
+        alert: AlertRef::Item(item),
         by,
-        back: ReplyRoute::Silent,
+        reply: ReplyRoute::Silent,
     }))
 }
 
-/// The end of the key that an incident was opened under.
+/// Parses fingerprint and episode from the end of an incident's key.
 fn item(key: &str) -> Option<Item> {
     let mut parts = key.strip_prefix("watchkeep/")?.rsplit('/');
     let (episode, fingerprint) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of PagerDuty's documentation.
+//! Tests against a fake written from PagerDuty's documentation.
 
 use crate::{
     alert::Status,
@@ -7,19 +7,20 @@ use crate::{
         messages::{alert, long, message, pushed},
         services::pagerduty::{self, KEY},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 #[tokio::test]
-async fn an_alert_opens_an_incident_and_its_end_ends_the_same() {
+async fn an_alert_opens_an_incident_and_resolves_the_same_one() {
     let service = pagerduty::start().await;
     let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
-    let open = ready(spec.clone(), service.addr, &[("key", KEY)]);
+    let open = open_channel(spec.clone(), service.addr, &[("key", KEY)]);
     let mut over = alert("DiskFull", "warning");
     over.status = Status::Resolved;
-    for told in [message(vec![alert("DiskFull", "warning")]), message(vec![over]), long(1)] {
-        let outcome = open.send(&told).await;
+    for notification in [message(vec![alert("DiskFull", "warning")]), message(vec![over]), long(1)]
+    {
+        let outcome = open.send(&notification).await;
         assert_eq!(outcome.class, Class::Accepted, "{outcome:?}");
     }
     let shown = service.shown();
@@ -39,7 +40,7 @@ async fn an_alert_opens_an_incident_and_its_end_ends_the_same() {
     let take = json!({"href": "https://wk.example/ack?t=AAAA", "text": "Acknowledge"});
     assert_eq!((&links[0], &links[1]["text"]), (&take, &json!("Details")));
     assert_eq!(shown[2]["client_url"], links[1]["href"]);
-    let wrong = ready(spec, service.addr, &[("key", "of-another-service")]);
+    let wrong = open_channel(spec, service.addr, &[("key", "of-another-service")]);
     let refused = wrong.send(&message(vec![alert("X", "")])).await;
     assert_eq!((refused.class, refused.status), (Class::Rejected, Some(400)));
     assert!(refused.reason.contains("Invalid routing key"), "{refused:?}");
@@ -49,14 +50,14 @@ async fn an_alert_opens_an_incident_and_its_end_ends_the_same() {
 async fn an_incident_is_acknowledged_with_its_alert() {
     let service = pagerduty::start().await;
     let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
-    let open = ready(spec, service.addr, &[("key", KEY)]);
-    let mut told = message(vec![alert("DiskFull", "warning")]);
-    told.data.changes = open.send(&told).await.message;
-    assert!(told.data.changes.is_some());
-    assert_eq!(open.send(&told).await.class, Class::Delivered);
+    let open = open_channel(spec, service.addr, &[("key", KEY)]);
+    let mut notification = message(vec![alert("DiskFull", "warning")]);
+    notification.data.changes = open.send(&notification).await.message;
+    assert!(notification.data.changes.is_some());
+    assert_eq!(open.send(&notification).await.class, Class::Delivered);
     assert_eq!(service.n_calls(), 1, "nobody has it: there is nothing to say");
-    told.data.alerts[0].ours.acknowledged_by = Some("Ann Li".to_owned());
-    assert_eq!(open.send(&told).await.class, Class::Accepted);
+    notification.data.alerts[0].extras.acknowledged_by = Some("Ann Li".to_owned());
+    assert_eq!(open.send(&notification).await.class, Class::Accepted);
     let shown = service.shown();
     assert_eq!(shown[1]["event_action"], "acknowledge");
     assert_eq!(shown[1]["dedup_key"], shown[0]["dedup_key"]);
@@ -66,13 +67,14 @@ async fn an_incident_is_acknowledged_with_its_alert() {
 async fn a_test_and_a_notice_leave_no_open_incident_but_a_critical_message_does() {
     let service = pagerduty::start().await;
     let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
-    let open = ready(spec, service.addr, &[("key", KEY)]);
+    let open = open_channel(spec, service.addr, &[("key", KEY)]);
     let mut test = message(vec![alert("WatchkeepTest", "info")]);
     test.data.test = true;
     let mut failed = pushed("Backup failed", "no space");
     failed.labels.insert("severity".into(), "critical".into());
-    for told in [test, message(vec![pushed("Backup done", "12 GB")]), message(vec![failed])] {
-        assert_eq!(open.send(&told).await.class, Class::Accepted);
+    for notification in [test, message(vec![pushed("Backup done", "12 GB")]), message(vec![failed])]
+    {
+        assert_eq!(open.send(&notification).await.class, Class::Accepted);
     }
     let actions: Vec<_> = service.shown().iter().map(|it| it["event_action"].clone()).collect();
     assert_eq!(actions, ["trigger", "resolve", "trigger", "resolve", "trigger"]);

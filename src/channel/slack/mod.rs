@@ -1,24 +1,24 @@
-//! An incoming webhook of Slack. Mattermost and Rocket.Chat take the same, so a message is made of what
-//! all three draw: a line of text and attachments, in which Slack reads no markup unless asked to, but for
-//! links. Only Slack itself gets buttons: Mattermost has others.
+//! Slack, through an incoming webhook or a bot. Mattermost and Rocket.Chat accept the same webhook, so a message uses
+//! only what all three show: a line of text and attachments, in which Slack reads no markup but links unless asked
+//! to. Only Slack itself gets buttons, since Mattermost's are different.
 //!
-//! A webhook answers in plain text, and nothing comes back by which a message could be changed later. A bot is told
-//! what its message is called; a picture follows in the thread of that.
+//! A webhook responds in plain text and returns no ID, so its messages cannot be edited. A bot gets the ID of its
+//! message, and sends the picture into that message's thread.
 
 mod callback;
 mod picture;
 mod response;
 
-pub(super) use callback::{answer, hear};
+pub(super) use callback::{callback_response, parse_callback};
 
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
-    http::{Reply, below},
+    http::{Reply, join_url},
     links::{Link, LinkTarget},
     markup::Markup,
-    script::{Script, begins_word, utf16},
-    text::{AlertText, MessageText, Room, say},
+    text::{AlertText, MessageText, Room, layout},
+    text_format::{TextFormat, begins_word, utf16},
 };
 use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use bytes::Bytes;
@@ -32,26 +32,26 @@ pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 50, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
 
 /// Well below the 13,000 characters at which Slack begins to refuse messages.
-const ROOM: Room = Room { all: 11_000, apart: 10, line: 2, link: 6, alerts: 80 };
+const ROOM: Room = Room { all: 11_000, paragraph: 10, line: 2, link: 6, alerts: 80 };
 
-/// Longest address of a button.
-const BUTTON: usize = 3_000;
-/// An attachment has no more buttons.
-const BUTTONS: usize = 5;
+/// Longest URL of a button.
+const MAX_BUTTON_URL: usize = 3_000;
+/// The most buttons that an attachment can have.
+const MAX_BUTTONS: usize = 5;
 
-const SCRIPT: Script = Script { put, size: utf16 };
+const FORMAT: TextFormat = TextFormat { escape, size: utf16 };
 
 const MARKUP: Markup = Markup {
-    script: SCRIPT,
+    text_format: FORMAT,
     strong: str::to_owned,
     quote: "",
     link: |label, url| format!("<{}|{label}>", html::escape_text(url)),
-    between: " · ",
+    link_separator: " · ",
 };
 
-/// Three characters stand for themselves in no text of Slack's. An `@` at the beginning of a word would
-/// mention somebody in Mattermost: what cannot be seen keeps it from its name.
-fn put(c: char, next: Option<char>, into: &mut String) {
+/// Escapes `&`, `<` and `>`. An `@` at the start of a word would mention a user in Mattermost, so an invisible
+/// word joiner separates it from the name.
+fn escape(c: char, next: Option<char>, into: &mut String) {
     match c {
         '@' if begins_word(into, next) => into.push_str("@\u{2060}"),
         other => html::push_text(other, into),
@@ -70,31 +70,31 @@ impl Dialect for Slack {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if self.token_secret.is_some() {
-            return by_bot(self, "chat.postMessage", message, manner, secrets);
+            return bot_call(self, "chat.postMessage", message, options, secrets);
         }
         let url = secrets.address(&self.address_secret)?;
-        let body = write(self, message, manner, is_slack(&url));
+        let body = render(self, message, options, is_slack(&url));
         Ok(Call::new(url, body))
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-        Some(format!("{}/{}", answer["channel"].as_str()?, answer["ts"].as_str()?))
+        let response: Value = serde_json::from_slice(&reply.body).ok()?;
+        Some(format!("{}/{}", response["channel"].as_str()?, response["ts"].as_str()?))
     }
 
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let mut call = by_bot(self, "chat.update", message, manner, secrets)?;
-        let (chat, at) = named.split_once('/').ok_or("the message has no name in Slack")?;
+        let mut call = bot_call(self, "chat.update", message, options, secrets)?;
+        let (chat, at) = message_id.split_once('/').ok_or("the message has no name in Slack")?;
         (call.body["channel"], call.body["ts"]) = (chat.into(), at.into());
         Ok(call)
     }
@@ -102,11 +102,11 @@ impl Dialect for Slack {
     fn add_picture(
         &self,
         picture: &Bytes,
-        named: &str,
-        so_far: &[Reply],
+        message_id: &str,
+        replies: &[Reply],
         secrets: &OpenSecrets,
     ) -> Option<Call> {
-        picture::next(self, picture, named, so_far, secrets)
+        picture::next(self, picture, message_id, replies, secrets)
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
@@ -114,34 +114,35 @@ impl Dialect for Slack {
     }
 }
 
-/// A call of Slack's own interface.
-fn by_bot(
+/// A request to Slack's Web API.
+fn bot_call(
     slack: &Slack,
     method: &str,
     message: &Message,
-    manner: &SendOptions,
+    options: &SendOptions,
     secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let token = slack.token_secret.as_deref().unwrap_or_default();
     let headers = vec![("authorization", format!("Bearer {}", secrets.of(token)))];
-    let mut body = write(slack, message, manner, true);
+    let mut body = render(slack, message, options, true);
     body["channel"] = slack.chat.as_str().into();
-    Ok(Call { headers, ..Call::new(below(&slack.url, &["api", method])?, body) })
+    Ok(Call { headers, ..Call::new(join_url(&slack.url, &["api", method])?, body) })
 }
 
-/// What is said; only Slack itself `has_buttons`.
-fn write(slack: &Slack, message: &Message, manner: &SendOptions, has_buttons: bool) -> Value {
-    let said = say(message, slack.language, SCRIPT, ROOM, manner.short);
-    let mention = manner.mentions(&slack.mention, message);
+/// The body of a message. Only Slack itself `has_buttons`.
+fn render(slack: &Slack, message: &Message, options: &SendOptions, has_buttons: bool) -> Value {
+    let content = layout(message, slack.language, FORMAT, ROOM, options.short);
+    let mention = options.mentions(&slack.mention, message);
     let mention: String = mention.iter().map(|who| mentioned(who)).collect();
-    let presses = slack.callback_secret.is_some();
-    let draw: Draw = if presses || has_buttons { with_buttons } else { with_links };
-    let escalation = said.escalation.as_ref().map(|text| format!("\n{text}")).unwrap_or_default();
+    let interactive = slack.callback_secret.is_some();
+    let draw: Draw = if interactive || has_buttons { with_buttons } else { with_links };
+    let escalation =
+        content.escalation.as_ref().map(|text| format!("\n{text}")).unwrap_or_default();
     json!({
-        "text": format!("{mention}{}{escalation}", SCRIPT.whole(&said.title)),
+        "text": format!("{mention}{}{escalation}", FORMAT.whole(&content.title)),
         "unfurl_links": false,
         "unfurl_media": false,
-        "attachments": attachments(&said, draw, presses),
+        "attachments": attachments(&content, draw, interactive),
     })
 }
 
@@ -154,7 +155,7 @@ fn mentioned(who: &str) -> String {
     }
 }
 
-/// Rather than a server of one's own that takes the same.
+/// Whether it is Slack itself rather than a compatible server.
 fn is_slack(url: &Url) -> bool {
     matches!(url.host_str(), Some("hooks.slack.com" | "hooks.slack-gov.com"))
 }
@@ -164,15 +165,15 @@ type Draw = fn(&mut Value, &[Link]);
 
 fn with_buttons(attachment: &mut Value, links: &[Link]) {
     let (buttons, rest): (Vec<&Link>, Vec<&Link>) =
-        links.iter().partition(|link| link.url.len() <= BUTTON);
+        links.iter().partition(|link| link.url.len() <= MAX_BUTTON_URL);
     let button = |link: &&Link| {
-        let style = if link.leads == LinkTarget::Acknowledge { "primary" } else { "default" };
+        let style = if link.target == LinkTarget::Acknowledge { "primary" } else { "default" };
         json!({"type": "button", "text": link.label, "url": link.url, "style": style})
     };
     if !buttons.is_empty() {
-        attachment["actions"] = buttons.iter().take(BUTTONS).map(button).collect();
+        attachment["actions"] = buttons.iter().take(MAX_BUTTONS).map(button).collect();
     }
-    let rest: Vec<Link> = buttons.into_iter().skip(BUTTONS).chain(rest).cloned().collect();
+    let rest: Vec<Link> = buttons.into_iter().skip(MAX_BUTTONS).chain(rest).cloned().collect();
     with_links(attachment, &rest);
 }
 
@@ -183,27 +184,31 @@ fn with_links(attachment: &mut Value, links: &[Link]) {
     }
 }
 
-/// With buttons that take an alert there where it `presses`.
-fn attachments(said: &AlertText, draw: Draw, presses: bool) -> Vec<Value> {
-    let mut attachments: Vec<Value> = if said.apart {
-        said.alerts.iter().flat_map(|alert| apart(alert, draw, presses)).collect()
+/// If `interactive`, the acknowledge button sends a callback instead of opening a page.
+fn attachments(content: &MessageText, draw: Draw, interactive: bool) -> Vec<Value> {
+    let mut attachments: Vec<Value> = if content.has_paragraphs {
+        content
+            .alerts
+            .iter()
+            .flat_map(|alert| alert_attachments(alert, draw, interactive))
+            .collect()
     } else {
-        let lines: Vec<String> = said.alerts.iter().map(|it| MARKUP.first_line(it)).collect();
-        let mut list = attachment(said.severity(), "", &lines);
-        list["fallback"] = said.headline.as_str().into();
-        draw(&mut list, &said.links);
+        let lines: Vec<String> = content.alerts.iter().map(|it| MARKUP.first_line(it)).collect();
+        let mut list = attachment(content.severity(), "", &lines);
+        list["fallback"] = content.headline.as_str().into();
+        draw(&mut list, &content.links);
         vec![list]
     };
-    if !said.notes.is_empty() {
-        attachments.push(attachment(said.severity(), "", &said.notes));
+    if !content.notes.is_empty() {
+        attachments.push(attachment(content.severity(), "", &content.notes));
     }
     attachments
 }
 
-fn apart(alert: &MessageText, draw: Draw, presses: bool) -> Vec<Value> {
+fn alert_attachments(alert: &AlertText, draw: Draw, interactive: bool) -> Vec<Value> {
     let lines: Vec<String> = [&alert.about].into_iter().chain(&alert.texts).cloned().collect();
     let mut attachment = attachment(alert.severity, &alert.name, &lines);
-    let is_pressed = |link: &&Link| presses && link.ticket().is_some();
+    let is_pressed = |link: &&Link| interactive && link.ticket().is_some();
     let (pressed, links): (Vec<&Link>, Vec<&Link>) = alert.links.iter().partition(is_pressed);
     draw(&mut attachment, &links.into_iter().cloned().collect::<Vec<_>>());
     let press = |link: &Link| Some(callback::button(&link.label, link.ticket()?));
@@ -219,7 +224,7 @@ fn attachment(severity: Option<Severity>, title: &str, lines: &[String]) -> Valu
     };
     let text = lines.join("\n");
     let fallback = if title.is_empty() { text.as_str() } else { title };
-    // No field has markup but for links.
+    // Markup is off in all fields; links work regardless.
     json!({"color": colour, "title": title, "text": text, "fallback": fallback, "mrkdwn_in": []})
 }
 

@@ -1,6 +1,6 @@
-//! Against a stand-in that is made of Slack's documentation.
+//! Tests against a fake written from Slack's documentation.
 
-use super::{RATE_LIMIT, ROOM, SCRIPT, attachments, is_slack, with_buttons, with_links};
+use super::{FORMAT, RATE_LIMIT, ROOM, attachments, is_slack, with_buttons, with_links};
 use crate::{
     OpenChannel,
     cause::Cause,
@@ -9,15 +9,15 @@ use crate::{
         messages::{alert, hostile, linked, long, message, pictured},
         services::{StandIn, slack},
     },
-    tests::ready,
-    text::say,
+    tests::open_channel,
+    text::layout,
 };
 use serde_json::json;
 use watchkeep_model::language::Language;
 
 fn channel(webhook: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "slack", "address_secret": "address", "mention": mention});
-    ready(spec, webhook.addr, &[("address", &slack::address(webhook))])
+    open_channel(spec, webhook.addr, &[("address", &slack::address(webhook))])
 }
 
 #[tokio::test]
@@ -36,7 +36,7 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
 }
 
 #[tokio::test]
-async fn people_are_mentioned_by_the_channel_and_never_by_what_alerts_say() {
+async fn only_the_channels_settings_can_mention_people() {
     let webhook = slack::start().await;
     let open = channel(&webhook, &["U012AB3CD", "S0614TZR7", "here"]);
     assert_eq!(open.send(&hostile()).await.class, Class::Delivered);
@@ -45,34 +45,34 @@ async fn people_are_mentioned_by_the_channel_and_never_by_what_alerts_say() {
     let mentions = "<@U012AB3CD> <!subteam^S0614TZR7> <!here> ";
     let rest = text.strip_prefix(mentions).unwrap_or_else(|| panic!("{text}"));
     // Slack reads nothing but these brackets, Mattermost also an `@` before a name.
-    let said = format!("{rest}{}", shown["attachments"]);
-    assert!(!said.contains('<') && !said.contains("@everyone") && !said.contains("@all"), "{said}");
-    assert!(said.contains("&lt;!channel&gt;") && !said.contains("javascript:"), "{said}");
+    let text = format!("{rest}{}", shown["attachments"]);
+    assert!(!text.contains('<') && !text.contains("@everyone") && !text.contains("@all"), "{text}");
+    assert!(text.contains("&lt;!channel&gt;") && !text.contains("javascript:"), "{text}");
     assert_eq!(shown["attachments"][0]["mrkdwn_in"], json!([]));
 }
 
 #[tokio::test]
-async fn a_webhook_that_is_gone_is_said_to_be() {
+async fn a_deleted_webhook_is_reported() {
     let webhook = slack::start().await;
     let address = slack::address(&webhook).replace("/T000", "/T001");
     let spec = json!({"type": "slack", "address_secret": "address"});
-    let open = ready(spec, webhook.addr, &[("address", &address)]);
+    let open = open_channel(spec, webhook.addr, &[("address", &address)]);
     let outcome = open.send(&message(vec![alert("X", "")])).await;
     assert_eq!((outcome.class, outcome.status), (Class::Rejected, Some(404)));
     assert!(outcome.reason.contains("no_service") && !outcome.reason.contains("XXXXXXXX"));
 }
 
 #[test]
-fn slack_gets_buttons_and_its_likes_get_links() {
+fn slack_gets_buttons_and_compatible_servers_get_links() {
     let message = message(vec![linked(alert("DiskFull", "critical"))]);
-    let said = say(&message, Language::En, SCRIPT, ROOM, false);
-    let shown = attachments(&said, with_buttons, false).remove(0);
+    let content = layout(&message, Language::En, FORMAT, ROOM, false);
+    let shown = attachments(&content, with_buttons, false).remove(0);
     let buttons = shown["actions"].as_array().unwrap().iter();
     let buttons: Vec<_> = buttons.map(|it| it["text"].as_str().unwrap()).collect();
     assert_eq!(buttons, ["Acknowledge", "Details", "Graph"]);
     assert_eq!(shown["actions"][0]["url"], "https://wk.example/ack?t=AAAA");
     assert!(!shown["text"].as_str().unwrap().contains("://"), "{shown}");
-    let shown = attachments(&said, with_links, false).remove(0);
+    let shown = attachments(&content, with_links, false).remove(0);
     let links = "<https://wk.example/ack?t=AAAA|Acknowledge> · \
                  <https://wk.example/alerts/00000000000000f1|Details> · \
                  <http://node/graph?g0.expr=up%28%29&amp;x=1|Graph>";
@@ -83,15 +83,15 @@ fn slack_gets_buttons_and_its_likes_get_links() {
 }
 
 #[tokio::test]
-async fn a_bot_changes_what_it_has_said_and_a_refusal_says_why() {
+async fn a_bot_edits_its_message_and_a_rejection_has_a_cause() {
     let service = slack::start().await;
     let spec = json!({"type": "slack", "token_secret": "token", "chat": slack::CHAT,
         "url": service.url("")});
-    let open = ready(spec.clone(), service.addr, &[("token", slack::TOKEN)]);
-    let mut told = message(vec![linked(alert("DiskFull", "critical"))]);
-    told.data.changes = open.send(&told).await.message;
-    told.data.alerts[0].ours.acknowledged_by = Some("Ann Li".to_owned());
-    let outcome = open.send(&told).await;
+    let open = open_channel(spec.clone(), service.addr, &[("token", slack::TOKEN)]);
+    let mut notification = message(vec![linked(alert("DiskFull", "critical"))]);
+    notification.data.changes = open.send(&notification).await.message;
+    notification.data.alerts[0].extras.acknowledged_by = Some("Ann Li".to_owned());
+    let outcome = open.send(&notification).await;
     assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
     let shown = service.shown();
     assert_eq!(
@@ -99,18 +99,18 @@ async fn a_bot_changes_what_it_has_said_and_a_refusal_says_why() {
         (2, true, true)
     );
     assert!(shown[1]["attachments"].to_string().contains("Ann Li is handling it"), "{}", shown[1]);
-    let wrong = ready(spec, service.addr, &[("token", "xoxb-of-another-company")]);
-    told.data.changes = None;
-    let refused = wrong.send(&told).await;
+    let wrong = open_channel(spec, service.addr, &[("token", "xoxb-of-another-company")]);
+    notification.data.changes = None;
+    let refused = wrong.send(&notification).await;
     assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Credentials)));
 }
 
 #[tokio::test]
-async fn a_picture_stands_in_the_thread_of_a_bots_message() {
+async fn a_picture_goes_into_the_thread_of_a_bots_message() {
     let service = slack::start().await;
     let spec = json!({"type": "slack", "token_secret": "token", "chat": slack::CHAT,
         "url": service.url("")});
-    let open = ready(spec, service.addr, &[("token", slack::TOKEN)]);
+    let open = open_channel(spec, service.addr, &[("token", slack::TOKEN)]);
     let outcome = open.send(&message(vec![pictured(alert("DiskFull", "critical"))])).await;
     assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
     let shown = service.shown();

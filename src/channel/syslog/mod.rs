@@ -1,15 +1,15 @@
-//! A syslog server (RFC 5424) over TCP, each message after its length (RFC 6587), over TLS (RFC 5425) or over
-//! UDP (RFC 5426). Each alert is a message of its own.
+//! Syslog (RFC 5424) over TCP with octet counting (RFC 6587), over TLS (RFC 5425) or over UDP (RFC 5426). Each alert
+//! is a message of its own.
 //!
-//! Nothing is ever answered. Over a connection there is a sign all the same: whoever has read everything ends
-//! it in turn, and whoever was gone before that resets it. Then the messages are sent again, with the ids that
-//! they had. Over UDP only a machine that is there without a server says so.
+//! Syslog has no responses, but a connection still gives a hint: a server that has read everything closes it
+//! cleanly, while one that died earlier resets it. After a reset the messages are sent again with the same IDs. Over
+//! UDP, the only sign of failure is a reachable host that reports a closed port.
 
 mod record;
 
 use super::{
     Channel, ChannelDeps,
-    reply::{no_connection, no_way, outcome},
+    reply::{no_connection, unreachable_host, outcome},
     words::{self, Counts},
 };
 use crate::{
@@ -45,19 +45,19 @@ use watchkeep_model::{
 
 /// Longest wait for one address.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// So long the other side may take to read everything and end the connection.
-const GOODBYE: Duration = Duration::from_secs(2);
-/// So long a machine may take to say that nobody listens there.
-const REFUSAL: Duration = Duration::from_millis(200);
-/// Between two datagrams: who is behind drops them unseen.
+/// How long the server may take to read everything and close the connection.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long to wait for an ICMP "port unreachable".
+const UNREACHABLE_WAIT: Duration = Duration::from_millis(200);
+/// The pause between datagrams: a server that falls behind drops them silently.
 const GAP: Duration = Duration::from_millis(1);
 
-/// Longest datagram that gets anywhere, in bytes.
-const DATAGRAM: usize = 2_048;
-/// What every server takes over a connection.
-const FRAME: usize = 8_000;
+/// Longest datagram that all servers accept, in bytes.
+const MAX_DATAGRAM: usize = 2_048;
+/// Longest message that all servers accept over a connection, in bytes.
+const MAX_FRAME: usize = 8_000;
 
-/// 32473 is the number of those who have none (RFC 5612).
+/// 32473 is the enterprise number reserved for documentation (RFC 5612).
 const MESSAGE: &str = "watchkeep@32473";
 const ALERT: &str = "alert@32473";
 
@@ -75,12 +75,11 @@ pub(super) struct Syslog {
 }
 
 impl Syslog {
-    /// # Errors
-    /// The host or the CA cannot be used; in words.
-    pub(super) fn new(settings: &channel::Syslog, means: ChannelDeps<'_>) -> Result<Self, String> {
+    /// Fails if the host or the CA is invalid. The error is for people.
+    pub(super) fn new(settings: &channel::Syslog, deps: ChannelDeps<'_>) -> Result<Self, String> {
         let tls = match settings.transport {
             SyslogTransport::Tls => {
-                Some(protection(&settings.host, settings.ca.as_deref(), means.guard)?)
+                Some(tls_connector(&settings.host, settings.ca.as_deref(), deps.guard)?)
             }
             SyslogTransport::Tcp | SyslogTransport::Udp => None,
         };
@@ -91,8 +90,8 @@ impl Syslog {
             facility: settings.facility.code(),
             language: settings.language,
             tls,
-            guard: means.guard.clone(),
-            lookup: means.lookup.clone(),
+            guard: deps.guard.clone(),
+            lookup: deps.lookup.clone(),
             timeout: Duration::from_secs(u64::from(settings.timeout_seconds.clamp(1, 120))),
         })
     }
@@ -101,7 +100,7 @@ impl Syslog {
         let begun = AtomicBool::new(false);
         match timeout(self.timeout, self.exchange(message, &begun)).await {
             Ok(Ok(())) => outcome(Class::Accepted, "sent; a syslog server confirms nothing"),
-            Ok(Err(broken)) => broken,
+            Ok(Err(failure)) => failure,
             Err(_) if begun.load(Ordering::Relaxed) => {
                 Outcome::with_cause(Class::Unknown, Cause::NoAnswer, "")
             }
@@ -112,53 +111,53 @@ impl Syslog {
     /// `begun` is set before the first message is sent.
     async fn exchange(&self, message: &Message, begun: &AtomicBool) -> Result<(), Outcome> {
         let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
-        let addresses = addresses.map_err(|why| no_way(&why))?;
+        let addresses = addresses.map_err(|why| unreachable_host(&why))?;
         if self.transport == SyslogTransport::Udp {
-            let records = self.records(message, DATAGRAM);
-            return datagrams(&addresses, &records).await.map_err(|error| broken(&error));
+            let records = self.records(message, MAX_DATAGRAM);
+            return datagrams(&addresses, &records).await.map_err(|error| datagram_failure(&error));
         }
         let frames: String = self
-            .records(message, FRAME)
+            .records(message, MAX_FRAME)
             .iter()
             .map(|record| format!("{} {record}", record.len()))
             .collect();
         let stream = connect(&addresses).await?;
-        let said = match &self.tls {
+        let sent = match &self.tls {
             None => {
                 begun.store(true, Ordering::Relaxed);
-                say(stream, frames.as_bytes()).await
+                write_and_close(stream, frames.as_bytes()).await
             }
             Some((connector, name)) => {
                 let stream = connector.connect(name.clone(), stream).await;
                 let stream = stream.map_err(|error| no_connection(&error.to_string()))?;
                 begun.store(true, Ordering::Relaxed);
-                say(stream, frames.as_bytes()).await
+                write_and_close(stream, frames.as_bytes()).await
             }
         };
-        said.map_err(|error| {
+        sent.map_err(|error| {
             Outcome::with_cause(Class::Unknown, Cause::NoAnswer, error.to_string())
         })
     }
 
-    /// One for each alert, and one that counts those which have no room in the message.
+    /// A record for each alert, and notes that count the alerts that were left out.
     fn records(&self, message: &Message, room: usize) -> Vec<String> {
         let data = &message.data;
         let system = rustix::system::uname();
         let host = system.nodename().to_string_lossy();
-        let write = |severity: u8, about: Option<&AlertView>, text: &str| {
+        let write = |severity: u8, alert: Option<&AlertView>, text: &str| {
             let mut values = vec![
                 ("id", data.id.as_str()),
                 ("receiver", data.receiver.as_str()),
                 ("cluster", data.cluster.as_str()),
             ];
             let mut labels = Vec::new();
-            if let Some(alert) = about {
+            if let Some(alert) = alert {
                 let status = if alert.status == Status::Firing { "firing" } else { "resolved" };
                 values.extend([("status", status), ("fingerprint", alert.fingerprint.as_str())]);
                 labels.extend(
                     alert.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())),
                 );
-                labels.sort_by_key(|(name, _)| place(name));
+                labels.sort_by_key(|(name, _)| label_rank(name));
             }
             let record = Record {
                 priority: 8 * self.facility + severity,
@@ -166,7 +165,7 @@ impl Syslog {
                 host: &host,
                 program: "watchkeep",
                 process: std::process::id(),
-                sort: if about.is_some_and(|it| it.ours.is_message) { "MESSAGE" } else { "ALERT" },
+                msg_id: if alert.is_some_and(|it| it.extras.is_message) { "MESSAGE" } else { "ALERT" },
                 elements: vec![
                     Element { id: MESSAGE, values },
                     Element { id: ALERT, values: labels },
@@ -175,25 +174,25 @@ impl Syslog {
             };
             record.written(room)
         };
-        let told = data.alerts.iter().map(|alert| {
+        let per_alert = data.alerts.iter().map(|alert| {
             let text = self.text(alert, data.test);
             write(severity(alert), Some(alert), &text)
         });
         let counted = [(data.omitted, Counts::Hidden), (data.truncated_alerts, Counts::LeftOut)];
         let counted = counted.into_iter().filter(|(n, _)| *n > 0);
         let counted = counted.map(|(n, what)| write(4, None, &words::note(self.language, what, n)));
-        told.chain(counted).collect()
+        per_alert.chain(counted).collect()
     }
 
     /// `FIRING DiskFull: db-1 is full`
     fn text(&self, alert: &AlertView, is_test: bool) -> String {
         let test = if is_test { words::test(self.language) } else { "" };
         let name = words::name(alert, self.language);
-        let status = match alert.ours.is_message {
+        let status = match alert.extras.is_message {
             true => String::new(),
             false => format!("{} ", words::status(self.language, alert)),
         };
-        let summary = alert.ours.text.as_ref().or_else(|| alert.annotations.get("summary"));
+        let summary = alert.extras.text.as_ref().or_else(|| alert.annotations.get("summary"));
         match summary.map(|text| text.trim()).filter(|text| !text.is_empty()) {
             Some(text) => format!("{test}{status}{name}: {text}"),
             None => format!("{test}{status}{name}"),
@@ -201,13 +200,13 @@ impl Syslog {
     }
 }
 
-/// What tells an alert from others comes first.
-fn place(label: &str) -> usize {
+/// The labels that best identify an alert come first.
+fn label_rank(label: &str) -> usize {
     let first = ["alertname", "severity", "instance", "job", "project"];
     first.iter().position(|name| *name == label).unwrap_or(first.len())
 }
 
-/// As syslog counts it: critical, warning, informational, and notice for what is over.
+/// The syslog severity: critical, warning or informational, and notice for a resolved alert.
 fn severity(alert: &AlertView) -> u8 {
     match (alert.status, Severity::of(&alert.labels)) {
         (Status::Resolved, _) => 5,
@@ -217,8 +216,8 @@ fn severity(alert: &AlertView) -> u8 {
     }
 }
 
-/// Believes the server that `ca` stands for, or the public authorities and the site's own.
-fn protection(
+/// Trusts only `ca` if it is set, and otherwise the public authorities and the site's own.
+fn tls_connector(
     host: &str,
     ca: Option<&str>,
     guard: &Guard,
@@ -248,13 +247,13 @@ async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, Outcome> {
     Err(no_connection(&last))
 }
 
-/// Says everything, and waits until the other side has read it.
-async fn say(mut stream: impl AsyncRead + AsyncWrite + Unpin, frames: &[u8]) -> io::Result<()> {
+/// Writes all frames, and waits until the server has read them.
+async fn write_and_close(mut stream: impl AsyncRead + AsyncWrite + Unpin, frames: &[u8]) -> io::Result<()> {
     stream.write_all(frames).await?;
     stream.shutdown().await?;
     let mut nothing = tokio::io::sink();
-    match timeout(GOODBYE, tokio::io::copy(&mut stream, &mut nothing)).await {
-        // Many end TLS without a word.
+    match timeout(CLOSE_TIMEOUT, tokio::io::copy(&mut stream, &mut nothing)).await {
+        // Many servers close TLS without `close_notify`.
         Ok(Err(error)) if error.kind() != io::ErrorKind::UnexpectedEof => Err(error),
         _ => Ok(()),
     }
@@ -272,14 +271,13 @@ async fn datagrams(addresses: &[SocketAddr], records: &[String]) -> io::Result<(
         socket.send(record.as_bytes()).await?;
         sleep(GAP).await;
     }
-    match timeout(REFUSAL, socket.recv(&mut [0; 1])).await {
+    match timeout(UNREACHABLE_WAIT, socket.recv(&mut [0; 1])).await {
         Ok(Err(error)) => Err(error),
         _ => Ok(()),
     }
 }
 
-/// Nobody has taken a datagram.
-fn broken(error: &io::Error) -> Outcome {
+fn datagram_failure(error: &io::Error) -> Outcome {
     no_connection(&error.to_string())
 }
 

@@ -1,21 +1,21 @@
-//! One message as RFC 5424 has it.
+//! Formats one RFC 5424 message.
 
-use super::super::script::{Script, bytes, plain};
+use super::super::text_format::{TextFormat, bytes, plain};
 use watchkeep_model::UnixMs;
 
-/// Texts begin with it: they are UTF-8.
+/// Marks the text as UTF-8.
 const BOM: char = '\u{feff}';
-/// Labels leave so many bytes for the text.
-const TEXT: usize = 300;
+/// The bytes that labels must leave for the text.
+const MIN_TEXT: usize = 300;
 /// Longest value of a label, in bytes.
-const VALUE: usize = 400;
-/// Longest name of a value.
-const NAME: usize = 32;
+const MAX_VALUE: usize = 400;
+/// Longest name of a parameter.
+const MAX_NAME: usize = 32;
 
-const PLAIN: Script = Script { put: plain, size: bytes };
-const VALUES: Script = Script { put: escaped, size: bytes };
+const PLAIN: TextFormat = TextFormat { escape: plain, size: bytes };
+const VALUES: TextFormat = TextFormat { escape: escaped, size: bytes };
 
-/// Three characters would end a value, or not show.
+/// Escapes the three characters that are special in a parameter value.
 fn escaped(c: char, _: Option<char>, into: &mut String) {
     if matches!(c, '"' | '\\' | ']') {
         into.push('\\');
@@ -23,36 +23,37 @@ fn escaped(c: char, _: Option<char>, into: &mut String) {
     into.push(c);
 }
 
-/// A group of values with its name.
+/// An element of structured data.
 pub(super) struct Element<'a> {
-    /// With the number of whoever has given the name.
+    /// Includes the enterprise number.
     pub(super) id: &'static str,
     /// The most useful first: what has no room is left out.
     pub(super) values: Vec<(&'a str, &'a str)>,
 }
 
 pub(super) struct Record<'a> {
-    /// Eight times the facility, and the severity.
+    /// The facility times eight, plus the severity.
     pub(super) priority: u8,
     pub(super) at: UnixMs,
-    /// The machine that speaks.
+    /// The sending host.
     pub(super) host: &'a str,
     pub(super) program: &'a str,
     pub(super) process: u32,
-    /// What sort of message it is.
-    pub(super) sort: &'a str,
+    pub(super) msg_id: &'a str,
     pub(super) elements: Vec<Element<'a>>,
     pub(super) text: &'a str,
 }
 
 impl Record<'_> {
-    /// In at most `room` bytes, of which there are more than a thousand.
+    /// Formats it in at most `room` bytes. `room` must be over a thousand.
     pub(super) fn written(&self, room: usize) -> String {
         let Self { priority, at, process, .. } = self;
-        let (host, program) = (word(self.host, 255), word(self.program, 48));
-        let mut record =
-            format!("<{priority}>1 {at} {host} {program} {process} {} ", word(self.sort, 32));
-        let kept = TEXT.min(self.text.len()) + BOM.len_utf8() + 1;
+        let (host, program) = (header_field(self.host, 255), header_field(self.program, 48));
+        let mut record = format!(
+            "<{priority}>1 {at} {host} {program} {process} {} ",
+            header_field(self.msg_id, 32)
+        );
+        let kept = MIN_TEXT.min(self.text.len()) + BOM.len_utf8() + 1;
         let before = record.len();
         for element in &self.elements {
             write(element, room.saturating_sub(kept), &mut record);
@@ -66,14 +67,14 @@ impl Record<'_> {
     }
 }
 
-/// What fits into `room` bytes with all that stands before it.
+/// Appends the values that fit while `into` stays within `room` bytes.
 fn write(element: &Element<'_>, room: usize, into: &mut String) {
     let before = into.len();
     into.push('[');
     into.push_str(element.id);
     let begun = into.len();
     for (name, value) in &element.values {
-        let value = format!(" {}=\"{}\"", named(name), VALUES.cut(value, VALUE));
+        let value = format!(" {}=\"{}\"", parameter_name(name), VALUES.cut(value, MAX_VALUE));
         if into.len() + value.len() < room {
             into.push_str(&value);
         }
@@ -85,16 +86,16 @@ fn write(element: &Element<'_>, room: usize, into: &mut String) {
     }
 }
 
-/// A field before the text: what is no visible ASCII character cannot stand there.
-fn word(text: &str, longest: usize) -> String {
-    let word: String = text.chars().filter(char::is_ascii_graphic).take(longest).collect();
-    if word.is_empty() { "-".to_owned() } else { word }
+/// A header field, which allows only printable ASCII.
+fn header_field(text: &str, max_len: usize) -> String {
+    let field: String = text.chars().filter(char::is_ascii_graphic).take(max_len).collect();
+    if field.is_empty() { "-".to_owned() } else { field }
 }
 
-/// Of a value.
-fn named(name: &str) -> String {
+/// Replaces the characters that a parameter's name may not have.
+fn parameter_name(name: &str) -> String {
     let allowed = |c: char| c.is_ascii_graphic() && !matches!(c, '=' | ']' | '"');
-    name.chars().map(|c| if allowed(c) { c } else { '_' }).take(NAME).collect()
+    name.chars().map(|c| if allowed(c) { c } else { '_' }).take(MAX_NAME).collect()
 }
 
 #[cfg(test)]
@@ -110,7 +111,7 @@ mod tests {
             host: "watchkeep",
             program: "notifier",
             process: 4242,
-            sort: "ALERT",
+            msg_id: "ALERT",
             elements: vec![Element { id: "alert@32473", values }],
             text,
         }
@@ -120,12 +121,12 @@ mod tests {
     fn a_message_is_that_of_the_documentation() {
         let values = vec![("alertname", "DiskFull"), ("severity", "warn]ing")];
         let written = record(values, "disk 95%").written(2_048);
-        let wanted = concat!(
+        let expected = concat!(
             "<132>1 2023-11-14T22:13:20.000Z watchkeep notifier 4242 ALERT ",
             r#"[alert@32473 alertname="DiskFull" severity="warn\]ing"] "#,
             "\u{feff}disk 95%"
         );
-        assert_eq!((written.as_str(), written.len()), (wanted, 129));
+        assert_eq!((written.as_str(), written.len()), (expected, 129));
     }
 
     #[test]
@@ -137,7 +138,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn whatever_alerts_say_it_is_read_as_it_was_and_has_room(
+        fn any_text_round_trips_within_the_size_limit(
             values in prop::collection::vec((any_text(), any_text()), 0..40),
             text in any_text(),
         ) {
@@ -147,9 +148,9 @@ mod tests {
             prop_assert!(written.len() <= 2_048);
             let read = read(written.as_bytes());
             prop_assert!(read.is_ok(), "{read:?}: {written}");
-            let said = read.unwrap();
-            let said = said["text"].as_str().unwrap().trim_end_matches('…');
-            prop_assert!(PLAIN.whole(&long).starts_with(said));
+            let parsed = read.unwrap();
+            let parsed = parsed["text"].as_str().unwrap().trim_end_matches('…');
+            prop_assert!(PLAIN.whole(&long).starts_with(parsed));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Against a server that is made of the standards, and over TLS.
+//! Tests against a fake server written from the RFCs, also over TLS.
 
 use crate::{
     OpenChannel,
@@ -9,7 +9,7 @@ use crate::{
         messages::{HOSTILE, alert, hostile, long, message},
         services::syslog::Server,
     },
-    tests::ready,
+    tests::open_channel,
 };
 use rcgen::CertificateParams;
 use rustls_pki_types::PrivateKeyDer;
@@ -20,11 +20,11 @@ use tokio_rustls::TlsAcceptor;
 fn channel(addr: SocketAddr, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "syslog", "host": addr.ip().to_string(), "port": addr.port()});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, addr, &[])
+    open_channel(spec, addr, &[])
 }
 
-/// A certificate that stands for itself, as PEM, and who has it.
-fn protected() -> (String, TlsAcceptor) {
+/// A self-signed certificate as PEM, and an acceptor that presents it.
+fn self_signed_acceptor() -> (String, TlsAcceptor) {
     certified(CertificateParams::new(vec!["127.0.0.1".to_owned()]).unwrap())
 }
 
@@ -44,7 +44,7 @@ fn certified(params: CertificateParams) -> (String, TlsAcceptor) {
 
 #[tokio::test]
 async fn each_alert_is_a_message_over_every_transport() {
-    let (ca, acceptor) = protected();
+    let (ca, acceptor) = self_signed_acceptor();
     for (server, more) in [
         (Server::udp().await, json!({"transport": "udp"})),
         (Server::tcp(None).await, json!({"facility": "daemon"})),
@@ -67,7 +67,7 @@ async fn each_alert_is_a_message_over_every_transport() {
 }
 
 #[tokio::test]
-async fn the_longest_messages_are_kept_whole_and_what_alerts_say_is_text() {
+async fn the_longest_messages_arrive_whole_and_alert_texts_are_escaped() {
     for (server, transport) in [(Server::udp().await, "udp"), (Server::tcp(None).await, "tcp")] {
         let open = channel(server.addr, json!({"transport": transport, "language": "zh"}));
         assert_eq!(open.send(&long(MAX_ITEMS)).await.class, Class::Accepted);
@@ -80,13 +80,13 @@ async fn the_longest_messages_are_kept_whole_and_what_alerts_say_is_text() {
         }
         assert_eq!(open.send(&hostile()).await.class, Class::Accepted);
         let kept = server.messages(MAX_ITEMS + 1).await.pop().unwrap();
-        let said = kept["alert@32473"]["alertname"].as_str().unwrap();
-        assert!(said.starts_with(HOSTILE.split('\r').next().unwrap().trim_end()), "{said}");
+        let name = kept["alert@32473"]["alertname"].as_str().unwrap();
+        assert!(name.starts_with(HOSTILE.split('\r').next().unwrap().trim_end()), "{name}");
     }
 }
 
 #[tokio::test]
-async fn whoever_is_not_there_or_goes_away_is_told_again() {
+async fn a_missing_or_dying_server_causes_a_retry() {
     let message = message(vec![alert("DiskFull", "critical")]);
     let dying = Server::dying().await;
     let outcome = channel(dying.addr, json!({})).send(&message).await;
@@ -94,26 +94,26 @@ async fn whoever_is_not_there_or_goes_away_is_told_again() {
     let gone = "127.0.0.1:1".parse().unwrap();
     for transport in ["tcp", "udp"] {
         let outcome = channel(gone, json!({"transport": transport})).send(&message).await;
-        let wanted = (Class::Retry, Some(Cause::NoConnection));
-        assert_eq!((outcome.class, outcome.cause), wanted, "{transport}: {outcome:?}");
+        let expected = (Class::Retry, Some(Cause::NoConnection));
+        assert_eq!((outcome.class, outcome.cause), expected, "{transport}: {outcome:?}");
     }
 }
 
 #[tokio::test]
-async fn nothing_is_told_to_a_server_that_nobody_vouches_for() {
-    let (_, acceptor) = protected();
+async fn nothing_is_sent_to_an_untrusted_server() {
+    let (_, acceptor) = self_signed_acceptor();
     let server = Server::tcp(Some(acceptor)).await;
-    let (another, _) = protected();
+    let (another, _) = self_signed_acceptor();
     let message = message(vec![alert("DiskFull", "critical")]);
     for more in [json!({"transport": "tls"}), json!({"transport": "tls", "ca": another})] {
         let outcome = channel(server.addr, more).send(&message).await;
-        let wanted = (Class::Retry, Some(Cause::Certificate));
-        assert_eq!((outcome.class, outcome.cause), wanted, "{outcome:?}");
+        let expected = (Class::Retry, Some(Cause::Certificate));
+        assert_eq!((outcome.class, outcome.cause), expected, "{outcome:?}");
     }
 }
 
 #[tokio::test]
-async fn a_certificate_that_has_ended_or_is_of_another_name_is_not_believed() {
+async fn an_expired_or_mismatched_certificate_is_rejected() {
     let named = |name: &str| CertificateParams::new(vec![name.to_owned()]).unwrap();
     let mut ended = named("127.0.0.1");
     ended.not_after = rcgen::date_time_ymd(2001, 1, 1);
@@ -122,20 +122,20 @@ async fn a_certificate_that_has_ended_or_is_of_another_name_is_not_believed() {
         let server = Server::tcp(Some(acceptor)).await;
         let open = channel(server.addr, json!({"transport": "tls", "ca": ca}));
         let outcome = open.send(&message(vec![alert("DiskFull", "critical")])).await;
-        let wanted = (Class::Retry, Some(Cause::Certificate));
-        assert_eq!((outcome.class, outcome.cause), wanted, "{outcome:?}");
+        let expected = (Class::Retry, Some(Cause::Certificate));
+        assert_eq!((outcome.class, outcome.cause), expected, "{outcome:?}");
     }
 }
 
 #[tokio::test]
-async fn a_server_that_is_not_listed_is_not_spoken_to() {
+async fn a_server_that_is_not_allowed_is_blocked() {
     let (server, listed) = (Server::udp().await, Server::udp().await);
     let host = server.addr.ip().to_string();
     for transport in ["tcp", "udp"] {
         let spec = json!({"type": "syslog", "host": host, "port": server.addr.port(),
             "transport": transport});
         let message = message(vec![alert("DiskFull", "critical")]);
-        let outcome = ready(spec, listed.addr, &[]).send(&message).await;
+        let outcome = open_channel(spec, listed.addr, &[]).send(&message).await;
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Forbidden)));
     }
 }

@@ -1,8 +1,8 @@
 //! A workflow of Microsoft Teams ("Post to a channel when a webhook request is received"), which is
 //! sent an Adaptive Card. Its address is its only credential and is never taken apart.
 //!
-//! Whatever alerts say stands in runs of text, which have no markup there. A good answer means that the
-//! workflow has begun, not that it posted: cards stay well below the size at which it fails unseen.
+//! Texts of alerts go into text runs, which have no markup. Success means that the workflow has started, not that
+//! it has posted, so cards stay well below the size at which it fails silently.
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -10,9 +10,9 @@ use super::{
     http::Reply,
     links::Link,
     markup::Markup,
-    reply::{classify as judge_http, classify_vendor},
-    script::{Script, json_bytes, plain},
-    text::{AlertText, MessageText, Room, say},
+    reply::{classify as classify_http, classify_vendor},
+    text::{AlertText, MessageText, Room, layout},
+    text_format::{TextFormat, json_bytes, plain},
 };
 use crate::{alert::Severity, message::Message, outcome::Class, rate_limit::RateLimit};
 use serde_json::{Value, json};
@@ -22,13 +22,13 @@ use watchkeep_model::spec::channel::Teams;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 120, gap_ms: 300, alerts_at_once: ROOM.alerts };
 
-/// Of 28 KB; some senders saw failures from 21 KB on.
-const ROOM: Room = Room { all: 17_000, apart: 370, line: 4, link: 60, alerts: 80 };
+/// The limit is 28 KB, but some senders saw failures from 21 KB on.
+const ROOM: Room = Room { all: 17_000, paragraph: 370, line: 4, link: 60, alerts: 80 };
 
-/// A card shows no more actions in a row.
+/// The most actions that a card shows in a row.
 const ACTIONS: usize = 6;
 
-const SCRIPT: Script = Script { put: plain, size: json_bytes };
+const FORMAT: TextFormat = TextFormat { escape: plain, size: json_bytes };
 
 impl Dialect for Teams {
     fn service(&self) -> &'static str {
@@ -42,18 +42,19 @@ impl Dialect for Teams {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
         let mentioned: usize = self.mention.iter().map(|who| 4 * who.len() + 80).sum();
-        let said = say(message, self.language, SCRIPT, ROOM.without(mentioned), manner.short);
-        let mention = manner.mentions(&self.mention, message);
+        let content =
+            layout(message, self.language, FORMAT, ROOM.without(mentioned), options.short);
+        let mention = options.mentions(&self.mention, message);
         let card = json!({
             "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
             "type": "AdaptiveCard",
             "version": "1.4",
-            "body": blocks(&said, mention),
+            "body": blocks(&content, mention),
             "msteams": {"width": "Full", "entities": entities(mention)},
         });
         let body = json!({
@@ -67,24 +68,24 @@ impl Dialect for Teams {
         Ok(Call::new(url, body))
     }
 
-    /// The workflow answers 202. What it may be told to answer, and what connectors of before did, is
-    /// 200 with a text, which can speak of a failure all the same.
+    /// A workflow responds with 202. One with a custom response, or an old connector, responds with 200 and a
+    /// text, which may still report a failure.
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         if !reply.status.is_success() {
             return Some(SendResult::Ended(classify_vendor(reply)));
         }
-        let judged = judge_http(reply.status, &reply.headers, &reply.body);
-        if judged.class == Class::Rejected {
-            return Some(SendResult::unrecognized(judged.said));
+        let classified = classify_http(reply.status, &reply.headers, &reply.body);
+        if classified.class == Class::Rejected {
+            return Some(SendResult::unrecognized(classified.detail));
         }
-        if !judged.class.is_success() {
-            return Some(SendResult::Ended(judged));
+        if !classified.class.is_success() {
+            return Some(SendResult::Ended(classified));
         }
         let text = String::from_utf8_lossy(&reply.body);
         if !text.contains("delivery failed") {
-            let taken =
+            let reason =
                 "the workflow has started; its run history shows whether the message was posted";
-            return Some(SendResult::taken(Class::Accepted, taken));
+            return Some(SendResult::accepted(Class::Accepted, reason));
         }
         if text.contains("429") {
             return Some(SendResult::limited(60_000, "HTTP 429"));
@@ -101,26 +102,26 @@ fn entities(mention: &[String]) -> Vec<Value> {
     mention.iter().map(entity).collect()
 }
 
-fn blocks(said: &AlertText, mention: &[String]) -> Vec<Value> {
-    let colour = match said.severity() {
+fn blocks(content: &MessageText, mention: &[String]) -> Vec<Value> {
+    let colour = match content.severity() {
         None => "Good",
         Some(Severity::Info) => "Accent",
         Some(Severity::Warning) => "Warning",
         Some(Severity::Critical) => "Attention",
     };
-    let headline = json!({"type": "TextRun", "text": said.headline, "weight": "Bolder",
+    let headline = json!({"type": "TextRun", "text": content.headline, "weight": "Bolder",
         "size": "Medium", "color": colour});
     let mut blocks = vec![block(vec![headline])];
-    blocks.extend(said.escalation.as_deref().map(text));
-    if said.apart {
-        blocks.extend(said.alerts.iter().flat_map(apart));
+    blocks.extend(content.escalation.as_deref().map(text));
+    if content.has_paragraphs {
+        blocks.extend(content.alerts.iter().flat_map(alert_blocks));
     } else {
-        let line = |alert: &MessageText| Markup::none(SCRIPT).first_line(alert);
-        blocks.push(text(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n")));
-        blocks.extend(actions(&said.links));
+        let line = |alert: &AlertText| Markup::none(FORMAT).first_line(alert);
+        blocks.push(text(&content.alerts.iter().map(line).collect::<Vec<_>>().join("\n")));
+        blocks.extend(actions(&content.links));
     }
-    if !said.notes.is_empty() {
-        blocks.push(text(&said.notes.join("\n")));
+    if !content.notes.is_empty() {
+        blocks.push(text(&content.notes.join("\n")));
     }
     if !mention.is_empty() {
         let names = mention.iter().map(|who| format!("<at>{who}</at>")).collect::<Vec<_>>();
@@ -137,7 +138,7 @@ fn text(text: &str) -> Value {
     block(vec![json!({"type": "TextRun", "text": text})])
 }
 
-fn apart(alert: &MessageText) -> Vec<Value> {
+fn alert_blocks(alert: &AlertText) -> Vec<Value> {
     let mut runs = vec![json!({"type": "TextRun", "text": alert.about})];
     if !alert.name.is_empty() {
         let name = format!("{} ", alert.name);

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of the documentation of Power Automate and Adaptive Cards.
+//! Tests against a fake written from the documentation of Power Automate and Adaptive Cards.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -9,14 +9,14 @@ use crate::{
         messages::{alert, hostile, long, message},
         services::{StandIn, teams},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 fn channel(workflow: &StandIn) -> OpenChannel {
     let people = ["ann.lee@corp.example"; 20];
     let spec = json!({"type": "teams", "address_secret": "address", "mention": people});
-    ready(spec, workflow.addr, &[("address", &teams::address(workflow))])
+    open_channel(spec, workflow.addr, &[("address", &teams::address(workflow))])
 }
 
 #[tokio::test]
@@ -25,7 +25,7 @@ async fn the_longest_cards_are_posted_and_name_every_alert() {
     for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = channel(&workflow).send(&long(n)).await;
         assert_eq!(outcome.class, Class::Accepted, "{n}: {outcome:?}");
-        // What is too large is accepted, too, and never seen.
+        // An oversized card is accepted too, but never shown.
         let shown = workflow.shown().pop().unwrap_or_else(|| panic!("{n} are not shown"));
         for alert in 0..n {
             assert!(shown.to_string().contains(&format!("告警{alert:03}")), "{alert} of {n}");
@@ -35,7 +35,7 @@ async fn the_longest_cards_are_posted_and_name_every_alert() {
 }
 
 #[tokio::test]
-async fn what_alerts_say_stands_in_runs_of_text() {
+async fn alert_texts_go_into_text_runs() {
     let workflow = teams::start().await;
     channel(&workflow).send(&hostile()).await;
     let card = workflow.shown()[0]["attachments"][0]["content"].clone();
@@ -47,8 +47,8 @@ async fn what_alerts_say_stands_in_runs_of_text() {
 }
 
 #[tokio::test]
-async fn a_text_that_speaks_of_a_failure_is_none_of_success() {
-    let told = message(vec![alert("X", "")]);
+async fn a_failure_in_the_text_of_http_200_is_detected() {
+    let notification = message(vec![alert("X", "")]);
     for (text, class) in [
         ("1", Class::Accepted),
         (
@@ -61,7 +61,8 @@ async fn a_text_that_speaks_of_a_failure_is_none_of_success() {
         let server = Faulty::start(vec![FakeResponse::status(200, text)]).await;
         let address = format!("http://{}/webhookb2/x", server.addr);
         let spec = json!({"type": "teams", "address_secret": "address"});
-        let outcome = ready(spec, server.addr, &[("address", &address)]).send(&told).await;
+        let outcome =
+            open_channel(spec, server.addr, &[("address", &address)]).send(&notification).await;
         assert_eq!(outcome.class, class, "{outcome:?}");
     }
 }

@@ -1,40 +1,46 @@
-//! Buttons below messages of a bot, which calls the address that it was given by `setWebhook`.
+//! Button presses in Telegram, which posts them to the URL that was set with `setWebhook`.
 
 use crate::callback::{
-    Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, ReplyRoute, is_same, text,
+    Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest, ReplyRoute,
+    constant_time_eq, text,
 };
 use serde_json::{Value, json};
 
-/// Before the ticket: 64 bytes are all that a button may hold.
-const TAKES: &str = "a:";
-/// Longest answer, in characters.
-const SAID: usize = 200;
+/// Precedes the ticket. It is short because a button's data may have only 64 bytes.
+const ACKNOWLEDGE_PREFIX: &str = "a:";
+/// Longest toast, in characters.
+const MAX_TOAST: usize = 200;
 
-/// What a button holds that takes the alert of `ticket`.
+/// The data of a button that acknowledges the alert of `ticket`.
 pub(super) fn data(ticket: &str) -> String {
-    format!("{TAKES}{ticket}")
+    format!("{ACKNOWLEDGE_PREFIX}{ticket}")
 }
 
-/// Shown to whoever pressed it for a moment. A bot may answer a call by asking for something itself.
-pub(crate) fn answer(press: &str, said: &str) -> Value {
-    let said: String = said.chars().take(SAID).collect();
-    json!({"method": "answerCallbackQuery", "callback_query_id": press, "text": said})
+/// A toast for the user who pressed the button. A bot may put a method call into its response to a callback.
+pub(crate) fn callback_response(press: &str, text: &str) -> Value {
+    let text: String = text.chars().take(MAX_TOAST).collect();
+    json!({"method": "answerCallbackQuery", "callback_query_id": press, "text": text})
 }
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
-    if !is_same(call.header("x-telegram-bot-api-secret-token"), secret) {
-        return Err(CallbackError::Forged);
+pub(crate) fn parse_callback(
+    secret: &str,
+    request: &CallbackRequest<'_>,
+) -> Result<CallbackEvent, CallbackError> {
+    if !constant_time_eq(request.header("x-telegram-bot-api-secret-token"), secret) {
+        return Err(CallbackError::BadSignature);
     }
-    let update = call.json()?;
+    let update = request.json()?;
     let press = &update["callback_query"];
-    let Some(ticket) = press["data"].as_str().and_then(|data| data.strip_prefix(TAKES)) else {
+    let Some(ticket) =
+        press["data"].as_str().and_then(|data| data.strip_prefix(ACKNOWLEDGE_PREFIX))
+    else {
         return Ok(CallbackEvent::Other);
     };
-    let who = &press["from"];
-    let names = [&who["first_name"], &who["last_name"]].into_iter().filter_map(Value::as_str);
-    Ok(CallbackEvent::Taken(Acknowledgement {
-        what: AlertRef::Ticket(ticket.to_owned()),
-        by: Some((who["id"].to_string(), names.collect::<Vec<_>>().join(" "))),
-        back: ReplyRoute::Telegram(text(&press["id"])),
+    let user = &press["from"];
+    let names = [&user["first_name"], &user["last_name"]].into_iter().filter_map(Value::as_str);
+    Ok(CallbackEvent::Acknowledged(Acknowledgement {
+        alert: AlertRef::Ticket(ticket.to_owned()),
+        by: Some((user["id"].to_string(), names.collect::<Vec<_>>().join(" "))),
+        reply: ReplyRoute::Telegram(text(&press["id"])),
     }))
 }

@@ -1,14 +1,14 @@
-//! A Telegram bot that writes into one chat, in the little HTML that Telegram knows.
+//! A Telegram bot that writes to one chat, in the subset of HTML that Telegram supports.
 //!
-//! A picture carries the message below it, if that is short enough; else the message goes without.
+//! A message that is short enough becomes the caption of its picture; a longer one is sent without the picture.
 //!
-//! Limits are learned from answers: they say how long to wait. A group that became a supergroup has
-//! another id, which the refusal tells; the message goes there, and the receipt says to set it.
+//! A rate-limited response says how long to wait. When a group becomes a supergroup, the error gives its new ID:
+//! the message is sent there, and the receipt asks to update the channel.
 
 mod callback;
 mod response;
 
-pub(super) use callback::{answer, hear};
+pub(super) use callback::{callback_response, parse_callback};
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -16,8 +16,8 @@ use super::{
     http::{Reply, read_url},
     links::Link,
     markup::Markup,
-    script::{Script, begins_word, utf16},
-    text::{Room, say},
+    text::{Room, layout},
+    text_format::{TextFormat, begins_word, utf16},
 };
 use crate::{message::Message, rate_limit::RateLimit};
 use reqwest::Url;
@@ -29,24 +29,24 @@ use watchkeep_model::spec::channel::Telegram;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 18, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
 
-/// Of 4,096 units of UTF-16. Tags do not count there, but here.
-const ROOM: Room = Room { all: 4_050, apart: 16, line: 9, link: 20, alerts: 35 };
+/// The limit is 4,096 UTF-16 units. We count tags, although Telegram does not.
+const ROOM: Room = Room { all: 4_050, paragraph: 16, line: 9, link: 20, alerts: 35 };
 
-/// Units of UTF-16 below a picture, without tags.
+/// Longest caption in UTF-16 units, without tags.
 const CAPTION: usize = 1_024;
 
-/// Longest address of a button.
-const BUTTON: usize = 2_000;
-/// In a row of buttons; there are few of them.
+/// Longest URL of a button.
+const MAX_BUTTON_URL: usize = 2_000;
+/// Buttons per row.
 const ROW: usize = 3;
 
 const HTML: Markup = Markup {
     strong: |text| format!("<b>{text}</b>"),
     link: |label, url| format!("<a href=\"{}\">{label}</a>", html::escape(url)),
-    between: " · ",
-    ..Markup::none(Script { put: escaped, size: utf16 })
+    link_separator: " · ",
+    ..Markup::none(TextFormat { escape: escaped, size: utf16 })
 };
-const PLAIN: Markup = Markup::none(Script { put: unmentioned, size: utf16 });
+const PLAIN: Markup = Markup::none(TextFormat { escape: unmentioned, size: utf16 });
 
 fn escaped(c: char, next: Option<char>, into: &mut String) {
     match c {
@@ -55,7 +55,7 @@ fn escaped(c: char, next: Option<char>, into: &mut String) {
     }
 }
 
-/// Names after an `@` are mentioned wherever they stand: what cannot be seen keeps it from its name.
+/// `@name` is a mention even in plain text, so an invisible word joiner separates the two.
 fn unmentioned(c: char, next: Option<char>, into: &mut String) {
     let mentions = c == '@' && begins_word(into, next);
     into.push(c);
@@ -64,8 +64,8 @@ fn unmentioned(c: char, next: Option<char>, into: &mut String) {
     }
 }
 
-/// What a text counts once its tags are read.
-fn shown(html: &str) -> usize {
+/// The length of a text without its tags.
+fn visible_len(html: &str) -> usize {
     let parts = html.split('<').enumerate();
     let texts = parts.map(|(n, part)| match n {
         0 => part,
@@ -74,29 +74,29 @@ fn shown(html: &str) -> usize {
     texts.flat_map(str::chars).map(utf16).sum()
 }
 
-/// Before the id of a message that is a picture: its text is changed by another method.
-const BELOW_PICTURE: &str = "picture/";
+/// The prefix of the ID of a message with a picture, whose text is edited by a different method.
+const CAPTION_ID_PREFIX: &str = "picture/";
 
 /// The text of a message, and the rows of buttons below it.
-fn write(
+fn render(
     bot: &Telegram,
     message: &Message,
-    manner: &SendOptions,
+    options: &SendOptions,
     room: Room,
 ) -> (String, Option<Value>) {
-    let mention = manner.mentions(&bot.mention, message);
+    let mention = options.mentions(&bot.mention, message);
     let mention: String = mention.iter().map(|who| format!("@{who} ")).collect();
-    let markup = if manner.plain { PLAIN } else { HTML };
+    let markup = if options.plain { PLAIN } else { HTML };
     let room = room.without(mention.len() + 1);
-    let mut said = say(message, bot.language, markup.script, room, manner.short);
-    let most = if manner.plain { 0 } else { 4 * ROW };
+    let mut content = layout(message, bot.language, markup.text_format, room, options.short);
+    let max = if options.plain { 0 } else { 4 * ROW };
     let ticket = |link: &Link| {
         let ticket = link.ticket().filter(|_| bot.callback_secret.is_some())?;
         Some(callback::data(ticket))
     };
-    let fits = |link: &Link| link.fits_button(BUTTON) || ticket(link).is_some();
-    let buttons = said.take_buttons(most, fits);
-    let mut text = markup.text(&said);
+    let fits = |link: &Link| link.fits_button(MAX_BUTTON_URL) || ticket(link).is_some();
+    let buttons = content.take_buttons(max, fits);
+    let mut text = markup.text(&content);
     if !mention.is_empty() {
         text = format!("{text}\n{}", mention.trim_end());
     }
@@ -111,17 +111,17 @@ fn write(
     (text, Some(json!({"inline_keyboard": rows.collect::<Value>()})))
 }
 
-/// Where the chat is: ids are numbers, names of channels are not.
-fn place(bot: &Telegram, manner: &SendOptions) -> Value {
-    let chat = manner.to.as_ref().unwrap_or(&bot.chat);
+/// The chat as JSON: a number for an ID, a string for a channel's name.
+fn chat_id(bot: &Telegram, options: &SendOptions) -> Value {
+    let chat = options.to.as_ref().unwrap_or(&bot.chat);
     chat.parse::<i64>().map_or_else(|_| Value::from(chat.as_str()), Value::from)
 }
 
-fn address(bot: &Telegram, method: &str, secrets: &OpenSecrets) -> Result<Url, String> {
+fn method_url(bot: &Telegram, method: &str, secrets: &OpenSecrets) -> Result<Url, String> {
     let mut url = read_url(&bot.url).map_err(|error| error.to_string())?;
-    if let Ok(mut way) = url.path_segments_mut() {
+    if let Ok(mut path) = url.path_segments_mut() {
         let token = format!("bot{}", secrets.of(&bot.token_secret));
-        way.pop_if_empty().push(&token).push(method);
+        path.pop_if_empty().push(&token).push(method);
     }
     Ok(url)
 }
@@ -138,12 +138,12 @@ impl Dialect for Telegram {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let (text, buttons) = write(self, message, manner, ROOM);
-        let photo = message.picture().filter(|_| !manner.plain && shown(&text) <= CAPTION);
-        let chat = place(self, manner);
+        let (text, buttons) = render(self, message, options, ROOM);
+        let photo = message.picture().filter(|_| !options.plain && visible_len(&text) <= CAPTION);
+        let chat = chat_id(self, options);
         let (method, mut body) = match photo {
             Some(_) => ("sendPhoto", json!({"chat_id": chat, "caption": text})),
             None => {
@@ -152,7 +152,7 @@ impl Dialect for Telegram {
                 ("sendMessage", body)
             }
         };
-        if !manner.plain {
+        if !options.plain {
             body["parse_mode"] = "HTML".into();
         }
         if let Some(buttons) = buttons {
@@ -162,45 +162,46 @@ impl Dialect for Telegram {
             body["message_thread_id"] = thread.into();
         }
         let picture = photo.map(|png| ("photo", png.clone()));
-        Ok(Call { picture, ..Call::new(address(self, method, secrets)?, body) })
+        Ok(Call { picture, ..Call::new(method_url(self, method, secrets)?, body) })
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-        let message = &answer["result"];
+        let response: Value = serde_json::from_slice(&reply.body).ok()?;
+        let message = &response["result"];
         let id = message["message_id"].as_i64()?;
         Some(match message["photo"].is_array() {
-            true => format!("{BELOW_PICTURE}{id}"),
+            true => format!("{CAPTION_ID_PREFIX}{id}"),
             false => id.to_string(),
         })
     }
 
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let (method, field, id, room) = match named.strip_prefix(BELOW_PICTURE) {
+        let (method, field, id, room) = match message_id.strip_prefix(CAPTION_ID_PREFIX) {
             Some(id) => ("editMessageCaption", "caption", id, Room { all: CAPTION, ..ROOM }),
-            None => ("editMessageText", "text", named, ROOM),
+            None => ("editMessageText", "text", message_id, ROOM),
         };
-        let id: i64 = id.parse().map_err(|_| format!("`{named}` is not a Telegram message"))?;
-        let (text, buttons) = write(self, message, manner, room);
-        let mut body = json!({"chat_id": place(self, manner), "message_id": id});
+        let id: i64 =
+            id.parse().map_err(|_| format!("`{message_id}` is not a Telegram message"))?;
+        let (text, buttons) = render(self, message, options, room);
+        let mut body = json!({"chat_id": chat_id(self, options), "message_id": id});
         body[field] = text.into();
         if field == "text" {
             body["link_preview_options"] = json!({"is_disabled": true});
         }
-        if !manner.plain {
+        if !options.plain {
             body["parse_mode"] = "HTML".into();
         }
-        // Without any, those that were there would go: that is what is wanted.
+        // Without `reply_markup` Telegram removes the existing buttons, which is what we want.
         if let Some(buttons) = buttons {
             body["reply_markup"] = buttons;
         }
-        Ok(Call::new(address(self, method, secrets)?, body))
+        Ok(Call::new(method_url(self, method, secrets)?, body))
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {

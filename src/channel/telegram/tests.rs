@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of the documentation of Telegram's Bot API.
+//! Tests against a fake written from the documentation of Telegram's Bot API.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -8,10 +8,10 @@ use crate::{
         messages::{alert, hostile, linked, long, message, pictured},
         services::{
             StandIn,
-            telegram::{self, CHAT, OLD_CHAT, TOKEN, WORDS_ALONE},
+            telegram::{self, CHAT, OLD_CHAT, TEXT_ONLY_CHAT, TOKEN},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -19,7 +19,7 @@ fn channel(bot: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "telegram", "token_secret": "token", "chat": CHAT.to_string(),
         "url": bot.url("")});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, bot.addr, &[("token", TOKEN)])
+    open_channel(spec, bot.addr, &[("token", TOKEN)])
 }
 
 #[tokio::test]
@@ -40,7 +40,7 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
 }
 
 #[tokio::test]
-async fn what_alerts_say_is_no_markup_and_mentions_nobody() {
+async fn alert_texts_are_escaped_and_mention_nobody() {
     let bot = telegram::start().await;
     let open = channel(&bot, json!({"mention": ["ann_lee"], "thread": 7}));
     assert_eq!(open.send(&hostile()).await.class, Class::Delivered);
@@ -54,11 +54,11 @@ async fn what_alerts_say_is_no_markup_and_mentions_nobody() {
 #[tokio::test]
 async fn a_group_that_moved_is_found_and_the_receipt_of_a_lost_one_says_why() {
     let bot = telegram::start().await;
-    let told = message(vec![alert("X", "")]);
-    let moved = channel(&bot, json!({"chat": OLD_CHAT.to_string()})).send(&told).await;
+    let notification = message(vec![alert("X", "")]);
+    let moved = channel(&bot, json!({"chat": OLD_CHAT.to_string()})).send(&notification).await;
     assert_eq!((moved.class, bot.shown().len(), bot.n_calls()), (Class::Delivered, 1, 2));
     assert!(moved.reason.contains(&format!("set {CHAT} as the chat")), "{moved:?}");
-    let lost = channel(&bot, json!({"chat": "@nowhere"})).send(&told).await;
+    let lost = channel(&bot, json!({"chat": "@nowhere"})).send(&notification).await;
     assert_eq!(lost.class, Class::Rejected);
     assert!(lost.reason.contains("chat not found") && !lost.reason.contains(TOKEN), "{lost:?}");
 }
@@ -73,11 +73,11 @@ async fn links_are_buttons_below_one_alert_and_stand_beside_each_of_several() {
     }
     let shown = bot.shown();
     let row = |shown: &Value| shown["reply_markup"]["inline_keyboard"][0].clone();
-    let wanted = json!([
+    let expected = json!([
         {"text": "Acknowledge", "url": "https://wk.example/ack?t=AAAA"},
         {"text": "Details", "url": "https://wk.example/alerts/00000000000000f1"},
     ]);
-    assert_eq!(row(&shown[0]), wanted);
+    assert_eq!(row(&shown[0]), expected);
     // Telegram refuses a button to a host without a dot.
     let graph = "<a href=\"http://node/graph?g0.expr=up%28%29&amp;x=1\">Graph</a>";
     assert!(shown[0]["text"].as_str().unwrap().ends_with(graph), "{}", shown[0]);
@@ -88,14 +88,14 @@ async fn links_are_buttons_below_one_alert_and_stand_beside_each_of_several() {
 }
 
 #[tokio::test]
-async fn a_picture_carries_the_message_unless_that_is_long_or_the_chat_takes_none() {
+async fn a_message_is_a_caption_unless_it_is_long_or_the_chat_forbids_pictures() {
     let bot = telegram::start().await;
     let open = channel(&bot, json!({"thread": 7}));
     let full = message(vec![pictured(linked(alert("DiskFull", "critical")))]);
     let mut endless = long(1);
-    endless.data.alerts[0].ours.picture = full.picture().cloned();
-    for told in [&full, &endless] {
-        assert_eq!(open.send(told).await.class, Class::Delivered);
+    endless.data.alerts[0].extras.picture = full.picture().cloned();
+    for notification in [&full, &endless] {
+        assert_eq!(open.send(notification).await.class, Class::Delivered);
     }
     let shown = bot.shown();
     assert!(shown[0]["caption"].as_str().unwrap().contains("DiskFull is wrong"), "{}", shown[0]);
@@ -103,25 +103,25 @@ async fn a_picture_carries_the_message_unless_that_is_long_or_the_chat_takes_non
     assert_eq!(shown[0]["reply_markup"]["inline_keyboard"][0][0]["text"], "Acknowledge");
     assert!(shown[1]["text"].as_str().unwrap().encode_utf16().count() > 1_024);
     assert_eq!(bot.n_calls(), 2);
-    let words = channel(&bot, json!({"chat": WORDS_ALONE.to_string()}));
+    let words = channel(&bot, json!({"chat": TEXT_ONLY_CHAT.to_string()}));
     assert_eq!(words.send(&full).await.class, Class::Delivered);
     assert!(bot.shown()[2]["text"].is_string());
     assert_eq!(bot.n_calls(), 4, "once with and once without");
 }
 
 #[tokio::test]
-async fn what_was_sent_is_changed_in_its_place_also_below_a_picture() {
+async fn messages_and_captions_are_edited_in_place() {
     let bot = telegram::start().await;
     let open = channel(&bot, json!({}));
     let first = message(vec![linked(alert("DiskFull", "critical"))]);
     let full = message(vec![pictured(linked(alert("DiskFull", "critical")))]);
     for (sent, field) in [(first, "text"), (full, "caption")] {
-        let named = open.send(&sent).await.message;
-        let mut taken = sent.without_picture();
-        taken.data.alerts[0].ours.acknowledge_url = None;
-        taken.data.alerts[0].ours.acknowledged_by = Some("Ann Li".to_owned());
-        taken.data.changes = named;
-        assert_eq!(open.send(&taken).await.class, Class::Delivered);
+        let message_id = open.send(&sent).await.message;
+        let mut acknowledged = sent.without_picture();
+        acknowledged.data.alerts[0].extras.acknowledge_url = None;
+        acknowledged.data.alerts[0].extras.acknowledged_by = Some("Ann Li".to_owned());
+        acknowledged.data.changes = message_id;
+        assert_eq!(open.send(&acknowledged).await.class, Class::Delivered);
         let shown = bot.shown().pop().unwrap();
         assert!(shown[field].as_str().unwrap().contains("Ann Li is handling it"), "{shown}");
         assert_eq!(shown["reply_markup"]["inline_keyboard"][0][0]["text"], "Details");

@@ -1,4 +1,4 @@
-//! What Tencent Cloud's text messages and calls share: signed requests, and what their answers mean.
+//! Shared by Tencent Cloud's SMS and voice channels: signing requests and classifying responses.
 
 mod response;
 mod sign;
@@ -10,13 +10,13 @@ use serde_json::Value;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
-/// A part of Tencent Cloud.
+/// A product of Tencent Cloud, and the version of its API.
 pub(super) struct Service {
     pub(super) name: &'static str,
     pub(super) version: &'static str,
 }
 
-/// An API key, and where it is shown.
+/// An API key, and the API's URL and region.
 pub(super) struct Key<'a> {
     pub(super) url: &'a str,
     pub(super) region: &'a str,
@@ -25,11 +25,16 @@ pub(super) struct Key<'a> {
 }
 
 impl Key<'_> {
-    /// A call of a service. The error is for people.
-    pub(super) fn call(&self, of: &Service, action: &str, body: Value) -> Result<Call, String> {
+    /// A signed request. The error is for people.
+    pub(super) fn call(
+        &self,
+        service: &Service,
+        action: &str,
+        body: Value,
+    ) -> Result<Call, String> {
         let url = read_url(self.url).map_err(|error| error.to_string())?;
         let request = sign::Request {
-            service: of.name,
+            service: service.name,
             action,
             content_type: "application/json",
             body: &body.to_string(),
@@ -38,7 +43,7 @@ impl Key<'_> {
         let authorization = request.signed(&url, self.id, self.secret)?;
         let headers = vec![
             ("x-tc-action", action.to_owned()),
-            ("x-tc-version", of.version.to_owned()),
+            ("x-tc-version", service.version.to_owned()),
             ("x-tc-region", self.region.to_owned()),
             ("x-tc-timestamp", request.seconds().to_string()),
             ("authorization", authorization),

@@ -1,4 +1,4 @@
-//! What an answer means: Tencent says it for the call as a whole, or for the number. HTTP says 200 to both.
+//! Classifies Tencent Cloud's responses. An error applies to the request or to one number, always under HTTP 200.
 
 use super::super::dialect::SendResult;
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Their limits are by half a minute, the hour and the day.
+/// Tencent has limits per half minute, hour and day.
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 3_600_000;
 
@@ -24,7 +24,7 @@ struct Response {
     error: Option<Status>,
     #[serde(default)]
     send_status_set: Vec<Status>,
-    /// Of a call that has begun.
+    /// Set for a started voice call.
     send_status: Option<Value>,
 }
 
@@ -36,51 +36,51 @@ struct Status {
     message: String,
 }
 
-/// `taken` says what a good one means; `None` when it is not an answer of Tencent's.
-pub(crate) fn classify(body: &[u8], taken: &str) -> Option<SendResult> {
+/// `success_reason` is the text for a success. `None` if the response is not from Tencent.
+pub(crate) fn classify(body: &[u8], success_reason: &str) -> Option<SendResult> {
     let Envelope { response } = serde_json::from_slice(body).ok()?;
     if response.error.is_none() && response.send_status.is_some() {
-        return Some(SendResult::taken(Class::Accepted, taken));
+        return Some(SendResult::accepted(Class::Accepted, success_reason));
     }
     let Status { code, message } =
         response.error.or_else(|| response.send_status_set.into_iter().next())?;
-    let said = format!("Tencent Cloud {code}: {message}");
-    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
-    let (group, detail) = code.split_once('.').unwrap_or((code.as_str(), ""));
-    Some(match (group, detail) {
-        ("Ok", _) => SendResult::taken(Class::Accepted, taken),
-        ("LimitExceeded", detail) if detail.contains("Daily") || detail.contains("Hour") => {
-            SendResult::limited(HOUR_MS, said)
+    let detail = format!("Tencent Cloud {code}: {message}");
+    let refused = |cause| SendResult::failed(Class::Rejected, cause, detail.as_str());
+    let (group, sub_code) = code.split_once('.').unwrap_or((code.as_str(), ""));
+    Some(match (group, sub_code) {
+        ("Ok", _) => SendResult::accepted(Class::Accepted, success_reason),
+        ("LimitExceeded", sub_code) if sub_code.contains("Daily") || sub_code.contains("Hour") => {
+            SendResult::limited(HOUR_MS, detail)
         }
-        ("LimitExceeded" | "RequestLimitExceeded", _) => SendResult::limited(MINUTE_MS, said),
-        ("InternalError", _) => SendResult::ended(Class::Retry, Cause::Busy, said),
+        ("LimitExceeded" | "RequestLimitExceeded", _) => SendResult::limited(MINUTE_MS, detail),
+        ("InternalError", _) => SendResult::failed(Class::Retry, Cause::Busy, detail),
         ("InvalidParameterValue", "TemplateParameterLengthLimit" | "ContentLengthLimit") => {
-            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
+            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, detail))
         }
         ("FailedOperation", "ContainSensitiveWord")
         | ("InvalidParameterValue", "ProhibitedUseUrlInTemplateParameter") => {
-            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, detail))
         }
         ("FailedOperation", "PhoneNumberInBlacklist") => refused(Cause::Recipient),
-        ("FailedOperation", detail) if detail.contains("Balance") => refused(Cause::Account),
-        ("FailedOperation", detail)
-            if detail.contains("Template") || detail.contains("Signature") =>
+        ("FailedOperation", sub_code) if sub_code.contains("Balance") => refused(Cause::Account),
+        ("FailedOperation", sub_code)
+            if sub_code.contains("Template") || sub_code.contains("Signature") =>
         {
             refused(Cause::Template)
         }
-        ("InvalidParameterValue", detail)
-            if detail.contains("PhoneNumber") || detail.contains("CalledNumber") =>
+        ("InvalidParameterValue", sub_code)
+            if sub_code.contains("PhoneNumber") || sub_code.contains("CalledNumber") =>
         {
             refused(Cause::Recipient)
         }
-        ("InvalidParameterValue", detail) if detail.contains("Template") => {
+        ("InvalidParameterValue", sub_code) if sub_code.contains("Template") => {
             refused(Cause::Template)
         }
         ("AuthFailure", "SignatureExpire") => refused(Cause::Clock),
         ("AuthFailure", _) => refused(Cause::Credentials),
-        ("UnauthorizedOperation", detail) if detail.contains("Ip") => refused(Cause::Sender),
+        ("UnauthorizedOperation", sub_code) if sub_code.contains("Ip") => refused(Cause::Sender),
         ("UnauthorizedOperation", _) => refused(Cause::Permission),
-        _ => SendResult::unrecognized(said),
+        _ => SendResult::unrecognized(detail),
     })
 }
 

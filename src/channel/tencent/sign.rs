@@ -6,8 +6,7 @@ use reqwest::Url;
 use sha2::{Digest as _, Sha256};
 use watchkeep_model::UnixMs;
 
-/// What is signed.
-const NAMES: &str = "content-type;host;x-tc-action";
+const SIGNED_HEADERS: &str = "content-type;host;x-tc-action";
 
 /// A `POST` to the root of a service.
 pub(super) struct Request<'a> {
@@ -15,7 +14,7 @@ pub(super) struct Request<'a> {
     pub(super) action: &'a str,
     pub(super) content_type: &'a str,
     pub(super) body: &'a str,
-    /// Within five minutes of theirs.
+    /// Must be within five minutes of Tencent's clock.
     pub(super) at: UnixMs,
 }
 
@@ -33,7 +32,7 @@ impl Request<'_> {
         let action = self.action.to_ascii_lowercase();
         let body = HEXLOWER.encode(&Sha256::digest(self.body.as_bytes()));
         let canonical = format!(
-            "POST\n/\n\ncontent-type:{content_type}\nhost:{host}\nx-tc-action:{action}\n\n{NAMES}\n{body}"
+            "POST\n/\n\ncontent-type:{content_type}\nhost:{host}\nx-tc-action:{action}\n\n{SIGNED_HEADERS}\n{body}"
         );
         let canonical = HEXLOWER.encode(&Sha256::digest(canonical.as_bytes()));
         let at = self.at.to_string();
@@ -45,7 +44,7 @@ impl Request<'_> {
             .fold(format!("TC3{secret}").into_bytes(), |key, part| mac(&key, part));
         let signature = HEXLOWER.encode(&mac(&key, &to_sign));
         Ok(format!(
-            "TC3-HMAC-SHA256 Credential={key_id}/{scope}, SignedHeaders={NAMES}, Signature={signature}"
+            "TC3-HMAC-SHA256 Credential={key_id}/{scope}, SignedHeaders={SIGNED_HEADERS}, Signature={signature}"
         ))
     }
 }

@@ -1,6 +1,6 @@
-//! Text messages by Tencent Cloud (腾讯云短信): a template with short variables, to one number each time, so that
-//! each has its own answer. A good one means that the message is on its way to the operator; whether it has
-//! arrived is asked for a few seconds.
+//! SMS through Tencent Cloud (腾讯云短信): a template with short variables, sent to one number per request so that each
+//! has its own result. Success means that the message is on its way to the carrier; we then poll for the delivery
+//! report for a few seconds.
 
 mod arrived;
 
@@ -8,7 +8,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::whole,
+    phone::with_country_code,
     template::{ALERTS_AT_ONCE, variable},
     tencent::{self, Key, Service},
 };
@@ -18,11 +18,11 @@ use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::TencentSms};
 
-/// A telephone is called upon twice a minute; what had to wait is counted in the next message.
+/// Per phone. Alerts that had to wait are counted in the next message.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
 
-/// What is known until then.
+/// The reason in the receipt until there is a delivery report.
 const ON_ITS_WAY: &str = "on its way to the operator";
 
 const SMS: Service = Service { name: "sms", version: "2021-01-11" };
@@ -52,16 +52,17 @@ impl Dialect for TencentSms {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
 
-        let params = self.params.iter().map(|word| variable(*word, message, self.language, manner));
+        let params =
+            self.params.iter().map(|word| variable(*word, message, self.language, options));
         let body = json!({
-            "PhoneNumberSet": [whole(&message.data.to)],
+            "PhoneNumberSet": [with_country_code(&message.data.to)],
             "SmsSdkAppId": self.app_id,
             "SignName": self.sign_name,
             "TemplateId": self.template,
@@ -75,8 +76,8 @@ impl Dialect for TencentSms {
         tencent::classify(&reply.body, ON_ITS_WAY)
     }
 
-    fn ask_status(&self, message: &Message, _: &Reply, secrets: &OpenSecrets) -> Option<Call> {
-        let body = arrived::question(&self.app_id, &message.data.to, UnixMs(now_unix_ms()));
+    fn status_request(&self, message: &Message, _: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+        let body = arrived::query(&self.app_id, &message.data.to, UnixMs(now_unix_ms()));
         key(self, secrets).call(&SMS, arrived::ACTION, body).ok()
     }
 
@@ -84,7 +85,7 @@ impl Dialect for TencentSms {
         arrived::read(queued, reply)
     }
 
-    fn number(&self, queued: &Reply) -> Option<String> {
+    fn tracking_id(&self, queued: &Reply) -> Option<String> {
         Some(format!("SerialNo {}", arrived::id(queued)?))
     }
 }

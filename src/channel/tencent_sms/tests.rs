@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Tencent Cloud's documentation.
+//! Tests against a fake written from Tencent Cloud's documentation.
 
 use crate::{
     OpenChannel,
@@ -12,7 +12,7 @@ use crate::{
             tencent::{self, APP, GONE, KEY, MESSAGE, SECRET, SIGN_NAME, TEMPLATE},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
         "key_secret": "key", "app_id": APP, "sign_name": SIGN_NAME, "template": TEMPLATE,
         "to": ["13800000000"], "params": ["name", "instance", "time"]});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("key", secret)])
+    open_channel(spec, service.addr, &[("key", secret)])
 }
 
 fn to(to: &str) -> Message {
@@ -31,19 +31,19 @@ fn to(to: &str) -> Message {
 }
 
 #[tokio::test]
-async fn what_is_too_long_for_an_account_is_said_in_fewer_characters() {
+async fn variables_are_shortened_until_the_account_accepts_them() {
     let service = tencent::start().await;
     let outcome = channel(&service, SECRET, json!({})).send(&to("13800000000")).await;
     assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
     let shown = &service.shown()[0];
     assert_eq!(shown["PhoneNumberSet"], json!(["+8613800000000"]));
     assert_eq!(shown["TemplateParamSet"], json!(["DiskFu", "db-1", "06:13"]));
-    // Three times to say it, and once to ask what became of it.
+    // Three attempts to send, and one status poll.
     assert_eq!(service.n_calls(), 4);
 }
 
 #[tokio::test]
-async fn a_receipt_ends_with_what_the_operator_said_and_the_messages_number() {
+async fn a_receipt_has_the_carriers_report_and_the_tracking_id() {
     let service = tencent::start().await;
     let short = json!({"params": ["name"]});
     let open = channel(&service, SECRET, short);
@@ -51,8 +51,8 @@ async fn a_receipt_ends_with_what_the_operator_said_and_the_messages_number() {
     assert_eq!(delivered.reason, format!("delivered: DELIVRD (SerialNo {MESSAGE})"));
     let gone = open.send(&to(GONE)).await;
     assert_eq!((gone.class, gone.cause), (Class::Retry, Some(Cause::Recipient)));
-    assert_eq!(gone.said, format!("Tencent Cloud UNDELIV, SerialNo {MESSAGE}"));
-    assert!(gone.reason.contains(&gone.said), "{gone:?}");
+    assert_eq!(gone.detail, format!("Tencent Cloud UNDELIV, SerialNo {MESSAGE}"));
+    assert!(gone.reason.contains(&gone.detail), "{gone:?}");
 }
 
 #[tokio::test]

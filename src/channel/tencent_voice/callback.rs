@@ -1,28 +1,33 @@
-//! What Tencent Cloud says of a call, to an address that its customer has there: whether somebody has answered. It
-//! signs nothing, so the address holds the secret.
+//! Tencent Cloud's callback that reports whether a call was answered. It is not signed, so the URL holds the secret.
 
-use crate::callback::{Call, CallbackError, CallbackEvent, CallbackResponse, is_same, text};
+use crate::callback::{
+    CallbackError, CallbackEvent, CallbackRequest, CallbackResponse, constant_time_eq, text,
+};
 use serde_json::json;
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
-    let query = call.query()?;
-    let shown = query.iter().find(|(field, _)| field == "key").map_or("", |(_, key)| key.as_str());
-    if !is_same(shown, secret) {
-        return Err(CallbackError::Forged);
+pub(crate) fn parse_callback(
+    secret: &str,
+    request: &CallbackRequest<'_>,
+) -> Result<CallbackEvent, CallbackError> {
+    let query = request.query()?;
+    let given = query.iter().find(|(field, _)| field == "key").map_or("", |(_, key)| key.as_str());
+    if !constant_time_eq(given, secret) {
+        return Err(CallbackError::BadSignature);
     }
-    let said = call.json()?;
-    let told = &said["voiceprompt_callback"];
-    // It is written as a text, or as a number.
-    let (id, result) = (text(&told["callid"]), told["result"].to_string());
+    let payload = request.json()?;
+    let report = &payload["voiceprompt_callback"];
+    // The result may be a string or a number.
+    let (id, result) = (text(&report["callid"]), report["result"].to_string());
     let result = result.trim_matches('"');
-    let answer = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
-    let why = match result {
+    let response = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
+    let reason = match result {
         "1" => "not answered",
         "2" => "the call failed",
-        _ => return Ok(CallbackEvent::Asked(answer)),
+        _ => return Ok(CallbackEvent::RespondOnly(response)),
     };
-    let (number, why) = (super::number(&id), format!("Tencent Cloud {result}: {why}"));
-    Ok(CallbackEvent::Lost { number, why, answer })
+    let (tracking_id, reason) =
+        (super::tracking_id(&id), format!("Tencent Cloud {result}: {reason}"));
+    Ok(CallbackEvent::Undelivered { tracking_id, reason, response })
 }
 
 #[cfg(test)]
@@ -31,22 +36,29 @@ mod tests {
     use reqwest::header::HeaderMap;
     use watchkeep_model::UnixMs;
 
-    fn heard(key: &str, result: &str) -> Result<CallbackEvent, CallbackError> {
+    fn parse(key: &str, result: &str) -> Result<CallbackEvent, CallbackError> {
         let url = format!("https://wk.example/callback/phone?key={key}");
-        let told = json!({"result": result, "callid": "c", "mobile": "13800000000"});
-        let body = json!({"voiceprompt_callback": told}).to_string();
+        let report = json!({"result": result, "callid": "c", "mobile": "13800000000"});
+        let body = json!({"voiceprompt_callback": report}).to_string();
         let (headers, now) = (HeaderMap::new(), UnixMs(0));
-        hear("k", &Call { url: &url, headers: &headers, body: body.as_bytes(), now })
+        parse_callback(
+            "k",
+            &CallbackRequest { url: &url, headers: &headers, body: body.as_bytes(), now },
+        )
     }
 
     #[test]
-    fn a_call_that_nobody_has_answered_is_named() {
-        let answer = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
-        assert_eq!(heard("k", "0"), Ok(CallbackEvent::Asked(answer.clone())));
-        let (number, why) = ("CallId c".to_owned(), "Tencent Cloud 1: not answered".to_owned());
-        assert_eq!(heard("k", "1"), Ok(CallbackEvent::Lost { number, why, answer }));
+    fn an_unanswered_call_is_reported_as_undelivered() {
+        let response = CallbackResponse::json(&json!({"result": 0, "errmsg": "OK"}));
+        assert_eq!(parse("k", "0"), Ok(CallbackEvent::RespondOnly(response.clone())));
+        let (tracking_id, reason) =
+            ("CallId c".to_owned(), "Tencent Cloud 1: not answered".to_owned());
+        assert_eq!(
+            parse("k", "1"),
+            Ok(CallbackEvent::Undelivered { tracking_id, reason, response })
+        );
         for stranger in ["", "other"] {
-            assert_eq!(heard(stranger, "1"), Err(CallbackError::Forged));
+            assert_eq!(parse(stranger, "1"), Err(CallbackError::BadSignature));
         }
     }
 }

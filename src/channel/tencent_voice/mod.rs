@@ -1,15 +1,15 @@
-//! Calls by Tencent Cloud (腾讯云语音消息): an approved text is read out twice, with short variables. Whether somebody
-//! has answered is told to an address that its customers have there, so a call that has begun counts as on its way.
+//! Calls through Tencent Cloud (腾讯云语音消息): an approved text with short variables is read out twice. Only a
+//! callback reports whether the call was answered, so a started call counts as accepted.
 
 mod callback;
 
-pub(super) use callback::hear;
+pub(super) use callback::parse_callback;
 
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{over, whole},
+    phone::{reason_to_skip, with_country_code},
     template::variable,
     tencent::{self, Key, Service},
 };
@@ -19,8 +19,8 @@ use watchkeep_model::spec::channel::TencentVoice;
 
 const VOICE: Service = Service { name: "vms", version: "2020-09-02" };
 
-/// How receipts name a call: Tencent says later by this whether somebody has answered.
-fn number(id: &str) -> String {
+/// The ID of a call in its receipt. The callback finds the receipt by it.
+fn tracking_id(id: &str) -> String {
     format!("CallId {id}")
 }
 
@@ -38,22 +38,23 @@ impl Dialect for TencentVoice {
     }
 
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
-        over(message, self.send_resolved)
+        reason_to_skip(message, self.send_resolved)
     }
 
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
 
-        let params = self.params.iter().map(|word| variable(*word, message, self.language, manner));
+        let params =
+            self.params.iter().map(|word| variable(*word, message, self.language, options));
         let body = json!({
-            "CalledNumber": whole(&message.data.to),
+            "CalledNumber": with_country_code(&message.data.to),
             "VoiceSdkAppid": self.app_id,
             "TemplateId": self.template,
             "TemplateParamSet": params.collect::<Vec<_>>(),
@@ -69,9 +70,9 @@ impl Dialect for TencentVoice {
         tencent::classify(&reply.body, "the telephone rings")
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&taken.body).ok()?;
-        Some(number(answer["Response"]["SendStatus"]["CallId"].as_str()?))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        let response: Value = serde_json::from_slice(&accepted.body).ok()?;
+        Some(tracking_id(response["Response"]["SendStatus"]["CallId"].as_str()?))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Tencent Cloud's documentation.
+//! Tests against a fake written from Tencent Cloud's documentation.
 
 use crate::{
     cause::Cause,
@@ -10,19 +10,19 @@ use crate::{
             tencent_voice::{self, APP, TEMPLATE},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 #[tokio::test]
-async fn somebody_is_called_with_what_the_template_asks_for() {
+async fn a_call_fills_the_variables_of_its_template() {
     let service = tencent_voice::start().await;
     let mut spec = json!({"type": "tencent-voice", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "app_id": APP, "template": TEMPLATE, "params": ["name", "count"],
         "to": ["13800000000"]});
     let mut message = message(vec![alert("DiskFullSoon", "critical"), alert("Slow", "warning")]);
     message.data.to = "13800000000".to_owned();
-    let open = ready(spec.clone(), service.addr, &[("key", SECRET)]);
+    let open = open_channel(spec.clone(), service.addr, &[("key", SECRET)]);
     let outcome = open.send(&message).await;
     assert_eq!(outcome.class, Class::Accepted, "{outcome:?}");
     assert_eq!(outcome.reason, "the telephone rings (CallId c)");
@@ -35,7 +35,8 @@ async fn somebody_is_called_with_what_the_template_asks_for() {
         ("key_id", KEY, "another-secret", Cause::Credentials),
     ] {
         let before = std::mem::replace(&mut spec[field], value.into());
-        let outcome = ready(spec.clone(), service.addr, &[("key", secret)]).send(&message).await;
+        let outcome =
+            open_channel(spec.clone(), service.addr, &[("key", secret)]).send(&message).await;
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{outcome:?}");
         assert!(!outcome.reason.contains("another-secret"));
         spec[field] = before;

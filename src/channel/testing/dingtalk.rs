@@ -1,7 +1,6 @@
-//! A DingTalk robot that refuses what the real one refuses, by its documentation: it checks the
-//! signature and its time, the keyword and the size, shows a repeated `msgUuid` once, and hears
-//! nobody for ten minutes who sends more than twenty messages a minute. It shares no code with the
-//! channel, and none with the crate: `tests/it/alert_storm.rs` has it, too.
+//! A fake DingTalk robot that rejects what the real one is documented to reject. It checks the signature and its
+//! time, the keyword and the size, shows a repeated `msgUuid` once, and blocks for ten minutes after more than twenty
+//! messages a minute. It shares no code with the rest of the crate; `tests/it/alert_storm.rs` uses it too.
 
 use axum::{
     Json, Router,
@@ -24,24 +23,24 @@ const PENALTY: Duration = Duration::from_secs(600);
 pub const TOKEN: &str = "robot-token-0123456789";
 pub const SECRET: &str = "SEC-of-the-robot";
 
-/// What it asks of each message.
+/// What the robot requires of each message.
 #[derive(Clone, Default)]
-pub struct Asks {
+pub struct Requirements {
     pub keyword: Option<String>,
-    /// What no message may have in it.
+    /// A text that no message may contain.
     pub forbids: Option<String>,
 }
 
 #[derive(Default)]
 struct Group {
-    asks: Asks,
+    requirements: Requirements,
     calls: Vec<Instant>,
-    deaf_until: Option<Instant>,
+    blocked_until: Option<Instant>,
     known: BTreeSet<String>,
     shown: Vec<Value>,
 }
 
-/// The robot, and the group that it speaks in.
+/// The robot, and the group that it posts to.
 pub struct Robot {
     pub addr: SocketAddr,
     group: Arc<Mutex<Group>>,
@@ -49,14 +48,14 @@ pub struct Robot {
 }
 
 impl Robot {
-    pub async fn start(asks: Asks) -> Self {
-        Self::start_at(Ipv4Addr::LOCALHOST.into(), asks).await
+    pub async fn start(requirements: Requirements) -> Self {
+        Self::start_at(Ipv4Addr::LOCALHOST.into(), requirements).await
     }
 
-    /// For machines that reach it at `host` alone.
-    pub async fn start_at(host: IpAddr, asks: Asks) -> Self {
+    /// Listens on `host`, for clients that cannot reach localhost.
+    pub async fn start_at(host: IpAddr, requirements: Requirements) -> Self {
         println!("a stand-in for DingTalk's robot runs");
-        let group = Arc::new(Mutex::new(Group { asks, ..Group::default() }));
+        let group = Arc::new(Mutex::new(Group { requirements, ..Group::default() }));
         let listener = tokio::net::TcpListener::bind((host, 0)).await.unwrap();
         let addr = listener.local_addr().unwrap();
         let app = Router::new().route("/robot/send", post(send)).with_state(group.clone());
@@ -68,19 +67,19 @@ impl Robot {
         format!("http://{}/robot/send", self.addr)
     }
 
-    /// What people of the group have read, in order.
+    /// The messages that the group has seen, in order.
     pub fn shown(&self) -> Vec<Value> {
         self.group.lock().unwrap().shown.clone()
     }
 
-    /// Calls, also refused ones.
+    /// Includes rejected requests.
     pub fn n_calls(&self) -> usize {
         self.group.lock().unwrap().calls.len()
     }
 
-    /// Whether it was ever sent more than it hears.
+    /// Whether its rate limit was ever exceeded.
     pub fn was_flooded(&self) -> bool {
-        self.group.lock().unwrap().deaf_until.is_some()
+        self.group.lock().unwrap().blocked_until.is_some()
     }
 }
 
@@ -96,20 +95,20 @@ async fn send(
     body: Bytes,
 ) -> Json<Value> {
     let mut group = group.lock().unwrap();
-    let refuse = |code: i64, why: &str| Json(json!({"errcode": code, "errmsg": why}));
+    let refuse = |code: i64, reason: &str| Json(json!({"errcode": code, "errmsg": reason}));
     if query.get("access_token").map(String::as_str) != Some(TOKEN) {
         return refuse(300_005, "token is not exist");
     }
-    if let Err(why) = signed(&query) {
-        return refuse(310_000, why);
+    if let Err(reason) = signed(&query) {
+        return refuse(310_000, reason);
     }
     let now = Instant::now();
     group.calls.push(now);
-    let lately = group.calls.iter().filter(|call| now.duration_since(**call) < MINUTE).count();
-    if lately > 20 {
-        group.deaf_until = Some(now + PENALTY);
+    let n_recent = group.calls.iter().filter(|call| now.duration_since(**call) < MINUTE).count();
+    if n_recent > 20 {
+        group.blocked_until = Some(now + PENALTY);
     }
-    if group.deaf_until.is_some_and(|until| now < until) {
+    if group.blocked_until.is_some_and(|until| now < until) {
         return Json(json!({"errcode": 130_101, "status": 1111, "wait": 5, "source": "x5",
             "punish": "deny", "errmsg": "send too fast, exceed 20 times per minute"}));
     }
@@ -127,13 +126,13 @@ async fn send(
     if kind == "actionCard" && !has_buttons(&message[kind]) {
         return refuse(40_035, "missing parameter btns");
     }
-    if let Some(keyword) = &group.asks.keyword
+    if let Some(keyword) = &group.requirements.keyword
         && !title.contains(keyword.as_str())
         && !markdown.contains(keyword.as_str())
     {
         return refuse(310_000, "keywords not in content");
     }
-    if let Some(word) = &group.asks.forbids
+    if let Some(word) = &group.requirements.forbids
         && message.to_string().contains(word.as_str())
     {
         return refuse(430_102, "message contains improper text");
@@ -148,21 +147,21 @@ async fn send(
     refuse(0, "ok")
 }
 
-/// Whether each button of a card has a name and leads somewhere. A single one has fields of its own.
+/// Whether each button of a card has a title and a URL. A single button has its own fields.
 fn has_buttons(card: &Value) -> bool {
-    let is_there = |text: &Value| text.as_str().is_some_and(|text| !text.is_empty());
+    let is_set = |text: &Value| text.as_str().is_some_and(|text| !text.is_empty());
     let buttons = card["btns"].as_array().map_or(&[][..], Vec::as_slice);
-    is_there(&card["singleTitle"]) && is_there(&card["singleURL"])
+    is_set(&card["singleTitle"]) && is_set(&card["singleURL"])
         || buttons.len() > 1
-            && buttons.iter().all(|it| is_there(&it["title"]) && is_there(&it["actionURL"]))
+            && buttons.iter().all(|it| is_set(&it["title"]) && is_set(&it["actionURL"]))
 }
 
-/// What people read of a message in Markdown, or of a card.
+/// The text of a Markdown message or a card.
 pub fn text(shown: &Value) -> &str {
     shown[shown["msgtype"].as_str().unwrap()]["text"].as_str().unwrap()
 }
 
-/// Whether the query carries a signature of now.
+/// Checks that the query has a valid, recent signature.
 fn signed(query: &HashMap<String, String>) -> Result<(), &'static str> {
     let timestamp = query.get("timestamp").ok_or("sign not match")?;
     let at: u64 = timestamp.parse().map_err(|_| "invalid timestamp")?;
@@ -173,6 +172,6 @@ fn signed(query: &HashMap<String, String>) -> Result<(), &'static str> {
     }
     let key = hmac::Key::new(hmac::HMAC_SHA256, SECRET.as_bytes());
     let tag = hmac::sign(&key, format!("{timestamp}\n{SECRET}").as_bytes());
-    let wanted = data_encoding::BASE64.encode(tag.as_ref());
-    if query.get("sign") == Some(&wanted) { Ok(()) } else { Err("sign not match") }
+    let expected = data_encoding::BASE64.encode(tag.as_ref());
+    if query.get("sign") == Some(&expected) { Ok(()) } else { Err("sign not match") }
 }

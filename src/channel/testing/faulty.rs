@@ -1,21 +1,21 @@
-//! An HTTP server that answers as it is told, or does not.
+//! An HTTP server with scripted responses and faults.
 
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_base::eventually::PATIENCE;
 
-/// What a [`Faulty`] server does with a request it has read whole.
+/// What a [`Faulty`] server does once it has read a request.
 #[derive(Debug, Clone)]
 pub enum FakeResponse {
     /// These bytes, then it closes.
     Raw(Vec<u8>),
-    /// These bytes, then nothing more.
+    /// These bytes, then it hangs.
     RawThenHang(Vec<u8>),
     /// These bytes, then one now and then, for ever.
     RawThenDrip(Vec<u8>),
     /// Nothing, for ever.
     Hang,
-    /// Closes without a word.
+    /// Closes without a response.
     Reset,
 }
 
@@ -32,7 +32,7 @@ impl FakeResponse {
     }
 }
 
-/// An HTTP server that answers as told: the list in order, its last entry for ever.
+/// Gives its responses in order, and repeats the last one.
 pub struct Faulty {
     pub addr: std::net::SocketAddr,
     seen: watch::Sender<Vec<String>>,
@@ -40,7 +40,7 @@ pub struct Faulty {
 }
 
 impl Faulty {
-    pub async fn start(answers: Vec<FakeResponse>) -> Self {
+    pub async fn start(responses: Vec<FakeResponse>) -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let addr = listener.local_addr().unwrap();
         let seen = watch::Sender::new(Vec::new());
@@ -51,7 +51,7 @@ impl Faulty {
             loop {
                 let (stream, _) = listener.accept().await.unwrap();
                 counted.fetch_add(1, std::sync::atomic::Ordering::SeqCst);
-                open.spawn(serve(stream, answers.clone(), kept.clone()));
+                open.spawn(serve(stream, responses.clone(), kept.clone()));
             }
         });
         Self { addr, seen, connections }
@@ -79,7 +79,7 @@ impl Faulty {
 
 async fn serve(
     mut stream: tokio::net::TcpStream,
-    answers: Vec<FakeResponse>,
+    responses: Vec<FakeResponse>,
     seen: watch::Sender<Vec<String>>,
 ) {
     use tokio::io::AsyncWriteExt as _;
@@ -89,7 +89,7 @@ async fn serve(
         n = requests.len();
         requests.push(request);
     });
-    match &answers[n.min(answers.len() - 1)] {
+    match &responses[n.min(responses.len() - 1)] {
         FakeResponse::Raw(bytes) => {
             let _ = stream.write_all(bytes).await;
             let _ = stream.shutdown().await;

@@ -1,4 +1,4 @@
-//! Messages about alerts of all sorts.
+//! Sample alerts and messages.
 
 use crate::{
     alert::Status,
@@ -23,21 +23,21 @@ pub fn alert(name: &str, severity: &str) -> AlertView {
         generator_url: "http://node/graph?g0.expr=up()&x=1".into(),
         truncated: false,
         flags: Vec::new(),
-        ours: Default::default(),
+        extras: Default::default(),
     }
 }
 
-/// The same where the portal can be reached, and nobody has it.
+/// Adds the portal links of an unacknowledged alert.
 pub fn linked(alert: AlertView) -> AlertView {
-    let ours = AlertExtras {
+    let extras = AlertExtras {
         page_url: Some("https://wk.example/alerts/00000000000000f1".to_owned()),
         acknowledge_url: Some("https://wk.example/ack?t=AAAA".to_owned()),
         ..AlertExtras::default()
     };
-    AlertView { ours, ..alert }
+    AlertView { extras, ..alert }
 }
 
-/// What a program has to say, with a link.
+/// A pushed message with a link.
 pub fn pushed(title: &str, text: &str) -> AlertView {
     let mut message = alert(title, "info");
     message.labels.remove("instance");
@@ -48,11 +48,11 @@ pub fn pushed(title: &str, text: &str) -> AlertView {
     ]
     .into();
     message.generator_url = "https://backup.example/42".to_owned();
-    message.ours.is_message = true;
+    message.extras.is_message = true;
     message
 }
 
-/// As it goes to `ops`.
+/// A notification to the receiver `ops`.
 pub fn message(alerts: Vec<AlertView>) -> Message {
     let status = alerts.iter().map(|alert| alert.status).min().unwrap_or(Status::Firing);
     let data = Notification {
@@ -81,7 +81,7 @@ pub fn message(alerts: Vec<AlertView>) -> Message {
     Message { kind: "alert.firing", timestamp: UnixMs(1), data }
 }
 
-/// So many alerts, with the longest texts that anybody writes, in three scripts, and all their links.
+/// `n` alerts with very long texts in three scripts, and all their links.
 pub fn long(n: usize) -> Message {
     let one = |n: usize| {
         let mut alert = alert(&format!("告警{n:03}_\"{}", "磁盘😀\\<&".repeat(40)), "critical");
@@ -94,11 +94,11 @@ pub fn long(n: usize) -> Message {
     message((0..n).map(one).collect())
 }
 
-/// What would mention people, be a link, a tag or another line, were it not kept text.
+/// Mentions, links, tags and line breaks, for checking that they are escaped.
 pub const HOSTILE: &str = "<@all> <!channel> @everyone <at id=all></at> <at user_id=\"all\">x</at> [a](http://evil.example) \
      <b>b</b> <font color=\"info\">f</font> {{ x }} \r\n# head\u{1b}[31m";
 
-/// One alert that says [`HOSTILE`] wherever it can.
+/// An alert with [`HOSTILE`] in every field that can hold it.
 pub fn hostile() -> Message {
     let mut alert = alert(HOSTILE, "critical");
     alert.labels.insert("instance".into(), HOSTILE.into());
@@ -107,7 +107,7 @@ pub fn hostile() -> Message {
     message(vec![alert])
 }
 
-/// Text with a visible letter and whatever markup is made of.
+/// Text that starts with a letter and is full of markup characters.
 pub fn any_text() -> impl Strategy<Value = String> {
     let parts = vec![
         "a", "告警", "😀", "\"", "\\", "*", "_", "<", ">", "@", "&", "[", "]", "(", ")", " ", "\n",
@@ -116,12 +116,12 @@ pub fn any_text() -> impl Strategy<Value = String> {
         .prop_map(|parts| format!("x{}", parts.concat()))
 }
 
-/// With a picture of what it watches.
+/// Adds a graph.
 pub fn pictured(mut alert: AlertView) -> AlertView {
     let points = (0..60).map(|n| (f64::from(n) * 60.0, f64::from(n % 7))).collect();
     let series = vec![Series { points, ..Series::default() }];
     let chart = Chart { series, to_s: 3_600.0, joined_s: 90.0, ..Chart::default() };
     let zone = Zone { ahead_min: 0 };
-    alert.ours.picture = Some(draw(&chart, zone).unwrap().into());
+    alert.extras.picture = Some(draw(&chart, zone).unwrap().into());
     alert
 }

@@ -1,13 +1,12 @@
-//! What people read and hear, compared with `tests/golden/messages`. `BLESS=1` writes the files anew; read the
-//! difference.
+//! Compares rendered messages with `tests/golden/messages`. `BLESS=1` rewrites the files; review the diff.
 
-use super::ready;
+use super::open_channel;
 use crate::{
     alert::Status,
     mail::content,
     message::{AlertView, Escalation, Message},
     testing::{
-        dingtalk::{self, Asks, Robot},
+        dingtalk::{self, Requirements, Robot},
         messages::{alert, linked, message},
         services::twilio,
     },
@@ -29,7 +28,7 @@ fn on(host: &str, name: &str, severity: &str, summary: &str) -> AlertView {
 fn resolved(mut alert: AlertView) -> AlertView {
     alert.status = Status::Resolved;
     alert.ends_at = Some(UnixMs(alert.starts_at.0 + 14 * 60_000));
-    alert.ours.acknowledge_url = None;
+    alert.extras.acknowledge_url = None;
     alert
 }
 
@@ -68,11 +67,11 @@ fn cases(language: Language) -> [(&'static str, Message); 5] {
 }
 
 async fn chat(message: &Message, language: Language) -> String {
-    let robot = Robot::start(Asks::default()).await;
+    let robot = Robot::start(Requirements::default()).await;
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign", "language": language});
     let secrets = [("token", dingtalk::TOKEN), ("sign", dingtalk::SECRET)];
-    ready(spec, robot.addr, &secrets).send(message).await;
+    open_channel(spec, robot.addr, &secrets).send(message).await;
     let shown = robot.shown().remove(0);
     let card = &shown[shown["msgtype"].as_str().unwrap()];
     let buttons = card["btns"].as_array().into_iter().flatten();
@@ -89,7 +88,7 @@ async fn phone(kind: &str, field: &str, message: &Message, language: Language) -
         "language": language, "send_resolved": true});
     let mut message = message.clone();
     message.data.to = twilio::PERSON.to_owned();
-    ready(spec, service.addr, &[("token", twilio::TOKEN)]).send(&message).await;
+    open_channel(spec, service.addr, &[("token", twilio::TOKEN)]).send(&message).await;
     service.shown()[0][field].as_str().unwrap().to_owned()
 }
 

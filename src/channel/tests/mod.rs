@@ -1,4 +1,4 @@
-//! What all channels have in common, against servers that fail as they are told.
+//! Behaviour that all channels share, tested against faulty servers.
 
 use super::{ChannelError, Channels, OpenChannel};
 use crate::{
@@ -25,8 +25,8 @@ use watchkeep_base::{
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec::ChannelKind, wall_clock};
 
-/// The channel of `spec`, which may connect to `addr`, with these values of secrets.
-pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> OpenChannel {
+/// Opens the channel of `spec`, allowed to connect to `addr`, with these values of secrets.
+pub(super) fn open_channel(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> OpenChannel {
     let mut declared = Declared::new();
     let allow = json!({"outgoing": {"allow": [addr.to_string()]}});
     declared.put(Kind::Settings, "default", allow);
@@ -45,15 +45,15 @@ pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> O
 mod golden;
 mod unknown_codes;
 
-/// How long those of `robots` wait.
+/// The timeout of the channels from `robots`.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// A channel of each kind that takes one call over HTTP, leading to `addr`.
+/// A channel to `addr` of each kind that sends one HTTP request.
 fn robots(addr: SocketAddr) -> Vec<(ChannelKind, OpenChannel)> {
     ChannelKind::ALL.iter().filter_map(|kind| Some((*kind, robot(*kind, addr)?))).collect()
 }
 
-/// One of them. Its secret is `token`.
+/// One such channel. Its secret is `token`.
 fn robot(kind: ChannelKind, addr: SocketAddr) -> Option<OpenChannel> {
     let url = format!("http://{addr}");
     let address = format!("{url}/hook/a-long-part-that-is-secret");
@@ -99,18 +99,18 @@ fn robot(kind: ChannelKind, addr: SocketAddr) -> Option<OpenChannel> {
     };
     spec["type"] = kind.as_str().into();
     spec["timeout_seconds"] = PATIENCE.as_secs().into();
-    Some(ready(spec, addr, &values))
+    Some(open_channel(spec, addr, &values))
 }
 
 #[tokio::test]
-async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
+async fn foreign_and_broken_responses_are_classified_for_every_kind() {
     let html = FakeResponse::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
     let elsewhere = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let location = format!("Location: http://{}/\r\n", elsewhere.addr);
     let redirect = FakeResponse::with(302, &location, "");
     let limited = FakeResponse::with(429, "Retry-After: 7\r\n", "");
     let begun = b"HTTP/1.1 200 X\r\nContent-Length: 1000\r\n\r\n{".to_vec();
-    for (answer, class) in [
+    for (response, class) in [
         (html, Class::Unknown),
         (FakeResponse::status(200, "{\"errco"), Class::Unknown),
         (FakeResponse::status(200, ""), Class::Unknown),
@@ -125,11 +125,11 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
         (FakeResponse::Hang, Class::Unknown),
         (FakeResponse::Reset, Class::Unknown),
     ] {
-        let server = Faulty::start(vec![answer.clone()]).await;
+        let server = Faulty::start(vec![response.clone()]).await;
         let mut message = message(vec![alert("DiskFull", "critical")]);
         message.data.to = "13800000000".to_owned();
         let never_ends = matches!(
-            answer,
+            response,
             FakeResponse::RawThenHang(_) | FakeResponse::RawThenDrip(_) | FakeResponse::Hang
         );
         let robots = robots(server.addr);
@@ -139,13 +139,13 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
             false => sending.await,
         };
         for ((kind, _), outcome) in robots.iter().zip(outcomes) {
-            // Half an answer, or none, is one to whoever reads none.
-            let is_cut = matches!(&answer, FakeResponse::Raw(it) if it.ends_with(b"errco")
+            // Teams does not read the body, so a truncated or empty one is a success there.
+            let is_cut = matches!(&response, FakeResponse::Raw(it) if it.ends_with(b"errco")
                 || it.starts_with(b"HTTP/1.1 200") && it.ends_with(b"\r\n\r\n"));
             if *kind == ChannelKind::Teams && is_cut {
                 continue;
             }
-            // Who had no token yet has sent nothing that might have arrived.
+            // A channel that failed to get a token has certainly sent nothing.
             let signs_in = matches!(
                 kind,
                 ChannelKind::WecomApp
@@ -157,7 +157,7 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
                 Class::Unknown if signs_in => Class::Retry,
                 other => other,
             };
-            assert_eq!(outcome.class, class, "{kind:?} {answer:?}: {outcome:?}");
+            assert_eq!(outcome.class, class, "{kind:?} {response:?}: {outcome:?}");
             assert!(!outcome.reason.contains("that-is-secret"), "{kind:?}: {outcome:?}");
             if class == Class::Limited {
                 assert_eq!(outcome.wait_ms, Some(7_000), "{kind:?}");
@@ -168,7 +168,7 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
 }
 
 #[tokio::test]
-async fn nobody_is_called_where_the_secret_is_missing_or_no_address() {
+async fn nothing_is_sent_if_the_secret_is_not_an_allowed_url() {
     let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let spec = json!({"type": "slack", "address_secret": "address"});
     for (value, words) in [
@@ -176,7 +176,7 @@ async fn nobody_is_called_where_the_secret_is_missing_or_no_address() {
         ("ftp://files.example/hunter2-is-a-password", "is not an address"),
         ("https://", "is not an address"),
     ] {
-        let open = ready(spec.clone(), server.addr, &[("address", value)]);
+        let open = open_channel(spec.clone(), server.addr, &[("address", value)]);
         let outcome = open.send(&message(vec![alert("X", "")])).await;
         assert_eq!(outcome.class, Class::Rejected);
         assert!(
@@ -184,10 +184,10 @@ async fn nobody_is_called_where_the_secret_is_missing_or_no_address() {
             "{outcome:?}"
         );
     }
-    // One that leads inside is refused like any other.
+    // A secret URL passes the egress guard like any other.
     let (another, address) =
         ("127.0.0.1:1".parse().unwrap(), format!("http://{}/hook", server.addr));
-    let inside = ready(spec, another, &[("address", &address)]);
+    let inside = open_channel(spec, another, &[("address", &address)]);
     let outcome = inside.send(&message(vec![alert("X", "")])).await;
     assert!(outcome.reason.contains("settings.outgoing.allow"), "{outcome:?}");
     assert_eq!(server.connections(), 0);
@@ -229,7 +229,7 @@ fn a_password_goes_to_no_server_that_another_project_names() {
         "password_secret": "mail"});
     declared.put(Kind::Channel, "mail", mail);
     assert!(channels.find(&declared.state(), "mail").is_ok());
-    // The channel stays as it is, and was in use: the secret becomes the site's, or another's.
+    // The channel is unchanged and cached, while its secret moves to the site or to another project.
     for owner in [json!({}), json!({"project": "bank"})] {
         declared.put(Kind::Secret, "mail", owner.clone());
         let found = channels.find(&declared.state(), "mail");
@@ -246,14 +246,14 @@ async fn a_picture_shows_the_time_of_the_site_unless_its_channel_is_read_elsewhe
             spec["location"] = location.into();
         }
         let site = wall_clock::zone("Asia/Tokyo").unwrap();
-        let bot = ready(spec, addr, &[("token", "1:a")]);
+        let bot = open_channel(spec, addr, &[("token", "1:a")]);
         bot.pictures(UnixMs(1_700_000_000_000), Some(&site)).unwrap().ahead_min
     };
     assert_eq!(ahead_min(None), 9 * 60);
     assert_eq!(ahead_min(Some("Europe/Berlin")), 60);
 }
 
-/// A webhook at `url`, in a site with these settings of what is outside.
+/// A webhook to `url`, on a site with these `outgoing` settings.
 fn hook(url: &str, outgoing: Value) -> OpenChannel {
     let mut declared = Declared::new();
     declared.put(Kind::Settings, "default", json!({ "outgoing": outgoing }));
@@ -269,9 +269,9 @@ fn hook(url: &str, outgoing: Value) -> OpenChannel {
 }
 
 #[tokio::test]
-async fn a_proxy_finds_what_has_no_name_here_and_leads_nobody_inside() {
-    let answers = vec![FakeResponse::status(200, "ok"), FakeResponse::status(407, "")];
-    let proxy = Faulty::start(answers).await;
+async fn a_proxy_resolves_names_but_does_not_bypass_the_guard() {
+    let responses = vec![FakeResponse::status(200, "ok"), FakeResponse::status(407, "")];
+    let proxy = Faulty::start(responses).await;
     let through =
         |direct: &[&str]| json!({"proxy": format!("http://{}", proxy.addr), "direct": direct});
     let message = message(vec![alert("DiskFull", "critical")]);
@@ -280,12 +280,12 @@ async fn a_proxy_finds_what_has_no_name_here_and_leads_nobody_inside() {
     assert!(proxy.requests()[0].starts_with("POST http://chat.example/hook HTTP/1.1"));
     let locked = chat.send(&message).await;
     assert_eq!((locked.class, locked.cause), (Class::Rejected, Some(Cause::Proxy)), "{locked:?}");
-    // The same where the proxy is asked for a way, since nothing can be read on it.
-    let sealed = hook("https://chat.example/hook", through(&[])).send(&message).await;
-    assert_eq!((sealed.class, sealed.cause), (Class::Rejected, Some(Cause::Proxy)), "{sealed:?}");
+    // The same for HTTPS, which goes through `CONNECT`.
+    let tunnelled = hook("https://chat.example/hook", through(&[])).send(&message).await;
+    assert_eq!((tunnelled.class, tunnelled.cause), (Class::Rejected, Some(Cause::Proxy)), "{tunnelled:?}");
     assert!(proxy.requests()[2].starts_with("CONNECT chat.example:443 HTTP/1.1"));
-    let near = hook("http://chat.example/hook", through(&["example"])).send(&message).await;
-    assert_eq!(near.cause, Some(Cause::NoName), "{near:?}");
+    let direct = hook("http://chat.example/hook", through(&["example"])).send(&message).await;
+    assert_eq!(direct.cause, Some(Cause::NoName), "{direct:?}");
     let inside = hook("http://inside.example/hook", through(&[])).send(&message).await;
     assert_eq!(inside.cause, Some(Cause::Forbidden), "{inside:?}");
     assert_eq!(proxy.requests().len(), 3);
@@ -296,8 +296,8 @@ fn named(name: &str) -> CertificateParams {
     CertificateParams::new(vec![name.to_owned()]).unwrap()
 }
 
-/// An HTTPS server that says "ok" and shows `server`, and the authority that vouches for it.
-async fn vouched_for(server: CertificateParams) -> (SocketAddr, String) {
+/// Starts an HTTPS server that presents `server` and responds "ok". Returns its address and its CA.
+async fn https_server(server: CertificateParams) -> (SocketAddr, String) {
     use rcgen::{BasicConstraints, IsCa, Issuer, KeyPair};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     let _ = rustls::crypto::ring::default_provider().install_default();
@@ -327,38 +327,38 @@ async fn vouched_for(server: CertificateParams) -> (SocketAddr, String) {
 }
 
 #[tokio::test]
-async fn a_service_that_only_the_site_vouches_for_is_believed() {
-    let (address, ca) = vouched_for(named("127.0.0.1")).await;
+async fn a_certificate_from_the_sites_ca_is_trusted() {
+    let (address, ca) = https_server(named("127.0.0.1")).await;
     let url = format!("https://{address}/hook");
     let message = message(vec![alert("DiskFull", "critical")]);
     let allow = [address.to_string()];
-    let stranger = hook(&url, json!({"allow": allow})).send(&message).await;
-    assert_eq!(stranger.class, Class::Retry, "{stranger:?}");
+    let untrusted = hook(&url, json!({"allow": allow})).send(&message).await;
+    assert_eq!(untrusted.class, Class::Retry, "{untrusted:?}");
     let known = hook(&url, json!({"allow": allow, "ca": ca})).send(&message).await;
     assert_eq!(known.class, Class::Delivered, "{known:?}");
 }
 
 #[tokio::test]
-async fn a_certificate_that_has_ended_or_is_of_another_name_is_named_and_not_believed() {
+async fn an_expired_or_mismatched_certificate_is_rejected_with_its_reason() {
     let mut ended = named("127.0.0.1");
     ended.not_after = rcgen::date_time_ymd(2001, 1, 1);
     for (server, words) in [(ended, "expired"), (named("chat.example"), "not valid for name")] {
-        let (address, ca) = vouched_for(server).await;
+        let (address, ca) = https_server(server).await;
         let outgoing = json!({"allow": [address.to_string()], "ca": ca});
         let message = message(vec![alert("DiskFull", "critical")]);
         let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
-        let wanted = (Class::Retry, Some(Cause::Certificate));
-        assert_eq!((outcome.class, outcome.cause), wanted, "{outcome:?}");
+        let expected = (Class::Retry, Some(Cause::Certificate));
+        assert_eq!((outcome.class, outcome.cause), expected, "{outcome:?}");
         assert!(outcome.reason.contains(words), "{outcome:?}");
     }
 }
 
-/// As a node sees every certificate whose clock has fallen back to 1970.
+/// This is how every certificate looks to a node whose clock was reset to 1970.
 #[tokio::test]
 async fn a_certificate_of_the_future_is_blamed_on_the_own_clock() {
     let mut early = named("127.0.0.1");
     early.not_before = rcgen::date_time_ymd(2101, 1, 1);
-    let (address, ca) = vouched_for(early).await;
+    let (address, ca) = https_server(early).await;
     let outgoing = json!({"allow": [address.to_string()], "ca": ca});
     let message = message(vec![alert("DiskFull", "critical")]);
     let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
@@ -388,7 +388,7 @@ async fn why_a_server_refuses_the_handshake_is_passed_on() {
     }
 }
 
-/// As a mail server that is broken, or somebody on the way to it, can answer.
+/// A broken mail server, or an attacker on the path, can respond like this.
 #[tokio::test]
 async fn a_greeting_with_an_empty_line_costs_one_attempt() {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -397,15 +397,15 @@ async fn a_greeting_with_an_empty_line_costs_one_attempt() {
     let server = tokio::spawn(async move {
         let (mut stream, _) = listener.accept().await.unwrap();
         stream.write_all(b"220 mail.test\r\n").await.unwrap();
-        let n_said = stream.read(&mut [0; 100]).await.unwrap();
+        let n_read = stream.read(&mut [0; 100]).await.unwrap();
         stream.write_all(b"250-mail.test\r\n250-  \r\n250 SIZE 1000\r\n").await.unwrap();
-        n_said
+        n_read
     });
     let spec = json!({"type": "mail", "host": "127.0.0.1", "port": address.port(), "tls": "none",
         "from": "alerts@example.org", "to": ["ops@example.org"], "timeout_seconds": 120});
     let mut message = message(vec![alert("DiskFull", "critical")]);
     message.data.to = "ops@example.org".to_owned();
-    let outcome = ready(spec, address, &[]).send(&message).await;
+    let outcome = open_channel(spec, address, &[]).send(&message).await;
     assert!(server.await.unwrap() > 0, "nothing was asked");
     assert!(matches!(outcome.class, Class::Unknown | Class::Retry), "{outcome:?}");
 }
@@ -416,7 +416,7 @@ async fn a_response_is_waited_for_as_long_as_timeout_seconds_says() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let url = format!("http://{address}/hook");
-    let open = ready(json!({"type": "webhook", "url": url, "timeout_seconds": 120}), address, &[]);
+    let open = open_channel(json!({"type": "webhook", "url": url, "timeout_seconds": 120}), address, &[]);
     let message = message(vec![alert("DiskFull", "critical")]);
     let slow_server = async {
         let (mut stream, _) = listener.accept().await.unwrap();
@@ -437,7 +437,7 @@ async fn mail_and_syslog_trust_the_sites_authority() {
     let secrets: SecretValue = Arc::new(|name| Err(format!("no secret {name}")));
     let mut message = message(vec![alert("DiskFull", "critical")]);
     message.data.to = "ops@example.org".to_owned();
-    let (address, ca) = vouched_for(named("127.0.0.1")).await;
+    let (address, ca) = https_server(named("127.0.0.1")).await;
     let mail =
         json!({"type": "mail", "tls": "tls", "from": "a@example.org", "to": ["ops@example.org"]});
     for mut spec in [mail, json!({"type": "syslog", "transport": "tls"})] {

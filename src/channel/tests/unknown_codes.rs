@@ -1,4 +1,4 @@
-//! No list of a vendor's codes is complete: a code that we have never seen loses nothing.
+//! No list of a vendor's codes is complete, so an unknown code must not lose a message.
 
 use super::{robot, robots};
 use crate::{

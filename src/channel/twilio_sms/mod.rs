@@ -1,5 +1,5 @@
-//! Text messages by Twilio, in words of our own. Each part of about a hundred characters is paid for, so a message
-//! about one alert says the most important, and one about several names them.
+//! SMS through Twilio, with free text. Each segment of about a hundred characters costs money, so a message about one
+//! alert has only the essentials, and one about several only names them.
 
 mod gsm;
 mod text;
@@ -21,7 +21,7 @@ use crate::{
 use std::time::Duration;
 use watchkeep_model::spec::channel::TwilioSms;
 
-/// A telephone is not called upon more often.
+/// Per phone.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: text::MAX_ALERTS };
 
@@ -29,8 +29,8 @@ fn account<'a>(sms: &'a TwilioSms, secrets: &'a OpenSecrets) -> Account<'a> {
     Account { url: &sms.url, id: &sms.account, token: secrets.of(&sms.token_secret) }
 }
 
-/// By the error code of a message that did not arrive.
-fn undelivered(code: Option<i64>, said: String) -> Outcome {
+/// Classifies the error code of an undelivered message.
+fn undelivered(code: Option<i64>, detail: String) -> Outcome {
     let (class, cause) = match code {
         // Twilio's queue has overflowed.
         Some(30_001) => (Class::Retry, Cause::Busy),
@@ -40,9 +40,9 @@ fn undelivered(code: Option<i64>, said: String) -> Outcome {
         // Blocked, unknown, or a landline.
         Some(30_004..=30_006) => (Class::Rejected, Cause::Recipient),
         Some(30_007) => (Class::Rejected, Cause::Content),
-        _ => return Outcome::unrecognized(said),
+        _ => return Outcome::unrecognized(detail),
     };
-    Outcome::with_cause(class, cause, said)
+    Outcome::with_cause(class, cause, detail)
 }
 
 impl Dialect for TwilioSms {
@@ -61,7 +61,7 @@ impl Dialect for TwilioSms {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
@@ -71,32 +71,32 @@ impl Dialect for TwilioSms {
         let form = vec![
             ("To", international(&message.data.to, self.language)),
             (from, self.from.clone()),
-            ("Body", text::write(&message.data, self.language, manner.short)),
+            ("Body", text::write(&message.data, self.language, options.short)),
         ];
-        account(self, secrets).make("Messages", form)
+        account(self, secrets).create("Messages", form)
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         twilio::classify(reply, "on its way to the operator")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
-        account(self, secrets).ask("Messages", queued)
+    fn status_request(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+        account(self, secrets).fetch("Messages", queued)
     }
 
     fn status(&self, _: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
-        let answer = ApiResponse::of(reply)?;
-        let (state, code) = answer.state();
-        let number = code.map(|code| format!(" {code}")).unwrap_or_default();
-        let said = format!("Twilio{number}: {state}");
+        let response = ApiResponse::of(reply)?;
+        let (state, code) = response.state();
+        let code_suffix = code.map(|code| format!(" {code}")).unwrap_or_default();
+        let detail = format!("Twilio{code_suffix}: {state}");
         match (state, code) {
             ("delivered" | "read", _) => Some(outcome(Class::Delivered, "delivered")),
-            ("undelivered" | "failed", code) => Some(undelivered(code, said)),
+            ("undelivered" | "failed", code) => Some(undelivered(code, detail)),
             _ => None,
         }
     }
 
-    fn number(&self, queued: &Reply) -> Option<String> {
+    fn tracking_id(&self, queued: &Reply) -> Option<String> {
         Some(format!("SID {}", ApiResponse::of(queued)?.id()?))
     }
 }

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Twilio's documentation.
+//! Tests against a fake written from Twilio's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -13,14 +13,14 @@ use crate::{
             twilio::{self, ACCOUNT, LANDLINE, OFF, OWN, PERSON, TOKEN},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 fn channel(service: &StandIn, token: &str, from: &str) -> OpenChannel {
     let spec = json!({"type": "twilio-sms", "url": service.url(""), "account": ACCOUNT,
         "token_secret": "token", "from": from, "to": [PERSON]});
-    ready(spec, service.addr, &[("token", token)])
+    open_channel(spec, service.addr, &[("token", token)])
 }
 
 fn to(to: &str, mut message: Message) -> Message {
@@ -51,17 +51,21 @@ async fn a_message_is_short_names_every_alert_and_is_known_to_have_arrived() {
 }
 
 #[tokio::test]
-async fn whoever_is_not_reached_is_told_from_who_never_will_be() {
+async fn temporary_and_permanent_failures_are_distinguished() {
     let service = twilio::start().await;
     let message = message(vec![alert("DiskFull", "critical")]);
-    for (token, from, whom, class, cause) in [
+    for (token, from, recipient, class, cause) in [
         (TOKEN, OWN, OFF, Class::Retry, Cause::Recipient),
         (TOKEN, OWN, LANDLINE, Class::Rejected, Cause::Recipient),
         (TOKEN, "+15550000001", PERSON, Class::Rejected, Cause::Settings),
         ("another-token", OWN, PERSON, Class::Rejected, Cause::Credentials),
     ] {
-        let outcome = channel(&service, token, from).send(&to(whom, message.clone())).await;
-        assert_eq!((outcome.class, outcome.cause), (class, Some(cause)), "{whom}: {outcome:?}");
+        let outcome = channel(&service, token, from).send(&to(recipient, message.clone())).await;
+        assert_eq!(
+            (outcome.class, outcome.cause),
+            (class, Some(cause)),
+            "{recipient}: {outcome:?}"
+        );
         assert!(!outcome.reason.contains("another-token"), "{outcome:?}");
     }
 }

@@ -1,46 +1,54 @@
-//! Pressing 1 during a call takes the alert that it is about. Twilio calls the address that stands in what it was
-//! given to read out, and signs the address together with what was pressed.
+//! Pressing 1 during a call acknowledges its alert. Twilio posts to the URL in the call's TwiML, and signs that URL
+//! together with the pressed key.
 
 use super::XML;
 use crate::callback::{
-    Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, ReplyRoute, is_same,
+    Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest, ReplyRoute,
+    constant_time_eq,
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use reqwest::Url;
 use ring::hmac;
 use watchkeep_model::language::Language;
 
-/// Where a key is told that is pressed during a call over `channel`, from the link that the message has.
-pub(super) fn address(link: &str, channel: &str) -> Option<String> {
+/// The callback URL for a key press during a call over `channel`, derived from the acknowledge link.
+pub(super) fn callback_url(link: &str, channel: &str) -> Option<String> {
     let (portal, ticket) = link.split_once("/ack?t=")?;
     Some(format!("{portal}/callback/{channel}?t={ticket}"))
 }
 
-pub(crate) fn answer(said: &str, language: Language) -> String {
+pub(crate) fn callback_response(text: &str, language: Language) -> String {
     let voice = super::voice(language);
-    format!("<Response><Say language=\"{voice}\">{}</Say></Response>", XML.whole(said))
+    format!("<Response><Say language=\"{voice}\">{}</Say></Response>", XML.whole(text))
 }
 
-pub(crate) fn hear(
+pub(crate) fn parse_callback(
     secret: &str,
-    call: &Call<'_>,
+    request: &CallbackRequest<'_>,
     language: Language,
 ) -> Result<CallbackEvent, CallbackError> {
-    let form = call.form()?;
-    if !is_same(call.header("x-twilio-signature"), &signature(secret, call.url, &form)) {
-        return Err(CallbackError::Forged);
+    let form = request.form()?;
+    if !constant_time_eq(
+        request.header("x-twilio-signature"),
+        &signature(secret, request.url, &form),
+    ) {
+        return Err(CallbackError::BadSignature);
     }
     let pressed = form.iter().find(|(name, _)| name == "Digits").map(|(_, digits)| digits.as_str());
-    let url = Url::parse(call.url).map_err(|_| CallbackError::Odd)?;
+    let url = Url::parse(request.url).map_err(|_| CallbackError::Malformed)?;
     let ticket = url.query_pairs().find(|(name, _)| name == "t").map(|(_, ticket)| ticket);
     let Some(ticket) = ticket.filter(|_| pressed == Some("1")) else {
         return Ok(CallbackEvent::Other);
     };
-    let what = AlertRef::Ticket(ticket.into_owned());
-    Ok(CallbackEvent::Taken(Acknowledgement { what, by: None, back: ReplyRoute::Spoken(language) }))
+    let alert = AlertRef::Ticket(ticket.into_owned());
+    Ok(CallbackEvent::Acknowledged(Acknowledgement {
+        alert,
+        by: None,
+        reply: ReplyRoute::Spoken(language),
+    }))
 }
 
-/// Of the address and each field with its value, by name.
+/// The HMAC of the URL, followed by each field's name and value, sorted by name.
 fn signature(secret: &str, url: &str, form: &[(String, String)]) -> String {
     let mut fields: Vec<&(String, String)> = form.iter().collect();
     fields.sort();

@@ -1,19 +1,19 @@
-//! Calls by Twilio, which reads the worst alert out. It is asked whether somebody has answered: who has not is called
-//! again a while later, a few times.
+//! Calls through Twilio, which reads out the worst alert. We poll for whether the call was answered, and if not call
+//! again later, a few times.
 
 mod callback;
 mod speech;
 
-pub(super) use callback::{answer, hear};
+pub(super) use callback::{callback_response, parse_callback};
 
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{international, over, unanswered},
+    phone::{international, reason_to_skip, unanswered},
     reply::outcome,
-    script::{Script, utf16},
     template::worst,
+    text_format::{TextFormat, utf16},
     twilio::{self, Account, ApiResponse},
 };
 use crate::{
@@ -24,10 +24,9 @@ use std::time::Duration;
 use watchkeep_base::html;
 use watchkeep_model::{language::Language, spec::channel::TwilioVoice};
 
-/// So long a telephone rings, in seconds.
-const RINGS: &str = "40";
+const RING_SECONDS: &str = "40";
 
-const XML: Script = Script { put: |c, _, into| html::push_text(c, into), size: utf16 };
+const XML: TextFormat = TextFormat { escape: |c, _, into| html::push_text(c, into), size: utf16 };
 
 const fn voice(language: Language) -> &'static str {
     match language {
@@ -36,29 +35,31 @@ const fn voice(language: Language) -> &'static str {
     }
 }
 
-/// What Twilio does once somebody answers (TwiML): the message, twice. It waits for a key
-/// where that is to be told to `keys`.
-fn spoken(message: &Message, language: Language, keys: Option<String>) -> String {
-    let said: Vec<String> =
+/// The TwiML of a call: reads the message twice and, if there is a `callback_url`, waits for a key press.
+fn twiml(message: &Message, language: Language, callback_url: Option<String>) -> String {
+    let text: Vec<String> =
         speech::sentences(message, language).iter().map(|text| XML.whole(text)).collect();
     let (stop, press) = match language {
         Language::En => (". ", "Press 1 to acknowledge"),
         Language::Zh => ("。", "按 1 确认"),
     };
     let voice = voice(language);
-    let said = said.join(stop);
-    let say = |said: &str| format!("<Say language=\"{voice}\" loop=\"2\">{said}</Say>");
-    let Some(keys) = keys else { return format!("<Response>{}</Response>", say(&said)) };
-    let (say, keys) = (say(&format!("{said}{stop}{press}")), XML.whole(&keys));
+    let text = text.join(stop);
+    let say_element = |text: &str| format!("<Say language=\"{voice}\" loop=\"2\">{text}</Say>");
+    let Some(callback_url) = callback_url else {
+        return format!("<Response>{}</Response>", say_element(&text));
+    };
+    let (say_element, callback_url) =
+        (say_element(&format!("{text}{stop}{press}")), XML.whole(&callback_url));
     format!(
-        "<Response><Gather numDigits=\"1\" timeout=\"10\" action=\"{keys}\">{say}</Gather></Response>"
+        "<Response><Gather numDigits=\"1\" timeout=\"10\" action=\"{callback_url}\">{say_element}</Gather></Response>"
     )
 }
 
-/// Where a key is told that takes the alert which is read out.
-fn keys(voice: &TwilioVoice, message: &Message) -> Option<String> {
-    let link = worst(message).filter(|_| voice.acknowledge)?.ours.acknowledge_url.as_deref()?;
-    callback::address(link, &message.data.channel)
+/// The callback URL that acknowledges the alert that is read out.
+fn key_press_url(voice: &TwilioVoice, message: &Message) -> Option<String> {
+    let link = worst(message).filter(|_| voice.acknowledge)?.extras.acknowledge_url.as_deref()?;
+    callback::callback_url(link, &message.data.channel)
 }
 
 fn account<'a>(voice: &'a TwilioVoice, secrets: &'a OpenSecrets) -> Account<'a> {
@@ -79,7 +80,7 @@ impl Dialect for TwilioVoice {
     }
 
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
-        over(message, self.send_resolved)
+        reason_to_skip(message, self.send_resolved)
     }
 
     fn call(
@@ -94,34 +95,34 @@ impl Dialect for TwilioVoice {
         let form = vec![
             ("To", international(&message.data.to, self.language)),
             ("From", international(&self.from, self.language)),
-            ("Twiml", spoken(message, self.language, keys(self, message))),
-            ("Timeout", RINGS.to_owned()),
+            ("Twiml", twiml(message, self.language, key_press_url(self, message))),
+            ("Timeout", RING_SECONDS.to_owned()),
         ];
-        account(self, secrets).make("Calls", form)
+        account(self, secrets).create("Calls", form)
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
         twilio::classify(reply, "the telephone rings")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
-        account(self, secrets).ask("Calls", queued)
+    fn status_request(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
+        account(self, secrets).fetch("Calls", queued)
     }
 
     fn status(&self, message: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
-        let answer = ApiResponse::of(reply)?;
-        let (state, _) = answer.state();
-        let said = format!("Twilio: {state}");
+        let response = ApiResponse::of(reply)?;
+        let (state, _) = response.state();
+        let detail = format!("Twilio: {state}");
         match state {
             "in-progress" | "completed" => Some(outcome(Class::Delivered, "answered")),
-            "busy" | "no-answer" | "canceled" | "failed" => Some(unanswered(&message.data, said)),
+            "busy" | "no-answer" | "canceled" | "failed" => Some(unanswered(&message.data, detail)),
 
             _ => None,
         }
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        Some(format!("SID {}", ApiResponse::of(taken)?.id()?))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        Some(format!("SID {}", ApiResponse::of(accepted)?.id()?))
     }
 }
 

@@ -4,8 +4,8 @@ use crate::{
     alert::Status,
     headline::{self, host, summary},
     message::Message,
-    script::shorten,
     template::worst,
+    text_format::shorten,
     words,
 };
 use watchkeep_model::language::Language;
@@ -17,12 +17,12 @@ const SENTENCE: usize = 120;
 pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
     let data = &message.data;
     let Some(alert) = worst(message) else { return Vec::new() };
-    let is_resolved = alert.status == Status::Resolved && !alert.ours.is_message;
+    let is_resolved = alert.status == Status::Resolved && !alert.extras.is_message;
     let severity = words::severity(language, alert).unwrap_or_default();
     let opening = match language {
         _ if data.test => words::test_headline(language, &data.receiver),
-        Language::En if alert.ours.is_message => "Message".to_owned(),
-        Language::Zh if alert.ours.is_message => "消息".to_owned(),
+        Language::En if alert.extras.is_message => "Message".to_owned(),
+        Language::Zh if alert.extras.is_message => "消息".to_owned(),
         _ if alert.ended_without_recovery().is_some() => {
             words::explanation(language, alert).unwrap_or_default().to_owned()
         }

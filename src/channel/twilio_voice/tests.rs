@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of Twilio's documentation.
+//! Tests against a fake written from Twilio's documentation.
 
 use crate::{
     OpenChannel,
@@ -12,14 +12,14 @@ use crate::{
             twilio::{self, ACCOUNT, OFF, OWN, PERSON, TOKEN},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::json;
 
 fn channel(service: &StandIn, language: &str) -> OpenChannel {
     let spec = json!({"type": "twilio-voice", "url": service.url(""), "account": ACCOUNT,
         "token_secret": "token", "from": OWN, "to": [PERSON], "language": language});
-    ready(spec, service.addr, &[("token", TOKEN)])
+    open_channel(spec, service.addr, &[("token", TOKEN)])
 }
 
 fn to(to: &str, mut message: Message) -> Message {
@@ -28,7 +28,7 @@ fn to(to: &str, mut message: Message) -> Message {
 }
 
 #[tokio::test]
-async fn who_answers_hears_the_worst_alert_and_nothing_of_it_is_markup() {
+async fn a_call_reads_out_the_worst_alert_with_its_texts_escaped() {
     let service = twilio::start().await;
     let two = message(vec![alert("Slow", "warning"), alert("DiskFull", "critical")]);
     for (language, message) in [("en", two), ("zh", hostile())] {
@@ -37,27 +37,27 @@ async fn who_answers_hears_the_worst_alert_and_nothing_of_it_is_markup() {
         assert!(outcome.reason.starts_with("answered (SID "), "{outcome:?}");
     }
     let shown = service.shown();
-    let wanted = "<Response><Say language=\"en-US\" loop=\"2\">critical alert. DiskFull on db-1. \
+    let expected = "<Response><Say language=\"en-US\" loop=\"2\">critical alert. DiskFull on db-1. \
                   DiskFull is wrong. And 1 more alert</Say></Response>";
-    assert_eq!(shown[0]["Twiml"], wanted);
+    assert_eq!(shown[0]["Twiml"], expected);
     assert!(shown[1]["Twiml"].as_str().unwrap().contains("zh-CN"), "{}", shown[1]);
 }
 
 #[tokio::test]
-async fn who_answers_can_take_the_alert_by_a_key() {
+async fn a_key_press_can_acknowledge_the_alert() {
     let service = twilio::start().await;
     let spec = json!({"type": "twilio-voice", "url": service.url(""), "account": ACCOUNT,
         "token_secret": "token", "from": OWN, "to": [PERSON], "acknowledge": true});
-    let open = ready(spec, service.addr, &[("token", TOKEN)]);
-    let told = message(vec![linked(alert("DiskFull", "critical"))]);
-    assert_eq!(open.send(&to(PERSON, told)).await.class, Class::Delivered);
+    let open = open_channel(spec, service.addr, &[("token", TOKEN)]);
+    let notification = message(vec![linked(alert("DiskFull", "critical"))]);
+    assert_eq!(open.send(&to(PERSON, notification)).await.class, Class::Delivered);
     let keys = "action=\"https://wk.example/callback/chat?t=AAAA\"";
-    let said = service.shown().remove(0)["Twiml"].to_string().replace("\\\"", "\"");
-    assert!(said.contains(keys) && said.contains("Press 1 to acknowledge"), "{said}");
+    let twiml = service.shown().remove(0)["Twiml"].to_string().replace("\\\"", "\"");
+    assert!(twiml.contains(keys) && twiml.contains("Press 1 to acknowledge"), "{twiml}");
 }
 
 #[tokio::test]
-async fn who_does_not_answer_is_called_again_later_but_not_for_ever() {
+async fn an_unanswered_call_is_retried_a_limited_number_of_times() {
     let service = twilio::start().await;
     let open = channel(&service, "en");
     let mut message = to(OFF, message(vec![alert("DiskFull", "critical")]));

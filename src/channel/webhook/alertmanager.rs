@@ -1,7 +1,7 @@
 //! Alertmanager's own body, version 4 (`notify/webhook` and `template` there).
 //!
-//! Its group key names the receiver and the labels of the group. What was merged after an outage has
-//! no labels in common any more: who follows single alerts goes by `fingerprint`.
+//! The group key consists of the receiver and the group's labels. Notifications that were merged after an outage
+//! have no common labels, so consumers should track alerts by `fingerprint`.
 
 use crate::{
     alert::Status,
@@ -10,15 +10,15 @@ use crate::{
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fmt::Write as _};
 
-/// What Alertmanager writes while an alert fires.
+/// Alertmanager's `endsAt` while an alert fires.
 const NEVER: &str = "0001-01-01T00:00:00Z";
 
 /// The body for `message`.
 pub(super) fn payload(message: &Message) -> Value {
     let data = &message.data;
     let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
-    // By job, then instance, as there.
-    alerts.sort_by(|one, other| place(one).cmp(&place(other)));
+    // By job, then instance, as Alertmanager does.
+    alerts.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
     let quoted = data.receiver.replace('.', "\\.");
     json!({
         "version": "4",
@@ -29,12 +29,12 @@ pub(super) fn payload(message: &Message) -> Value {
         "groupLabels": data.group_labels,
         "commonLabels": common(alerts.iter().map(|alert| &alert.labels)),
         "commonAnnotations": common(alerts.iter().map(|alert| &alert.annotations)),
-        "externalURL": site(&alerts),
+        "externalURL": external_url(&alerts),
         "alerts": alerts.iter().map(|alert| one(alert)).collect::<Vec<_>>(),
     })
 }
 
-fn place(alert: &AlertView) -> [&str; 2] {
+fn sort_key(alert: &AlertView) -> [&str; 2] {
     ["job", "instance"].map(|name| alert.labels.get(name).map_or("", String::as_str))
 }
 
@@ -51,7 +51,7 @@ fn one(alert: &AlertView) -> Value {
         "generatorURL": alert.generator_url,
         "fingerprint": alert.fingerprint,
     });
-    if let Some(reason) = alert.ours.end_reason {
+    if let Some(reason) = alert.extras.end_reason {
         one["endReason"] = reason.as_str().into();
     }
     one
@@ -67,7 +67,7 @@ fn labels(labels: &BTreeMap<String, String>) -> String {
     text + "}"
 }
 
-/// What all of them say.
+/// The entries that all maps share.
 fn common<'a>(
     mut all: impl Iterator<Item = &'a BTreeMap<String, String>>,
 ) -> BTreeMap<String, String> {
@@ -78,8 +78,8 @@ fn common<'a>(
     common
 }
 
-/// Where the links of the alerts lead.
-fn site(alerts: &[&AlertView]) -> String {
+/// The origin of the alerts' generator URLs.
+fn external_url(alerts: &[&AlertView]) -> String {
     let mut urls = alerts.iter().filter_map(|alert| reqwest::Url::parse(&alert.generator_url).ok());
     urls.next().map(|url| url.origin().ascii_serialization()).unwrap_or_default()
 }
@@ -90,7 +90,7 @@ mod tests {
     use crate::testing::messages::{alert, message};
 
     #[test]
-    fn the_body_is_read_by_whoever_reads_alertmanagers() {
+    fn the_body_has_alertmanagers_format() {
         let mut over = alert("NodeDown", "critical");
         over.status = Status::Resolved;
         over.ends_at = Some(watchkeep_model::UnixMs(1_700_000_060_000));

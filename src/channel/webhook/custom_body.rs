@@ -1,9 +1,9 @@
-//! The body that the channel's own template makes: what it knows of a message.
+//! Renders the channel's own body template, and defines the variables that it can use.
 
 use super::super::{
     markup::Markup,
-    script::{Script, bytes, plain},
     text::{Room, fit},
+    text_format::{TextFormat, bytes, plain},
 };
 use crate::{
     alert::Severity,
@@ -15,13 +15,13 @@ use watchkeep_model::{
     language::Language,
 };
 
-/// A message about more names the others in its text alone.
-const AT_MOST: usize = 100;
+/// The most entries in `alerts`. Further alerts appear only in `text`.
+const MAX_ALERTS: usize = 100;
 
-/// As much as anybody reads.
-const ROOM: Room = Room { all: 20_000, apart: 10, line: 2, link: 3, alerts: MAX_ITEMS };
+/// More than anyone reads.
+const ROOM: Room = Room { all: 20_000, paragraph: 10, line: 2, link: 3, alerts: MAX_ITEMS };
 
-const SCRIPT: Script = Script { put: plain, size: bytes };
+const FORMAT: TextFormat = TextFormat { escape: plain, size: bytes };
 
 pub(super) fn fill(
     template: &str,
@@ -29,29 +29,29 @@ pub(super) fn fill(
     message: &Message,
     language: Language,
 ) -> Result<Vec<u8>, Fault> {
-    body::fill(template, content_type, &about(message, language))
+    body::fill(template, content_type, &variables(message, language))
 }
 
-/// What stands in `data` of the usual body, and the message in words.
-fn about(message: &Message, language: Language) -> Value {
+/// The template's variables: `data` of the standard body, and the message as text.
+fn variables(message: &Message, language: Language) -> Value {
     let data = &message.data;
-    let said = fit(super::wording::draft(data, language), data, language, SCRIPT, ROOM, false);
-    let mut about = serde_json::to_value(data).unwrap_or_default();
-    if let Some(alerts) = about["alerts"].as_array_mut() {
-        alerts.truncate(AT_MOST);
+    let content = fit(super::wording::draft(data, language), data, language, FORMAT, ROOM, false);
+    let mut variables = serde_json::to_value(data).unwrap_or_default();
+    if let Some(alerts) = variables["alerts"].as_array_mut() {
+        alerts.truncate(MAX_ALERTS);
     }
-    let severity = match said.severity() {
+    let severity = match content.severity() {
         Some(Severity::Critical) => "critical",
         Some(Severity::Warning) => "warning",
         Some(Severity::Info) => "info",
         None => "",
     };
-    about["severity"] = severity.into();
-    about["count"] = (data.alerts.len() as u64 + data.omitted + data.truncated_alerts).into();
-    about["link"] = said.first_link().unwrap_or_default().into();
-    about["text"] = Markup::none(SCRIPT).below_title(&said).into();
-    about["title"] = said.title.into();
-    about
+    variables["severity"] = severity.into();
+    variables["count"] = (data.alerts.len() as u64 + data.omitted + data.truncated_alerts).into();
+    variables["link"] = content.first_link().unwrap_or_default().into();
+    variables["text"] = Markup::none(FORMAT).below_title(&content).into();
+    variables["title"] = content.title.into();
+    variables
 }
 
 #[cfg(test)]
@@ -63,27 +63,27 @@ mod tests {
 
     #[test]
     fn title_and_text_stay_as_programs_know_them() {
-        let about = about(&message(vec![alert("DiskFull", "critical")]), Language::En);
-        assert_eq!(about["title"], "FIRING: DiskFull");
+        let variables = variables(&message(vec![alert("DiskFull", "critical")]), Language::En);
+        assert_eq!(variables["title"], "FIRING: DiskFull");
         let text = "FIRING: 1 alert for ops (cluster lab)\n\n\
                     DiskFull FIRING, critical, since 2023-11-14 22:13:20 UTC\n\
                     DiskFull is wrong\nlabels: instance=db-1:9100\n\
                     Graph: http://node/graph?g0.expr=up%28%29&x=1";
-        assert_eq!(about["text"], text);
+        assert_eq!(variables["text"], text);
     }
 
     #[test]
-    fn templates_know_what_they_are_tried_with() {
+    fn the_variables_match_the_sample_that_validates_templates() {
         let mut message = message(vec![alert("DiskFull", "critical"), alert("Slow", "info")]);
         message.data.test = true;
-        let about = about(&message, Language::Zh);
+        let variables = variables(&message, Language::Zh);
         let names = |of: &Value| of.as_object().unwrap().keys().cloned().collect::<BTreeSet<_>>();
         let sample = body::sample();
-        assert_eq!(names(&about), names(&sample));
+        assert_eq!(names(&variables), names(&sample));
         let of_sample = names(&sample["alerts"][0]);
-        assert!(names(&about["alerts"][0]).is_subset(&of_sample));
-        assert_eq!((&about["severity"], &about["count"]), (&json!("critical"), &json!(2)));
-        assert!(about["title"].as_str().unwrap().contains("DiskFull"));
-        assert!(about["text"].as_str().unwrap().contains("Slow is wrong"), "{about}");
+        assert!(names(&variables["alerts"][0]).is_subset(&of_sample));
+        assert_eq!((&variables["severity"], &variables["count"]), (&json!("critical"), &json!(2)));
+        assert!(variables["title"].as_str().unwrap().contains("DiskFull"));
+        assert!(variables["text"].as_str().unwrap().contains("Slow is wrong"), "{variables}");
     }
 }

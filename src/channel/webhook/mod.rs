@@ -1,7 +1,6 @@
 //! A generic webhook: `POST` of the message as JSON, with the headers of Standard Webhooks.
-//! `webhook-id` is the same on every attempt, so that the other side can drop doubles. The body is
-//! our own ([`Message`]), Alertmanager's, for receivers that are there already, or what the channel's
-//! template makes.
+//! `webhook-id` is the same on every attempt, so that the receiver can drop duplicates. The body is our own
+//! ([`Message`]), Alertmanager's for existing receivers, or the output of the channel's template.
 
 mod alertmanager;
 mod custom_body;
@@ -37,7 +36,6 @@ use watchkeep_model::{
 /// Why a channel's settings cannot be used. Does not repeat the address, which may hold a secret.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum WebhookError {
-    /// The address cannot be used.
     #[error(transparent)]
     Service(#[from] ServiceError),
     /// A header that HTTP does not allow.
@@ -53,28 +51,26 @@ pub(super) struct Webhook {
     secrets: SecretValue,
 }
 
-/// What is sent.
 struct Body<'a> {
     bytes: Vec<u8>,
     content_type: &'a str,
-    /// Why it is not what the template should have made.
+    /// Set if the template failed, and this is the standard body instead.
     fault: Option<Fault>,
 }
 
 impl Webhook {
-    /// # Errors
-    /// The URL or a header cannot be used.
+    /// Fails if the URL or a header is invalid.
     pub(super) fn new(
         settings: &channel::Webhook,
-        means: ChannelDeps<'_>,
+        deps: ChannelDeps<'_>,
     ) -> Result<Self, WebhookError> {
         let url = read_url(&settings.url)?;
-        let service = Service::new(&url, settings.timeout_seconds, means.guard, means.lookup)?;
+        let service = Service::new(&url, settings.timeout_seconds, deps.guard, deps.lookup)?;
         let headers = read_headers(&settings.headers)?;
         for name in settings.secret_headers.keys() {
             read_name(name)?;
         }
-        let secrets = means.secrets.clone();
+        let secrets = deps.secrets.clone();
         Ok(Self { settings: settings.clone(), service, headers, secrets })
     }
 
@@ -83,14 +79,14 @@ impl Webhook {
         let names: Vec<&str> = names.map(String::as_str).collect();
         match OpenSecrets::of_secrets(&self.secrets, &names) {
             Ok(secrets) => {
-                let told = self.tell(message, &secrets).await;
-                secrets.scrub(told)
+                let result = self.post(message, &secrets).await;
+                secrets.scrub(result)
             }
             Err(why) => unusable(why),
         }
     }
 
-    async fn tell(&self, message: &Message, secrets: &OpenSecrets) -> Outcome {
+    async fn post(&self, message: &Message, secrets: &OpenSecrets) -> Outcome {
         let Ok(body) = self.body(message) else {
             return outcome(Class::Rejected, "the message cannot be written as JSON");
         };
@@ -111,14 +107,14 @@ impl Webhook {
             .header("webhook-id", id)
             .header("webhook-timestamp", at)
             .body(body.bytes);
-        let told = match (self.service.exchange(request).await, &self.settings.success) {
-            (Ok(reply), Some(wanted)) => success::classify(wanted, &reply),
+        let result = match (self.service.exchange(request).await, &self.settings.success) {
+            (Ok(reply), Some(expected)) => success::classify(expected, &reply),
             (Ok(reply), None) => classify(reply.status, &reply.headers, &reply.body),
-            (Err(broken), _) => broken,
+            (Err(failure), _) => failure,
         };
         match body.fault {
-            Some(fault) => with_usual_body(told, fault),
-            None => told,
+            Some(fault) => with_usual_body(result, fault),
+            None => result,
         }
     }
 
@@ -138,7 +134,7 @@ impl Webhook {
         Ok(Body { bytes: bytes?, content_type: USUAL, fault })
     }
 
-    /// Headers with a secret in them, or made with one. The error is for people.
+    /// Adds the secret headers and the signature. The error is for people.
     fn add_secrets(
         &self,
         signed: &SignedContent<'_>,
@@ -166,19 +162,19 @@ impl Channel for Webhook {
     }
 }
 
-/// What became of a message whose template has failed.
-fn with_usual_body(told: Outcome, fault: Fault) -> Outcome {
+/// Notes in the outcome that the template failed.
+fn with_usual_body(result: Outcome, fault: Fault) -> Outcome {
     let why = format!("the usual body was sent: the template failed ({fault})");
-    let reason = format!("{}; {why}", told.reason);
-    let told = Outcome { reason, template: Some(fault), ..told };
-    match told.class {
-        // Whoever wants another body takes no other.
-        Class::Rejected => told.because(Cause::Settings, why),
-        _ => told,
+    let reason = format!("{}; {why}", result.reason);
+    let result = Outcome { reason, template: Some(fault), ..result };
+    match result.class {
+        // A receiver that expects a custom body will reject ours, so blame the template.
+        Class::Rejected => result.because(Cause::Settings, why),
+        _ => result,
     }
 }
 
-/// Declared headers; those that frame the request or are ours are not theirs to set.
+/// Parses the configured headers. Those that frame the request, or that we set, are not allowed.
 fn read_headers(declared: &BTreeMap<String, String>) -> Result<HeaderMap, WebhookError> {
     let mut headers = HeaderMap::new();
     for (name, value) in declared {
@@ -189,7 +185,7 @@ fn read_headers(declared: &BTreeMap<String, String>) -> Result<HeaderMap, Webhoo
 }
 
 fn read_name(name: &str) -> Result<HeaderName, WebhookError> {
-    const OURS: [&str; 9] = [
+    const RESERVED: [&str; 9] = [
         "host",
         "content-length",
         "content-type",
@@ -201,7 +197,7 @@ fn read_name(name: &str) -> Result<HeaderName, WebhookError> {
         "x-hub-signature-256",
     ];
     let read = HeaderName::from_bytes(name.as_bytes()).ok();
-    read.filter(|name| !OURS.contains(&name.as_str())).ok_or_else(|| not_allowed(name))
+    read.filter(|name| !RESERVED.contains(&name.as_str())).ok_or_else(|| not_allowed(name))
 }
 
 fn read_value(value: &str) -> Option<HeaderValue> {

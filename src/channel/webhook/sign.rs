@@ -1,11 +1,10 @@
-//! By what the other side knows that a message is ours and as we sent it: the signature of Standard Webhooks,
-//! or where the secret is any other text that of GitHub.
+//! Signs a webhook: as Standard Webhooks specifies, or as GitHub does if the secret is any other text.
 
 use data_encoding::{BASE64, HEXLOWER};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 
-/// Secrets of Standard Webhooks begin so.
+/// The prefix of Standard Webhooks secrets.
 const STANDARD: &str = "whsec_";
 
 /// A request as it is sent.
@@ -17,8 +16,8 @@ pub(super) struct SignedContent<'a> {
 }
 
 impl SignedContent<'_> {
-    /// The header with the signature; with two secrets, one after the other, both signatures are in it, so that
-    /// a secret can be replaced there and here in turn. The error is for people.
+    /// The name and value of the signature header. Several secrets, separated by whitespace, each add a signature,
+    /// which allows rotating them. The error is for people.
     pub(super) fn header(&self, secret: &str) -> Result<(&'static str, String), String> {
         if !secret.starts_with(STANDARD) {
             let signature = HEXLOWER.encode(&mac(secret.as_bytes(), &[self.body]));
@@ -52,14 +51,14 @@ mod tests {
     const OLD: &str = "whsec_d2F0Y2hrZWVwLW9sZC1zaWduaW5nLWtleS0zMmJ5dGU=";
 
     #[test]
-    fn signatures_are_those_that_others_make() {
+    fn signatures_match_other_implementations() {
         assert_eq!(BODY.len(), 77);
-        let ours = SignedContent { id: "msg_2f1c9a", at: 1_700_000_000, body: BODY };
+        let content = SignedContent { id: "msg_2f1c9a", at: 1_700_000_000, body: BODY };
         let (new, old) = (
             "v1,TdRQ1lKf5G4ZcDFAZUXgrSZyzVF7XxxVndLqYjB2CkE=",
             "v1,XMaeZirgYFnROxxPHSkdARqhMdePI6yo3TUL+KvZwCU=",
         );
-        let standard = |secret: &str| ours.header(secret).unwrap();
+        let standard = |secret: &str| content.header(secret).unwrap();
         assert_eq!(standard(KEY), ("webhook-signature", new.to_owned()));
         assert_eq!(standard(&format!("{KEY}\n{OLD}")).1, format!("{new} {old}"));
         let github = "sha256=e7f3b7f7ac025d4a3de5f5c41b33d3e576b15b901b81f4ab09e488abe2692225";
@@ -77,10 +76,10 @@ mod tests {
     }
 
     #[test]
-    fn half_a_secret_signs_nothing() {
-        let ours = SignedContent { id: "msg_1", at: 1, body: BODY };
+    fn a_malformed_secret_is_an_error() {
+        let content = SignedContent { id: "msg_1", at: 1, body: BODY };
         for secret in ["whsec_d2F0Y2", "whsec_?", &format!("{KEY} topsecret")] {
-            let error = ours.header(secret).unwrap_err();
+            let error = content.header(secret).unwrap_err();
             assert!(error.contains("whsec_") && !error.contains("d2F0"), "{error}");
         }
     }

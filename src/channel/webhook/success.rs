@@ -1,9 +1,9 @@
-//! Answers of interfaces that say in a field of their own whether a message was taken, whatever HTTP says.
+//! Classifies responses of APIs that report success in a field of the body, whatever the HTTP status.
 
 use super::super::{
     http::Reply,
     refusal,
-    reply::{classify as judge_http, outcome},
+    reply::{classify as classify_http, outcome},
 };
 use crate::{
     cause::Cause,
@@ -13,30 +13,35 @@ use reqwest::StatusCode;
 use serde_json::Value;
 use watchkeep_model::spec::channel::WebhookSuccess;
 
-/// What an answer means where a good one says `wanted`.
-pub(super) fn classify(wanted: &WebhookSuccess, reply: &Reply) -> Outcome {
+/// Classifies a response by whether its field has the `expected` value.
+pub(super) fn classify(expected: &WebhookSuccess, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
-        return judge_http(reply.status, &reply.headers, &reply.body);
+        return classify_http(reply.status, &reply.headers, &reply.body);
     }
-    let WebhookSuccess { field, equals } = wanted;
-    let answer: Value = serde_json::from_slice(&reply.body).unwrap_or_default();
-    let said = field.split('.').try_fold(&answer, |within, name| within.get(name)).and_then(plain);
+    let WebhookSuccess { field, equals } = expected;
+    let response: Value = serde_json::from_slice(&reply.body).unwrap_or_default();
+    let actual =
+        field.split('.').try_fold(&response, |within, name| within.get(name)).and_then(plain);
     let equals = serde_json::to_value(equals).ok().as_ref().and_then(plain);
-    let judged = match said {
+    let classified = match actual {
         None => Outcome::with_cause(Class::Unknown, Cause::Foreign, format!("no `{field}` in it")),
-        said if said == equals && reply.status == StatusCode::ACCEPTED => {
+        actual if actual == equals && reply.status == StatusCode::ACCEPTED => {
             outcome(Class::Accepted, "accepted")
         }
-        said if said == equals => outcome(Class::Delivered, "delivered"),
-        Some(said) => refusal::classify(&reply.body).unwrap_or_else(|| {
-            let words = refusal::words(&answer);
-            Outcome::with_cause(Class::Rejected, Cause::Refused, format!("{field} {said}: {words}"))
+        actual if actual == equals => outcome(Class::Delivered, "delivered"),
+        Some(actual) => refusal::classify(&reply.body).unwrap_or_else(|| {
+            let text = refusal::error_text(&response);
+            Outcome::with_cause(
+                Class::Rejected,
+                Cause::Refused,
+                format!("{field} {actual}: {text}"),
+            )
         }),
     };
-    Outcome { status: Some(reply.status.as_u16()), ..judged }
+    Outcome { status: Some(reply.status.as_u16()), ..classified }
 }
 
-/// `0` and `"0"` are the same to whoever writes them.
+/// A scalar as text, so that `0` equals `"0"`.
 fn plain(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
@@ -51,10 +56,10 @@ mod tests {
     use reqwest::header::HeaderMap;
     use serde_json::json;
 
-    fn judged(wanted: Value, status: u16, body: &str) -> Outcome {
+    fn classified(expected: Value, status: u16, body: &str) -> Outcome {
         let status = StatusCode::from_u16(status).unwrap();
         let reply = Reply { status, headers: HeaderMap::new(), body: body.into() };
-        classify(&serde_json::from_value(wanted).unwrap(), &reply)
+        classify(&serde_json::from_value(expected).unwrap(), &reply)
     }
 
     #[test]
@@ -72,7 +77,7 @@ mod tests {
             (500, r#"{"errcode":0}"#, Class::Retry),
             (302, r#"{"errcode":0}"#, Class::Rejected),
         ] {
-            let outcome = judged(errcode.clone(), status, body);
+            let outcome = classified(errcode.clone(), status, body);
             assert_eq!((outcome.class, outcome.status), (class, Some(status)), "{body}");
         }
     }
@@ -80,12 +85,15 @@ mod tests {
     #[test]
     fn codes_that_mean_failure_elsewhere_may_mean_success_here() {
         let code = json!({"field": "data.code", "equals": 20000});
-        assert_eq!(judged(code.clone(), 200, r#"{"data":{"code":20000}}"#).class, Class::Delivered);
-        let refused = judged(code, 200, r#"{"data":{"code":7},"message":"no such group"}"#);
+        assert_eq!(
+            classified(code.clone(), 200, r#"{"data":{"code":20000}}"#).class,
+            Class::Delivered
+        );
+        let refused = classified(code, 200, r#"{"data":{"code":7},"message":"no such group"}"#);
         assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Refused)));
-        assert!(refused.said.contains("data.code 7: no such group"), "{refused:?}");
+        assert!(refused.detail.contains("data.code 7: no such group"), "{refused:?}");
         let ok = json!({"field": "ok", "equals": true});
-        assert_eq!(judged(ok.clone(), 200, r#"{"ok":true}"#).class, Class::Delivered);
-        assert_eq!(judged(ok, 200, r#"{"ok":false}"#).class, Class::Rejected);
+        assert_eq!(classified(ok.clone(), 200, r#"{"ok":true}"#).class, Class::Delivered);
+        assert_eq!(classified(ok, 200, r#"{"ok":false}"#).class, Class::Rejected);
     }
 }

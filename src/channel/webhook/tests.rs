@@ -9,7 +9,7 @@ use crate::{
         messages::hostile,
         services::{StandIn, push},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
@@ -17,7 +17,7 @@ use watchkeep_base::eventually::out_of_time;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{UnixMs, spec::ChannelKind};
 
-/// For what is answered.
+/// The timeout of requests that get a response.
 const PATIENCE_S: u32 = 120;
 
 fn message() -> Message {
@@ -53,9 +53,9 @@ fn guard_for(addr: SocketAddr) -> Guard {
     Guard::of(&declared.state())
 }
 
-fn lookup(answer: &'static [&'static str]) -> Lookup {
+fn lookup(addresses: &'static [&'static str]) -> Lookup {
     Arc::new(move |_| {
-        Box::pin(async move { Ok(answer.iter().map(|text| text.parse().unwrap()).collect()) })
+        Box::pin(async move { Ok(addresses.iter().map(|text| text.parse().unwrap()).collect()) })
     })
 }
 
@@ -79,13 +79,13 @@ async fn sent(url: &str, addr: SocketAddr, seconds: u32) -> Outcome {
         kind: ChannelKind::Webhook,
         channel: Arc::new(hook),
         pictures: None,
-        place: None,
+        time_zone: None,
     };
     open.send(&message()).await
 }
 
-async fn sent_to(answer: FakeResponse, seconds: u32) -> (Outcome, Faulty) {
-    let server = Faulty::start(vec![answer]).await;
+async fn sent_to(response: FakeResponse, seconds: u32) -> (Outcome, Faulty) {
+    let server = Faulty::start(vec![response]).await;
     let url = format!("http://{}/hook?token=topsecret", server.addr);
     (sent(&url, server.addr, seconds).await, server)
 }
@@ -96,9 +96,10 @@ async fn message_arrives_as_json_with_the_headers_of_standard_webhooks() {
     assert_eq!((outcome.class, outcome.status), (Class::Delivered, Some(200)));
     let request = server.requests().remove(0);
     assert!(request.starts_with("POST /hook?token=topsecret HTTP/1.1"));
-    for wanted in ["webhook-id: msg_1\r\n", "x-team: ops\r\n", "content-type: application/json\r\n"]
+    for expected in
+        ["webhook-id: msg_1\r\n", "x-team: ops\r\n", "content-type: application/json\r\n"]
     {
-        assert!(request.contains(wanted), "{request}");
+        assert!(request.contains(expected), "{request}");
     }
     assert!(request.contains("webhook-timestamp: ") && request.ends_with("\"alerts\":[]}}"));
 }
@@ -137,7 +138,7 @@ async fn reset_after_the_request_is_uncertain_and_refused_connection_is_not() {
 async fn body_without_end_is_cut_off() {
     let mut endless = b"HTTP/1.1 200 OK\r\nContent-Length: 100000000\r\n\r\n".to_vec();
     endless.extend(vec![b'x'; MAX_REPLY_BYTES + 100_000]);
-    // Who waited for the rest would not know whether it is delivered.
+    // Waiting for the rest of the body would make the outcome unknown.
     let (outcome, _server) = sent_to(FakeResponse::RawThenHang(endless), PATIENCE_S).await;
     assert_eq!(outcome.class, Class::Delivered);
 }
@@ -149,8 +150,8 @@ async fn address_that_is_not_listed_is_never_connected_to_whether_named_or_writt
     for host in ["127.0.0.1", "inside.example", "[::ffff:127.0.0.1]"] {
         let url = format!("http://{host}:{}/?token=topsecret", server.addr.port());
         let outcome = sent(&url, elsewhere, PATIENCE_S).await;
-        let told = (outcome.class, outcome.cause);
-        assert_eq!(told, (Class::Rejected, Some(Cause::Forbidden)), "{host}: {outcome:?}");
+        let actual = (outcome.class, outcome.cause);
+        assert_eq!(actual, (Class::Rejected, Some(Cause::Forbidden)), "{host}: {outcome:?}");
         assert!(outcome.reason.contains("settings.outgoing.allow"), "{outcome:?}");
         assert!(!outcome.reason.contains("topsecret"));
     }
@@ -184,29 +185,29 @@ fn bad_settings_are_refused_without_repeating_them() {
 }
 
 #[tokio::test]
-async fn a_receiver_of_alertmanagers_gets_its_body() {
+async fn the_alertmanager_format_can_be_selected() {
     let server = Faulty::start(vec![FakeResponse::status(200, "")]).await;
     let settings = json!({"url": format!("http://{}/", server.addr), "format": "alertmanager"});
     let secrets: SecretValue = Arc::new(|_| Err("there are no secrets".to_owned()));
     let (guard, lookup) = (guard_for(server.addr), lookup(&[]));
-    let means = ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets };
-    let hook = Webhook::new(&serde_json::from_value(settings).unwrap(), means).unwrap();
+    let deps = ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets };
+    let hook = Webhook::new(&serde_json::from_value(settings).unwrap(), deps).unwrap();
     assert_eq!(hook.send(&message()).await.class, Class::Delivered);
     let request = server.requests().remove(0);
     let body: Value = serde_json::from_str(request.split_once("\r\n\r\n").unwrap().1).unwrap();
     assert_eq!((&body["version"], &body["receiver"]), (&json!("4"), &json!("ops")));
 }
 
-/// As somebody declares it for an interface of their own.
+/// A webhook configured for an in-house API.
 fn to_push_interface(service: &StandIn, template: &str, token: &str) -> OpenChannel {
     let spec = json!({"type": "webhook", "url": service.url("/push"), "template": template,
         "secret_headers": {"Authorization": "push-token"}, "sign_secret": "push-sign",
         "success": {"field": "errcode", "equals": 0}, "language": "zh"});
-    ready(spec, service.addr, &[("push-token", token), ("push-sign", push::SECRET)])
+    open_channel(spec, service.addr, &[("push-token", token), ("push-sign", push::SECRET)])
 }
 
 #[tokio::test]
-async fn an_interface_of_an_organisation_gets_its_own_body_signed_and_says_whether_it_took_it() {
+async fn an_in_house_api_gets_a_signed_custom_body_and_reports_the_result() {
     let service = push::start().await;
     let template =
         r#"{"touser": "@ops", "content": "{{ text }}", "urgent": {{ severity == "critical" }}}"#;
@@ -215,7 +216,7 @@ async fn an_interface_of_an_organisation_gets_its_own_body_signed_and_says_wheth
     let shown = service.shown().remove(0);
     assert!(shown["content"].as_str().unwrap().contains('\n'), "{shown}");
     assert!(shown["urgent"].is_boolean() && shown.as_object().unwrap().len() == 3, "{shown}");
-    // What it refuses is not delivered, and no secret that it repeats is told.
+    // A rejection does not count as delivered, and an echoed secret is scrubbed.
     let outcome =
         to_push_interface(&service, template, "Bearer an-old-token-of-ours").send(&hostile()).await;
     assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Refused)));
@@ -229,7 +230,7 @@ async fn where_the_template_fails_the_usual_body_is_sent_and_the_receipt_says_wh
         Faulty::start(vec![FakeResponse::status(200, "ok"), FakeResponse::status(400, "")]).await;
     let spec = json!({"type": "webhook", "url": format!("http://{}/", server.addr),
         "template": "{\"text\": {{ title }}}"});
-    let open = ready(spec, server.addr, &[]);
+    let open = open_channel(spec, server.addr, &[]);
     let outcome = open.send(&message()).await;
     assert_eq!(outcome.class, Class::Delivered);
     assert!(outcome.reason.contains("the template failed (line 1: "), "{outcome:?}");
@@ -245,7 +246,7 @@ async fn a_secret_that_is_missing_or_no_header_sends_nothing() {
     let spec = json!({"type": "webhook", "url": format!("http://{}/", server.addr),
         "secret_headers": {"x-key": "key"}});
     for secrets in [&[][..], &[("key", "one\r\nx-other: two")][..]] {
-        let outcome = ready(spec.clone(), server.addr, secrets).send(&message()).await;
+        let outcome = open_channel(spec.clone(), server.addr, secrets).send(&message()).await;
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Settings)));
     }
     assert_eq!(server.connections(), 0);

@@ -4,7 +4,7 @@ use crate::{
     alert::{Severity, Status},
     draft::{Draft, Entry},
     message::{AlertView, Notification},
-    script::{Script, plain, utf16},
+    text_format::{TextFormat, plain, utf16},
     times, words,
 };
 use std::collections::BTreeSet;
@@ -24,7 +24,7 @@ fn title(data: &Notification, language: Language) -> String {
         data.alerts.iter().map(|alert| words::name(alert, language)).collect();
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
     let test = if data.test { words::test(language) } else { "" };
-    match words::standing(data) {
+    match words::leading_alert(data) {
         Some(alert) => format!("{test}{}: {names}", words::status(language, alert)),
         None => format!("{test}{names}"),
     }
@@ -35,10 +35,10 @@ fn headline(data: &Notification, language: Language) -> String {
     let (to, cluster) = (&data.receiver, &data.cluster);
     match data.alerts.as_slice() {
         _ if data.test => return words::test_headline(language, to),
-        [only] if only.ours.is_message => return words::name(only, language).to_owned(),
+        [only] if only.extras.is_message => return words::name(only, language).to_owned(),
         _ => {}
     }
-    let n_messages = data.alerts.iter().filter(|alert| alert.ours.is_message).count();
+    let n_messages = data.alerts.iter().filter(|alert| alert.extras.is_message).count();
     let n_alerts = data.alerts.len() - n_messages;
     let counts = [
         (n_alerts > 0).then(|| words::alerts(language, n_alerts)),
@@ -49,7 +49,7 @@ fn headline(data: &Notification, language: Language) -> String {
         Language::En => format!("{counts} for {to} (cluster {cluster})"),
         Language::Zh => format!("{counts}，接收者 {to}（集群 {cluster}）"),
     };
-    match words::standing(data) {
+    match words::leading_alert(data) {
         Some(alert) => words::with_text(language, words::status(language, alert), &text),
         None => text,
     }
@@ -58,25 +58,25 @@ fn headline(data: &Notification, language: Language) -> String {
 fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<'a> {
     let label = |name| alert.labels.get(name).map(String::as_str);
     let (status, handled) = (words::status(language, alert), words::handled(language, alert));
-    let time = |at| times::second(at, language, alert.ours.place.as_ref());
+    let time = |at| times::second(at, language, alert.extras.time_zone.as_ref());
     let (since, over) = words::since_and_over(language);
     let about = [
         Some(status.to_owned()),
         words::explanation(language, alert).map(str::to_owned),
-        label("severity").map(|text| Script { put: plain, size: utf16 }.cut(text, 40)),
+        label("severity").map(|text| TextFormat { escape: plain, size: utf16 }.cut(text, 40)),
         Some(format!("{since} {}", time(alert.starts_at))),
         alert.ends_at.map(|at| format!("{over} {}", time(at))),
         handled.clone(),
     ];
-    let place = label(if alert.ours.is_message { "sender" } else { "instance" });
-    let place = alert.ours.monitor.as_ref().map(|it| it.title.as_str()).or(place);
+    let place = label(if alert.extras.is_message { "sender" } else { "instance" });
+    let place = alert.extras.monitor.as_ref().map(|it| it.title.as_str()).or(place);
     let brief = [label("severity"), place, (alert.status == Status::Resolved).then_some(status)];
     let brief = brief.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let name = words::name(alert, language);
     Entry {
         alert,
         name: if name == headline { "" } else { name },
-        about: match alert.ours.is_message {
+        about: match alert.extras.is_message {
             true => words::times(language, alert),
             false => words::list(language, about.into_iter().flatten()),
         },

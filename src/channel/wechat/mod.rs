@@ -1,16 +1,15 @@
-//! A WeChat official account (微信服务号), which sends template messages to those who follow it. What stands
-//! in a field is short: how short is in the field's name. A message that comes again within ten minutes is
-//! shown once, by its id.
+//! A WeChat official account (微信服务号), which sends template messages to its followers. Fields are short, and a
+//! field's name determines its limit. WeChat drops a message whose ID it has seen in the last ten minutes.
 
 mod callback;
 mod response;
 
-pub(super) use callback::hear;
+pub(super) use callback::parse_callback;
 
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
-    http::{Reply, below},
+    http::{Reply, join_url},
     links,
     template::{ALERTS_AT_ONCE, fill, worst},
     token::TokenGrant,
@@ -22,18 +21,18 @@ use watchkeep_model::{
     spec::channel::{TemplateWord, Wechat},
 };
 
-/// One follower is not written to more often.
+/// Per follower.
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 6, gap_ms: 0, alerts_at_once: ALERTS_AT_ONCE };
 
-/// How receipts name a message: WeChat says later by this whether a follower got it.
-fn number(id: &str) -> String {
+/// The ID of a message in its receipt. The callback finds the receipt by it.
+fn tracking_id(id: &str) -> String {
     format!("msgid {id}")
 }
 
-/// How many characters a field takes, by its name without the number.
-const fn room(sort: &str) -> usize {
-    match sort.as_bytes() {
+/// The most characters of a field, by its name without the trailing number.
+const fn room(field_type: &str) -> usize {
+    match field_type.as_bytes() {
         b"character_string" => 32,
         b"phone_number" => 17,
         b"car_number" => 8,
@@ -58,7 +57,8 @@ impl Dialect for Wechat {
         vec![self.app_secret.as_str()]
     }
 
-    /// The same token for its whole life, unless it is refused: another one can be had a few times a day.
+    /// WeChat returns the same token until it expires. A refresh is forced only after a rejection, since just a few
+    /// are allowed a day.
     fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let body = json!({
             "grant_type": "client_credential",
@@ -66,11 +66,11 @@ impl Dialect for Wechat {
             "secret": secrets.of(&self.app_secret),
             "force_refresh": refused,
         });
-        Ok(Some(Call::new(below(&self.url, &["cgi-bin", "stable_token"])?, body)))
+        Ok(Some(Call::new(join_url(&self.url, &["cgi-bin", "stable_token"])?, body)))
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
-        response::granted(&reply.body)
+    fn parse_token(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+        response::parse_token(&reply.body)
     }
 
     fn call(
@@ -82,15 +82,15 @@ impl Dialect for Wechat {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient".to_owned());
         }
-        let mut url = below(&self.url, &["cgi-bin", "message", "template", "send"])?;
+        let mut url = join_url(&self.url, &["cgi-bin", "message", "template", "send"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
         let fields = self.params.iter().map(|(field, word)| {
-            let sort = field.trim_end_matches(|c: char| c.is_ascii_digit());
-            let mut text = match sort {
+            let field_type = field.trim_end_matches(|c: char| c.is_ascii_digit());
+            let mut text = match field_type {
                 "phrase" => phrase(*word, message, options),
-                _ => fill(*word, message, self.language, room(sort), options),
+                _ => fill(*word, message, self.language, room(field_type), options),
             };
-            if sort == "character_string" {
+            if field_type == "character_string" {
                 text.retain(|c| c.is_ascii());
             }
             if text.is_empty() {
@@ -104,7 +104,7 @@ impl Dialect for Wechat {
             "client_msg_id": message.data.id,
             "data": Value::Object(fields.collect::<Map<_, _>>()),
         });
-        // It has room for one.
+        // A message can have only one link.
         let of_worst = || links::of(worst(message)?, self.language).into_iter().next();
         if let Some(link) = links::list(&message.data, self.language).or_else(of_worst) {
             body["url"] = link.url.into();
@@ -116,9 +116,9 @@ impl Dialect for Wechat {
         response::classify(&reply.body)
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&taken.body).ok()?;
-        Some(number(&answer["msgid"].as_u64()?.to_string()))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        let response: Value = serde_json::from_slice(&accepted.body).ok()?;
+        Some(tracking_id(&response["msgid"].as_u64()?.to_string()))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of WeChat's documentation.
+//! Tests against a fake written from WeChat's documentation.
 
 use crate::{
     OpenChannel,
@@ -12,7 +12,7 @@ use crate::{
             wechat::{self, APP, FOLLOWER, SECRET, TEMPLATE},
         },
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn channel(service: &StandIn, more: Value) -> OpenChannel {
         "app_secret": "app", "template": TEMPLATE, "to": [FOLLOWER], "language": "zh",
         "params": {"thing1": "name", "time2": "time", "character_string3": "instance"}});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("app", SECRET)])
+    open_channel(spec, service.addr, &[("app", SECRET)])
 }
 
 fn to(to: &str, id: &str, mut message: Message) -> Message {
@@ -31,7 +31,7 @@ fn to(to: &str, id: &str, mut message: Message) -> Message {
 }
 
 #[tokio::test]
-async fn whatever_alerts_say_the_fields_are_as_long_as_they_may_be() {
+async fn fields_stay_within_their_limits_for_any_alert() {
     let (service, _) = wechat::start().await;
     let open = channel(&service, json!({}));
     let mut chinese = message(vec![alert("磁盘", "critical")]);
@@ -48,7 +48,7 @@ async fn whatever_alerts_say_the_fields_are_as_long_as_they_may_be() {
 }
 
 #[tokio::test]
-async fn a_token_that_was_called_in_is_had_anew_and_a_message_is_shown_once() {
+async fn a_revoked_token_is_renewed_and_a_message_is_shown_once() {
     let (service, tokens) = wechat::start().await;
     let open = channel(&service, json!({}));
     let message = || message(vec![alert("DiskFull", "critical")]);
@@ -56,15 +56,15 @@ async fn a_token_that_was_called_in_is_had_anew_and_a_message_is_shown_once() {
         let outcome = open.send(&to(FOLLOWER, id, message())).await;
         assert_eq!(outcome.class, Class::Delivered);
         assert_eq!(outcome.reason, "delivered (msgid 200163836)");
-        tokens.call_in();
+        tokens.revoke();
     }
-    assert_eq!((service.shown().len(), tokens.n_asked()), (2, 3));
-    for (open, whom, cause) in [
+    assert_eq!((service.shown().len(), tokens.n_requests()), (2, 3));
+    for (open, recipient, cause) in [
         (&open, "o-another", Cause::Recipient),
         (&channel(&service, json!({"params": {}})), FOLLOWER, Cause::Template),
         (&channel(&service, json!({"app_id": "wx1"})), FOLLOWER, Cause::Credentials),
     ] {
-        let outcome = open.send(&to(whom, "msg_3", message())).await;
+        let outcome = open.send(&to(recipient, "msg_3", message())).await;
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{outcome:?}");
     }
 }
@@ -72,13 +72,13 @@ async fn a_token_that_was_called_in_is_had_anew_and_a_message_is_shown_once() {
 #[tokio::test]
 async fn a_phrase_is_chinese_in_every_language() {
     let (service, _) = wechat::start().await;
-    for (word, wanted) in [("severity", "严重"), ("name", "告警中")] {
+    for (word, expected) in [("severity", "严重"), ("name", "告警中")] {
         let params = json!({"thing1": "name", "time2": "time", "character_string3": "instance",
             "phrase4": word});
         let open = channel(&service, json!({"params": params, "language": "en"}));
         let outcome =
             open.send(&to(FOLLOWER, word, message(vec![alert("DiskFull", "critical")]))).await;
         assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
-        assert_eq!(service.shown().pop().unwrap()["data"]["phrase4"]["value"], wanted);
+        assert_eq!(service.shown().pop().unwrap()["data"]["phrase4"]["value"], expected);
     }
 }

@@ -1,10 +1,10 @@
-//! Buttons of cards in WeCom. It calls the address that an application has for messages, encrypts what it says
-//! there, and signs it with a token. Its secret here is that token and the `EncodingAESKey`, with a blank between.
+//! Button presses on cards in WeCom. It posts encrypted events to the application's callback URL, and signs them with
+//! a token. The channel's secret is that token, a space, and the `EncodingAESKey`.
 
 use crate::{
     callback::{
-        Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, CallbackResponse,
-        ReplyRoute, is_same, sha1_of, xml_field,
+        Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest, CallbackResponse,
+        ReplyRoute, constant_time_eq, sha1_of, xml_field,
     },
     crypt::{BLOCK, decrypt},
 };
@@ -13,14 +13,14 @@ use base64::{
     engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig, general_purpose::STANDARD},
 };
 
-/// What is older was recorded by somebody, in milliseconds. Clocks of companies differ.
-const FRESH_MS: u64 = 3_600_000;
-/// Texts are filled up to a multiple of this.
-const FILLED_TO: usize = 32;
-/// Before a text: random bytes, and its length.
+/// Older requests are rejected as replays. Generous, since clocks differ.
+const MAX_AGE_MS: u64 = 3_600_000;
+/// Plaintexts are padded to a multiple of this.
+const PADDED_TO: usize = 32;
+/// The size of a plaintext's header: random bytes, and the length of the text.
 const HEAD: usize = 20;
 
-/// The last letter of their keys has bits that say nothing.
+/// The last character of WeCom's keys has unused bits that are not always zero.
 const KEYS: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new()
@@ -28,49 +28,55 @@ const KEYS: GeneralPurpose = GeneralPurpose::new(
         .with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 
-/// Reads what WeCom says to the application of `company`.
-pub(crate) fn hear(
+/// Verifies and parses a callback to an application of `company`.
+pub(crate) fn parse_callback(
     secret: &str,
-    call: &Call<'_>,
+    request: &CallbackRequest<'_>,
     company: &str,
 ) -> Result<CallbackEvent, CallbackError> {
-    let (token, key) = secret.split_once(char::is_whitespace).ok_or(CallbackError::Closed)?;
-    let key =
-        KEYS.decode(key.trim()).ok().filter(|key| key.len() == 32).ok_or(CallbackError::Closed)?;
-    let query = call.query()?;
-    let said = |name: &str| {
+    let (token, key) =
+        secret.split_once(char::is_whitespace).ok_or(CallbackError::NotConfigured)?;
+    let key = KEYS
+        .decode(key.trim())
+        .ok()
+        .filter(|key| key.len() == 32)
+        .ok_or(CallbackError::NotConfigured)?;
+    let query = request.query()?;
+    let param = |name: &str| {
         query.iter().find(|(field, _)| field == name).map_or("", |(_, value)| value.as_str())
     };
-    let body = str::from_utf8(call.body).map_err(|_| CallbackError::Odd)?;
-    let echo = said("echostr");
-    let sealed = if echo.is_empty() { xml_field(body, "Encrypt") } else { echo };
-    let at = said("timestamp");
-    let at_ms = at.parse::<u64>().map_err(|_| CallbackError::Forged)?.saturating_mul(1_000);
-    let is_fresh = call.now.0.abs_diff(at_ms) <= FRESH_MS;
-    if !is_same(said("msg_signature"), &sha1_of([token, at, said("nonce"), sealed])) || !is_fresh {
-        return Err(CallbackError::Forged);
+    let body = str::from_utf8(request.body).map_err(|_| CallbackError::Malformed)?;
+    let echo = param("echostr");
+    let ciphertext = if echo.is_empty() { xml_field(body, "Encrypt") } else { echo };
+    let at = param("timestamp");
+    let at_ms = at.parse::<u64>().map_err(|_| CallbackError::BadSignature)?.saturating_mul(1_000);
+    let is_fresh = request.now.0.abs_diff(at_ms) <= MAX_AGE_MS;
+    if !constant_time_eq(param("msg_signature"), &sha1_of([token, at, param("nonce"), ciphertext]))
+        || !is_fresh
+    {
+        return Err(CallbackError::BadSignature);
     }
-    let text = open(&key, sealed, company).ok_or(CallbackError::Odd)?;
+    let text = decrypt_for(&key, ciphertext, company).ok_or(CallbackError::Malformed)?;
     if !echo.is_empty() {
-        return Ok(CallbackEvent::Asked(CallbackResponse { kind: "text/plain", body: text }));
+        return Ok(CallbackEvent::RespondOnly(CallbackResponse { kind: "text/plain", body: text }));
     }
     let ticket = xml_field(&text, "EventKey");
     if xml_field(&text, "Event") != "template_card_event" || ticket.is_empty() {
         return Ok(CallbackEvent::Other);
     }
-    // WeCom names people by ids alone. The card changes, which is the answer.
+    // WeCom identifies users only by their IDs. No reply is needed, since the card is edited.
     let by = Some((xml_field(&text, "FromUserName").to_owned(), String::new()));
-    Ok(CallbackEvent::Taken(Acknowledgement {
-        what: AlertRef::Ticket(ticket.to_owned()),
+    Ok(CallbackEvent::Acknowledged(Acknowledgement {
+        alert: AlertRef::Ticket(ticket.to_owned()),
         by,
-        back: ReplyRoute::Silent,
+        reply: ReplyRoute::Silent,
     }))
 }
 
-/// The text for `company`; `None` when it is none, or for somebody else.
-fn open(key: &[u8], sealed: &str, company: &str) -> Option<String> {
-    let sealed = STANDARD.decode(sealed).ok()?;
-    let plain = decrypt(key, &key[..BLOCK], &sealed, FILLED_TO)?;
+/// Decrypts a text; `None` if it is invalid or addressed to another company.
+fn decrypt_for(key: &[u8], ciphertext: &str, company: &str) -> Option<String> {
+    let ciphertext = STANDARD.decode(ciphertext).ok()?;
+    let plain = decrypt(key, &key[..BLOCK], &ciphertext, PADDED_TO)?;
     let (head, rest) = plain.split_at_checked(HEAD)?;
     let n = u32::from_be_bytes(head[BLOCK..].try_into().ok()?);
     let (text, to) = rest.split_at_checked(usize::try_from(n).ok()?)?;
@@ -85,11 +91,11 @@ mod tests {
 
     const SECRET: &str = "tok3n abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG";
     const COMPANY: &str = "ww0123456789abcdef";
-    const SEALED: &str = "Q3stYC6hdFzMh9T8HCvyDBGzN6/AQenRxTXEQmDPpABuRqoNHZ8hx/U5fqhyrWGxhEcPj465pqyfKUe57nGVDYooAWf3w1QLsOi06jc73PZwHDX/H1rn+6dzqGo49X0Tw0koXxCe7Osgs1HxkF4LTbPIIzQSV3t2Tm4SRnYLs93u61iseqUA3J32cGWU45ralB19FO2i+pPIfxEwH53ZZA==";
+    const CIPHERTEXT: &str = "Q3stYC6hdFzMh9T8HCvyDBGzN6/AQenRxTXEQmDPpABuRqoNHZ8hx/U5fqhyrWGxhEcPj465pqyfKUe57nGVDYooAWf3w1QLsOi06jc73PZwHDX/H1rn+6dzqGo49X0Tw0koXxCe7Osgs1HxkF4LTbPIIzQSV3t2Tm4SRnYLs93u61iseqUA3J32cGWU45ralB19FO2i+pPIfxEwH53ZZA==";
     const SIGNATURE: &str = "5182cd46ad2b366ee0c566c961bb5e8b53db1100";
     const NOW: u64 = 1_700_000_000_000;
 
-    fn heard(
+    fn parse(
         secret: &str,
         more: &str,
         body: &str,
@@ -98,13 +104,17 @@ mod tests {
         let url = format!(
             "https://wk.example/callback/app?msg_signature={SIGNATURE}&timestamp=1700000000&nonce=nonce123{more}"
         );
-        let call =
-            Call { url: &url, headers: &HeaderMap::new(), body: body.as_bytes(), now: UnixMs(now) };
-        hear(secret, &call, COMPANY)
+        let request = CallbackRequest {
+            url: &url,
+            headers: &HeaderMap::new(),
+            body: body.as_bytes(),
+            now: UnixMs(now),
+        };
+        parse_callback(secret, &request, COMPANY)
     }
 
-    fn body(sealed: &str) -> String {
-        format!("<xml><ToUserName>x</ToUserName><Encrypt><![CDATA[{sealed}]]></Encrypt></xml>")
+    fn body(ciphertext: &str) -> String {
+        format!("<xml><ToUserName>x</ToUserName><Encrypt><![CDATA[{ciphertext}]]></Encrypt></xml>")
     }
 
     #[test]
@@ -114,36 +124,44 @@ mod tests {
     }
 
     #[test]
-    fn whoever_presses_a_button_takes_the_alert_that_it_holds() {
-        let Ok(CallbackEvent::Taken(taken)) = heard(SECRET, "", &body(SEALED), NOW) else {
+    fn a_button_press_acknowledges_its_alert() {
+        let Ok(CallbackEvent::Acknowledged(ack)) = parse(SECRET, "", &body(CIPHERTEXT), NOW) else {
             panic!()
         };
         assert_eq!(
-            (taken.what, taken.back),
+            (ack.alert, ack.reply),
             (AlertRef::Ticket("ack".to_owned()), ReplyRoute::Silent)
         );
     }
 
     #[test]
-    fn the_address_is_checked_with_a_text_that_comes_back_readable() {
+    fn url_verification_returns_the_decrypted_text() {
         let mut query = reqwest::Url::parse("http://x/").unwrap();
-        query.query_pairs_mut().append_pair("echostr", SEALED);
+        query.query_pairs_mut().append_pair("echostr", CIPHERTEXT);
         let more = format!("&{}", query.query().unwrap());
-        let Ok(CallbackEvent::Asked(answer)) = heard(SECRET, &more, "", NOW) else { panic!() };
-        assert!(answer.body.starts_with("<xml><MsgType>event</MsgType>"), "{answer:?}");
+        let Ok(CallbackEvent::RespondOnly(response)) = parse(SECRET, &more, "", NOW) else {
+            panic!()
+        };
+        assert!(response.body.starts_with("<xml><MsgType>event</MsgType>"), "{response:?}");
     }
 
     #[test]
-    fn what_is_forged_old_or_for_another_company_is_not_heard() {
-        let good = body(SEALED);
+    fn forged_old_or_misaddressed_callbacks_are_rejected() {
+        let good = body(CIPHERTEXT);
         assert_eq!(
-            heard(&SECRET.replace("tok3n", "other"), "", &good, NOW),
-            Err(CallbackError::Forged)
+            parse(&SECRET.replace("tok3n", "other"), "", &good, NOW),
+            Err(CallbackError::BadSignature)
         );
-        assert_eq!(heard(SECRET, "", &body(&SEALED[4..]), NOW), Err(CallbackError::Forged));
-        assert_eq!(heard(SECRET, "", &good, NOW + 2 * FRESH_MS), Err(CallbackError::Forged));
-        assert_eq!(heard("tok3n", "", &good, NOW), Err(CallbackError::Closed));
+        assert_eq!(
+            parse(SECRET, "", &body(&CIPHERTEXT[4..]), NOW),
+            Err(CallbackError::BadSignature)
+        );
+        assert_eq!(
+            parse(SECRET, "", &good, NOW + 2 * MAX_AGE_MS),
+            Err(CallbackError::BadSignature)
+        );
+        assert_eq!(parse("tok3n", "", &good, NOW), Err(CallbackError::NotConfigured));
         let key = KEYS.decode(&SECRET[6..]).unwrap();
-        assert_eq!(open(&key, SEALED, "ww1"), None);
+        assert_eq!(decrypt_for(&key, CIPHERTEXT, "ww1"), None);
     }
 }

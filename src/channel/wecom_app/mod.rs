@@ -1,27 +1,26 @@
-//! An application of a company in WeCom (企业微信应用消息). It writes with a token that it has for its
-//! secret, good for two hours.
+//! A company's WeCom application (企业微信应用消息). It sends with an access token that lasts two hours.
 //!
-//! Messages are plain text with links: Markdown is not shown to those who read them in WeChat. What is too
-//! long is cut there, and what is too much for a member is dropped, both without a word, so neither may
-//! happen. A request that comes again within half an hour is answered and not shown: an attempt that may
-//! have arrived is safe to repeat, as long as two messages never are the same. Each has its time for that.
+//! Messages are plain text with links, because users who read them in WeChat cannot see Markdown. WeCom silently
+//! truncates long messages and drops those over a member's rate limit, so we must avoid both. It also drops a request
+//! that it has seen in the last half hour. That makes retries safe as long as no two messages are identical, so each
+//! includes its time.
 //!
-//! Where WeCom can call back, a message about one alert that can be taken is a card with a button for it.
-//! A card can be changed once: then it says who has taken the alert.
+//! If callbacks are configured, a message about one unacknowledged alert is a card with a button. A card can be
+//! edited only once, to show who acknowledged the alert.
 
 mod callback;
 mod response;
 
-pub(super) use callback::hear;
+pub(super) use callback::parse_callback;
 
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
-    http::{Reply, below},
+    http::{Reply, join_url},
     links::LinkTarget,
     markup::Markup,
-    script::{Script, bytes, plain, utf16},
-    text::{AlertText, Room, say},
+    text::{MessageText, Room, layout},
+    text_format::{TextFormat, bytes, plain, utf16},
     times,
     token::TokenGrant,
     words,
@@ -34,51 +33,51 @@ use watchkeep_model::spec::channel::WecomApp;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 28, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
-/// Of 2,048 bytes, with a line for the time.
-const ROOM: Room = Room { all: 2_010, apart: 10, line: 2, link: 20, alerts: 30 };
+/// The limit is 2,048 bytes, including a line for the time.
+const ROOM: Room = Room { all: 2_010, paragraph: 10, line: 2, link: 20, alerts: 30 };
 
-/// So long a request is known, in seconds.
-const REMEMBERED: u32 = 1_800;
+/// How long WeCom drops duplicates, in seconds.
+const DUPLICATE_CHECK_SECONDS: u32 = 1_800;
 
-const SCRIPT: Script = Script { put, size: bytes };
+const FORMAT: TextFormat = TextFormat { escape, size: bytes };
 
 const MARKUP: Markup = Markup {
     link: |label, url| format!("<a href=\"{url}\">{label}</a>"),
-    between: " · ",
-    ..Markup::none(SCRIPT)
+    link_separator: " · ",
+    ..Markup::none(FORMAT)
 };
 
-/// Nothing can be escaped there: a blank keeps a `<` from being a link.
-fn put(c: char, next: Option<char>, into: &mut String) {
+/// WeCom has no escaping, so a space keeps a `<` from starting a link.
+fn escape(c: char, next: Option<char>, into: &mut String) {
     into.push(c);
     if c == '<' && next.is_some_and(|next| next.is_ascii_alphabetic() || next == '/') {
         into.push(' ');
     }
 }
 
-/// Longest title of a card, and text below it, in characters.
-const TITLE: usize = 60;
-const TEXT: usize = 300;
+/// Longest title and text of a card, in characters.
+const MAX_TITLE: usize = 60;
+const MAX_TEXT: usize = 300;
 /// Longest address that a card opens.
-const ADDRESS: usize = 1_024;
+const MAX_URL: usize = 1_024;
 
-/// A card about one alert, with a button that takes it; `None` where nobody can.
-fn card(said: &AlertText, id: &str) -> Option<Value> {
-    let [alert] = said.alerts.as_slice() else { return None };
-    let take = alert.links.iter().find(|link| link.ticket().is_some())?;
-    let plain = Script { put: plain, size: utf16 };
+/// A card with an acknowledge button; `None` unless there is exactly one alert, and it can be acknowledged.
+fn card(rendered: &MessageText, id: &str) -> Option<Value> {
+    let [alert] = rendered.alerts.as_slice() else { return None };
+    let acknowledge = alert.links.iter().find(|link| link.ticket().is_some())?;
+    let plain = TextFormat { escape: plain, size: utf16 };
     let lines =
-        said.escalation.iter().chain([&alert.about]).chain(&alert.texts).map(String::as_str);
+        rendered.escalation.iter().chain([&alert.about]).chain(&alert.texts).map(String::as_str);
     let text = lines.collect::<Vec<_>>().join("\n");
     let mut card = json!({
         "card_type": "button_interaction",
-        "main_title": {"title": plain.cut(&said.title, TITLE)},
-        "sub_title_text": plain.cut_lines(&text, TEXT, 1),
+        "main_title": {"title": plain.cut(&rendered.title, MAX_TITLE)},
+        "sub_title_text": plain.cut_lines(&text, MAX_TEXT, 1),
         "task_id": id,
-        "button_list": [{"text": take.label, "style": 1, "key": take.ticket()}],
+        "button_list": [{"text": acknowledge.label, "style": 1, "key": acknowledge.ticket()}],
     });
-    let page = alert.links.iter().find(|link| link.leads == LinkTarget::Page);
-    if let Some(page) = page.filter(|page| page.url.len() <= ADDRESS) {
+    let page = alert.links.iter().find(|link| link.target == LinkTarget::Page);
+    if let Some(page) = page.filter(|page| page.url.len() <= MAX_URL) {
         card["card_action"] = json!({"type": 1, "url": page.url});
     }
     Some(card)
@@ -94,7 +93,7 @@ impl Dialect for WecomApp {
     }
 
     fn sign_in(&self, secrets: &OpenSecrets, _refused: bool) -> Result<Option<Call>, String> {
-        let mut url = below(&self.url, &["cgi-bin", "gettoken"])?;
+        let mut url = join_url(&self.url, &["cgi-bin", "gettoken"])?;
         let secret = secrets.of(&self.app_secret);
         url.query_pairs_mut()
             .append_pair("corpid", &self.corp_id)
@@ -102,21 +101,21 @@ impl Dialect for WecomApp {
         Ok(Some(Call::get(url)))
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
-        response::granted(&reply.body)
+    fn parse_token(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+        response::parse_token(&reply.body)
     }
 
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let mut url = below(&self.url, &["cgi-bin", "message", "send"])?;
+        let mut url = join_url(&self.url, &["cgi-bin", "message", "send"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
         let at = times::millisecond(message.timestamp, self.language);
         let room = ROOM.without(at.len() + 1);
-        let said = say(message, self.language, SCRIPT, room, manner.short);
+        let rendered = layout(message, self.language, FORMAT, room, options.short);
         let everybody = self.users.iter().any(|who| who == "all");
         let users = if everybody { "@all".to_owned() } else { self.users.join("|") };
         let numbers = |of: &[u32]| of.iter().map(u32::to_string).collect::<Vec<_>>().join("|");
@@ -126,49 +125,50 @@ impl Dialect for WecomApp {
             "totag": numbers(&self.tags),
             "agentid": self.agent_id,
             "enable_duplicate_check": 1,
-            "duplicate_check_interval": REMEMBERED,
+            "duplicate_check_interval": DUPLICATE_CHECK_SECONDS,
         });
-        let presses = self.callback_secret.is_some() && !manner.short;
-        let card = presses.then(|| card(&said, &message.data.id)).flatten();
-        let (sort, content) = match card {
+        let interactive = self.callback_secret.is_some() && !options.short;
+        let card = interactive.then(|| card(&rendered, &message.data.id)).flatten();
+        let (message_type, content) = match card {
             Some(card) => ("template_card", card),
-            None => ("text", json!({"content": format!("{}\n{at}", MARKUP.text(&said))})),
+            None => ("text", json!({"content": format!("{}\n{at}", MARKUP.text(&rendered))})),
         };
-        body["msgtype"] = sort.into();
-        body[sort] = content;
+        body["msgtype"] = message_type.into();
+        body[message_type] = content;
         Ok(Call::new(url, body))
     }
 
-    /// The one change of a card is kept for who takes the alert.
+    /// A card can be edited only once, so that edit is saved for the acknowledgement.
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
-        let is_taken = message.data.alerts.iter().all(|alert| alert.ours.acknowledged_by.is_some());
-        (message.data.changes.is_some() && !is_taken).then_some("the card stays as it is")
+        let is_acknowledged =
+            message.data.alerts.iter().all(|alert| alert.extras.acknowledged_by.is_some());
+        (message.data.changes.is_some() && !is_acknowledged).then_some("the card stays as it is")
     }
 
-    fn number(&self, taken: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&taken.body).ok()?;
-        Some(format!("msgid {}", answer["msgid"].as_str()?))
+    fn tracking_id(&self, accepted: &Reply) -> Option<String> {
+        let response: Value = serde_json::from_slice(&accepted.body).ok()?;
+        Some(format!("msgid {}", response["msgid"].as_str()?))
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
-        let answer: Value = serde_json::from_slice(&reply.body).ok()?;
-        answer["response_code"].as_str().filter(|code| !code.is_empty()).map(str::to_owned)
+        let response: Value = serde_json::from_slice(&reply.body).ok()?;
+        response["response_code"].as_str().filter(|code| !code.is_empty()).map(str::to_owned)
     }
 
     fn change(
         &self,
-        named: &str,
+        message_id: &str,
         message: &Message,
-        _manner: &SendOptions,
+        _options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        let mut url = below(&self.url, &["cgi-bin", "message", "update_template_card"])?;
+        let mut url = join_url(&self.url, &["cgi-bin", "message", "update_template_card"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
         let handled = message.data.alerts.iter().find_map(|it| words::handled(self.language, it));
         let body = json!({
             "atall": 1,
             "agentid": self.agent_id,
-            "response_code": named,
+            "response_code": message_id,
             "button": {"replace_name": handled.unwrap_or_default()},
         });
         Ok(Call::new(url, body))

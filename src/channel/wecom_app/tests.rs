@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of WeCom's documentation.
+//! Tests against a fake written from WeCom's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
             wecom_app::{self, AGENT, CORP, MEMBERS, SECRET},
         },
     },
-    tests::ready,
+    tests::open_channel,
     times,
 };
 use futures_util::future::join_all;
@@ -24,7 +24,7 @@ fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "wecom-app", "url": service.url(""), "corp_id": CORP,
         "agent_id": AGENT, "app_secret": "app", "users": MEMBERS, "language": "zh"});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    ready(spec, service.addr, &[("app", secret)])
+    open_channel(spec, service.addr, &[("app", secret)])
 }
 
 fn named(name: &str) -> Message {
@@ -48,14 +48,14 @@ async fn the_longest_messages_are_shown_whole_and_name_every_alert() {
         for alert in 0..n {
             assert!(shown.contains(&format!("告警{alert:03}")), "{alert} of {n}: {shown}");
         }
-        // What stands last was not cut.
+        // The end was not truncated.
         let at = times::millisecond(message.timestamp, Language::Zh);
         assert!(shown.ends_with(&at), "{shown}");
     }
 }
 
 #[tokio::test]
-async fn however_many_send_one_token_is_had_and_one_more_when_it_is_called_in() {
+async fn concurrent_sends_share_one_token_and_one_renewal() {
     let (service, tokens) = wecom_app::start().await;
     let open = channel(&service, SECRET, json!({}));
     for round in 1..=2 {
@@ -63,8 +63,8 @@ async fn however_many_send_one_token_is_had_and_one_more_when_it_is_called_in() 
         for outcome in join_all(messages.iter().map(|message| open.send(message))).await {
             assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
         }
-        assert_eq!(tokens.n_asked(), round);
-        tokens.call_in();
+        assert_eq!(tokens.n_requests(), round);
+        tokens.revoke();
     }
     let shown = texts(&service);
     assert_eq!(shown.len(), 24);
@@ -74,7 +74,7 @@ async fn however_many_send_one_token_is_had_and_one_more_when_it_is_called_in() 
 }
 
 #[tokio::test]
-async fn a_wrong_secret_is_shown_once_and_told_to_nobody() {
+async fn a_wrong_secret_is_tried_once_and_not_leaked() {
     let (service, tokens) = wecom_app::start().await;
     let open = channel(&service, "another-secret", json!({}));
     for n in 0..5 {
@@ -82,15 +82,15 @@ async fn a_wrong_secret_is_shown_once_and_told_to_nobody() {
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Credentials)));
         assert!(outcome.reason.contains("40001") && !outcome.reason.contains("another-secret"));
     }
-    assert_eq!((tokens.n_asked(), service.shown().len()), (1, 0));
+    assert_eq!((tokens.n_requests(), service.shown().len()), (1, 0));
 }
 
 #[tokio::test]
-async fn whoever_is_not_there_is_named_and_the_others_are_told() {
+async fn invalid_recipients_are_named_and_the_others_are_notified() {
     let (service, _) = wecom_app::start().await;
     let some = channel(&service, SECRET, json!({"users": ["li.na", "gone.1"]}));
     let outcome = some.send(&named("X")).await;
-    assert_eq!((outcome.class, outcome.said.as_str()), (Class::Delivered, "gone.1"));
+    assert_eq!((outcome.class, outcome.detail.as_str()), (Class::Delivered, "gone.1"));
     assert!(outcome.reason.ends_with(" (msgid m)"), "{outcome:?}");
     let nobody = channel(&service, SECRET, json!({"users": ["gone.1"]}));
     let outcome = nobody.send(&named("X")).await;
@@ -102,7 +102,7 @@ async fn whoever_is_not_there_is_named_and_the_others_are_told() {
 }
 
 #[tokio::test]
-async fn what_may_have_arrived_is_shown_once_and_the_next_in_the_same_words_too() {
+async fn a_retry_is_deduplicated_but_a_later_identical_message_is_not() {
     let (service, _) = wecom_app::start().await;
     let open = channel(&service, SECRET, json!({}));
     let mut message = named("DiskFull");
@@ -114,7 +114,7 @@ async fn what_may_have_arrived_is_shown_once_and_the_next_in_the_same_words_too(
 }
 
 #[tokio::test]
-async fn what_alerts_say_is_no_link() {
+async fn alert_texts_cannot_form_links() {
     let (service, _) = wecom_app::start().await;
     let open = channel(&service, SECRET, json!({}));
     assert_eq!(open.send(&hostile()).await.class, Class::Delivered);
@@ -125,25 +125,28 @@ async fn what_alerts_say_is_no_link() {
 }
 
 #[tokio::test]
-async fn a_card_has_a_button_until_somebody_takes_its_alert() {
+async fn a_card_has_a_button_until_its_alert_is_acknowledged() {
     let (service, _) = wecom_app::start().await;
     let open = channel(&service, SECRET, json!({"callback_secret": "callback"}));
-    let mut told = message(vec![linked(alert("DiskFull", "critical"))]);
-    told.data.changes = open.send(&told).await.message;
+    let mut notification = message(vec![linked(alert("DiskFull", "critical"))]);
+    notification.data.changes = open.send(&notification).await.message;
     let card = service.shown().remove(0)["template_card"].clone();
     assert_eq!(card["button_list"][0]["key"], "AAAA");
     assert_eq!(card["card_action"]["url"], "https://wk.example/alerts/00000000000000f1");
     assert!(card["main_title"]["title"].as_str().unwrap().contains("DiskFull is wrong"), "{card}");
-    assert_eq!((open.send(&told).await.class, service.shown().len()), (Class::Delivered, 1));
-    told.data.alerts[0].ours.acknowledged_by = Some("李娜".to_owned());
+    assert_eq!(
+        (open.send(&notification).await.class, service.shown().len()),
+        (Class::Delivered, 1)
+    );
+    notification.data.alerts[0].extras.acknowledged_by = Some("李娜".to_owned());
     for class in [Class::Delivered, Class::Rejected] {
-        assert_eq!(open.send(&told).await.class, class, "once");
+        assert_eq!(open.send(&notification).await.class, class, "once");
     }
     assert_eq!(service.shown()[1]["button"]["replace_name"], "李娜 正在处理");
-    // Several alerts, and what nobody can take, are text.
+    // Several alerts, or one that cannot be acknowledged, are sent as text.
     let two = message(vec![linked(alert("A", "")), linked(alert("B", ""))]);
-    for told in [two, named("C")] {
-        assert_eq!(open.send(&told).await.message, None);
+    for notification in [two, named("C")] {
+        assert_eq!(open.send(&notification).await.message, None);
     }
     assert_eq!(texts(&service)[2..].len(), 2);
 }

@@ -1,9 +1,8 @@
 //! A robot of a WeCom group (企业微信群机器人): its address is its only credential.
 //!
-//! A message is Markdown, as long as those whom it mentions have user ids; phone numbers and everybody
-//! can be mentioned by plain text alone, which may have half as many bytes. Whether it was taken is said
-//! in the body of the answer, under HTTP 200 either way. Twenty messages a minute are heard, pictures among
-//! them: those are messages of their own.
+//! A message is Markdown if it mentions only user IDs. Phone numbers and `all` can be mentioned only in plain text,
+//! which allows half as many bytes. The result is in the body of the response, always under HTTP 200. The limit is
+//! twenty messages a minute, and a picture is a message of its own.
 
 mod response;
 
@@ -13,8 +12,8 @@ use super::{
     http::Reply,
     markup::Markup,
     phone::split_mentions,
-    script::{Script, bytes},
-    text::{AlertText, Room, say},
+    text::{MessageText, Room, layout},
+    text_format::{TextFormat, bytes},
 };
 use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use bytes::Bytes;
@@ -28,24 +27,23 @@ use watchkeep_model::spec::channel::WecomRobot;
 pub(super) const RATE_LIMIT: RateLimit =
     RateLimit { per_minute: 18, gap_ms: 0, alerts_at_once: MARKDOWN.alerts };
 
-/// Of 4,096 bytes.
-const MARKDOWN: Room = Room { all: 4_050, apart: 24, line: 8, link: 8, alerts: 30 };
-/// Of 2,048 bytes.
-const TEXT: Room = Room { all: 2_040, apart: 10, line: 2, link: 3, alerts: 30 };
+/// The limit is 4,096 bytes.
+const MARKDOWN: Room = Room { all: 4_050, paragraph: 24, line: 8, link: 8, alerts: 30 };
+/// The limit is 2,048 bytes.
+const TEXT: Room = Room { all: 2_040, paragraph: 10, line: 2, link: 3, alerts: 30 };
 
-const SCRIPT: Script = Script { put, size: bytes };
+const FORMAT: TextFormat = TextFormat { escape, size: bytes };
 
 const MARKUP: Markup = Markup {
-    script: SCRIPT,
+    text_format: FORMAT,
     strong: |text| format!("**{text}**"),
     quote: ">",
     link: |label, url| format!("[{label}]({url})"),
-    between: " · ",
+    link_separator: " · ",
 };
 
-/// Nothing can be escaped there: a blank keeps apart what together would mention somebody, be a tag or
-/// a link.
-fn put(c: char, next: Option<char>, into: &mut String) {
+/// WeCom has no escaping, so a space separates characters that would form a mention, a tag or a link.
+fn escape(c: char, next: Option<char>, into: &mut String) {
     into.push(c);
     let opens = |next: char| next.is_ascii_alphabetic() || matches!(next, '@' | '/' | '!');
     if c == '<' && next.is_some_and(opens) || c == ']' && next == Some('(') {
@@ -65,24 +63,24 @@ impl Dialect for WecomRobot {
     fn call(
         &self,
         message: &Message,
-        manner: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
-        let mention = manner.mentions(&self.mention, message);
+        let mention = options.mentions(&self.mention, message);
         let people: Vec<&str> = mention.iter().map(String::as_str).collect();
         let (phones, users) = split_mentions(&people);
         let body = if people.contains(&"all") || !phones.is_empty() {
-            let said = say(message, self.language, SCRIPT, TEXT, manner.short);
+            let rendered = layout(message, self.language, FORMAT, TEXT, options.short);
             let users: Vec<&str> =
                 users.into_iter().map(|who| if who == "all" { "@all" } else { who }).collect();
-            json!({"msgtype": "text", "text": {"content": Markup::none(SCRIPT).text(&said), "mentioned_list": users,
+            json!({"msgtype": "text", "text": {"content": Markup::none(FORMAT).text(&rendered), "mentioned_list": users,
                 "mentioned_mobile_list": phones}})
         } else {
             let mentioned: String = mention.iter().map(|who| format!("<@{who}>")).collect();
             let room = MARKDOWN.without(mentioned.len() + 1);
-            let said = say(message, self.language, SCRIPT, room, manner.short);
-            let content = markdown(&said, &mentioned);
+            let rendered = layout(message, self.language, FORMAT, room, options.short);
+            let content = markdown(&rendered, &mentioned);
             json!({"msgtype": "markdown", "markdown": {"content": content}})
         };
         Ok(Call::new(url, body))
@@ -91,11 +89,11 @@ impl Dialect for WecomRobot {
     fn add_picture(
         &self,
         picture: &Bytes,
-        _named: &str,
-        so_far: &[Reply],
+        _message_id: &str,
+        replies: &[Reply],
         secrets: &OpenSecrets,
     ) -> Option<Call> {
-        if !so_far.is_empty() {
+        if !replies.is_empty() {
             return None;
         }
         let url = secrets.address(&self.address_secret).ok()?;
@@ -108,14 +106,14 @@ impl Dialect for WecomRobot {
     }
 }
 
-fn markdown(said: &AlertText, mentioned: &str) -> String {
-    let colour = match said.severity() {
+fn markdown(rendered: &MessageText, mentioned: &str) -> String {
+    let colour = match rendered.severity() {
         None => "info",
         Some(Severity::Info) => "comment",
         Some(Severity::Critical | Severity::Warning) => "warning",
     };
-    let mut lines = vec![format!("**<font color=\"{colour}\">{}</font>**", said.headline)];
-    lines.extend(MARKUP.lines(said));
+    let mut lines = vec![format!("**<font color=\"{colour}\">{}</font>**", rendered.headline)];
+    lines.extend(MARKUP.lines(rendered));
     if !mentioned.is_empty() {
         lines.push(mentioned.to_owned());
     }

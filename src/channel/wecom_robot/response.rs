@@ -1,4 +1,4 @@
-//! What an answer means: WeCom says it in the body, and only `errcode` is to be relied on.
+//! Classifies WeCom's responses by `errcode`, the only reliable field of the body.
 
 use super::super::dialect::SendResult;
 use crate::{
@@ -7,7 +7,7 @@ use crate::{
 };
 use serde::Deserialize;
 
-/// Whoever was too fast within a minute is heard again after one.
+/// The rate limit is per minute.
 const WAIT_MS: u64 = 60_000;
 
 #[derive(Deserialize)]
@@ -17,19 +17,19 @@ struct ApiResponse {
     errmsg: String,
 }
 
-/// `None` when it is not an answer of WeCom's.
+/// `None` if the response is not from WeCom.
 pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
     let ApiResponse { errcode, errmsg } = serde_json::from_slice(body).ok()?;
-    // What follows is for their support, with our address in it.
+    // The hint is for WeCom's support, and contains our IP address.
     let words = errmsg.split(", hint:").next().unwrap_or_default();
-    let said = format!("WeCom {errcode}: {words}");
+    let detail = format!("WeCom {errcode}: {words}");
     Some(match errcode {
-        0 => SendResult::taken(Class::Delivered, "delivered"),
-        -1 | 45_033 => SendResult::ended(Class::Retry, Cause::Busy, said),
-        45_009 => SendResult::limited(WAIT_MS, said),
-        93_000 => SendResult::ended(Class::Rejected, Cause::Gone, said),
-        40_058 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::Refused, said)),
-        _ => SendResult::unrecognized(said),
+        0 => SendResult::accepted(Class::Delivered, "delivered"),
+        -1 | 45_033 => SendResult::failed(Class::Retry, Cause::Busy, detail),
+        45_009 => SendResult::limited(WAIT_MS, detail),
+        93_000 => SendResult::failed(Class::Rejected, Cause::Gone, detail),
+        40_058 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::Refused, detail)),
+        _ => SendResult::unrecognized(detail),
     })
 }
 
@@ -38,11 +38,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_under_http_200_is_one() {
+    fn errors_under_http_200_are_classified() {
         let class = |body: &str| {
             classify(body.as_bytes()).map(|it| it.outcome()).map(|it| (it.class, it.wait_ms))
         };
-        for (code, wanted) in [
+        for (code, expected) in [
             (0, (Class::Delivered, None)),
             (-1, (Class::Retry, None)),
             (45_009, (Class::Limited, Some(60_000))),
@@ -51,15 +51,17 @@ mod tests {
             (40_008, (Class::Retry, None)),
         ] {
             let body = format!(r#"{{"errcode":{code},"errmsg":"x"}}"#);
-            assert_eq!(class(&body), Some(wanted), "{code}");
+            assert_eq!(class(&body), Some(expected), "{code}");
         }
         let long = r#"{"errcode":40058,"errmsg":"markdown.content exceed max length 4096. invalid
             Request Parameter, hint: [1704540159], from ip: 192.0.2.7, more info at https://x"}"#;
         let long = long.replace('\n', " ");
-        let Some(SendResult::TooLong(held)) = classify(long.as_bytes()) else {
+        let Some(SendResult::TooLong(outcome)) = classify(long.as_bytes()) else {
             panic!("it is too long")
         };
-        assert!(held.reason.contains("exceed max length") && !held.reason.contains("192.0.2.7"));
+        assert!(
+            outcome.reason.contains("exceed max length") && !outcome.reason.contains("192.0.2.7")
+        );
         for foreign in ["<html>sign in</html>", "", r#"{"errcode":0"#, r#"{"ok":true}"#] {
             assert_eq!(classify(foreign.as_bytes()), None, "{foreign}");
         }

@@ -1,4 +1,4 @@
-//! Against a stand-in that is made of WeCom's documentation.
+//! Tests against a fake written from WeCom's documentation.
 
 use super::RATE_LIMIT;
 use crate::{
@@ -9,14 +9,14 @@ use crate::{
         messages::{alert, hostile, linked, long, message, pictured},
         services::{StandIn, wecom},
     },
-    tests::ready,
+    tests::open_channel,
 };
 use serde_json::{Value, json};
 
 fn channel(robot: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "wecom-robot", "address_secret": "address", "mention": mention,
         "language": "zh"});
-    ready(spec, robot.addr, &[("address", &wecom::address(robot))])
+    open_channel(spec, robot.addr, &[("address", &wecom::address(robot))])
 }
 
 fn content(shown: &Value) -> &str {
@@ -60,7 +60,7 @@ async fn people_are_mentioned_by_id_or_phone_and_only_when_something_fires() {
 }
 
 #[tokio::test]
-async fn links_stand_in_markdown_or_as_addresses_where_there_is_none() {
+async fn links_are_markdown_or_plain_urls() {
     let robot = wecom::start().await;
     let alert = message(vec![linked(alert("DiskFull", "critical"))]);
     for mention in [&[][..], &["all"]] {
@@ -73,7 +73,7 @@ async fn links_stand_in_markdown_or_as_addresses_where_there_is_none() {
 }
 
 #[tokio::test]
-async fn what_alerts_say_mentions_nobody_and_is_no_link() {
+async fn alert_texts_cannot_form_mentions_or_links() {
     let robot = wecom::start().await;
     for mention in [&[][..], &["13800000000"]] {
         assert_eq!(channel(&robot, mention).send(&hostile()).await.class, Class::Delivered);
@@ -90,12 +90,12 @@ async fn a_refusal_says_what_to_do_and_never_the_key() {
     let robot = wecom::start().await;
     let wrong = wecom::address(&robot).replace("693axxx6", "693axxx7");
     let spec = json!({"type": "wecom-robot", "address_secret": "address"});
-    let open = ready(spec, robot.addr, &[("address", &wrong)]);
+    let open = open_channel(spec, robot.addr, &[("address", &wrong)]);
     let outcome = open.send(&message(vec![alert("X", "")])).await;
     assert_eq!((outcome.class, outcome.status), (Class::Rejected, Some(200)));
     assert!(outcome.reason.contains("set it again") && outcome.reason.contains("93000"));
     assert!(!outcome.reason.contains("7aoc"), "{}", outcome.reason);
-    // Twenty a minute are heard, the wrong ones among them.
+    // The limit is twenty a minute, including rejected requests.
     let open = channel(&robot, &[]);
     for _ in 0..19 {
         assert_eq!(open.send(&message(vec![alert("X", "")])).await.class, Class::Delivered);
@@ -105,7 +105,7 @@ async fn a_refusal_says_what_to_do_and_never_the_key() {
 }
 
 #[tokio::test]
-async fn a_picture_follows_its_message_which_is_told_whatever_becomes_of_that() {
+async fn a_picture_follows_its_message_and_may_fail_alone() {
     let robot = wecom::start().await;
     let open = channel(&robot, &[]);
     let full = message(vec![pictured(alert("DiskFull", "critical"))]);
@@ -115,7 +115,7 @@ async fn a_picture_follows_its_message_which_is_told_whatever_becomes_of_that() 
     for _ in 0..17 {
         assert_eq!(open.send(&message(vec![alert("X", "")])).await.class, Class::Delivered);
     }
-    // The twentieth message is heard, its picture is not.
+    // The twentieth message is accepted, but its picture is not.
     assert_eq!(open.send(&full).await.class, Class::Delivered);
     assert_eq!((robot.n_calls(), robot.shown().len()), (21, 20));
 }

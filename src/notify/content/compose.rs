@@ -32,7 +32,7 @@ pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Opti
     });
     let omitted = delivery.omitted + (all - alerts.len()) as u64;
     let kind = match status {
-        _ if alerts.iter().all(|alert| alert.ours.is_message) => "message",
+        _ if alerts.iter().all(|alert| alert.extras.is_message) => "message",
         Status::Firing => "alert.firing",
         Status::Resolved => "alert.resolved",
     };
@@ -120,7 +120,7 @@ fn shown(episode: &Episode) -> AlertView {
         generator_url,
         truncated,
         flags,
-        ours: AlertExtras {
+        extras: AlertExtras {
             end_reason: episode
                 .span
                 .ends_at

@@ -113,25 +113,29 @@ pub(crate) fn add(
     signer: &Signer,
 ) {
     if let Some(zone) = zone(state) {
-        message.data.alerts.iter_mut().for_each(|alert| alert.ours.place = Some(zone.clone()));
+        message
+            .data
+            .alerts
+            .iter_mut()
+            .for_each(|alert| alert.extras.time_zone = Some(zone.clone()));
     }
     let Some(portal) = portal(state, node) else { return };
     // Without quorum nobody can take anything, and its episode gets another number with the others.
     let can_be_taken = !delivery.local && state.meta.feature_level >= Space::Care.since_level();
-    for alert in message.data.alerts.iter_mut().filter(|alert| !alert.ours.is_message) {
+    for alert in message.data.alerts.iter_mut().filter(|alert| !alert.extras.is_message) {
         let Ok(fingerprint) = alert.fingerprint.parse() else { continue };
-        alert.ours.page_url = Some(format!("{portal}/alerts/{fingerprint}"));
+        alert.extras.page_url = Some(format!("{portal}/alerts/{fingerprint}"));
         if alert.status == Status::Resolved || !can_be_taken {
             continue;
         }
-        alert.ours.comment =
+        alert.extras.comment =
             handling::comment(rows, fingerprint, alert.starts_at).unwrap_or_default();
         match handling::holder(rows, fingerprint, alert.starts_at) {
-            Ok(Some(holder)) => alert.ours.acknowledged_by = Some(holder.person.name),
+            Ok(Some(holder)) => alert.extras.acknowledged_by = Some(holder.person.name),
             Ok(None) => {
                 let item = Item { fingerprint, episode: alert.episode };
                 let text = signer.sign(Ticket { item, message: delivery.id });
-                alert.ours.acknowledge_url = Some(format!("{portal}/ack?t={text}"));
+                alert.extras.acknowledge_url = Some(format!("{portal}/ack?t={text}"));
             }
             Err(error) => tracing::error!(%error, "who has an alert cannot be read"),
         }
@@ -186,7 +190,7 @@ mod tests {
 
     /// To its page, and to take it.
     fn links(alert: &AlertView) -> (Option<&str>, Option<&str>) {
-        (alert.ours.page_url.as_deref(), alert.ours.acknowledge_url.as_deref())
+        (alert.extras.page_url.as_deref(), alert.extras.acknowledge_url.as_deref())
     }
 
     /// The alert in a message about one alert that fires, as node 1 would send it.
@@ -247,6 +251,6 @@ mod tests {
         };
         let alert = sent(reached_at("https://wk.example", 3), Status::Firing, taken);
         assert_eq!(links(&alert).1, None);
-        assert_eq!(alert.ours.acknowledged_by.as_deref(), Some("Ann Li"));
+        assert_eq!(alert.extras.acknowledged_by.as_deref(), Some("Ann Li"));
     }
 }

@@ -40,11 +40,11 @@ pub(crate) fn apply(message: &mut Message, state: &DeclaredState) -> Option<Temp
         .data
         .alerts
         .iter_mut()
-        .filter(|it| !it.ours.is_message && it.ended_without_recovery().is_none());
+        .filter(|it| !it.extras.is_message && it.ended_without_recovery().is_none());
     let mut failed = None;
     for alert in alerts.take(AT_MOST) {
         match filled(&template, alert) {
-            Ok(text) => alert.ours.text = Some(text),
+            Ok(text) => alert.extras.text = Some(text),
             Err(fault) => {
                 failed.get_or_insert_with(|| (fault, alert.labels.get("alertname").cloned()));
             }
@@ -59,7 +59,7 @@ fn filled(template: &str, alert: &AlertView) -> Result<String, Fault> {
         Status::Firing => "firing",
         Status::Resolved => "resolved",
     };
-    let since = wall_clock::written(alert.starts_at, alert.ours.place.as_ref());
+    let since = wall_clock::written(alert.starts_at, alert.extras.time_zone.as_ref());
     let (labels, annotations) = (&alert.labels, &alert.annotations);
     wording::fill(template, TemplateAlert { status, since: &since, labels, annotations })
 }
@@ -80,7 +80,7 @@ mod tests {
         declared.put(Kind::Receiver, "ops", json!({"channels": ["chat"], "template": template}));
         let mut message = message(alerts);
         let why = apply(&mut message, &declared.state());
-        (message.data.alerts.into_iter().map(|alert| alert.ours.text).collect(), why)
+        (message.data.alerts.into_iter().map(|alert| alert.extras.text).collect(), why)
     }
 
     #[test]
@@ -90,7 +90,7 @@ mod tests {
         assert_eq!(texts, [Some("db-1:9100 since 2023-11-14T22:13:20Z".to_owned()), None]);
         assert_eq!(why, None);
         let mut there = alert("DiskFull", "critical");
-        there.ours.place = wall_clock::zone("Asia/Shanghai").ok();
+        there.extras.time_zone = wall_clock::zone("Asia/Shanghai").ok();
         let (texts, _) = said("{{ since }}", vec![there]);
         assert_eq!(texts, [Some("2023-11-15T06:13:20+08:00".to_owned())]);
     }

@@ -96,7 +96,7 @@ fn is_exhausted(delivery: &Delivery) -> bool {
 /// For how long its attempts have ended because there is no such name.
 fn nameless_ms(delivery: &Delivery, now: UnixMs) -> u64 {
     let is_nameless =
-        |outcome: &Outcome| outcome.cause == Some(Cause::NoName) && outcome.said == NO_SUCH_NAME;
+        |outcome: &Outcome| outcome.cause == Some(Cause::NoName) && outcome.detail == NO_SUCH_NAME;
     let latest = delivery.attempts.iter().rev();
     let nameless = latest.take_while(|it| it.outcome.as_ref().is_some_and(is_nameless));
     nameless.last().map_or(0, |first| now.since(first.at))

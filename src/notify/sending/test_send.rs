@@ -183,7 +183,7 @@ impl TestSender {
             ok: outcome.class.is_success(),
             answer: outcome.reason,
             cause: outcome.cause,
-            said: outcome.said,
+            said: outcome.detail,
             took_ms: outcome.took_ms,
         }
     }

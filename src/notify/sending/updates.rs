@@ -173,8 +173,8 @@ pub(crate) fn overtaken(
         let Ok(fingerprint) = alert.fingerprint.parse() else { return false };
         let has = handling::holder(rows, fingerprint, alert.starts_at).ok().flatten();
         alert.ends_at.is_none()
-            && !alert.ours.is_message
-            && has.map(|holder| holder.person.name) != alert.ours.acknowledged_by
+            && !alert.extras.is_message
+            && has.map(|holder| holder.person.name) != alert.extras.acknowledged_by
     });
     is_overtaken.then_some(change)
 }

@@ -109,12 +109,13 @@ fn pressed(bot: &StandIn) -> (Item, Person) {
     let shows = ("x-telegram-bot-api-secret-token".parse().unwrap(), PRESSES.parse().unwrap());
     let headers = std::iter::once::<(reqwest::header::HeaderName, _)>(shows).collect();
     let (body, now) = (press.to_string(), UnixMs(now_unix_ms()));
-    let call = callback::Call { url: "", headers: &headers, body: body.as_bytes(), now };
+    let call = callback::CallbackRequest { url: "", headers: &headers, body: body.as_bytes(), now };
     let channel: spec::Channel = serde_json::from_value(card(bot)).unwrap();
-    let Ok(CallbackEvent::Taken(taken)) = callback::hear(&channel, PRESSES, &call) else {
+    let Ok(CallbackEvent::Acknowledged(taken)) = callback::parse_callback(&channel, PRESSES, &call)
+    else {
         panic!("the button is not understood: {press}")
     };
-    let AlertRef::Ticket(ticket) = taken.what else { panic!("{taken:?}") };
+    let AlertRef::Ticket(ticket) = taken.alert else { panic!("{taken:?}") };
     let ticket = Signer::new(PlainSeal.derive(PURPOSE)).read(&ticket).unwrap();
     let (id, name) = taken.by.unwrap();
     (ticket.item, Person { id, name })

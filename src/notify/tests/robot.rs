@@ -12,7 +12,7 @@ use watchkeep_base::redact::Secret;
 use watchkeep_channel::{
     outcome::Class,
     testing::{
-        dingtalk::{self, Asks, Robot, SECRET, TOKEN},
+        dingtalk::{self, Requirements, Robot, SECRET, TOKEN},
         services::{wecom, wecom_app},
     },
 };
@@ -56,7 +56,7 @@ pub(super) async fn set(shared: &Arc<Shared>, node: &Node, name: &str, value: &s
 
 #[tokio::test]
 async fn a_hundred_alerts_arrive_by_name_as_messages_and_a_digest() {
-    let robot = Robot::start(Asks::default()).await;
+    let robot = Robot::start(Requirements::default()).await;
     let (_shared, node) = with_robot(&robot, json!({})).await;
     let names: Vec<String> = (0..100).map(|n| format!("Disk_{n:03}_full")).collect();
     for name in &names {
@@ -95,7 +95,11 @@ async fn a_service_that_drops_what_is_too_much_without_a_word_is_never_sent_so_m
 
 #[tokio::test]
 async fn what_the_robot_refuses_is_in_the_receipt_and_holds_no_secret() {
-    let robot = Robot::start(Asks { keyword: Some("告警".to_owned()), ..Asks::default() }).await;
+    let robot = Robot::start(Requirements {
+        keyword: Some("告警".to_owned()),
+        ..Requirements::default()
+    })
+    .await;
     let (shared, node) = with_robot(&robot, json!({"language": "en"})).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     let refused = node.ended(1).await.remove(0);

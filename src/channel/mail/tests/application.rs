@@ -1,4 +1,4 @@
-//! A mail service that wants a token of an application in place of a password.
+//! OAuth sign-in to a mail service.
 
 use super::scripted::{Scripted, channel, channel_that_reaches};
 use crate::{
@@ -24,47 +24,47 @@ async fn sign_in(mail: &Mail) -> Result<(), Failure> {
     mail.application.as_ref().unwrap().sign_in(&mut connection, "alerts@example.org", SECRET).await
 }
 
-fn told(failure: Result<(), Failure>) -> Outcome {
+fn token_failure(failure: Result<(), Failure>) -> Outcome {
     match failure {
-        Err(Failure::Token(told)) => told,
+        Err(Failure::Token(outcome)) => outcome,
         other => panic!("{other:?}"),
     }
 }
 
 #[tokio::test]
-async fn an_application_signs_in_with_a_token_that_it_has_once() {
-    let given =
+async fn one_token_serves_several_sign_ins() {
+    let token_response =
         FakeResponse::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
-    let service = Faulty::start(vec![given]).await;
+    let service = Faulty::start(vec![token_response]).await;
     let server = Scripted::start(&[("AUTH XOAUTH2", "235 welcome")]).await;
     let mail = with_application(&server, &service);
     for _ in 0..2 {
         sign_in(&mail).await.unwrap();
     }
-    let asked = service.requests();
-    assert_eq!(asked.len(), 1, "{asked:?}");
+    let requests = service.requests();
+    assert_eq!(requests.len(), 1, "{requests:?}");
     let scope = "scope=https%3A%2F%2Foutlook.office365.com%2F.default";
     for part in ["grant_type=client_credentials", "client_id=wk", SECRET, scope] {
-        assert!(asked[0].contains(part), "{asked:?}");
+        assert!(requests[0].contains(part), "{requests:?}");
     }
     assert!(channel("localhost", server.address, json!({})).application.is_none());
 }
 
 #[tokio::test]
-async fn whoever_refuses_is_named_and_no_secret_is() {
+async fn a_rejection_is_reported_without_secrets() {
     let body = format!(r#"{{"error": "invalid_client", "error_description": "not {SECRET}"}}"#);
     let service = Faulty::start(vec![FakeResponse::status(401, &body)]).await;
     let server = Scripted::start(&[]).await;
-    let refused = told(sign_in(&with_application(&server, &service)).await);
+    let refused = token_failure(sign_in(&with_application(&server, &service)).await);
     assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Credentials)));
     assert!(refused.reason.contains("invalid_client"), "{refused:?}");
     assert!(!format!("{refused:?}").contains(SECRET), "{refused:?}");
-    assert!(!server.said().iter().any(|line| line.starts_with("AUTH")));
+    assert!(!server.received().iter().any(|line| line.starts_with("AUTH")));
 
-    // The server says what is wrong, and refuses once that was heard; another token does no better.
-    let given =
+    // The server sends the error as a challenge and then rejects. A new token does no better.
+    let token_response =
         FakeResponse::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
-    let service = Faulty::start(vec![given]).await;
+    let service = Faulty::start(vec![token_response]).await;
     let server = Scripted::start(&[
         ("GREETING", "220 mail.test"),
         ("EHLO", "250 mail.test"),
@@ -72,7 +72,7 @@ async fn whoever_refuses_is_named_and_no_secret_is() {
         ("", "535 no t0ken-of-today"),
     ])
     .await;
-    let refused = told(sign_in(&with_application(&server, &service)).await);
+    let refused = token_failure(sign_in(&with_application(&server, &service)).await);
     assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Credentials)));
     assert!(!format!("{refused:?}").contains("t0ken-of-today"), "{refused:?}");
     assert_eq!(service.requests().len(), 2);

@@ -1,4 +1,4 @@
-//! What a mail looks like.
+//! The headers and bodies of mails.
 
 use super::scripted::message;
 use crate::{
@@ -50,7 +50,7 @@ fn the_same_delivery_has_the_same_message_id_and_one_thread_with_its_end() {
 }
 
 #[test]
-fn what_an_alert_says_is_inert_in_headers_and_html() {
+fn alert_texts_cannot_inject_headers_or_html() {
     let mut message = message("ops@example.org");
     let labels = &mut message.data.alerts[0].labels;
     labels.insert("alertname".into(), "Evil\r\nBcc: all@example.org".into());
@@ -65,9 +65,9 @@ fn what_an_alert_says_is_inert_in_headers_and_html() {
     assert!(!html.contains("href"), "{html}");
 }
 
-/// Some servers take either half of a line break for a whole one, and lettre marks no dot behind half of one.
+/// Some servers take a bare CR or LF for a line break, and lettre does not escape a dot that follows one.
 #[test]
-fn a_mail_has_whole_line_breaks_alone() {
+fn a_mail_has_no_bare_cr_or_lf() {
     let ends = "full\r.\rRSET\r\n.\r\nRSET\n.\nRSET";
     let mut alerts = message("ops@example.org").data.alerts;
     alerts[0].labels.insert("alertname".into(), ends.into());
@@ -91,14 +91,14 @@ fn a_chinese_subject_is_encoded_and_no_line_is_too_long() {
     labels.insert("alertname".into(), "磁盘空间不足".into());
     message.data.alerts[0].annotations.insert("summary".into(), "值".repeat(3_000));
     let text = written(&message);
-    let wanted = format!("[critical] 磁盘空间不足: {}… (shop)", "值".repeat(99));
-    assert_eq!(read(&header(&text, "Subject")[0]), wanted);
+    let expected = format!("[critical] 磁盘空间不足: {}… (shop)", "值".repeat(99));
+    assert_eq!(read(&header(&text, "Subject")[0]), expected);
     assert!(text.is_ascii());
     assert!(text.split("\r\n").all(|line| line.len() <= 998));
     assert!(text.find("text/plain").unwrap() < text.find("text/html").unwrap());
 }
 
-/// A header of encoded words (RFC 2047) as people read it: a blank between two of them is none.
+/// Decodes a header of encoded words (RFC 2047). Spaces between them are dropped.
 fn read(header: &str) -> String {
     let decoded = |word: &str| match word.split('?').collect::<Vec<_>>()[..] {
         ["=", "utf-8", "B" | "b", text, "="] => BASE64.decode(text.as_bytes()).unwrap(),
@@ -151,8 +151,8 @@ fn a_digest_names_every_alert_in_a_line() {
     assert!(text.contains("2 further notifications were merged into this one"), "{text}");
     assert!(text.starts_with("CRITICAL 504 alerts: DiskFull on 500 hosts"), "{text}");
     let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("- ")).collect();
-    let wanted = (0..MAX_ITEMS).map(|n| format!("- DiskFull app-{n}, critical: db-01 is full"));
-    assert_eq!(lines, wanted.collect::<Vec<_>>());
+    let expected = (0..MAX_ITEMS).map(|n| format!("- DiskFull app-{n}, critical: db-01 is full"));
+    assert_eq!(lines, expected.collect::<Vec<_>>());
     let html = html(&message.data, Language::En);
     assert_eq!(html.matches("DiskFull</a> app-").count(), MAX_ITEMS);
     assert!(html.len() < 100_000, "Gmail clips longer mails");
@@ -169,7 +169,7 @@ fn a_test_says_so_and_starts_no_thread() {
 }
 
 #[test]
-fn a_chinese_mail_says_all_of_it_in_chinese_but_what_the_rules_say() {
+fn a_chinese_mail_is_translated_except_for_the_texts_of_rules() {
     let mut message = message("ops@example.org");
     let data = &mut message.data;
     data.alerts = vec![data.alerts[0].clone(); 2];
@@ -192,7 +192,7 @@ fn a_chinese_mail_says_all_of_it_in_chinese_but_what_the_rules_say() {
 }
 
 #[test]
-fn acknowledging_is_a_button_before_the_other_links_and_somebody_who_has_it_is_named() {
+fn the_acknowledge_button_comes_first_and_the_acknowledging_user_is_named() {
     let mut message = message("ops@example.org");
     message.data.alerts[0] = linked(message.data.alerts[0].clone());
     let shown = text(&message.data, Language::En);
@@ -204,7 +204,7 @@ fn acknowledging_is_a_button_before_the_other_links_and_somebody_who_has_it_is_n
     let shown = html(&message.data, Language::En);
     let button = shown.find("<a href=\"https://wk.example/ack?t=AAAA\" style=").unwrap();
     assert!(button < shown.find("Details</a>").unwrap(), "{shown}");
-    message.data.alerts[0].ours.acknowledged_by = Some("Ann <Li>".into());
+    message.data.alerts[0].extras.acknowledged_by = Some("Ann <Li>".into());
     let shown = html(&message.data, Language::En);
     assert!(shown.contains("UTC, Ann &lt;Li&gt; is handling it"), "{shown}");
 }
@@ -214,16 +214,16 @@ fn a_message_of_a_program_is_its_title_and_its_text() {
     let mut message = message("ops@example.org");
     message.data.alerts = vec![pushed("Backup done", "db-1  12 GB\ndb-2  3 GB")];
     assert_eq!(header(&written(&message), "Subject"), ["Backup done"]);
-    let wanted = "Backup done\r\n\r\ntoken/backup, 2023-11-14 22:13:20 UTC\r\n  \
+    let expected = "Backup done\r\n\r\ntoken/backup, 2023-11-14 22:13:20 UTC\r\n  \
                   db-1  12 GB\r\n    db-2  3 GB\r\n  Log: https://backup.example/42\r\n\
                   \r\nSent to ops by cluster lab\r\n";
-    assert_eq!(text(&message.data, Language::En), wanted);
+    assert_eq!(text(&message.data, Language::En), expected);
     let shown = html(&message.data, Language::Zh);
     assert!(!shown.contains("告警") && shown.contains("db-1  12 GB<br>db-2"), "{shown}");
 }
 
 #[test]
-fn a_picture_stands_below_its_alert_with_words_for_who_does_not_see_it() {
+fn a_picture_follows_its_alert_and_has_alt_text() {
     let mut message = message("ops@example.org");
     message.data.alerts[0] = pictured(message.data.alerts[0].clone());
     let shown = html(&message.data, Language::Zh);

@@ -72,7 +72,7 @@ struct Exim {
     dir: TempDir,
     daemon: Child,
     address: SocketAddr,
-    wrapped: SocketAddr,
+    implicit_tls: SocketAddr,
     ca: String,
 }
 
@@ -91,11 +91,11 @@ impl Exim {
             watchkeep_base::testing::skip("root, and the package exim4-daemon-light");
         }
         let dir = tempfile::tempdir().unwrap();
-        // Nobody else takes a port of it before the daemon does.
+        // A private loopback address, so that no other test takes the ports before the daemon binds them.
         let own = own_loopback();
         let (one, two) = (free(own), free(own));
         let address = one.local_addr().unwrap();
-        let wrapped = two.local_addr().unwrap();
+        let implicit_tls = two.local_addr().unwrap();
         drop((one, two));
         let ca = certificate(dir.path());
         // Prompts and variables of the two ways to sign in.
@@ -107,7 +107,7 @@ impl Exim {
             .replace("@DIR@", dir.path().to_str().unwrap())
             .replace("@ADDRESS@", &own.to_string())
             .replace("@PORT@", &address.port().to_string())
-            .replace("@WRAPPED@", &wrapped.port().to_string())
+            .replace("@WRAPPED@", &implicit_tls.port().to_string())
             .replace("@MECHANISM@", mechanism)
             .replace("@PROMPTS@", prompts)
             .replace("@USER@", user)
@@ -130,35 +130,35 @@ impl Exim {
             .stderr(Stdio::null())
             .spawn()
             .unwrap();
-        Self { dir, daemon, address, wrapped, ca }
+        Self { dir, daemon, address, implicit_tls, ca }
     }
 
     async fn ready(&self) {
         self.until("exim answers", || {
             std::net::TcpStream::connect(self.address).is_ok()
-                && std::net::TcpStream::connect(self.wrapped).is_ok()
+                && std::net::TcpStream::connect(self.implicit_tls).is_ok()
         })
         .await;
     }
 
-    async fn until(&self, what: &str, holds: impl Fn() -> bool) {
+    async fn until(&self, what: &str, condition: impl Fn() -> bool) {
         let until = Instant::now() + PATIENCE;
-        while !holds() {
+        while !condition() {
             let log = fs::read_to_string(self.dir.path().join("log/mainlog")).unwrap_or_default();
             assert!(Instant::now() < until, "{what}: {log}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
 
-    fn mails(&self, of: &str) -> Vec<PathBuf> {
-        let folder = self.dir.path().join("mail").join(of).join("new");
+    fn mails(&self, user: &str) -> Vec<PathBuf> {
+        let folder = self.dir.path().join("mail").join(user).join("new");
         fs::read_dir(folder).into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
     }
 
-    /// The only mail of somebody, once it is there.
-    async fn mail(&self, of: &str) -> String {
-        self.until("a mail arrives", || !self.mails(of).is_empty()).await;
-        let mails = self.mails(of);
+    /// Waits for the only mail to `user`.
+    async fn mail(&self, user: &str) -> String {
+        self.until("a mail arrives", || !self.mails(user).is_empty()).await;
+        let mails = self.mails(user);
         assert_eq!(mails.len(), 1, "{mails:?}");
         fs::read_to_string(&mails[0]).unwrap()
     }
@@ -168,7 +168,7 @@ impl Exim {
                                   "tls": "starttls", "ca": self.ca, "timeout_seconds": 120});
         settings.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let address = match settings["tls"].as_str() {
-            Some("tls") => self.wrapped,
+            Some("tls") => self.implicit_tls,
             _ => self.address,
         };
         channel(host, address, settings)
@@ -179,13 +179,13 @@ fn free(address: IpAddr) -> TcpListener {
     TcpListener::bind((address, 0)).unwrap()
 }
 
-/// A self-signed certificate for `localhost`; what is to be trusted.
+/// Writes a self-signed certificate for `localhost`, and returns it as PEM.
 fn certificate(dir: &Path) -> String {
     let key = rcgen::KeyPair::generate().unwrap();
-    let mut of = rcgen::CertificateParams::new(vec!["localhost".to_owned()]).unwrap();
+    let mut params = rcgen::CertificateParams::new(vec!["localhost".to_owned()]).unwrap();
     // As `openssl req -x509` makes it.
-    of.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
-    let cert = of.self_signed(&key).unwrap();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let cert = params.self_signed(&key).unwrap();
     atomic_file::write(&dir.join("key.pem"), key.serialize_pem().as_bytes(), 0o644).unwrap();
     atomic_file::write(&dir.join("cert.pem"), cert.pem().as_bytes(), 0o644).unwrap();
     cert.pem()
@@ -210,7 +210,7 @@ async fn mail_arrives_over_starttls_and_over_tls_signed_in_with_the_secret() {
 }
 
 #[tokio::test]
-async fn a_server_that_knows_login_only_is_signed_in_to() {
+async fn sign_in_works_with_a_server_that_only_offers_login() {
     let exim = Exim::start("LOGIN");
     exim.ready().await;
     let outcome = exim.channel("localhost", json!({})).send(&message("anna@example.org")).await;
@@ -266,7 +266,7 @@ async fn a_server_whose_ca_the_channel_does_not_know_gets_nothing() {
         assert!(outcome.reason.contains("certificate"), "{}", outcome.reason);
     }
     assert!(exim.mails("anna").is_empty());
-    // Of several certificates one that fits is enough.
+    // One matching certificate among several is enough.
     let both = other.cert.pem() + &exim.ca;
     let channel = exim.channel("localhost", json!({"ca": both, "language": "zh"}));
     let outcome = channel.send(&message("anna@example.org")).await;

@@ -1,4 +1,4 @@
-//! Mail against servers that say what they are told to, and against a real one.
+//! Mail against scripted servers, and against a real one.
 
 mod application;
 mod content;
@@ -14,13 +14,13 @@ use serde_json::json;
 use std::{net::SocketAddr, sync::Arc};
 use watchkeep_base::eventually::out_of_time;
 
-/// What becomes of one mail at a server that answers so.
+/// The outcome of one mail to a server with these rules.
 async fn sent_to(rules: &'static [(&'static str, &'static str)]) -> (Outcome, Scripted) {
     let server = Scripted::start(rules).await;
     let mail = channel("localhost", server.address, json!({}));
     let message = message("ops@example.org");
     let sending = mail.send(&message);
-    let hangs = rules.iter().any(|(_, say)| *say == "hang");
+    let hangs = rules.iter().any(|(_, reply)| *reply == "hang");
     let outcome = if hangs {
         out_of_time(mail.timeout, server.hangs(), sending).await
     } else {
@@ -30,15 +30,15 @@ async fn sent_to(rules: &'static [(&'static str, &'static str)]) -> (Outcome, Sc
 }
 
 #[tokio::test]
-async fn a_mail_that_was_taken_is_accepted_with_the_servers_words() {
+async fn an_accepted_mail_quotes_the_servers_response() {
     let (outcome, server) = sent_to(&[(".", "250 queued as 4711")]).await;
     assert_eq!((outcome.class, outcome.status), (Class::Accepted, Some(250)));
     assert_eq!(outcome.reason, "the mail server accepted it: queued as 4711");
-    let said = server.said();
-    assert!(said[0].starts_with("EHLO [127.0.0.1]"), "{said:?}");
-    assert_eq!(said[1..3], ["MAIL FROM:<alerts@example.org>", "RCPT TO:<ops@example.org>"]);
-    assert!(said.contains(&"Message-ID: <msg_1@example.org>".to_owned()), "{said:?}");
-    assert_eq!(said.last().map(String::as_str), Some("QUIT"));
+    let lines = server.received();
+    assert!(lines[0].starts_with("EHLO [127.0.0.1]"), "{lines:?}");
+    assert_eq!(lines[1..3], ["MAIL FROM:<alerts@example.org>", "RCPT TO:<ops@example.org>"]);
+    assert!(lines.contains(&"Message-ID: <msg_1@example.org>".to_owned()), "{lines:?}");
+    assert_eq!(lines.last().map(String::as_str), Some("QUIT"));
 }
 
 #[tokio::test]
@@ -95,18 +95,21 @@ async fn without_the_starttls_that_was_asked_for_nothing_is_sent() {
     let outcome = mail.send(&message("ops@example.org")).await;
     assert_eq!(outcome.class, Class::Retry);
     assert!(outcome.reason.contains("does not offer STARTTLS"), "{}", outcome.reason);
-    let said = server.said();
-    assert!(!said.iter().any(|line| line.starts_with("MAIL") || line.contains("AUTH")), "{said:?}");
+    let lines = server.received();
+    assert!(
+        !lines.iter().any(|line| line.starts_with("MAIL") || line.contains("AUTH")),
+        "{lines:?}"
+    );
 }
 
 #[tokio::test]
-async fn port_465_is_tls_from_the_first_byte_unless_nothing_is_to_be_protected() {
+async fn port_465_uses_implicit_tls_unless_tls_is_off() {
     let address = SocketAddr::from(([127, 0, 0, 1], 465));
-    for (asked, spoken) in
+    for (configured, effective) in
         [("starttls", MailTls::Tls), ("tls", MailTls::Tls), ("none", MailTls::None)]
     {
-        let mail = channel("localhost", address, json!({ "tls": asked }));
-        assert_eq!(mail.server.tls, spoken, "{asked}");
+        let mail = channel("localhost", address, json!({ "tls": configured }));
+        assert_eq!(mail.server.tls, effective, "{configured}");
     }
 }
 
@@ -117,11 +120,11 @@ async fn a_password_never_crosses_the_network_in_the_clear() {
     let mail = channel("localhost", server.address, more);
     let outcome = mail.send(&message("ops@example.org")).await;
     assert_eq!(outcome.class, Class::Rejected);
-    assert!(!server.said().iter().any(|line| line.contains("AUTH")), "{:?}", server.said());
+    assert!(!server.received().iter().any(|line| line.contains("AUTH")), "{:?}", server.received());
 }
 
 #[tokio::test]
-async fn insides_unknown_names_and_closed_ports_are_told_apart() {
+async fn blocked_addresses_unknown_names_and_closed_ports_are_distinguished() {
     let server = Scripted::start(&[]).await;
     // Nobody listens there.
     let other = "127.0.0.1:1".parse().unwrap();
@@ -130,7 +133,7 @@ async fn insides_unknown_names_and_closed_ports_are_told_apart() {
     let outcome = mail.send(&message("ops@example.org")).await;
     assert_eq!(outcome.class, Class::Rejected);
     assert!(outcome.reason.contains("settings.outgoing.allow"), "{}", outcome.reason);
-    assert!(server.said().is_empty());
+    assert!(server.received().is_empty());
     let mail = channel("mail.example.org", server.address, json!({}));
     let outcome = mail.send(&message("ops@example.org")).await;
     assert_eq!(outcome.class, Class::Retry);
@@ -140,7 +143,7 @@ async fn insides_unknown_names_and_closed_ports_are_told_apart() {
 }
 
 #[tokio::test]
-async fn a_channel_without_anybody_says_so() {
+async fn a_channel_without_a_recipient_says_so() {
     let server = Scripted::start(&[]).await;
     let mail = channel("localhost", server.address, json!({}));
     let outcome = mail.send(&message("")).await;
@@ -159,22 +162,22 @@ async fn an_address_beyond_ascii_needs_a_server_that_takes_it() {
         let outcome = mail.send(&message("值守@example.org")).await;
         assert_eq!(outcome.class, class, "{outcome:?}");
         assert!(outcome.reason.contains(words), "{outcome:?}");
-        let is_sent = server.said().iter().any(|line| line.starts_with("MAIL"));
+        let is_sent = server.received().iter().any(|line| line.starts_with("MAIL"));
         assert_eq!(is_sent, class == Class::Accepted);
     }
 }
 
 #[tokio::test]
-async fn what_a_server_repeats_of_a_sign_in_is_not_told() {
+async fn credentials_that_a_server_echoes_are_scrubbed() {
     let credentials = || Credentials::new("user@example.com".to_owned(), "p@ss".to_owned());
     let plain = Auth::new(Mechanism::Plain, credentials(), None).unwrap().to_string();
     assert_eq!(plain, "AUTH PLAIN AHVzZXJAZXhhbXBsZS5jb20AcEBzcw==\r\n");
     let challenge = |text: &str| Some(text.to_owned());
-    for (asked, answer) in
+    for (prompt, response) in
         [("Username:", "dXNlckBleGFtcGxlLmNvbQ==\r\n"), ("Password:", "cEBzcw==\r\n")]
     {
-        let login = Auth::new(Mechanism::Login, credentials(), challenge(asked)).unwrap();
-        assert_eq!(login.to_string(), answer);
+        let login = Auth::new(Mechanism::Login, credentials(), challenge(prompt)).unwrap();
+        assert_eq!(login.to_string(), response);
     }
     let more =
         json!({"tls": "starttls", "username": "user@example.com", "password_secret": "smtp"});
@@ -182,8 +185,8 @@ async fn what_a_server_repeats_of_a_sign_in_is_not_told() {
     let secrets: SecretValue = Arc::new(|_| Ok(Secret::new("p@ss".to_owned())));
     let mail = Mail { secrets, ..channel("localhost", server.address, more) };
     for repeated in ["AHVzZXJAZXhhbXBsZS5jb20AcEBzcw==", "cEBzcw==", "p@ss"] {
-        let told = outcome(Class::Rejected, format!("535 {repeated} is wrong"));
-        assert_eq!(mail.without_password(told).reason, "535 <secret> is wrong");
+        let echoed = outcome(Class::Rejected, format!("535 {repeated} is wrong"));
+        assert_eq!(mail.without_password(echoed).reason, "535 <secret> is wrong");
     }
 }
 
@@ -193,7 +196,8 @@ async fn channels_of_one_account_share_three_connections() {
     let channels = [(); 2].map(|()| channel("localhost", server.address, json!({})));
     let message = message("ops@example.org");
     let sending = futures_util::future::join_all((0..3).map(|_| channels[0].send(&message)));
-    let connected = || server.said().iter().filter(|line| line.starts_with("MAIL")).count() == 3;
+    let connected =
+        || server.received().iter().filter(|line| line.starts_with("MAIL")).count() == 3;
     tokio::select! {
         biased;
         () = async {
@@ -226,7 +230,7 @@ async fn a_response_in_gbk_and_a_handshake_without_common_ciphers_name_their_cau
         });
         let mail = channel("localhost", address, json!({ "tls": tls }));
         let outcome = mail.send(&message("ops@example.org")).await;
-        assert!(outcome.said.contains(words), "{outcome:?}");
+        assert!(outcome.detail.contains(words), "{outcome:?}");
         assert_ne!(outcome.cause, Some(Cause::NoConnection));
     }
 }

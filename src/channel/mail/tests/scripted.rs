@@ -1,4 +1,4 @@
-//! A message, a channel, and a mail server that says what it is told to.
+//! A sample message, a channel, and a scripted mail server.
 
 use crate::{
     ChannelDeps,
@@ -36,7 +36,7 @@ pub(super) fn message(to: &str) -> Message {
         generator_url: "http://prometheus/graph".into(),
         truncated: false,
         flags: Vec::new(),
-        ours: Default::default(),
+        extras: Default::default(),
     };
     let data = Notification {
         id: "msg_1".into(),
@@ -60,13 +60,12 @@ pub(super) fn message(to: &str) -> Message {
     Message { kind: "alert.firing", timestamp: UnixMs(1), data }
 }
 
-/// A channel to `address`, which it may connect to; `more` fields of its spec. Its password is
-/// `hunter2`.
+/// A channel that is allowed to connect to `address`, with `more` fields in its spec. Its password is `hunter2`.
 pub(super) fn channel(host: &str, address: SocketAddr, more: Value) -> Mail {
     channel_that_reaches(&[address], host, address, more)
 }
 
-/// The same with other addresses that it may connect to.
+/// Like [`channel`], with an explicit allowlist.
 pub(super) fn channel_that_reaches(
     allow: &[SocketAddr],
     host: &str,
@@ -97,12 +96,11 @@ pub(super) fn channel_that_reaches(
     Mail::new(settings, ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets }).unwrap()
 }
 
-/// Answers each command by the first rule whose beginning it has: `("RCPT", "550 no")`. The
-/// empty answer closes the connection; `hang` says nothing more; others have one that lets the
-/// mail through.
+/// Responds to each command by the first rule that is a prefix of it, such as `("RCPT", "550 no")`. An empty
+/// response closes the connection, and `hang` stops responding. Commands without a rule succeed.
 pub(super) struct Scripted {
     pub(super) address: SocketAddr,
-    said: Arc<Mutex<Vec<String>>>,
+    received: Arc<Mutex<Vec<String>>>,
     hangs: Arc<AtomicBool>,
     task: tokio::task::JoinHandle<()>,
 }
@@ -117,57 +115,57 @@ impl Scripted {
     pub(super) async fn start(rules: &'static [(&'static str, &'static str)]) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let said = Arc::new(Mutex::new(Vec::new()));
+        let received = Arc::new(Mutex::new(Vec::new()));
         let hangs = Arc::new(AtomicBool::new(false));
-        let (heard, hung) = (said.clone(), hangs.clone());
+        let (log, hung) = (received.clone(), hangs.clone());
         let task = tokio::spawn(async move {
             let mut open = tokio::task::JoinSet::new();
             loop {
                 let (stream, _) = listener.accept().await.unwrap();
-                open.spawn(talk(stream, rules, heard.clone(), hung.clone()));
+                open.spawn(talk(stream, rules, log.clone(), hung.clone()));
             }
         });
-        Self { address, said, hangs, task }
+        Self { address, received, hangs, task }
     }
 
-    /// Waits until somebody is told nothing more.
+    /// Waits until a client has reached a `hang` rule.
     pub(super) async fn hangs(&self) {
         eventually("somebody who waits", || self.hangs.load(Ordering::Relaxed)).await;
     }
 
-    /// Everything clients have said, line by line.
-    pub(super) fn said(&self) -> Vec<String> {
-        self.said.lock().unwrap().clone()
+    /// All lines that clients have sent.
+    pub(super) fn received(&self) -> Vec<String> {
+        self.received.lock().unwrap().clone()
     }
 }
 
 async fn talk(
     stream: TcpStream,
     rules: &'static [(&'static str, &'static str)],
-    said: Arc<Mutex<Vec<String>>>,
+    received: Arc<Mutex<Vec<String>>>,
     hangs: Arc<AtomicBool>,
 ) {
     let mut stream = BufReader::new(stream);
     let mut line = "GREETING".to_owned();
     loop {
-        let rule = rules.iter().find(|(start, _)| line.starts_with(start)).map(|(_, say)| *say);
-        let say = match (rule, line.as_str()) {
-            (Some(say), _) => say,
+        let rule = rules.iter().find(|(start, _)| line.starts_with(start)).map(|(_, reply)| *reply);
+        let reply = match (rule, line.as_str()) {
+            (Some(reply), _) => reply,
             (None, "GREETING") => "220 scripted",
             (None, line) if line.starts_with("EHLO") => "250-scripted\r\n250 SIZE 1000000",
             (None, "DATA") => "354 go on",
             (None, _) => "250 ok",
         };
-        let in_data = line == "DATA" && say.starts_with("354");
-        match say {
+        let in_data = line == "DATA" && reply.starts_with("354");
+        match reply {
             "" => return,
             "hang" => {
                 hangs.store(true, Ordering::Relaxed);
                 return std::future::pending().await;
             }
-            say => {
-                let answered = stream.write_all(format!("{say}\r\n").as_bytes()).await;
-                if answered.is_err() {
+            reply => {
+                let written = stream.write_all(format!("{reply}\r\n").as_bytes()).await;
+                if written.is_err() {
                     return;
                 }
             }
@@ -179,7 +177,7 @@ async fn talk(
                 Ok(_) => {}
             }
             line.truncate(line.trim_end().len());
-            said.lock().unwrap().push(line.clone());
+            received.lock().unwrap().push(line.clone());
             if !in_data || line == "." {
                 break;
             }

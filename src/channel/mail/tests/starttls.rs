@@ -1,4 +1,4 @@
-//! The step from text to TLS.
+//! The upgrade from plain text to TLS.
 
 use super::{
     Channel as _,
@@ -13,7 +13,8 @@ use tokio::{
 };
 use tokio_rustls::TlsAcceptor;
 
-/// Whether a mail comes to TLS at a server that offers it so, and sends `appended` right behind its answer.
+/// Whether the TLS handshake succeeds with a server that advertises `offer`, and that sends `appended` in plain
+/// text right after its response to `STARTTLS`.
 async fn is_protected(offer: &str, appended: &str) -> bool {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let key = rcgen::KeyPair::generate().unwrap();
@@ -29,18 +30,18 @@ async fn is_protected(offer: &str, appended: &str) -> bool {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let hello = format!("250-mail.test\r\n250-{offer}\r\n250 SIZE 1000000\r\n");
-    let answer = format!("220 go ahead\r\n{appended}");
+    let response = format!("220 go ahead\r\n{appended}");
     let server = tokio::spawn(async move {
         let (stream, _) = listener.accept().await.unwrap();
         let mut stream = BufReader::new(stream);
         stream.write_all(b"220 mail.test\r\n").await.unwrap();
-        for (command, say) in [("EHLO", hello), ("STARTTLS", answer)] {
+        for (command, reply) in [("EHLO", hello), ("STARTTLS", response)] {
             let mut line = String::new();
             stream.read_line(&mut line).await.unwrap();
             if !line.starts_with(command) {
                 return false;
             }
-            stream.write_all(say.as_bytes()).await.unwrap();
+            stream.write_all(reply.as_bytes()).await.unwrap();
         }
         TlsAcceptor::from(Arc::new(config)).accept(stream).await.is_ok()
     });
@@ -50,14 +51,14 @@ async fn is_protected(offer: &str, appended: &str) -> bool {
 }
 
 #[tokio::test]
-async fn it_is_taken_however_it_is_written() {
+async fn the_starttls_offer_is_case_insensitive() {
     for offer in ["STARTTLS", "starttls", "StartTLS"] {
         assert!(is_protected(offer, "").await, "{offer}");
     }
 }
 
 #[tokio::test]
-async fn what_was_said_in_the_clear_never_counts_as_said_under_tls() {
+async fn plain_text_injected_before_the_handshake_aborts_it() {
     let as_if_after = "250-mail.test\r\n250 AUTH PLAIN LOGIN\r\n";
     assert!(!is_protected("STARTTLS", as_if_after).await);
 }

@@ -1,7 +1,6 @@
-//! Aliyun's text messages: checks the signature of each request, its time and that it is no repetition, and
-//! wants short variables without addresses.
+//! Aliyun SMS: checks the signature and nonce of each request, and requires short variables without addresses.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use data_encoding::HEXLOWER;
 use ring::{digest, hmac};
 use serde_json::{Value, json};
@@ -11,47 +10,47 @@ pub const KEY: &str = "LTAI-of-the-user";
 pub const SECRET: &str = "secret-of-the-access-key";
 pub const SIGN_NAME: &str = "值守";
 pub const TEMPLATE: &str = "SMS_123456";
-/// Whom no message reaches.
+/// A number that no message reaches.
 pub const GONE: &str = "13900000000";
 /// On Aliyun's list of forbidden words.
 pub const FORBIDDEN: &str = "lottery";
-/// What a message is called once it is taken.
+/// The ID of an accepted message.
 const MESSAGE: &str = "9006";
 /// Variables of the template.
 const VARIABLES: [&str; 2] = ["host", "what"];
 
 pub async fn start() -> StandIn {
     let mut nonces = BTreeSet::new();
-    StandIn::start("Aliyun's text messages", move |asked| answer(asked, &mut nonces)).await
+    StandIn::start("Aliyun's text messages", move |request| handle(request, &mut nonces)).await
 }
 
-fn answer(asked: &Asked, nonces: &mut BTreeSet<String>) -> Reply {
+fn handle(request: &FakeRequest, nonces: &mut BTreeSet<String>) -> Reply {
     let refuse = |status, code: &str| {
-        Reply::refused(status, json!({"Code": code, "Message": "no", "RequestId": "r"}))
+        Reply::not_shown(status, json!({"Code": code, "Message": "no", "RequestId": "r"}))
     };
-    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
-    if header("authorization") != signed(asked) {
+    let header = |name: &str| request.headers.get(name).map_or("", |it| it.to_str().unwrap());
+    if header("authorization") != signed(request) {
         return refuse(400, "SignatureDoesNotMatch");
     }
     if !nonces.insert(header("x-acs-signature-nonce").to_owned()) {
         return refuse(400, "SignatureNonceUsed");
     }
-    let said = |name: &str| asked.query.get(name).map_or("", String::as_str);
+    let param = |name: &str| request.query.get(name).map_or("", String::as_str);
     match (header("x-acs-action"), header("x-acs-version")) {
         ("SendSms", "2017-05-25") => {}
-        ("QuerySendDetails", "2017-05-25") if said("BizId") == MESSAGE => return details(asked),
+        ("QuerySendDetails", "2017-05-25") if param("BizId") == MESSAGE => return details(request),
         _ => return refuse(404, "InvalidAction.NotFound"),
     }
-    if said("SignName") != SIGN_NAME {
+    if param("SignName") != SIGN_NAME {
         return refuse(200, "isv.SMS_SIGNATURE_ILLEGAL");
     }
-    if said("TemplateCode") != TEMPLATE {
+    if param("TemplateCode") != TEMPLATE {
         return refuse(200, "isv.SMS_TEMPLATE_ILLEGAL");
     }
-    if !said("PhoneNumbers").bytes().all(|b| b.is_ascii_digit()) {
+    if !param("PhoneNumbers").bytes().all(|b| b.is_ascii_digit()) {
         return refuse(200, "isv.MOBILE_NUMBER_ILLEGAL");
     }
-    let params: Value = serde_json::from_str(said("TemplateParam")).unwrap_or_default();
+    let params: Value = serde_json::from_str(param("TemplateParam")).unwrap_or_default();
     for name in VARIABLES {
         match params[name].as_str() {
             None | Some("") => return refuse(200, "isv.TEMPLATE_MISSING_PARAMETERS"),
@@ -66,7 +65,7 @@ fn answer(asked: &Asked, nonces: &mut BTreeSet<String>) -> Reply {
         }
     }
     Reply::shown(200, json!({"Code": "OK", "Message": "OK", "BizId": MESSAGE, "RequestId": "r"}))
-        .seen(json!({"to": said("PhoneNumbers"), "says": params}))
+        .seen(json!({"to": param("PhoneNumbers"), "says": params}))
 }
 
 /// Whether it has a URL, an IPv4 address or a domain.
@@ -83,23 +82,23 @@ pub(super) fn has_address(text: &str) -> bool {
         || text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.').any(is_address)
 }
 
-/// What the operator has said of a message.
-fn details(asked: &Asked) -> Reply {
-    let said = |name: &str| asked.query.get(name).map_or("", String::as_str);
+/// The carrier's delivery report.
+fn details(request: &FakeRequest) -> Reply {
+    let param = |name: &str| request.query.get(name).map_or("", String::as_str);
     let is_day =
-        said("SendDate").len() == 8 && said("SendDate").bytes().all(|b| b.is_ascii_digit());
-    let is_there = is_day && said("PageSize") == "1" && said("CurrentPage") == "1";
+        param("SendDate").len() == 8 && param("SendDate").bytes().all(|b| b.is_ascii_digit());
+    let is_there = is_day && param("PageSize") == "1" && param("CurrentPage") == "1";
     let (status, code) =
-        if said("PhoneNumber") == GONE { (2, "MOBILE_NOT_ON_SERVICE") } else { (3, "DELIVERED") };
-    let detail = json!({"PhoneNum": said("PhoneNumber"), "SendStatus": status, "ErrCode": code});
+        if param("PhoneNumber") == GONE { (2, "MOBILE_NOT_ON_SERVICE") } else { (3, "DELIVERED") };
+    let detail = json!({"PhoneNum": param("PhoneNumber"), "SendStatus": status, "ErrCode": code});
     let all = if is_there { vec![detail] } else { Vec::new() };
     let details = json!({"SmsSendDetailDTO": all});
-    Reply::refused(200, json!({"Code": "OK", "Message": "OK", "SmsSendDetailDTOs": details}))
+    Reply::not_shown(200, json!({"Code": "OK", "Message": "OK", "SmsSendDetailDTOs": details}))
 }
 
-/// What the header `Authorization` should be.
-pub fn signed(asked: &Asked) -> String {
-    let mut query: Vec<_> = asked.query.iter().collect();
+/// The expected `Authorization` header.
+pub fn signed(request: &FakeRequest) -> String {
+    let mut query: Vec<_> = request.query.iter().collect();
     query.sort();
     let query: Vec<String> =
         query.iter().map(|(name, value)| format!("{}={}", encoded(name), encoded(value))).collect();
@@ -107,13 +106,19 @@ pub fn signed(asked: &Asked) -> String {
         "host;x-acs-action;x-acs-content-sha256;x-acs-date;x-acs-signature-nonce;x-acs-version";
     let mut lines = String::new();
     for name in names.split(';') {
-        let value = asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+        let value = request.headers.get(name).map_or("", |it| it.to_str().unwrap());
         writeln!(lines, "{name}:{value}").unwrap();
     }
     let hash = |text: &[u8]| HEXLOWER.encode(digest::digest(&digest::SHA256, text).as_ref());
-    let canonical =
-        [asked.method.as_str(), &asked.path, &query.join("&"), &lines, names, &hash(&asked.raw)]
-            .join("\n");
+    let canonical = [
+        request.method.as_str(),
+        &request.path,
+        &query.join("&"),
+        &lines,
+        names,
+        &hash(&request.raw),
+    ]
+    .join("\n");
     let key = hmac::Key::new(hmac::HMAC_SHA256, SECRET.as_bytes());
     let text = format!("ACS3-HMAC-SHA256\n{}", hash(canonical.as_bytes()));
     let signature = HEXLOWER.encode(hmac::sign(&key, text.as_bytes()).as_ref());

@@ -1,24 +1,24 @@
-//! A server of Bark with Apple's behind it, which takes 4,096 bytes for everything.
+//! A Bark server, with Apple's limit of 4,096 bytes for the whole payload.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use serde_json::json;
 
 pub const KEY: &str = "ynJ5Ft4atkMkWeo2PAvFhF";
 
 pub async fn start() -> StandIn {
-    StandIn::start("Bark", answer).await
+    StandIn::start("Bark", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let say = |code: u16, why: &str| json!({"code": code, "message": why, "timestamp": 1});
-    if asked.path != "/push" {
-        return Reply::refused(404, say(404, "not found"));
+fn handle(request: &FakeRequest) -> Reply {
+    let body = |code: u16, reason: &str| json!({"code": code, "message": reason, "timestamp": 1});
+    if request.path != "/push" {
+        return Reply::not_shown(404, body(404, "not found"));
     }
-    if asked.body["device_key"] != KEY {
-        return Reply::refused(400, say(400, "failed to get device token: not found"));
+    if request.body["device_key"] != KEY {
+        return Reply::not_shown(400, body(400, "failed to get device token: not found"));
     }
-    if asked.size > 4_096 {
-        return Reply::refused(500, say(500, "push failed: APNs push failed: PayloadTooLarge"));
+    if request.size > 4_096 {
+        return Reply::not_shown(500, body(500, "push failed: APNs push failed: PayloadTooLarge"));
     }
-    Reply::shown(200, say(200, "success"))
+    Reply::shown(200, body(200, "success"))
 }

@@ -1,13 +1,12 @@
-//! DingTalk's cards for the robots of applications: made of messages of the protocol A2UI, each a text of its own.
-//! Whoever lacks the permission is refused before anything is read, and a card is changed by what has changed
-//! alone.
+//! DingTalk's cards for application robots. A card consists of A2UI messages, each a JSON string. A missing
+//! permission is rejected before the body is read, and an update carries only what has changed.
 
-use super::{Asked, Reply};
+use super::{FakeRequest, Reply};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 const SPACE: &str = "dtv1.card//im_robot.";
-const STANDINGS: [&str; 9] = [
+const FLOW_STATUSES: [&str; 9] = [
     "PROCESSING",
     "INPUTTING",
     "EXECUTING",
@@ -28,11 +27,11 @@ pub(super) struct Cards {
     changed: BTreeMap<String, Value>,
 }
 
-fn refuse(code: &str, why: &str) -> Reply {
-    Reply::refused(400, json!({"code": code, "message": why, "requestid": "r"}))
+fn refuse(code: &str, reason: &str) -> Reply {
+    Reply::not_shown(400, json!({"code": code, "message": reason, "requestid": "r"}))
 }
 
-/// The messages of a request; `None` = they are none.
+/// The A2UI messages of a request; `None` if they are invalid.
 fn messages(body: &Value) -> Option<Vec<Value>> {
     let texts: Option<Vec<&str>> =
         body["a2uiMessages"].as_array()?.iter().map(Value::as_str).collect();
@@ -42,11 +41,11 @@ fn messages(body: &Value) -> Option<Vec<Value>> {
     let all: Vec<Value> = all.collect::<Option<_>>()?;
     let is_one =
         |it: &Value| it["version"] == "v1.0" && it.as_object().is_some_and(|it| it.len() == 2);
-    (is_small && all.iter().all(is_one) && is_standing(body)).then_some(all)
+    (is_small && all.iter().all(is_one) && has_flow_status(body)).then_some(all)
 }
 
-fn is_standing(body: &Value) -> bool {
-    STANDINGS.iter().any(|standing| body["flowStatus"] == *standing)
+fn has_flow_status(body: &Value) -> bool {
+    FLOW_STATUSES.iter().any(|status| body["flowStatus"] == *status)
 }
 
 /// What a card shows: its Markdown, by the data that it names.
@@ -55,9 +54,9 @@ fn text(data: &Value) -> Option<&str> {
 }
 
 impl Cards {
-    /// `people` = who is in a chat with the robot.
-    pub(super) fn create(&mut self, asked: &Asked, robot: &str, people: &[&str]) -> Reply {
-        let body = &asked.body;
+    /// `people` are the users who have a chat with the robot.
+    pub(super) fn create(&mut self, request: &FakeRequest, robot: &str, people: &[&str]) -> Reply {
+        let body = &request.body;
         let Some(id) = body["outTrackId"].as_str().filter(|id| !id.is_empty()) else {
             return refuse("param.invalid", "outTrackId");
         };
@@ -69,7 +68,7 @@ impl Cards {
         if chat["supportForward"] == true || !body["imGroupOpenDeliverModel"].is_null() {
             return refuse("param.invalid", "not of this chat");
         }
-        let Some(data) = messages(body).and_then(|messages| drawn(&messages, body)) else {
+        let Some(data) = messages(body).and_then(|messages| card_data(&messages, body)) else {
             return refuse("param.invalid", "a2uiMessages");
         };
         let arrives = people.contains(&to) && body["imRobotOpenDeliverModel"]["robotCode"] == robot;
@@ -78,16 +77,16 @@ impl Cards {
             arrival["errorMsg"] = "the robot is in no chat with this user".into();
         }
         let result = json!({"outTrackId": id, "deliverResults": [arrival]});
-        let answer = json!({"success": true, "result": result});
+        let response = json!({"success": true, "result": result});
         if !arrives {
-            return Reply::refused(200, answer);
+            return Reply::not_shown(200, response);
         }
         self.sent.insert(id.to_owned(), data.clone());
-        Reply::shown(200, answer).seen(json!({"to": to, "card": data}))
+        Reply::shown(200, response).seen(json!({"to": to, "card": data}))
     }
 
-    pub(super) fn update(&mut self, asked: &Asked) -> Reply {
-        let body = &asked.body;
+    pub(super) fn update(&mut self, request: &FakeRequest) -> Reply {
+        let body = &request.body;
         let update = body["outUpdateId"].as_str().unwrap_or_default();
         let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
         if !(1..=64).contains(&update.len()) || !update.chars().all(is_letter) {
@@ -109,15 +108,15 @@ impl Cards {
             }
             data.clone_from(&change["value"]);
         }
-        let standing = &body["flowStatus"];
-        let result = json!({"outTrackId": id, "outUpdateId": update, "flowStatus": standing});
-        let answer = json!({"success": true, "result": result});
-        Reply::shown(200, answer).seen(json!({"changed": id, "card": data, "standing": standing}))
+        let status = &body["flowStatus"];
+        let result = json!({"outTrackId": id, "outUpdateId": update, "flowStatus": status});
+        let response = json!({"success": true, "result": result});
+        Reply::shown(200, response).seen(json!({"changed": id, "card": data, "standing": status}))
     }
 }
 
-/// The data of a new card that is whole: a surface, data and parts, which name each other.
-fn drawn(messages: &[Value], body: &Value) -> Option<Value> {
+/// The data of a new card, if its surface, data and components are complete and refer to each other.
+fn card_data(messages: &[Value], body: &Value) -> Option<Value> {
     let [surface, data, parts] = messages else { return None };
     let (surface, data) = (&surface["createSurface"], &data["updateDataModel"]);
     let parts = &parts["updateComponents"];
@@ -131,7 +130,7 @@ fn drawn(messages: &[Value], body: &Value) -> Option<Value> {
     let children: Option<Vec<&Value>> = root["children"].as_array()?.iter().map(part).collect();
     let reads =
         |part: &&Value| part["component"] == "Markdown" && part["content"]["path"] == "/text";
-    // Without a mark nothing is shown of it once it is finished.
+    // Without this annotation a finished card shows nothing.
     let marked = &body["a2uiAnnotations"][0];
     let is_marked = marked["type"] == "artifact" && marked["surfaceId"] == id;
     let is_whole =

@@ -1,37 +1,38 @@
-//! A webhook of Discord: counts characters, and says nothing unless it is asked to wait.
+//! A Discord webhook: enforces the character limits, and returns no body without `wait=true`.
 
-use super::{Asked, Reply, StandIn, form::Form};
+use super::{FakeRequest, Reply, StandIn, form::Form};
 use serde_json::{Value, json};
 
 const PATH: &str = "/api/webhooks/80351110224678912/aWa3grwe8ZkBE1h3jLw0sZbSeD9fJwMe0oTLWnUxqLpZ";
 
 pub async fn start() -> StandIn {
-    StandIn::start_any("Discord", answer).await
+    StandIn::start_any("Discord", handle).await
 }
 
-/// As Discord shows it.
+/// The webhook URL, as Discord shows it to users.
 pub fn address(webhook: &StandIn) -> String {
     webhook.url(PATH)
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let is_known = match asked.method.as_str() {
-        "POST" => asked.path == PATH,
-        "PATCH" => asked.path.strip_prefix(PATH) == Some("/messages/1176"),
+fn handle(request: &FakeRequest) -> Reply {
+    let is_known = match request.method.as_str() {
+        "POST" => request.path == PATH,
+        "PATCH" => request.path.strip_prefix(PATH) == Some("/messages/1176"),
         _ => false,
     };
     if !is_known {
-        return Reply::refused(404, json!({"message": "Unknown Webhook", "code": 10_015}));
+        return Reply::not_shown(404, json!({"message": "Unknown Webhook", "code": 10_015}));
     }
-    if asked.lately > 30 {
+    if request.n_recent > 30 {
         let body =
             json!({"message": "You are being rate limited.", "retry_after": 1.5, "global": false});
-        return Reply::refused(429, body).header("retry-after", "2");
+        return Reply::not_shown(429, body).header("retry-after", "2");
     }
     // With a file the message is one field of a form.
-    let form = Form::of(asked);
-    let told = form.as_ref().and_then(|form| serde_json::from_str(form.text("payload_json")?).ok());
-    let body = &told.unwrap_or_else(|| asked.body.clone());
+    let form = Form::of(request);
+    let payload =
+        form.as_ref().and_then(|form| serde_json::from_str(form.text("payload_json")?).ok());
+    let body = &payload.unwrap_or_else(|| request.body.clone());
     let count = |text: &Value| text.as_str().map_or(0, |text| text.chars().count());
     let embeds = body["embeds"].as_array().map_or(&[][..], Vec::as_slice);
     let is_good = !embeds.is_empty()
@@ -43,14 +44,14 @@ fn answer(asked: &Asked) -> Reply {
         && are_buttons(&body["components"])
         && embeds.iter().all(|it| is_shown(&it["image"], form.as_ref()));
     if !is_good {
-        return Reply::refused(400, json!({"message": "Invalid Form Body", "code": 50_035}));
+        return Reply::not_shown(400, json!({"message": "Invalid Form Body", "code": 50_035}));
     }
-    let is_asked = |what: &str| asked.query.get(what).is_some_and(|it| it == "true");
+    let is_set = |what: &str| request.query.get(what).is_some_and(|it| it == "true");
     let mut seen = body.clone();
-    if !is_asked("with_components") {
+    if !is_set("with_components") {
         seen["components"] = json!([]);
     }
-    let reply = match is_asked("wait") {
+    let reply = match is_set("wait") {
         true => Reply::shown(200, json!({"id": "1176", "embeds": []})),
         false => Reply::shown(204, ""),
     };

@@ -1,6 +1,6 @@
-//! Forms with files in them, read as strictly as servers do.
+//! A strict parser for `multipart/form-data`.
 
-use super::Asked;
+use super::FakeRequest;
 use std::collections::BTreeMap;
 use watchkeep_picture::testing::read;
 
@@ -8,22 +8,22 @@ use watchkeep_picture::testing::read;
 pub(super) struct Form(BTreeMap<String, Vec<u8>>);
 
 impl Form {
-    /// `None` when the request is no such form, or not a whole one.
-    pub(super) fn of(asked: &Asked) -> Option<Self> {
-        let kind = asked.headers.get("content-type")?.to_str().ok()?;
-        let border = format!("--{}", kind.strip_prefix("multipart/form-data; boundary=")?);
-        let (mut parts, mut rest) = (BTreeMap::new(), &asked.raw[..]);
+    /// `None` if the request is not a complete multipart form.
+    pub(super) fn of(request: &FakeRequest) -> Option<Self> {
+        let kind = request.headers.get("content-type")?.to_str().ok()?;
+        let boundary = format!("--{}", kind.strip_prefix("multipart/form-data; boundary=")?);
+        let (mut parts, mut rest) = (BTreeMap::new(), &request.raw[..]);
         loop {
-            rest = rest.strip_prefix(border.as_bytes())?;
+            rest = rest.strip_prefix(boundary.as_bytes())?;
             if rest == b"--\r\n" {
                 return Some(Self(parts));
             }
             let (head, after) = split(rest.strip_prefix(b"\r\n")?, "\r\n\r\n")?;
             let named = std::str::from_utf8(head).ok()?.split_once("form-data; name=\"")?.1;
-            let (value, after) = split(after, &format!("\r\n{border}"))?;
+            let (value, after) = split(after, &format!("\r\n{boundary}"))?;
             parts.insert(named.split_once('"')?.0.to_owned(), value.to_vec());
-            // The border begins the next part.
-            rest = &rest[rest.len() - after.len() - border.len()..];
+            // The boundary begins the next part.
+            rest = &rest[rest.len() - after.len() - boundary.len()..];
         }
     }
 

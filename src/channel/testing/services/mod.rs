@@ -1,6 +1,5 @@
-//! Stand-ins for services that people read in. Each is made of the service's documentation alone and
-//! shares no code with its channel: it refuses what the real one refuses, in its words, and keeps what
-//! people would see.
+//! Fakes of the notification services. Each is written from the service's documentation alone and shares no code
+//! with its channel. It rejects what the real one rejects, with the same errors, and records what users would see.
 
 pub mod aliyun;
 pub mod aliyun_voice;
@@ -44,8 +43,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// A request as it came.
-pub struct Asked {
+/// A request, as received.
+pub struct FakeRequest {
     pub path: String,
     pub query: HashMap<String, String>,
     pub headers: HeaderMap,
@@ -53,35 +52,35 @@ pub struct Asked {
     /// In bytes.
     pub size: usize,
     pub raw: Vec<u8>,
-    /// Null when it is no JSON, or not said to be.
+    /// Null unless it is valid JSON with that content type.
     pub body: Value,
-    /// Calls in the last minute, with this one.
-    pub lately: usize,
+    /// The number of requests in the last minute, including this one.
+    pub n_recent: usize,
 }
 
-/// How it is answered.
+/// The response to a request.
 pub struct Reply {
     status: u16,
     headers: Vec<(&'static str, String)>,
     body: String,
-    /// People see the message.
+    /// Whether users see the message.
     shown: bool,
-    /// What they see, where that is not the request as it came.
+    /// What they see, if that differs from the request's body.
     seen: Option<Value>,
 }
 
 impl Reply {
-    /// The message is there.
+    /// A response to a request that shows users a message.
     pub fn shown(status: u16, body: impl ToString) -> Self {
-        Self { shown: true, ..Self::refused(status, body) }
+        Self { shown: true, ..Self::not_shown(status, body) }
     }
 
-    /// It is not.
-    pub fn refused(status: u16, body: impl ToString) -> Self {
+    /// A response to a request that shows them nothing.
+    pub fn not_shown(status: u16, body: impl ToString) -> Self {
         Self { status, headers: Vec::new(), body: body.to_string(), shown: false, seen: None }
     }
 
-    /// What people see of it.
+    /// Sets what users see.
     pub fn seen(self, what: Value) -> Self {
         Self { seen: Some(what), ..self }
     }
@@ -92,54 +91,60 @@ impl Reply {
     }
 }
 
-type Rules = Box<dyn FnMut(&Asked) -> Reply + Send>;
+type Rules = Box<dyn FnMut(&FakeRequest) -> Reply + Send>;
 
-struct Script {
+struct ServerState {
     rules: Rules,
     calls: Vec<Instant>,
     shown: Vec<Value>,
 }
 
-/// A running one.
+/// A running fake service.
 pub struct StandIn {
     pub addr: SocketAddr,
-    script: Arc<Mutex<Script>>,
+    state: Arc<Mutex<ServerState>>,
     task: tokio::task::JoinHandle<()>,
 }
 
 impl StandIn {
-    /// Takes `POST` alone.
-    async fn start(name: &str, mut rules: impl FnMut(&Asked) -> Reply + Send + 'static) -> Self {
-        let posted = move |asked: &Asked| match asked.method.as_str() {
-            "POST" => rules(asked),
-            _ => Reply::refused(405, "method not allowed"),
+    /// Accepts only `POST`.
+    async fn start(
+        name: &str,
+        mut rules: impl FnMut(&FakeRequest) -> Reply + Send + 'static,
+    ) -> Self {
+        let posted = move |request: &FakeRequest| match request.method.as_str() {
+            "POST" => rules(request),
+            _ => Reply::not_shown(405, "method not allowed"),
         };
         Self::start_any(name, posted).await
     }
 
-    async fn start_any(name: &str, rules: impl FnMut(&Asked) -> Reply + Send + 'static) -> Self {
+    async fn start_any(
+        name: &str,
+        rules: impl FnMut(&FakeRequest) -> Reply + Send + 'static,
+    ) -> Self {
         println!("a stand-in for {name} runs");
-        let script = Script { rules: Box::new(rules), calls: Vec::new(), shown: Vec::new() };
-        let script = Arc::new(Mutex::new(script));
+        let state = ServerState { rules: Box::new(rules), calls: Vec::new(), shown: Vec::new() };
+        let state = Arc::new(Mutex::new(state));
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let addr = listener.local_addr().unwrap();
-        let app = Router::new().fallback(answer).with_state(script.clone());
+        let app = Router::new().fallback(handle).with_state(state.clone());
         let task = tokio::spawn(async move { axum::serve(listener, app).await.unwrap() });
-        Self { addr, script, task }
+        Self { addr, state, task }
     }
 
     pub fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.addr)
     }
 
-    /// What people have read, in order.
+    /// The messages that users have seen, in order.
     pub fn shown(&self) -> Vec<Value> {
-        self.script.lock().unwrap().shown.clone()
+        self.state.lock().unwrap().shown.clone()
     }
 
-    /// Calls, also refused ones.
+    /// Includes rejected requests.
     pub fn n_calls(&self) -> usize {
-        self.script.lock().unwrap().calls.len()
+        self.state.lock().unwrap().calls.len()
     }
 }
 
@@ -149,24 +154,24 @@ impl Drop for StandIn {
     }
 }
 
-async fn answer(State(script): State<Arc<Mutex<Script>>>, request: Request) -> Response {
+async fn handle(State(state): State<Arc<Mutex<ServerState>>>, request: Request) -> Response {
     const MINUTE: Duration = Duration::from_secs(60);
     let (head, body) = request.into_parts();
     let query = Query::try_from_uri(&head.uri).map(|Query(query)| query).unwrap_or_default();
     let bytes = to_bytes(body, 10 << 20).await.unwrap();
-    let mut script = script.lock().unwrap();
+    let mut state = state.lock().unwrap();
     let now = Instant::now();
-    script.calls.push(now);
-    let lately = script.calls.iter().filter(|call| now.duration_since(**call) < MINUTE).count();
+    state.calls.push(now);
+    let n_recent = state.calls.iter().filter(|call| now.duration_since(**call) < MINUTE).count();
     let is_json = head.headers.get("content-type").is_some_and(|it| it == "application/json");
     let body =
         if is_json { serde_json::from_slice(&bytes).unwrap_or_default() } else { Value::Null };
     let (path, headers) = (head.uri.path().to_owned(), head.headers);
     let (method, size, raw) = (head.method.to_string(), bytes.len(), bytes.to_vec());
-    let asked = Asked { path, query, headers, method, size, raw, body, lately };
-    let reply = (script.rules)(&asked);
+    let request = FakeRequest { path, query, headers, method, size, raw, body, n_recent };
+    let reply = (state.rules)(&request);
     if reply.shown {
-        script.shown.push(reply.seen.unwrap_or(asked.body));
+        state.shown.push(reply.seen.unwrap_or(request.body));
     }
     let mut response = (StatusCode::from_u16(reply.status).unwrap(), reply.body).into_response();
     for (name, value) in reply.headers {

@@ -1,27 +1,30 @@
-//! A server of ntfy that asks for a token: long messages become files that nobody opens.
+//! An ntfy server that requires a token. Long messages become attachments, which do not count as shown.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use serde_json::json;
 
 pub const TOKEN: &str = "tk_AgQdq7mVBoFD37zQVN29RhuMzNIz2";
 
 pub async fn start() -> StandIn {
-    StandIn::start("ntfy", answer).await
+    StandIn::start("ntfy", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let refuse = |http: u16, code: u32, why: &str| {
-        Reply::refused(http, json!({"code": code, "http": http, "error": why}))
+fn handle(request: &FakeRequest) -> Reply {
+    let refuse = |http: u16, code: u32, reason: &str| {
+        Reply::not_shown(http, json!({"code": code, "http": http, "error": reason}))
     };
-    if asked.headers.get("authorization").is_none_or(|it| it != format!("Bearer {TOKEN}").as_str())
+    if request
+        .headers
+        .get("authorization")
+        .is_none_or(|it| it != format!("Bearer {TOKEN}").as_str())
     {
         return refuse(403, 40_301, "forbidden");
     }
-    if asked.lately > 60 {
+    if request.n_recent > 60 {
         return refuse(429, 42_901, "limit reached: too many requests");
     }
-    let body = &asked.body;
-    if asked.path != "/" || body["topic"].as_str().is_none_or(str::is_empty) {
+    let body = &request.body;
+    if request.path != "/" || body["topic"].as_str().is_none_or(str::is_empty) {
         return refuse(400, 40_009, "invalid request: topic invalid");
     }
     if !body["priority"].as_u64().is_some_and(|it| (1..=5).contains(&it)) {
@@ -36,5 +39,5 @@ fn answer(asked: &Asked) -> Reply {
     }
     let message = body["message"].as_str().unwrap_or("triggered");
     let reply = json!({"id": "hwQ2YpKdmg", "time": 1, "event": "message", "topic": body["topic"]});
-    if message.len() > 4_096 { Reply::refused(200, reply) } else { Reply::shown(200, reply) }
+    if message.len() > 4_096 { Reply::not_shown(200, reply) } else { Reply::shown(200, reply) }
 }

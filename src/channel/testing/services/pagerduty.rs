@@ -1,32 +1,35 @@
 //! PagerDuty's Events API v2: an event with a summary that is too long is refused whole.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use serde_json::json;
 
 pub const KEY: &str = "R0123456789ABCDEF0123456789ABCDE";
 
 pub async fn start() -> StandIn {
-    StandIn::start("PagerDuty", answer).await
+    StandIn::start("PagerDuty", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let refuse = |why: &str| {
+fn handle(request: &FakeRequest) -> Reply {
+    let refuse = |reason: &str| {
         let body = json!({"status": "invalid event", "message": "Event object is invalid",
-            "errors": [why]});
-        Reply::refused(400, body)
+            "errors": [reason]});
+        Reply::not_shown(400, body)
     };
-    if asked.path != "/v2/enqueue" {
-        return Reply::refused(404, "");
+    if request.path != "/v2/enqueue" {
+        return Reply::not_shown(404, "");
     }
-    if asked.lately > 120 {
-        return Reply::refused(429, json!({"status": "throttle exceeded", "message": "slow down"}));
+    if request.n_recent > 120 {
+        return Reply::not_shown(
+            429,
+            json!({"status": "throttle exceeded", "message": "slow down"}),
+        );
     }
-    let (body, payload) = (&asked.body, &asked.body["payload"]);
+    let (body, payload) = (&request.body, &request.body["payload"]);
     let chars = |text: &serde_json::Value| text.as_str().map_or(0, |text| text.chars().count());
     if body["routing_key"] != KEY {
         return refuse("Invalid routing key");
     }
-    if !(1..=255).contains(&chars(&body["dedup_key"])) || asked.size > 512 << 10 {
+    if !(1..=255).contains(&chars(&body["dedup_key"])) || request.size > 512 << 10 {
         return refuse("'dedup_key' or event size is invalid");
     }
     match body["event_action"].as_str() {

@@ -1,7 +1,7 @@
-//! An organisation's own interface for messages to its people: takes a body of its own shape from who knows its token
-//! and signs, and says in the body whether it did, whatever HTTP says.
+//! An organisation's in-house messaging API: requires its own body format, a token and a signature, and reports the
+//! result in the body, whatever the HTTP status.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use data_encoding::BASE64;
 use ring::hmac;
 use serde_json::json;
@@ -10,20 +10,20 @@ pub const TOKEN: &str = "Bearer token-of-watchkeep";
 pub const SECRET: &str = "whsec_c2VjcmV0LW9mLXRoZS1wdXNoLWludGVyZmFjZQ==";
 
 pub async fn start() -> StandIn {
-    StandIn::start("an organisation's push interface", answer).await
+    StandIn::start("an organisation's push interface", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
+fn handle(request: &FakeRequest) -> Reply {
     let refuse =
-        |code: i32, why: &str| Reply::refused(200, json!({"errcode": code, "errmsg": why}));
-    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+        |code: i32, reason: &str| Reply::not_shown(200, json!({"errcode": code, "errmsg": reason}));
+    let header = |name: &str| request.headers.get(name).map_or("", |it| it.to_str().unwrap());
     if header("authorization") != TOKEN {
         return refuse(40_001, &format!("invalid token {}", header("authorization")));
     }
     let key = BASE64.decode(SECRET.strip_prefix("whsec_").unwrap().as_bytes()).unwrap();
     let mut signed =
         format!("{}.{}.", header("webhook-id"), header("webhook-timestamp")).into_bytes();
-    signed.extend(&asked.raw);
+    signed.extend(&request.raw);
     let is_signed = header("webhook-signature").split(' ').any(|signature| {
         let signature =
             signature.strip_prefix("v1,").and_then(|it| BASE64.decode(it.as_bytes()).ok());
@@ -33,7 +33,9 @@ fn answer(asked: &Asked) -> Reply {
     if !is_signed {
         return refuse(40_003, "invalid signature");
     }
-    if asked.body["touser"] != "@ops" || asked.body["content"].as_str().is_none_or(str::is_empty) {
+    if request.body["touser"] != "@ops"
+        || request.body["content"].as_str().is_none_or(str::is_empty)
+    {
         return refuse(40_035, "touser and content are required");
     }
     Reply::shown(200, json!({"errcode": 0, "errmsg": "ok"}))

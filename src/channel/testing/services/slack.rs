@@ -1,36 +1,36 @@
-//! Slack. An incoming webhook answers with a word, and with an hour's rest to who is much too fast; a bot
-//! is answered in JSON, always with 200.
+//! Slack. An incoming webhook responds with a single word and is rate limited; the Web API responds in JSON, always
+//! with 200.
 
-use super::{Asked, Reply, StandIn, form::Form};
+use super::{FakeRequest, Reply, StandIn, form::Form};
 use serde_json::json;
 
 const PATH: &str = "/services/T00000000/B00000000/XXXXXXXXXXXXXXXXXXXXXXXX";
 
 pub async fn start() -> StandIn {
-    StandIn::start("Slack", answer).await
+    StandIn::start("Slack", handle).await
 }
 
-/// As Slack shows it.
+/// The webhook URL, as Slack shows it to users.
 pub fn address(webhook: &StandIn) -> String {
     webhook.url(PATH)
 }
 
 pub const TOKEN: &str = "xoxb-0123456789-abcdefghijklmnop";
 pub const CHAT: &str = "C012AB3CD";
-/// By which the message of a bot is known.
+/// The ID of a bot's message.
 const TS: &str = "1700000000.000100";
-/// Where a file is taken, and what it is called then.
-const PLACE: &str = "/upload/v1/ABC123";
+/// The upload path, and the ID of the uploaded file.
+const UPLOAD_PATH: &str = "/upload/v1/ABC123";
 const FILE: &str = "F012345";
 
-/// A file comes in three calls: this is the first or the last of them.
-fn file(asked: &Asked, method: &str) -> Option<Reply> {
-    let host = asked.headers.get("host").and_then(|it| it.to_str().ok()).unwrap_or_default();
-    let form = String::from_utf8_lossy(&asked.raw);
-    let body = &asked.body;
-    let said = match method {
+/// The first and the last of the three requests that upload a file.
+fn file(request: &FakeRequest, method: &str) -> Option<Reply> {
+    let host = request.headers.get("host").and_then(|it| it.to_str().ok()).unwrap_or_default();
+    let form = String::from_utf8_lossy(&request.raw);
+    let body = &request.body;
+    let result = match method {
         "files.getUploadURLExternal" if form.contains("length=") && form.contains("filename=") => {
-            json!({"ok": true, "upload_url": format!("http://{host}{PLACE}"), "file_id": FILE})
+            json!({"ok": true, "upload_url": format!("http://{host}{UPLOAD_PATH}"), "file_id": FILE})
         }
         "files.completeUploadExternal" if body["files"][0]["id"] == FILE => {
             let is_there = body["channel_id"] == CHAT && body["thread_ts"] == TS;
@@ -42,20 +42,20 @@ fn file(asked: &Asked, method: &str) -> Option<Reply> {
         }
         _ => return None,
     };
-    Some(Reply::refused(200, said))
+    Some(Reply::not_shown(200, result))
 }
 
-/// What a bot is told.
-fn bot(asked: &Asked, method: &str) -> Reply {
-    let refuse = |why: &str| Reply::refused(200, json!({"ok": false, "error": why}));
-    let bearer = asked.headers.get("authorization").and_then(|it| it.to_str().ok());
+/// The Web API.
+fn bot(request: &FakeRequest, method: &str) -> Reply {
+    let refuse = |reason: &str| Reply::not_shown(200, json!({"ok": false, "error": reason}));
+    let bearer = request.headers.get("authorization").and_then(|it| it.to_str().ok());
     if bearer != Some(format!("Bearer {TOKEN}").as_str()) {
         return refuse("invalid_auth");
     }
-    if let Some(reply) = file(asked, method) {
+    if let Some(reply) = file(request, method) {
         return reply;
     }
-    let body = &asked.body;
+    let body = &request.body;
     let is_there = match method {
         "chat.postMessage" => true,
         "chat.update" => body["ts"] == TS,
@@ -69,36 +69,36 @@ fn bot(asked: &Asked, method: &str) -> Reply {
     }
 }
 
-fn answer(asked: &Asked) -> Reply {
-    if let Some(method) = asked.path.strip_prefix("/api/") {
-        return bot(asked, method);
+fn handle(request: &FakeRequest) -> Reply {
+    if let Some(method) = request.path.strip_prefix("/api/") {
+        return bot(request, method);
     }
-    if asked.path == PLACE {
-        let is_picture = Form::of(asked).is_some_and(|form| form.has_picture("filename"));
-        return Reply::refused(if is_picture { 200 } else { 400 }, "OK");
+    if request.path == UPLOAD_PATH {
+        let is_picture = Form::of(request).is_some_and(|form| form.has_picture("filename"));
+        return Reply::not_shown(if is_picture { 200 } else { 400 }, "OK");
     }
-    if asked.path != PATH {
-        return Reply::refused(404, "no_service");
+    if request.path != PATH {
+        return Reply::not_shown(404, "no_service");
     }
-    if asked.lately > 60 {
-        return Reply::refused(429, "rate_limited").header("retry-after", "30");
+    if request.n_recent > 60 {
+        return Reply::not_shown(429, "rate_limited").header("retry-after", "30");
     }
-    let body = &asked.body;
+    let body = &request.body;
     if !body.is_object() {
-        return Reply::refused(400, "invalid_payload");
+        return Reply::not_shown(400, "invalid_payload");
     }
     let text = body["text"].as_str().unwrap_or_default();
     let attachments = body["attachments"].as_array().map_or(&[][..], Vec::as_slice);
     if text.is_empty() && attachments.is_empty() {
-        return Reply::refused(400, "no_text");
+        return Reply::not_shown(400, "no_text");
     }
     if attachments.len() > 100 {
-        return Reply::refused(400, "too_many_attachments");
+        return Reply::not_shown(400, "too_many_attachments");
     }
     let texts = attachments.iter().flat_map(|it| [it["title"].as_str(), it["text"].as_str()]);
     let all: usize = texts.flatten().chain([text]).map(|text| text.chars().count()).sum();
     if all > 13_000 {
-        return Reply::refused(400, "invalid_payload");
+        return Reply::not_shown(400, "invalid_payload");
     }
     Reply::shown(200, "ok")
 }

@@ -1,5 +1,5 @@
-//! A syslog server that keeps what is written as RFC 5424 wants it, and says of the rest why it was dropped: a
-//! datagram is cut after 2,048 bytes, and over a connection each message comes after its length.
+//! A syslog server that records valid RFC 5424 messages, and the reason why any other was dropped. A datagram is cut
+//! after 2,048 bytes; over a connection, each message is preceded by its length.
 
 use serde_json::{Map, Value, json};
 use std::{future::pending, net::SocketAddr};
@@ -15,7 +15,7 @@ use tokio::{
 use tokio_rustls::TlsAcceptor;
 use watchkeep_base::eventually::PATIENCE;
 
-/// What became of each message, in order.
+/// Each message or its parse error, in order.
 type Kept = watch::Sender<Vec<Result<Value, String>>>;
 
 pub struct Server {
@@ -57,7 +57,7 @@ impl Server {
                 match &tls {
                     None => listen(stream, &keeps).await,
                     Some(tls) => {
-                        // Who does not believe the certificate is gone again.
+                        // A client that does not trust the certificate disconnects.
                         if let Ok(stream) = tls.accept(stream).await {
                             listen(stream, &keeps).await;
                         }
@@ -68,7 +68,7 @@ impl Server {
         Self { addr, kept, task }
     }
 
-    /// Takes a connection, and is gone before it has read anything.
+    /// Accepts a connection, and drops it without reading.
     pub async fn dying() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (addr, kept) = (listener.local_addr().unwrap(), Kept::default());
@@ -84,14 +84,14 @@ impl Server {
     /// The first `n` messages, as soon as they are there.
     pub async fn messages(&self, n: usize) -> Vec<Value> {
         let mut kept = self.kept.subscribe();
-        let there = kept.wait_for(|kept| kept.len() >= n);
-        let there = tokio::time::timeout(PATIENCE, there).await;
-        let there = there.unwrap_or_else(|_| panic!("{n} messages are not there")).unwrap();
-        there.iter().map(|message| message.clone().unwrap()).collect()
+        let received = kept.wait_for(|kept| kept.len() >= n);
+        let received = tokio::time::timeout(PATIENCE, received).await;
+        let received = received.unwrap_or_else(|_| panic!("{n} messages are not there")).unwrap();
+        received.iter().map(|message| message.clone().unwrap()).collect()
     }
 }
 
-/// All messages of a connection; it is ended once the other side has ended it.
+/// Reads all messages of a connection, and closes it after the client has.
 async fn listen(stream: impl AsyncRead + AsyncWrite + Unpin, keeps: &Kept) {
     let mut stream = BufReader::new(stream);
     loop {

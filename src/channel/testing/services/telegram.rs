@@ -1,69 +1,69 @@
-//! Telegram's `sendMessage` and `sendPhoto`, and the methods that change what they sent: reads its HTML
-//! strictly, counts what is left of it in units of UTF-16, and says where a group has moved.
+//! Telegram's `sendMessage` and `sendPhoto`, and their edit methods. Parses HTML strictly, counts the remaining text
+//! in UTF-16 units, and reports the new ID of a migrated group.
 
-use super::{Asked, Reply, StandIn, form::Form};
+use super::{FakeRequest, Reply, StandIn, form::Form};
 use serde_json::{Value, json};
 
 pub const TOKEN: &str = "110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw";
 pub const CHAT: i64 = -1_001_234;
 /// Became [`CHAT`].
 pub const OLD_CHAT: i64 = -1_234;
-/// Takes no pictures.
-pub const WORDS_ALONE: i64 = -1_005_678;
+/// A chat that does not allow pictures.
+pub const TEXT_ONLY_CHAT: i64 = -1_005_678;
 
-/// Id of a message of words, and of one with a photo.
-const WORDS: i64 = 7;
-const PHOTO: i64 = 8;
+/// The IDs of a text message and of one with a photo.
+const TEXT_MESSAGE: i64 = 7;
+const PHOTO_MESSAGE: i64 = 8;
 
 pub async fn start() -> StandIn {
-    StandIn::start("Telegram", answer).await
+    StandIn::start("Telegram", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let Some(method) = asked.path.strip_prefix(&format!("/bot{TOKEN}/")) else {
+fn handle(request: &FakeRequest) -> Reply {
+    let Some(method) = request.path.strip_prefix(&format!("/bot{TOKEN}/")) else {
         return refuse(404, "Not Found", json!({}));
     };
-    let (sent, text, most, edited) = match method {
-        "sendMessage" => (asked.body.clone(), "text", 4_096, None),
-        "sendPhoto" => match photo(asked) {
+    let (sent, text, max, edited) = match method {
+        "sendMessage" => (request.body.clone(), "text", 4_096, None),
+        "sendPhoto" => match photo(request) {
             Some(sent) => (sent, "caption", 1_024, None),
             None => return bad("IMAGE_PROCESS_FAILED"),
         },
-        "editMessageText" => (asked.body.clone(), "text", 4_096, Some(WORDS)),
-        "editMessageCaption" => (asked.body.clone(), "caption", 1_024, Some(PHOTO)),
+        "editMessageText" => (request.body.clone(), "text", 4_096, Some(TEXT_MESSAGE)),
+        "editMessageCaption" => (request.body.clone(), "caption", 1_024, Some(PHOTO_MESSAGE)),
         _ => return refuse(404, "Not Found", json!({})),
     };
     if edited.is_some_and(|message| sent["message_id"] != message) {
         return bad("message to edit not found");
     }
-    if asked.lately > 20 {
+    if request.n_recent > 20 {
         return refuse(429, "Too Many Requests: retry after 35", json!({"retry_after": 35}));
     }
     match sent["chat_id"].as_i64() {
-        Some(WORDS_ALONE) if method == "sendPhoto" => {
+        Some(TEXT_ONLY_CHAT) if method == "sendPhoto" => {
             bad("not enough rights to send photos to the chat")
         }
         Some(OLD_CHAT) => {
-            let why = "Bad Request: group chat was upgraded to a supergroup chat";
-            refuse(400, why, json!({"migrate_to_chat_id": CHAT}))
+            let reason = "Bad Request: group chat was upgraded to a supergroup chat";
+            refuse(400, reason, json!({"migrate_to_chat_id": CHAT}))
         }
-        Some(CHAT | WORDS_ALONE) => show(&sent, text, most),
+        Some(CHAT | TEXT_ONLY_CHAT) => show(&sent, text, max),
         _ => bad("chat not found"),
     }
 }
 
-fn refuse(code: u16, why: &str, parameters: Value) -> Reply {
+fn refuse(code: u16, reason: &str, parameters: Value) -> Reply {
     let body =
-        json!({"ok": false, "error_code": code, "description": why, "parameters": parameters});
-    Reply::refused(code, body)
+        json!({"ok": false, "error_code": code, "description": reason, "parameters": parameters});
+    Reply::not_shown(code, body)
 }
 
-fn bad(why: &str) -> Reply {
-    refuse(400, &format!("Bad Request: {why}"), json!({}))
+fn bad(reason: &str) -> Reply {
+    refuse(400, &format!("Bad Request: {reason}"), json!({}))
 }
 
 /// Puts a message into its chat, unless its buttons, its markup or the length of its `text` are wrong.
-fn show(sent: &Value, text: &str, most: usize) -> Reply {
+fn show(sent: &Value, text: &str, max: usize) -> Reply {
     let Some(text) = sent[text].as_str().filter(|text| !text.trim().is_empty()) else {
         return bad("message text is empty");
     };
@@ -78,21 +78,21 @@ fn show(sent: &Value, text: &str, most: usize) -> Reply {
         Some(_) => Err("unsupported parse_mode".to_owned()),
     };
     match plain {
-        Err(why) => bad(&format!("can't parse entities: {why}")),
-        Ok(plain) if plain.encode_utf16().count() > most => bad("message is too long"),
+        Err(reason) => bad(&format!("can't parse entities: {reason}")),
+        Ok(plain) if plain.encode_utf16().count() > max => bad("message is too long"),
         Ok(_) => {
-            let mut taken = json!({"ok": true, "result": {"message_id": WORDS}});
-            if most == 1_024 {
-                taken["result"] = json!({"message_id": PHOTO, "photo": [{"file_id": "a"}]});
+            let mut body = json!({"ok": true, "result": {"message_id": TEXT_MESSAGE}});
+            if max == 1_024 {
+                body["result"] = json!({"message_id": PHOTO_MESSAGE, "photo": [{"file_id": "a"}]});
             }
-            Reply::shown(200, taken).seen(sent.clone())
+            Reply::shown(200, body).seen(sent.clone())
         }
     }
 }
 
-/// The fields of a form with a photo; what is no text is JSON.
-fn photo(asked: &Asked) -> Option<Value> {
-    let form = Form::of(asked).filter(|form| form.has_picture("photo"))?;
+/// The fields of a form with a photo; those that are not strings are JSON.
+fn photo(request: &FakeRequest) -> Option<Value> {
+    let form = Form::of(request).filter(|form| form.has_picture("photo"))?;
     let mut sent = json!({"caption": form.text("caption"), "parse_mode": form.text("parse_mode")});
     for name in ["chat_id", "message_thread_id", "reply_markup"] {
         if let Some(value) = form.text(name) {
@@ -102,7 +102,7 @@ fn photo(asked: &Asked) -> Option<Value> {
     Some(sent)
 }
 
-/// It has a name, and leads to a host with a dot in it or holds a few bytes.
+/// A button needs either a few bytes of callback data, or a text and a URL whose host has a dot.
 fn is_button(button: &Value) -> bool {
     if let Some(data) = button["callback_data"].as_str() {
         return (1..=64).contains(&data.len()) && button["url"].is_null();
@@ -112,7 +112,7 @@ fn is_button(button: &Value) -> bool {
         && host.is_some_and(|host| host.contains('.'))
 }
 
-/// What is left when the tags are read.
+/// The text without its tags.
 fn parsed(html: &str) -> Result<String, String> {
     let (mut plain, mut open, mut rest) = (String::new(), Vec::new(), html);
     while let Some(at) = rest.find(['<', '&']) {

@@ -1,8 +1,7 @@
-//! Tencent Cloud's text messages: checks the signature of each request and its time, and answers for each
-//! number. Variables have six characters, as in new accounts. What became of a message is told by number, along with
-//! others that were sent there.
+//! Tencent Cloud SMS: checks the signature and time of each request, and gives a result for each number. Variables
+//! may have six characters, as in new accounts. Delivery reports are queried by number, and include other messages.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use data_encoding::HEXLOWER;
 use ring::{digest, hmac};
 use serde_json::{Value, json};
@@ -13,42 +12,44 @@ pub const SECRET: &str = "secret-of-the-api-key";
 pub const APP: &str = "1400000000";
 pub const SIGN_NAME: &str = "值守";
 pub const TEMPLATE: &str = "1234567";
-/// Whom the operator does not reach.
+/// A number that the carrier cannot reach.
 pub const GONE: &str = "+8613700000000";
-/// What a message is called once it is taken.
+/// The ID of an accepted message.
 pub const MESSAGE: &str = "5000:1045710669157053657849499619";
-/// So far back it is known what became of messages, in seconds.
+/// How long delivery reports are kept, in seconds.
 const WEEK: u64 = 7 * 86_400;
 
 pub async fn start() -> StandIn {
-    StandIn::start("Tencent's text messages", answer).await
+    StandIn::start("Tencent's text messages", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
+fn handle(request: &FakeRequest) -> Reply {
     let refuse = |code: &str| {
         let error = json!({"Code": code, "Message": "no"});
-        Reply::refused(200, json!({"Response": {"Error": error, "RequestId": "r"}}))
+        Reply::not_shown(200, json!({"Response": {"Error": error, "RequestId": "r"}}))
     };
-    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+    let header = |name: &str| request.headers.get(name).map_or("", |it| it.to_str().unwrap());
     #[allow(clippy::disallowed_methods, reason = "somebody else's clock")]
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
     let at: u64 = header("x-tc-timestamp").parse().unwrap_or(0);
     if now.abs_diff(at) > 300 {
         return refuse("AuthFailure.SignatureExpire");
     }
-    if header("authorization") != signed(asked, at, "sms") {
+    if header("authorization") != signed(request, at, "sms") {
         return refuse("AuthFailure.SignatureFailure");
     }
     if (header("x-tc-version"), header("x-tc-region")) != ("2021-01-11", "ap-guangzhou") {
         return refuse("InvalidAction");
     }
-    let body = &asked.body;
+    let body = &request.body;
     if body["SmsSdkAppId"] != APP {
         return refuse("UnauthorizedOperation.SmsSdkAppIdVerifyFail");
     }
     match header("x-tc-action") {
         "SendSms" => {}
-        "PullSmsSendStatusByPhoneNumber" => return became(body, now).unwrap_or_else(refuse),
+        "PullSmsSendStatusByPhoneNumber" => {
+            return delivery_reports(body, now).unwrap_or_else(refuse);
+        }
         _ => return refuse("InvalidAction"),
     }
     if body["SignName"] != SIGN_NAME || body["TemplateId"] != TEMPLATE {
@@ -59,17 +60,17 @@ fn answer(asked: &Asked) -> Reply {
         return refuse("InvalidParameterValue.TemplateParameterLengthLimit");
     }
     let number = body["PhoneNumberSet"][0].as_str().unwrap_or_default();
-    let (code, is_taken) = match number {
+    let (code, is_accepted) = match number {
         "+8613800000000" | GONE => ("Ok", true),
         _ => ("FailedOperation.PhoneNumberInBlacklist", false),
     };
     let status = json!({"SerialNo": MESSAGE, "PhoneNumber": number, "Code": code, "Message": "x"});
-    let answer = json!({"Response": {"SendStatusSet": [status], "RequestId": "r"}});
-    if is_taken { Reply::shown(200, answer) } else { Reply::refused(200, answer) }
+    let response = json!({"Response": {"SendStatusSet": [status], "RequestId": "r"}});
+    if is_accepted { Reply::shown(200, response) } else { Reply::not_shown(200, response) }
 }
 
-/// What the operator has said of messages to a number, or what is wrong with the question.
-fn became(body: &Value, now: u64) -> Result<Reply, &'static str> {
+/// The delivery reports for a number, or the error code of an invalid query.
+fn delivery_reports(body: &Value, now: u64) -> Result<Reply, &'static str> {
     let is_within = |field: &str, from: u64, to: u64| {
         body[field].as_u64().is_some_and(|value| (from..=to).contains(&value))
     };
@@ -86,23 +87,23 @@ fn became(body: &Value, now: u64) -> Result<Reply, &'static str> {
     if !is_within("Limit", 1, 100) {
         return Err("InvalidParameterValue.LimitVerifyFail");
     }
-    let told = |id: &str, status: &str, code: &str| {
+    let report = |id: &str, status: &str, code: &str| {
         json!({"SerialNo": id, "ReportStatus": status, "Description": code,
             "PhoneNumber": number, "CountryCode": "86", "UserReceiveTime": now, "SessionContext": ""})
     };
     let (status, code) = if number == GONE { ("FAIL", "UNDELIV") } else { ("SUCCESS", "DELIVRD") };
-    let all = [told("5000:1", "FAIL", "EXPIRED"), told(MESSAGE, status, code)];
-    let answer = json!({"Response": {"PullSmsSendStatusSet": all, "RequestId": "r"}});
-    Ok(Reply::refused(200, answer))
+    let all = [report("5000:1", "FAIL", "EXPIRED"), report(MESSAGE, status, code)];
+    let response = json!({"Response": {"PullSmsSendStatusSet": all, "RequestId": "r"}});
+    Ok(Reply::not_shown(200, response))
 }
 
-/// What the header `Authorization` should be.
-pub fn signed(asked: &Asked, at: u64, service: &str) -> String {
+/// The expected `Authorization` header.
+pub fn signed(request: &FakeRequest, at: u64, service: &str) -> String {
     let hash = |text: &[u8]| HEXLOWER.encode(digest::digest(&digest::SHA256, text).as_ref());
     let sign = |key: &[u8], text: &str| {
         hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), text.as_bytes()).as_ref().to_vec()
     };
-    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+    let header = |name: &str| request.headers.get(name).map_or("", |it| it.to_str().unwrap());
     let names = "content-type;host;x-tc-action";
     let canonical = [
         "POST",
@@ -113,7 +114,7 @@ pub fn signed(asked: &Asked, at: u64, service: &str) -> String {
         &format!("x-tc-action:{}", header("x-tc-action").to_lowercase()),
         "",
         names,
-        &hash(&asked.raw),
+        &hash(&request.raw),
     ];
     let day = jiff::Timestamp::from_second(at.try_into().unwrap()).unwrap();
     let day = day.strftime("%Y-%m-%d").to_string();

@@ -1,31 +1,31 @@
 //! Tencent Cloud's calls: requests are signed like those of its text messages, for another service. This account
 //! has variables of twelve characters.
 
-use super::{Asked, Reply, StandIn, tencent::signed};
+use super::{FakeRequest, Reply, StandIn, tencent::signed};
 use serde_json::json;
 
 pub const APP: &str = "1400006666";
 pub const TEMPLATE: &str = "4321";
 
 pub async fn start() -> StandIn {
-    StandIn::start("Tencent's calls", answer).await
+    StandIn::start("Tencent's calls", handle).await
 }
 
-fn answer(asked: &Asked) -> Reply {
+fn handle(request: &FakeRequest) -> Reply {
     let refuse = |code: &str| {
         let error = json!({"Code": code, "Message": "no"});
-        Reply::refused(200, json!({"Response": {"Error": error, "RequestId": "r"}}))
+        Reply::not_shown(200, json!({"Response": {"Error": error, "RequestId": "r"}}))
     };
-    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+    let header = |name: &str| request.headers.get(name).map_or("", |it| it.to_str().unwrap());
     let at = header("x-tc-timestamp").parse().unwrap_or(0);
-    if header("authorization") != signed(asked, at, "vms") {
+    if header("authorization") != signed(request, at, "vms") {
         return refuse("AuthFailure.SignatureFailure");
     }
-    let wanted = ("SendTtsVoice", "2020-09-02", "ap-guangzhou");
-    if (header("x-tc-action"), header("x-tc-version"), header("x-tc-region")) != wanted {
+    let expected = ("SendTtsVoice", "2020-09-02", "ap-guangzhou");
+    if (header("x-tc-action"), header("x-tc-version"), header("x-tc-region")) != expected {
         return refuse("InvalidAction");
     }
-    let body = &asked.body;
+    let body = &request.body;
     if body["VoiceSdkAppid"] != APP {
         return refuse("UnauthorizedOperation.VoiceSdkAppidVerifyFail");
     }

@@ -1,5 +1,4 @@
-//! Tokens that a service gives for a secret: the same one for its whole life, until the service itself calls
-//! it in.
+//! The access tokens of a fake service. It issues the same token until a test revokes it.
 
 use std::sync::{Arc, Mutex};
 
@@ -11,35 +10,35 @@ pub struct Tokens(Arc<Mutex<Issued>>);
 struct Issued {
     given: u32,
     good: u32,
-    asked: u32,
+    n_requests: u32,
 }
 
 impl Tokens {
-    /// The one of now; after it was called in another one is given only to who wants it `anew`.
-    pub fn give(&self, anew: bool) -> String {
+    /// The current token. After a revocation, only a client that asks to `refresh` gets a new one.
+    pub fn give(&self, refresh: bool) -> String {
         let mut issued = self.0.lock().unwrap();
-        if anew {
+        if refresh {
             issued.given = issued.good;
         }
         format!("token-{}-0123456789abcdef", issued.given)
     }
 
-    /// Somebody asks for one, rightly or not.
-    pub fn ask(&self) {
-        self.0.lock().unwrap().asked += 1;
+    /// Counts a token request, valid or not.
+    pub fn count_request(&self) {
+        self.0.lock().unwrap().n_requests += 1;
     }
 
     pub fn is_good(&self, token: &str) -> bool {
         token == format!("token-{}-0123456789abcdef", self.0.lock().unwrap().good)
     }
 
-    /// Whatever was given is good no more.
-    pub fn call_in(&self) {
+    /// Invalidates the tokens issued so far.
+    pub fn revoke(&self) {
         self.0.lock().unwrap().good += 1;
     }
 
-    /// How often one was asked for.
-    pub fn n_asked(&self) -> u32 {
-        self.0.lock().unwrap().asked
+    /// The number of token requests.
+    pub fn n_requests(&self) -> u32 {
+        self.0.lock().unwrap().n_requests
     }
 }

@@ -1,7 +1,7 @@
-//! An official account of WeChat with one template: gives the same token for its whole life, counts the
-//! characters of each field, and shows a repeated `client_msg_id` once.
+//! A WeChat official account with one template: issues a stable token, checks the length of each field, and shows a
+//! repeated `client_msg_id` once.
 
-use super::{Asked, Reply, StandIn, Tokens};
+use super::{FakeRequest, Reply, StandIn, Tokens};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -13,25 +13,25 @@ pub const FOLLOWER: &str = "o6_bmjrPTlm6_2sgVt7hMZOPfL2M";
 /// The fields of the template, each with the characters that it takes.
 const FIELDS: [(&str, usize); 3] = [("thing1", 20), ("time2", 20), ("character_string3", 32)];
 
-/// With the tokens that it has given.
+/// Also returns the tokens that it issues.
 pub async fn start() -> (StandIn, Tokens) {
     let tokens = Tokens::default();
     let (given, mut known) = (tokens.clone(), BTreeSet::new());
-    let rules = move |asked: &Asked| match asked.path.as_str() {
-        "/cgi-bin/stable_token" => token(asked, &given),
-        "/cgi-bin/message/template/send" => send(asked, &given, &mut known),
-        _ => Reply::refused(404, ""),
+    let rules = move |request: &FakeRequest| match request.path.as_str() {
+        "/cgi-bin/stable_token" => token(request, &given),
+        "/cgi-bin/message/template/send" => send(request, &given, &mut known),
+        _ => Reply::not_shown(404, ""),
     };
     (StandIn::start("WeChat's official account", rules).await, tokens)
 }
 
-fn refuse(code: i64, why: &str) -> Reply {
-    Reply::refused(200, json!({"errcode": code, "errmsg": format!("{why} rid: 6543-21")}))
+fn refuse(code: i64, reason: &str) -> Reply {
+    Reply::not_shown(200, json!({"errcode": code, "errmsg": format!("{reason} rid: 6543-21")}))
 }
 
-fn token(asked: &Asked, tokens: &Tokens) -> Reply {
-    tokens.ask();
-    let body = &asked.body;
+fn token(request: &FakeRequest, tokens: &Tokens) -> Reply {
+    tokens.count_request();
+    let body = &request.body;
     if body["grant_type"] != "client_credential" || body["appid"] != APP {
         return refuse(40_013, "invalid appid");
     }
@@ -39,12 +39,12 @@ fn token(asked: &Asked, tokens: &Tokens) -> Reply {
         return refuse(40_001, "invalid credential");
     }
     let token = tokens.give(body["force_refresh"] == true);
-    Reply::refused(200, json!({"access_token": token, "expires_in": 7_200}))
+    Reply::not_shown(200, json!({"access_token": token, "expires_in": 7_200}))
 }
 
-fn send(asked: &Asked, tokens: &Tokens, known: &mut BTreeSet<String>) -> Reply {
-    let body = &asked.body;
-    if asked.query.get("access_token").is_none_or(|token| !tokens.is_good(token)) {
+fn send(request: &FakeRequest, tokens: &Tokens, known: &mut BTreeSet<String>) -> Reply {
+    let body = &request.body;
+    if request.query.get("access_token").is_none_or(|token| !tokens.is_good(token)) {
         return refuse(40_001, "invalid credential, access_token is invalid or not latest");
     }
     if body["touser"] != FOLLOWER {
@@ -53,10 +53,10 @@ fn send(asked: &Asked, tokens: &Tokens, known: &mut BTreeSet<String>) -> Reply {
     if body["template_id"] != TEMPLATE {
         return refuse(40_037, "invalid template_id");
     }
-    for (field, most) in FIELDS {
+    for (field, max) in FIELDS {
         let is_good = |text: &str| {
             let is_plain = !field.starts_with("character_string") || text.is_ascii();
-            (1..=most).contains(&text.chars().count()) && is_plain
+            (1..=max).contains(&text.chars().count()) && is_plain
         };
         if !body["data"][field]["value"].as_str().is_some_and(is_good) {
             return refuse(47_003, &format!("argument invalid! data.{field}.value invalid"));
@@ -68,9 +68,9 @@ fn send(asked: &Asked, tokens: &Tokens, known: &mut BTreeSet<String>) -> Reply {
     if body["data"]["phrase4"]["value"].as_str().is_some_and(|text| !is_chinese(text)) {
         return refuse(47_003, "argument invalid! data.phrase4.value invalid");
     }
-    let answer = json!({"errcode": 0, "errmsg": "ok", "msgid": 200_163_836});
+    let response = json!({"errcode": 0, "errmsg": "ok", "msgid": 200_163_836});
     match body["client_msg_id"].as_str() {
-        Some(id) if !known.insert(id.to_owned()) => Reply::refused(200, answer),
-        _ => Reply::shown(200, answer),
+        Some(id) if !known.insert(id.to_owned()) => Reply::not_shown(200, response),
+        _ => Reply::shown(200, response),
     }
 }

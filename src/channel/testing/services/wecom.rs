@@ -1,7 +1,7 @@
-//! WeCom's group robot: knows its key, counts bytes, hears twenty messages a minute, and answers 200
-//! whatever it thinks of them.
+//! WeCom's group robot: checks its key and the size in bytes, allows twenty messages a minute, and always responds
+//! with 200.
 
-use super::{Asked, Reply, StandIn};
+use super::{FakeRequest, Reply, StandIn};
 use data_encoding::BASE64;
 use data_encoding::HEXLOWER;
 use md5::{Digest as _, Md5};
@@ -11,29 +11,31 @@ use watchkeep_picture::testing::read;
 pub const KEY: &str = "693axxx6-7aoc-4bc4-97a0-0ec2sifa5aaa";
 
 pub async fn start() -> StandIn {
-    StandIn::start("WeCom's robot", answer).await
+    StandIn::start("WeCom's robot", handle).await
 }
 
-/// As WeCom shows it.
+/// The webhook URL, as WeCom shows it to users.
 pub fn address(robot: &StandIn) -> String {
     robot.url(&format!("/cgi-bin/webhook/send?key={KEY}"))
 }
 
-fn answer(asked: &Asked) -> Reply {
-    let refuse = |code: i64, why: &str| {
+fn handle(request: &FakeRequest) -> Reply {
+    let refuse = |code: i64, reason: &str| {
         let hint =
             "hint: [1704540159], from ip: 192.0.2.7, more info at https://open.work.weixin.qq.com";
-        let why = format!("{why}, {hint}");
-        Reply::refused(200, json!({"errcode": code, "errmsg": why}))
+        let reason = format!("{reason}, {hint}");
+        Reply::not_shown(200, json!({"errcode": code, "errmsg": reason}))
     };
-    if asked.path != "/cgi-bin/webhook/send" || asked.query.get("key").is_none_or(|it| it != KEY) {
+    if request.path != "/cgi-bin/webhook/send"
+        || request.query.get("key").is_none_or(|it| it != KEY)
+    {
         return refuse(93_000, "invalid webhook url");
     }
-    if asked.lately > 20 {
+    if request.n_recent > 20 {
         return refuse(45_009, "api freq out of limit");
     }
-    let (kind, most) = match asked.body["msgtype"].as_str() {
-        Some("image") if is_picture(&asked.body["image"]) => {
+    let (kind, max) = match request.body["msgtype"].as_str() {
+        Some("image") if is_picture(&request.body["image"]) => {
             return Reply::shown(200, json!({"errcode": 0, "errmsg": "ok"}));
         }
         Some("image") => return refuse(40_009, "invalid image size"),
@@ -42,10 +44,10 @@ fn answer(asked: &Asked) -> Reply {
         Some(_) => return refuse(40_008, "invalid message type"),
         None => return refuse(47_001, "data format error"),
     };
-    match asked.body[kind]["content"].as_str() {
+    match request.body[kind]["content"].as_str() {
         None | Some("") => refuse(44_004, "empty content"),
-        Some(text) if text.len() > most => {
-            refuse(40_058, &format!("{kind}.content exceed max length {most}"))
+        Some(text) if text.len() > max => {
+            refuse(40_058, &format!("{kind}.content exceed max length {max}"))
         }
         Some(_) => Reply::shown(200, json!({"errcode": 0, "errmsg": "ok"})),
     }

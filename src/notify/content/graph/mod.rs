@@ -85,7 +85,7 @@ impl Graphs {
         if picture.is_none() && began.elapsed() >= for_each {
             self.latest().rest_until = Some(Instant::now() + REST);
         }
-        message.data.alerts[at].ours.picture = picture;
+        message.data.alerts[at].extras.picture = picture;
     }
 
     /// The picture of `subject`, which may have to be drawn yet; `None` when it is to have none.

@@ -46,7 +46,7 @@ pub(super) struct Subject {
 pub(super) fn of(data: &Notification, state: &DeclaredState) -> Option<(usize, Subject)> {
     let told = data.alerts.iter().enumerate().take(ALERTS);
     let watches: Vec<(usize, &AlertView, String)> = told
-        .filter(|(_, alert)| !alert.ours.is_message)
+        .filter(|(_, alert)| !alert.extras.is_message)
         .filter_map(|(at, alert)| Some((at, alert, expression(&alert.generator_url)?)))
         .collect();
     let worst = watches.iter().min_by_key(|(_, it, _)| (it.status, Severity::of(&it.labels)))?;

@@ -198,7 +198,7 @@ impl Leader {
 
 fn read(receiver: &str, alert: &AlertView, at: u64) -> Message {
     let project = Project::ALL.into_iter().find(|it| receiver.starts_with(it.name())).unwrap();
-    let reason = alert.ours.end_reason.and_then(|it| EndReason::parse(it.as_str()));
+    let reason = alert.extras.end_reason.and_then(|it| EndReason::parse(it.as_str()));
     Message {
         at,
         receiver: if receiver == project.name() {

@@ -1,12 +1,12 @@
-//! How a service reads text: what is markup to it, and how it counts.
+//! How a service escapes text and counts its length, and cutting text to fit.
 
-/// How a service reads text.
+/// A service's rules for escaping and measuring text.
 #[derive(Clone, Copy)]
-pub(super) struct Script {
-    /// Adds a character so that it shows as it is written. Those before it are there already, and the
-    /// next one is told, for what is markup only together.
-    pub(super) put: fn(char, Option<char>, &mut String),
-    /// What a character counts.
+pub(super) struct TextFormat {
+    /// Appends a character, escaped so that it shows literally. It also gets the next character, since some
+    /// markup consists of two.
+    pub(super) escape: fn(char, Option<char>, &mut String),
+    /// The size of a character, in the service's unit.
     pub(super) size: fn(char) -> usize,
 }
 
@@ -15,7 +15,7 @@ pub(super) const fn bytes(c: char) -> usize {
     c.len_utf8()
 }
 
-/// Bytes in JSON, of what is no control character.
+/// Bytes in a JSON string. Of the control characters, only `\n` is handled.
 pub(super) const fn json_bytes(c: char) -> usize {
     match c {
         '"' | '\\' | '\n' => 2,
@@ -28,56 +28,57 @@ pub(super) const fn utf16(c: char) -> usize {
     c.len_utf16()
 }
 
-/// For where no markup is read.
+/// No escaping, for services without markup.
 pub(super) fn plain(c: char, _: Option<char>, into: &mut String) {
     into.push(c);
 }
 
-/// Whether what comes now would begin a word, after what is written and with `next` in it.
+/// Whether a character between `written` and `next` would start a word.
 pub(super) fn begins_word(written: &str, next: Option<char>) -> bool {
     !written.ends_with(char::is_alphanumeric) && next.is_some_and(char::is_alphanumeric)
 }
 
-/// `text` in one line of at most `most` characters. It is cut between words if that keeps half of them.
-pub(super) fn shorten(text: &str, most: usize) -> String {
-    let line = Script { put: plain, size: |_| 1 };
-    let cut = line.cut(text, most);
-    let Some(kept) = cut.strip_suffix('…').filter(|_| text.trim().chars().count() > most) else {
+/// `text` on one line of at most `max_chars` characters. Cuts between words if that keeps at least half.
+pub(super) fn shorten(text: &str, max_chars: usize) -> String {
+    let line = TextFormat { escape: plain, size: |_| 1 };
+    let cut = line.cut(text, max_chars);
+    let Some(kept) = cut.strip_suffix('…').filter(|_| text.trim().chars().count() > max_chars)
+    else {
         return cut;
     };
-    let is_between_words = text.trim().chars().nth(most - 1).is_some_and(char::is_whitespace);
+    let is_between_words = text.trim().chars().nth(max_chars - 1).is_some_and(char::is_whitespace);
     match kept.rsplit_once(' ') {
-        Some((words, _)) if !is_between_words && words.chars().count() >= most / 2 => {
+        Some((words, _)) if !is_between_words && words.chars().count() >= max_chars / 2 => {
             format!("{}…", words.trim_end())
         }
         _ => cut,
     }
 }
 
-impl Script {
-    /// What a text counts.
+impl TextFormat {
+    /// The size of a text, in the service's unit.
     pub(super) fn size_of(self, text: &str) -> usize {
         text.chars().map(self.size).sum()
     }
 
-    /// Somebody's text in one line, as much of it as has `room`; `…` stands for the rest. It is cut
-    /// between characters, never within what stands for one.
+    /// Escapes `text` onto one line of at most size `room`, ending in `…` if it was cut. Never cuts inside an
+    /// escape sequence.
     pub(super) fn cut(self, text: &str, room: usize) -> String {
         self.fit(text, room, None)
     }
 
-    /// All of it, in one line.
+    /// Escapes `text` onto one line without cutting it.
     pub(super) fn whole(self, text: &str) -> String {
         self.cut(text, usize::MAX)
     }
 
-    /// The same as [`Self::cut`] of a text that keeps its lines, each of which costs `line` more.
+    /// Like [`Self::cut`], but keeps line breaks, each of which costs an extra `line`.
     pub(super) fn cut_lines(self, text: &str, room: usize, line: usize) -> String {
         self.fit(text, room, Some(line))
     }
 
     fn fit(self, text: &str, room: usize, line: Option<usize>) -> String {
-        let dots = (self.size)('…');
+        let ellipsis = (self.size)('…');
         let (mut out, mut used, mut keep) = (String::new(), 0, 0);
         let shown = |c: char| match c {
             '\n' if line.is_some() => c,
@@ -87,19 +88,19 @@ impl Script {
         let mut chars = text.trim().chars().map(shown).peekable();
         while let Some(c) = chars.next() {
             let before = out.len();
-            (self.put)(c, chars.peek().copied(), &mut out);
+            (self.escape)(c, chars.peek().copied(), &mut out);
             used += self.size_of(&out[before..]);
             if c == '\n' {
                 used += line.unwrap_or_default();
             }
             if used > room {
                 out.truncate(keep);
-                if dots <= room {
+                if ellipsis <= room {
                     out.push('…');
                 }
                 return out;
             }
-            if used + dots <= room {
+            if used + ellipsis <= room {
                 keep = out.len();
             }
         }
@@ -111,8 +112,8 @@ impl Script {
 mod tests {
     use super::*;
 
-    const BYTES: Script = Script { put: plain, size: bytes };
-    const JSON: Script = Script { put: plain, size: json_bytes };
+    const BYTES: TextFormat = TextFormat { escape: plain, size: bytes };
+    const JSON: TextFormat = TextFormat { escape: plain, size: json_bytes };
 
     #[test]
     fn texts_are_cut_between_characters_and_counted_as_the_service_counts() {
@@ -123,7 +124,7 @@ mod tests {
         assert_eq!(BYTES.cut("告警", 6), "告警");
         assert_eq!(BYTES.cut("告警", 2), "");
         assert_eq!(JSON.cut("\"\"\"\"", 7), "\"\"…");
-        let escaped = Script { put: |c, _, into| into.extend(['\\', c]), size: bytes };
+        let escaped = TextFormat { escape: |c, _, into| into.extend(['\\', c]), size: bytes };
         assert_eq!(escaped.cut("****", 7), r"\*\*…", "never within what stands for one");
         assert_eq!(BYTES.cut(" a\r\nb\u{1b}[31m ", 99), "a  b [31m");
     }
