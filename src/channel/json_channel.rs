@@ -20,8 +20,6 @@ use std::time::Duration;
 use tokio::time::timeout;
 use watchkeep_base::redact::Secret;
 
-/// A message waits no longer for its picture, nor its receipt. Tests are about what is sent.
-const PICTURE: Duration = Duration::from_secs(if cfg!(test) { 60 } else { 2 });
 /// The delay before the first status poll. It doubles with each poll.
 const FIRST_POLL_DELAY: Duration = Duration::from_millis(500);
 const MAX_POLL_DELAY: Duration = Duration::from_secs(4);
@@ -31,11 +29,16 @@ pub(super) struct JsonChannel {
     dialect: Box<dyn Dialect>,
     caller: Caller,
     tokens: Tokens,
+    picture_timeout: Duration,
 }
 
 impl JsonChannel {
-    pub(super) fn new(dialect: impl Dialect, caller: Caller) -> Self {
-        Self { dialect: Box::new(dialect), caller, tokens: Tokens::default() }
+    pub(super) fn new(
+        dialect: Box<dyn Dialect>,
+        caller: Caller,
+        picture_timeout: Duration,
+    ) -> Self {
+        Self { dialect, caller, tokens: Tokens::default(), picture_timeout }
     }
 
     async fn deliver(&self, message: &Message, secrets: &mut OpenSecrets) -> Outcome {
@@ -76,7 +79,8 @@ impl JsonChannel {
             };
             if !retry {
                 let sent = with_http_status(&reply, result.outcome());
-                let message_id = self.dialect.message_id(&reply).filter(|_| sent.class.is_success());
+                let message_id =
+                    self.dialect.message_id(&reply).filter(|_| sent.class.is_success());
                 let sent = Outcome { message: message_id, ..sent };
                 let sent = self.track(&sending.message, &reply, sent, secrets).await;
                 return sending.annotate(sent);
@@ -92,7 +96,12 @@ impl JsonChannel {
     }
 
     /// The message has already arrived, so a failure here is only noted in the reason.
-    async fn follow_up(&self, message: &Message, result: Outcome, secrets: &OpenSecrets) -> Outcome {
+    async fn follow_up(
+        &self,
+        message: &Message,
+        result: Outcome,
+        secrets: &OpenSecrets,
+    ) -> Outcome {
         let followed = match self.dialect.follow_up(message, secrets) {
             Ok(None) => return result,
             Ok(Some(call)) => match self.caller.call(call).await {
@@ -111,7 +120,7 @@ impl JsonChannel {
     /// Uploads the picture, if the service needs it before the message.
     async fn upload(&self, message: &Message, secrets: &OpenSecrets) -> Option<String> {
         let call = self.dialect.upload(message.picture()?, secrets)?;
-        let reply = timeout(PICTURE, self.caller.call(call)).await.ok()?.ok()?;
+        let reply = timeout(self.picture_timeout, self.caller.call(call)).await.ok()?.ok()?;
         self.dialect.picture_id(&reply)
     }
 
@@ -120,12 +129,13 @@ impl JsonChannel {
         let Some(picture) = message.picture() else { return };
         let send_all = async {
             let mut replies = Vec::new();
-            while let Some(call) = self.dialect.add_picture(picture, message_id, &replies, secrets) {
+            while let Some(call) = self.dialect.add_picture(picture, message_id, &replies, secrets)
+            {
                 let Ok(reply) = self.caller.call(call).await else { return };
                 replies.push(reply);
             }
         };
-        let _ = timeout(PICTURE, send_all).await;
+        let _ = timeout(self.picture_timeout, send_all).await;
     }
 
     /// Polls for the final outcome of a queued message, and adds its tracking ID. If the outcome is not known in

@@ -1,12 +1,13 @@
 //! Everything that depends only on a channel's kind. The matches are exhaustive, so a new kind must be added here.
 
 use super::{
-    Channel, ChannelDeps, aliyun_sms, bark, caller::Caller, dingtalk_app, dingtalk_robot, discord,
-    exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty, phone, slack,
-    syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat, wecom_app, wecom_robot,
+    Channel, ChannelDeps, aliyun_sms, bark, caller::Caller, dialect::Dialect, dingtalk_app,
+    dingtalk_robot, discord, exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy,
+    pagerduty, phone, slack, syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat,
+    wecom_app, wecom_robot,
 };
 use crate::{message::MAX_ITEMS, rate_limit::RateLimit};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 use watchkeep_egress::outgoing::Outside;
 use watchkeep_model::spec::{self, ChannelKind};
 
@@ -99,9 +100,14 @@ pub(super) fn open(
     settings: spec::Channel,
     deps: ChannelDeps<'_>,
     outside: &Outside,
+    picture_timeout: Duration,
 ) -> Result<Arc<dyn Channel>, String> {
     let Outside { programs, product, .. } = outside;
-    let caller = Caller::new(deps, settings.common().timeout_seconds).with_product_name(product.clone());
+    let caller =
+        Caller::new(deps, settings.common().timeout_seconds).with_product_name(product.clone());
+    let json = |dialect: Box<dyn Dialect>| -> Arc<dyn Channel> {
+        Arc::new(JsonChannel::new(dialect, caller, picture_timeout))
+    };
     Ok(match settings {
         spec::Channel::Webhook(webhook) => {
             let opened = webhook::Webhook::new(&webhook, deps);
@@ -113,28 +119,26 @@ pub(super) fn open(
         }
         spec::Channel::Syslog(syslog) => Arc::new(syslog::Syslog::new(&syslog, deps)?),
         spec::Channel::Exec(exec) => Arc::new(exec::Exec::new(exec, programs.clone())),
-        spec::Channel::DingtalkRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
-        spec::Channel::WecomRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
-        spec::Channel::FeishuRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
-        spec::Channel::Slack(slack) => Arc::new(JsonChannel::new(slack, caller)),
-        spec::Channel::Telegram(bot) => Arc::new(JsonChannel::new(bot, caller)),
-        spec::Channel::Teams(workflow) => Arc::new(JsonChannel::new(workflow, caller)),
-        spec::Channel::Discord(discord) => Arc::new(JsonChannel::new(discord, caller)),
-        spec::Channel::Ntfy(topic) => Arc::new(JsonChannel::new(topic, caller)),
-        spec::Channel::Gotify(gotify) => Arc::new(JsonChannel::new(gotify, caller)),
-        spec::Channel::Bark(bark) => Arc::new(JsonChannel::new(bark, caller)),
-        spec::Channel::Pagerduty(service) => Arc::new(JsonChannel::new(service, caller)),
-        spec::Channel::WecomApp(app) => Arc::new(JsonChannel::new(app, caller)),
-        spec::Channel::DingtalkApp(app) => {
-            Arc::new(JsonChannel::new(dingtalk_app::App::new(app), caller))
-        }
-        spec::Channel::FeishuApp(app) => Arc::new(JsonChannel::new(app, caller)),
-        spec::Channel::Wechat(account) => Arc::new(JsonChannel::new(account, caller)),
-        spec::Channel::AliyunSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
-        spec::Channel::TencentSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
-        spec::Channel::TwilioSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
-        spec::Channel::AliyunVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
-        spec::Channel::TencentVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
-        spec::Channel::TwilioVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
+        spec::Channel::DingtalkRobot(robot) => json(Box::new(robot)),
+        spec::Channel::WecomRobot(robot) => json(Box::new(robot)),
+        spec::Channel::FeishuRobot(robot) => json(Box::new(robot)),
+        spec::Channel::Slack(slack) => json(Box::new(slack)),
+        spec::Channel::Telegram(bot) => json(Box::new(bot)),
+        spec::Channel::Teams(workflow) => json(Box::new(workflow)),
+        spec::Channel::Discord(discord) => json(Box::new(discord)),
+        spec::Channel::Ntfy(topic) => json(Box::new(topic)),
+        spec::Channel::Gotify(gotify) => json(Box::new(gotify)),
+        spec::Channel::Bark(bark) => json(Box::new(bark)),
+        spec::Channel::Pagerduty(service) => json(Box::new(service)),
+        spec::Channel::WecomApp(app) => json(Box::new(app)),
+        spec::Channel::DingtalkApp(app) => json(Box::new(dingtalk_app::App::new(app))),
+        spec::Channel::FeishuApp(app) => json(Box::new(app)),
+        spec::Channel::Wechat(account) => json(Box::new(account)),
+        spec::Channel::AliyunSms(sms) => json(Box::new(sms)),
+        spec::Channel::TencentSms(sms) => json(Box::new(sms)),
+        spec::Channel::TwilioSms(sms) => json(Box::new(sms)),
+        spec::Channel::AliyunVoice(voice) => json(Box::new(voice)),
+        spec::Channel::TencentVoice(voice) => json(Box::new(voice)),
+        spec::Channel::TwilioVoice(voice) => json(Box::new(voice)),
     })
 }

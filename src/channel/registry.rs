@@ -12,7 +12,7 @@ use std::{
     collections::BTreeMap,
     panic::AssertUnwindSafe,
     sync::{Arc, Mutex, PoisonError},
-    time::Instant,
+    time::{Duration, Instant},
 };
 use watchkeep_egress::outgoing::{Guard, Outside, SecretValue};
 use watchkeep_model::{
@@ -24,6 +24,9 @@ use watchkeep_model::{
 };
 use watchkeep_picture::Zone;
 use watchkeep_scope::owner;
+
+/// Short, since a picture must not hold up its message or the receipt.
+const PICTURE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A channel that is ready to send. Cheap to clone.
 #[derive(Clone)]
@@ -63,7 +66,8 @@ impl OpenChannel {
     /// Makes one attempt, and measures how long it took.
     pub async fn send(&self, message: &Message) -> Outcome {
         let began = Instant::now();
-        let localized = self.time_zone.as_ref().map(|time_zone| message.clone().in_time_zone(time_zone));
+        let localized =
+            self.time_zone.as_ref().map(|time_zone| message.clone().in_time_zone(time_zone));
         let message = localized.as_ref().unwrap_or(message);
         let outcome = self.attempt(message).await;
         let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
@@ -96,6 +100,7 @@ pub enum ChannelError {
 pub struct Channels {
     outside: Outside,
     secrets: SecretValue,
+    picture_timeout: Duration,
     built: Mutex<BTreeMap<String, CachedChannel>>,
 }
 
@@ -109,7 +114,18 @@ impl Channels {
     /// `outside` gives access to the network and to programs; `secrets` decrypts the channels' credentials.
     #[must_use]
     pub fn new(outside: impl Into<Outside>, secrets: SecretValue) -> Self {
-        Self { outside: outside.into(), secrets, built: Mutex::default() }
+        Self {
+            outside: outside.into(),
+            secrets,
+            picture_timeout: PICTURE_TIMEOUT,
+            built: Mutex::default(),
+        }
+    }
+
+    /// Sets how long the separate requests for a picture may take, before or after its message.
+    #[must_use]
+    pub fn with_picture_timeout(self, picture_timeout: Duration) -> Self {
+        Self { picture_timeout, ..self }
     }
 
     /// The robot or account behind the channel `name`.
@@ -144,7 +160,8 @@ impl Channels {
         let deps = ChannelDeps { guard: &guard, lookup, secrets: &self.secrets };
         let pictures = settings.pictures();
         let time_zone = settings.location().and_then(|name| wall_clock::zone(name).ok());
-        let channel = kinds::open(settings, deps, &self.outside).map_err(unusable)?;
+        let channel =
+            kinds::open(settings, deps, &self.outside, self.picture_timeout).map_err(unusable)?;
         let open = OpenChannel { kind, channel, pictures, time_zone };
         let entry = CachedChannel { revision: resource.revision, guard, open: open.clone() };
         built.insert(name.to_owned(), entry);

@@ -39,7 +39,9 @@ pub(super) fn open_channel(spec: Value, addr: SocketAddr, values: &[(&str, &str)
         let value = values.get(name).cloned().map(Secret::new);
         value.ok_or_else(|| format!("secret `{name}` has no value yet"))
     });
-    Channels::new(lookup, secrets).find(&declared.state(), "chat").unwrap()
+    // These tests check what is sent, so a busy machine must not cost a picture.
+    let channels = Channels::new(lookup, secrets).with_picture_timeout(Duration::from_secs(60));
+    channels.find(&declared.state(), "chat").unwrap()
 }
 
 mod golden;
