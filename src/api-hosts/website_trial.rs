@@ -85,7 +85,7 @@ async fn try_website(
     let tls = (!trial.ca.trim().is_empty()).then(|| http_client::config_for(&trial.ca));
     let tls = tls.transpose().map_err(|message| invalid("ca", message))?;
     let guard = Guard::of(&deps.whole());
-    if let Err(blocked) = guard.check_written(&url) {
+    if let Err(blocked) = guard.check_literal_address(&url) {
         return Ok(axum::Json(found("blocked", &blocked.0)));
     }
     let result = async {

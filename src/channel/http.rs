@@ -2,7 +2,7 @@
 //! would bypass the egress guard. A proxy that an admin has configured resolves names itself; we still check the
 //! addresses that we can resolve here.
 
-use super::reply::{classify, forbidden, classify_error};
+use super::reply::{classify, classify_error, forbidden};
 use crate::outcome::Outcome;
 use reqwest::{
     Client, Method, Proxy, RequestBuilder, Response, StatusCode, Url, header::HeaderMap,
@@ -82,8 +82,8 @@ impl Service {
     ) -> Result<Self, ServiceError> {
         let port = url.port_or_known_default().ok_or(ServiceError::Url)?;
         let host = url.host_str().ok_or(ServiceError::Url)?;
-        let blocked = guard.check_written(url).err();
-        let proxy = guard.beyond.proxy(url);
+        let blocked = guard.check_literal_address(url).err();
+        let proxy = guard.proxy_settings.proxy(url);
         let connects_to = proxy.and_then(Url::port_or_known_default).unwrap_or(port);
         let (lookup, own) = (lookup.clone(), guard.clone());
         let resolver =
@@ -93,7 +93,7 @@ impl Service {
             proxy.map(|_| ProxiedService { host: host.to_owned(), port, guard: own, lookup });
         let proxy = proxy.map(|url| Proxy::all(url.clone())).transpose();
         let proxy = proxy.map_err(|error| ServiceError::Client(error.without_url()))?;
-        let client = http_client::build_believing(guard.beyond.authorities(), |builder| {
+        let client = http_client::build_believing(guard.proxy_settings.authorities(), |builder| {
             let builder = builder.no_proxy();
             let builder = match &proxy {
                 Some(proxy) => builder.proxy(proxy.clone()),

@@ -63,7 +63,7 @@ impl Server {
         let url = Url::parse(source.url.as_deref().unwrap_or_default());
         let url = url.map_err(|error| format!("its address cannot be used: {error}"))?;
         let guard = Guard::of(&puller.store.state());
-        guard.check_written(&url).map_err(|error| error.to_string())?;
+        guard.check_literal_address(&url).map_err(|error| error.to_string())?;
         let tls = source.ca.as_deref().map(http_client::config_for).transpose()?;
         let set = |builder: ClientBuilder| builder.connect_timeout(CONNECT_TIMEOUT);
         let client = guard.client(&url, &puller.lookup, tls, set);

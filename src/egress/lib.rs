@@ -1,5 +1,5 @@
-//! Where a node may connect to when the address is a user's input: the guard against its own insides, proxies,
-//! extra certificate authorities, and the programs that a channel may run.
+//! Where a node may connect when the address is user input: the guard against requests to internal addresses,
+//! proxies, extra certificate authorities, and the programs that a channel may run.
 
 pub mod client;
 pub mod outgoing;

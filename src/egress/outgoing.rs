@@ -1,9 +1,9 @@
-//! Where the notifier may connect to. A channel's address is somebody's input: without a guard
-//! it could make us post to the cluster's own insides, or to a cloud's metadata service.
+//! The egress guard. A channel's URL is user input: without a guard, it could make us post to the cluster's internal
+//! ports or to a cloud's metadata service.
 //!
-//! Judged is the address that is connected to, after name resolution (names can change their
-//! answer between a check and its use). Loopback, link-local and the members' own addresses are
-//! refused unless `settings.outgoing.allow` lists exactly that `address:port`.
+//! The guard checks the address that is connected to, after name resolution, since a name can resolve differently
+//! between a check and its use. Loopback, link-local and the members' own addresses are blocked unless
+//! `settings.outgoing.allow` lists exactly that `address:port`.
 
 use super::{program::Programs, proxy::ProxySettings};
 use futures_util::future::BoxFuture;
@@ -15,21 +15,20 @@ use std::{
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Settings};
 
-/// Resolves a host name; supplied by whoever owns the resolver. The error is for people.
+/// Resolves a host name. The error is for people.
 pub type Lookup =
     Arc<dyn Fn(String) -> BoxFuture<'static, Result<Vec<IpAddr>, String>> + Send + Sync>;
 
-/// The error of a [`Lookup`] when there is no such name, and not only nobody who could say.
+/// The error of a [`Lookup`] for a name that does not exist, as opposed to a failure of the resolver.
 pub const NO_SUCH_NAME: &str = "there is no such name";
 
-/// What leads out of the notifier. A [`Lookup`] alone is one that runs no programs.
+/// What the notifier needs to reach the outside world. One made from a [`Lookup`] alone runs no programs.
 #[derive(Clone)]
 pub struct Outside {
-    /// Resolves the names of other sides.
     pub lookup: Lookup,
-    /// What channels may have run on this node.
+    /// The programs that channels may run on this node.
     pub programs: Programs,
-    /// What the product is called here, where it is not called by its own name.
+    /// The product name on this site, if it is overridden.
     pub product: Option<Arc<str>>,
 }
 
@@ -42,15 +41,15 @@ impl From<Lookup> for Outside {
 /// Amazon's metadata service over IPv6; its IPv4 twin is link-local.
 const METADATA_V6: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254);
 
-/// The rules as declared now.
+/// The egress rules of the declared state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Guard {
     own: BTreeSet<IpAddr>,
     allow: BTreeSet<SocketAddr>,
-    pub beyond: ProxySettings,
+    pub proxy_settings: ProxySettings,
 }
 
-/// An address nobody may be sent to.
+/// An address that the guard blocks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "address {0} is not allowed: it is loopback, link-local or the cluster's own; an admin can \
@@ -63,19 +62,17 @@ pub struct BlockedAddress(pub SocketAddr);
 #[error("the name cannot be resolved: {0}")]
 pub struct ResolveError(pub String);
 
-/// Why nobody can be connected to at a host.
+/// Why a host cannot be connected to.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectError {
-    /// Nobody may be sent there.
     #[error(transparent)]
     Refused(#[from] BlockedAddress),
-    /// It has no address.
     #[error(transparent)]
     Unresolved(#[from] ResolveError),
 }
 
 impl Guard {
-    /// From members and settings. Entries of `allow` that are no `address:port` allow nothing.
+    /// Built from members and settings. Entries of `allow` that are not `address:port` are ignored.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let settings: Settings = state
@@ -86,35 +83,28 @@ impl Guard {
         Self {
             own: own.map(|address| address.to_canonical()).collect(),
             allow: settings.outgoing.allow.iter().filter_map(|text| text.parse().ok()).collect(),
-            beyond: ProxySettings::of(&settings.outgoing),
+            proxy_settings: ProxySettings::of(&settings.outgoing),
         }
     }
 
-    /// The same for who asks a program of our own.
+    /// Also allows `own`, the address of one of our own programs.
     #[must_use]
     pub fn and(mut self, own: SocketAddr) -> Self {
         self.allow.insert(own);
         self
     }
 
-    /// Whether a connection to `to` is allowed.
-    ///
-    /// # Errors
-    /// It is not.
+    /// Checks whether a connection to `to` is allowed.
     pub fn check(&self, to: SocketAddr) -> Result<(), BlockedAddress> {
         let address = to.ip().to_canonical();
         let listed = self.allow.contains(&SocketAddr::new(address, to.port()));
-        if listed || !(self.own.contains(&address) || is_inside(address)) {
+        if listed || !(self.own.contains(&address) || is_internal(address)) {
             return Ok(());
         }
         Err(BlockedAddress(to))
     }
 
-    /// The addresses of a host, by its name or as it is written. All of them may be connected to: one
-    /// bad address condemns the name.
-    ///
-    /// # Errors
-    /// There is none, or one is not allowed.
+    /// The addresses of a host name or IP address, at least one. Fails if any of them is blocked.
     pub async fn addresses(
         &self,
         lookup: &Lookup,
@@ -135,7 +125,7 @@ impl Guard {
     }
 }
 
-fn is_inside(address: IpAddr) -> bool {
+fn is_internal(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(v4) => {
             v4.is_loopback()
@@ -151,14 +141,14 @@ fn is_inside(address: IpAddr) -> bool {
                 || v6.is_unicast_link_local()
                 || v6 == METADATA_V6
                 // IPv4 in the forms that gateways translate.
-                || v6.to_ipv4().is_some_and(|v4| is_inside(IpAddr::V4(v4)))
+                || v6.to_ipv4().is_some_and(|v4| is_internal(IpAddr::V4(v4)))
                 || (v6.segments()[..6] == [0x64, 0xff9b, 0, 0, 0, 0]
-                    && is_inside(IpAddr::V4(embedded(v6))))
+                    && is_internal(IpAddr::V4(embedded_v4(v6))))
         }
     }
 }
 
-fn embedded(v6: Ipv6Addr) -> std::net::Ipv4Addr {
+fn embedded_v4(v6: Ipv6Addr) -> std::net::Ipv4Addr {
     let [.., a, b, c, d] = v6.octets();
     std::net::Ipv4Addr::new(a, b, c, d)
 }
@@ -177,7 +167,7 @@ impl reqwest::dns::Resolve for GuardedResolver {
         Box::pin(async move {
             let found = found.await.map_err(ResolveError)?;
             let found: Vec<_> = found.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();
-            // One bad address condemns the name: which one is tried is not for the name to say.
+            // One blocked address blocks the name, since the client may try any of them.
             for address in &found {
                 guard.check(*address)?;
             }
@@ -189,7 +179,7 @@ impl reqwest::dns::Resolve for GuardedResolver {
     }
 }
 
-/// The value of a secret by its name; supplied by whoever can open it. The error is for people.
+/// Reads the value of a secret by its name. The error is for people.
 pub type SecretValue = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
 
 #[cfg(test)]
@@ -199,7 +189,7 @@ mod tests {
     use watchkeep_model::fixture::Declared;
 
     #[test]
-    fn insides_are_refused_in_every_spelling_and_the_listed_one_is_allowed() {
+    fn internal_addresses_are_blocked_in_every_form_unless_listed() {
         let mut declared = Declared::new();
         let allow = json!({"outgoing": {"allow": ["127.0.0.1:9999", "nonsense"]}});
         declared.put(Kind::Settings, "default", allow);

@@ -1,8 +1,8 @@
-//! Programs of a node that channels may have run.
+//! The programs on a node that channels may run.
 //!
-//! Their folder is named in the node's own conf file, so that whoever may only declare channels has nothing run
-//! but what an administrator of the machine has put there. A program gets no arguments and a fixed environment:
-//! all that alerts say comes on standard input.
+//! Their folder is named in the node's own conf file, so a user who can only declare channels can run nothing but
+//! what the machine's administrator has put there. A program gets no arguments and a fixed environment; all texts of
+//! alerts arrive on standard input.
 
 use futures_util::future::BoxFuture;
 use std::{
@@ -15,21 +15,20 @@ use std::{
 };
 use watchkeep_model::process::{RunAs, RunOnce, RunOutput};
 
-/// Where programs find others.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// How a program ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ProgramOutput {
-    /// By itself, or by a signal.
+    /// It exited, or was killed by a signal.
     Ended(RunOutput),
-    /// It began, and nobody knows how far it came; in words.
+    /// It started, but its result is unknown. The text is for people.
     Lost(String),
-    /// It never began; in words.
+    /// It did not start. The text is for people.
     NotStarted(String),
 }
 
-/// Runs a program to its end; supplied by whoever may start processes.
+/// Runs a program to its end. Provided by the caller, since this crate may not start processes.
 pub type Run = Arc<dyn Fn(RunOnce) -> BoxFuture<'static, ProgramOutput> + Send + Sync>;
 
 /// The programs of this node. Cheap to clone; by default there are none.
@@ -44,22 +43,22 @@ struct AllowedPrograms {
 }
 
 impl Programs {
-    /// Those that lie in `folder`, an absolute path, run as this user.
+    /// The programs in `folder`, an absolute path, to be run as `run_as`.
     #[must_use]
     pub fn within(folder: PathBuf, run_as: Option<RunAs>, run: Run) -> Self {
         Self(Some(AllowedPrograms { folder, run_as, run }))
     }
 
-    /// Runs the program `name`, which reads `stdin`. It has so much time.
+    /// Runs the program `name` with `stdin` as its input.
     pub async fn run(&self, name: &str, stdin: Vec<u8>, timeout: Duration) -> ProgramOutput {
         let Some(AllowedPrograms { folder, run_as, run }) = &self.0 else {
-            let why = "this node runs no programs for channels: name their folder in its conf file, as \
+            let reason = "this node runs no programs for channels: name their folder in its conf file, as \
                        `programs` below `[notify]`";
-            return ProgramOutput::NotStarted(why.to_owned());
+            return ProgramOutput::NotStarted(reason.to_owned());
         };
         let exe = match find(folder, name) {
             Ok(exe) => exe,
-            Err(why) => return ProgramOutput::NotStarted(why),
+            Err(reason) => return ProgramOutput::NotStarted(reason),
         };
         let env = [("PATH", PATH), ("LANG", "C.UTF-8")];
         let env = env.map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -77,7 +76,7 @@ impl Programs {
     }
 }
 
-/// A file right in the folder, if nobody can have changed either but an administrator. The error is for
+/// The file `name` directly in `folder`, provided that only an administrator can modify the two. The error is for
 /// people.
 fn find(folder: &Path, name: &str) -> Result<PathBuf, String> {
     let path = folder.join(name);
@@ -86,14 +85,14 @@ fn find(folder: &Path, name: &str) -> Result<PathBuf, String> {
     }
     for (path, is_file) in [(folder, false), (path.as_path(), true)] {
         let shown = path.display();
-        let about = fs::symlink_metadata(path).map_err(|error| missing(path, &error))?;
-        let is_right = if is_file { about.is_file() } else { about.is_dir() };
-        if !is_right {
-            let wanted = if is_file { "file" } else { "folder" };
-            return Err(format!("{shown} is not a {wanted}; links are not followed"));
+        let metadata = fs::symlink_metadata(path).map_err(|error| missing(path, &error))?;
+        let is_expected_type = if is_file { metadata.is_file() } else { metadata.is_dir() };
+        if !is_expected_type {
+            let expected = if is_file { "file" } else { "folder" };
+            return Err(format!("{shown} is not a {expected}; links are not followed"));
         }
-        let is_ours = [0, rustix::process::geteuid().as_raw()].contains(&about.uid());
-        if !is_ours || about.mode() & 0o022 != 0 {
+        let is_ours = [0, rustix::process::geteuid().as_raw()].contains(&metadata.uid());
+        if !is_ours || metadata.mode() & 0o022 != 0 {
             return Err(format!("{shown} can be changed by other users than root"));
         }
     }
@@ -115,13 +114,13 @@ mod tests {
     /// A folder with a program that only its owner can change.
     fn folder() -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
-        set(dir.path(), 0o755);
+        set_mode(dir.path(), 0o755);
         let program = dir.path().join("call.sh");
         watchkeep_base::atomic_file::write(&program, b"#!/bin/sh\n", 0o755).unwrap();
         dir
     }
 
-    fn set(path: &Path, mode: u32) {
+    fn set_mode(path: &Path, mode: u32) {
         fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     }
 
@@ -144,10 +143,10 @@ mod tests {
     fn what_others_can_change_is_not_run() {
         let dir = folder();
         for (path, mode) in [(dir.path().join("call.sh"), 0o775), (dir.path().to_owned(), 0o777)] {
-            set(&path, mode);
-            let why = find(dir.path(), "call.sh").unwrap_err();
-            assert!(why.contains("can be changed by other users"), "{why}");
-            set(&path, 0o755);
+            set_mode(&path, mode);
+            let reason = find(dir.path(), "call.sh").unwrap_err();
+            assert!(reason.contains("can be changed by other users"), "{reason}");
+            set_mode(&path, 0o755);
             assert!(find(dir.path(), "call.sh").is_ok());
         }
     }
@@ -156,7 +155,7 @@ mod tests {
     async fn without_a_folder_nothing_is_run() {
         let ran = Programs::default().run("call.sh", Vec::new(), Duration::from_secs(1)).await;
         assert!(
-            matches!(ran, ProgramOutput::NotStarted(why) if why.contains("`programs` below `[notify]`"))
+            matches!(ran, ProgramOutput::NotStarted(reason) if reason.contains("`programs` below `[notify]`"))
         );
     }
 }

@@ -1,15 +1,14 @@
-//! What lies between the site and the services outside: a proxy that requests have to go through, and a
-//! certificate authority that only this site knows.
+//! The site's outgoing HTTP proxy, and its private certificate authorities.
 //!
-//! What a proxy connects to is judged by the names of here, as far as they are known here: where they are not, only
-//! the proxy can refuse what must not be reached.
+//! The guard checks a proxied host by the addresses that it has here. If its name does not resolve here, only the
+//! proxy can block it.
 
 use reqwest::Url;
 use rustls_pki_types::{CertificateDer, pem::PemObject as _};
 use std::net::IpAddr;
 use watchkeep_model::spec::OutgoingSettings;
 
-/// As the settings say.
+/// The parsed `settings.outgoing`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ProxySettings {
     proxy: Option<Url>,
@@ -18,7 +17,7 @@ pub struct ProxySettings {
 }
 
 impl ProxySettings {
-    /// What cannot be read counts as not said: it was checked when it was declared.
+    /// Ignores values that cannot be parsed; they were validated when they were declared.
     pub fn of(settings: &OutgoingSettings) -> Self {
         let pem = settings.ca.as_deref().unwrap_or_default();
         Self {
@@ -28,19 +27,19 @@ impl ProxySettings {
         }
     }
 
-    /// Whom to believe besides the usual ones.
+    /// The CAs to trust besides the usual ones.
     pub fn authorities(&self) -> &[CertificateDer<'static>] {
         &self.ca
     }
 
-    /// The proxy on the way to `url`; `None` = there is none. Nobody needs one to this machine.
+    /// The proxy for `url`, if any. Loopback addresses are never proxied.
     pub fn proxy(&self, url: &Url) -> Option<&Url> {
         let host = url.host_str()?.trim_matches(['[', ']']).to_ascii_lowercase();
-        let is_here = host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-        let is_below = |name: &String| {
+        let is_loopback_host = host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+        let is_in_domain = |name: &String| {
             host.strip_suffix(name.as_str()).is_some_and(|it| it.is_empty() || it.ends_with('.'))
         };
-        self.proxy.as_ref().filter(|_| !is_here && !self.direct.iter().any(is_below))
+        self.proxy.as_ref().filter(|_| !is_loopback_host && !self.direct.iter().any(is_in_domain))
     }
 }
 
@@ -49,15 +48,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_and_all_below_them_are_reached_directly() {
-        let beyond = ProxySettings::of(&OutgoingSettings {
+    fn listed_domains_and_their_subdomains_are_reached_directly() {
+        let settings = ProxySettings::of(&OutgoingSettings {
             proxy: Some("http://proxy.example:3128".into()),
             direct: vec!["Corp.example".into(), "10.0.0.7".into()],
             ..OutgoingSettings::default()
         });
-        let goes = |url: &str| beyond.proxy(&url.parse().unwrap()).is_some();
+        let is_proxied = |url: &str| settings.proxy(&url.parse().unwrap()).is_some();
         for far in ["https://chat.example/x", "http://notcorp.example/", "http://10.0.0.8/"] {
-            assert!(goes(far), "{far}");
+            assert!(is_proxied(far), "{far}");
         }
         for near in [
             "https://corp.example/",
@@ -66,7 +65,7 @@ mod tests {
             "http://127.0.0.1:9000/",
             "http://[::1]/",
         ] {
-            assert!(!goes(near), "{near}");
+            assert!(!is_proxied(near), "{near}");
         }
         assert_eq!(ProxySettings::default().proxy(&"https://chat.example/".parse().unwrap()), None);
     }

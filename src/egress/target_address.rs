@@ -1,10 +1,10 @@
-//! Addresses as people write them for Prometheus and its probers: where they lead, as far as that can be said
-//! before anybody resolves a name. Pure.
+//! Parses the addresses of scrape targets and probes, and says where they lead as far as that is possible without
+//! resolving a name. No I/O.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// Host in lower case without a last dot, and port, of `host:port`, of a bare host and of an HTTP
-/// URL; `None` = something else.
+/// The host (lower case, without a trailing dot) and the port of `host:port`, a bare host or an HTTP URL; `None` for
+/// anything else.
 #[must_use]
 pub fn parts(address: &str) -> Option<(String, u16)> {
     let lower = address.to_ascii_lowercase();
@@ -27,7 +27,7 @@ pub fn parts(address: &str) -> Option<(String, u16)> {
     (good && !host.is_empty()).then(|| (host.to_owned(), port))
 }
 
-/// Whether a host is called as every machine calls itself.
+/// Whether `host` is a name of the loopback address.
 #[must_use]
 pub fn is_loopback(host: &str) -> bool {
     host == "localhost"
@@ -36,7 +36,7 @@ pub fn is_loopback(host: &str) -> bool {
         || ["ip6-localhost", "ip6-loopback"].contains(&host)
 }
 
-/// A host that is an address.
+/// The IP address, if `host` is one.
 #[must_use]
 pub fn numeric(host: &str) -> Option<IpAddr> {
     let v4 = host.parse::<Ipv4Addr>().map(IpAddr::V4);

@@ -177,7 +177,7 @@ impl Server {
     fn check(&self, guard: &Guard) -> Result<(), Trouble> {
         let Ok(url) = Url::parse(&self.base) else { return Ok(()) };
         guard
-            .check_written(&url)
+            .check_literal_address(&url)
             .map_err(|refused| Trouble::new(Meaning::Inside, refused.0.to_string()))
     }
 }

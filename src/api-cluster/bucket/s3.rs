@@ -116,7 +116,7 @@ impl Bucket {
         Access { place, secret, guard }: Access,
     ) -> Result<Self, String> {
         let url = address(&place)?;
-        guard.check_written(&url).map_err(|error| error.to_string())?;
+        guard.check_literal_address(&url).map_err(|error| error.to_string())?;
         let tls = place.ca.as_deref().map(http_client::config_for).transpose()?;
         let set = |builder: ClientBuilder| builder.timeout(TIMEOUT);
         let client = guard.client(&url, &deps.lookup, tls, set);

@@ -81,7 +81,7 @@ fn request(
     let mut url = Url::parse(&it.url).map_err(|error| refused(error.to_string()))?;
     let host = url.host_str().unwrap_or_default().to_owned();
     let guard = Guard::of(state);
-    guard.check_written(&url).map_err(|error| (Meaning::Inside, error.to_string()))?;
+    guard.check_literal_address(&url).map_err(|error| (Meaning::Inside, error.to_string()))?;
     let tls = it.tls_config.clone().unwrap_or_default();
     let mut lookup = deps.lookup.clone();
     let mut named = None;

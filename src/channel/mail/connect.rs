@@ -46,7 +46,8 @@ impl Server {
     ) -> Result<Self, MailError> {
         // Set once per process; the application has done it before.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let tls = if tls == MailTls::Starttls && port == IMPLICIT_TLS_PORT { MailTls::Tls } else { tls };
+        let tls =
+            if tls == MailTls::Starttls && port == IMPLICIT_TLS_PORT { MailTls::Tls } else { tls };
         let own = ca.filter(|_| tls != MailTls::None).map(|pem| OwnCertificate::of(pem, &host));
         let own = own.transpose().map_err(MailError::Tls)?.flatten();
         let root = ca.map(|pem| Certificate::from_pem(pem.as_bytes())).transpose();
@@ -59,7 +60,7 @@ impl Server {
             if let Some(root) = root {
                 parameters = parameters.add_root_certificate(root);
             }
-            for authority in guard.beyond.authorities() {
+            for authority in guard.proxy_settings.authorities() {
                 parameters =
                     parameters.add_root_certificate(Certificate::from_der(authority.to_vec())?);
             }
@@ -109,7 +110,8 @@ impl Server {
         // The address is numeric, so lettre resolves nothing.
         let timeout = Some(CONNECT_TIMEOUT);
         let mut connection =
-            AsyncSmtpConnection::connect_tokio1(address, timeout, &hello, implicit_tls, None).await?;
+            AsyncSmtpConnection::connect_tokio1(address, timeout, &hello, implicit_tls, None)
+                .await?;
         let Some(parameters) = parameters.filter(|_| self.tls == MailTls::Starttls) else {
             return Ok(connection);
         };

@@ -9,7 +9,7 @@ mod record;
 
 use super::{
     Channel, ChannelDeps,
-    reply::{no_connection, unreachable_host, outcome},
+    reply::{no_connection, outcome, unreachable_host},
     words::{self, Counts},
 };
 use crate::{
@@ -165,7 +165,11 @@ impl Syslog {
                 host: &host,
                 program: "watchkeep",
                 process: std::process::id(),
-                msg_id: if alert.is_some_and(|it| it.extras.is_message) { "MESSAGE" } else { "ALERT" },
+                msg_id: if alert.is_some_and(|it| it.extras.is_message) {
+                    "MESSAGE"
+                } else {
+                    "ALERT"
+                },
                 elements: vec![
                     Element { id: MESSAGE, values },
                     Element { id: ALERT, values: labels },
@@ -226,7 +230,7 @@ fn tls_connector(
         Some(pem) => http_client::config_for(pem)?,
         None => {
             let mut roots = http_client::public_roots();
-            roots.add_parsable_certificates(guard.beyond.authorities().iter().cloned());
+            roots.add_parsable_certificates(guard.proxy_settings.authorities().iter().cloned());
             http_client::config(roots)
         }
     };
@@ -248,7 +252,10 @@ async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, Outcome> {
 }
 
 /// Writes all frames, and waits until the server has read them.
-async fn write_and_close(mut stream: impl AsyncRead + AsyncWrite + Unpin, frames: &[u8]) -> io::Result<()> {
+async fn write_and_close(
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
+    frames: &[u8],
+) -> io::Result<()> {
     stream.write_all(frames).await?;
     stream.shutdown().await?;
     let mut nothing = tokio::io::sink();

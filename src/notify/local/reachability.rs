@@ -110,7 +110,7 @@ pub(crate) fn end(
 fn end_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Option<(String, u16)> {
     let of_url = |url: &str| {
         let url = Url::parse(url.trim()).ok()?;
-        let url = guard.beyond.proxy(&url).unwrap_or(&url);
+        let url = guard.proxy_settings.proxy(&url).unwrap_or(&url);
         Some((url.host_str()?.to_owned(), url.port_or_known_default()?))
     };
     match channel.end() {

@@ -33,7 +33,7 @@ impl Http {
         let url = Url::parse(text).map_err(|error| refused(error.to_string()))?;
         let host = url.host_str().unwrap_or_default();
         let literal = host.trim_matches(['[', ']']).parse::<IpAddr>().ok();
-        self.guard.check_written(&url).map_err(|error| refused(error.to_string()))?;
+        self.guard.check_literal_address(&url).map_err(|error| refused(error.to_string()))?;
         match url.scheme() {
             "https" if !host.is_empty() => Ok(url),
             "http" if literal.is_some_and(|ip| ip.is_loopback()) => Ok(url),
