@@ -45,7 +45,7 @@ fn offset(at: UnixMs, language: Language, time_zone: Option<&TimeZone>) -> Offse
 }
 
 fn to_zone(offset: Offset) -> Zone {
-    Zone { ahead_min: i16::try_from(offset.seconds() / 60).unwrap_or_default() }
+    Zone { offset_min: i16::try_from(offset.seconds() / 60).unwrap_or_default() }
 }
 
 fn zoned(at: UnixMs, offset: Offset, format: &str) -> String {

@@ -1,16 +1,16 @@
-//! A white canvas that is drawn on in a few inks. A pixel says which of them covers it, and how much of it,
-//! in fifteen steps: so all that can stand there fits one palette, and an image stays small.
+//! A white canvas with a few inks. Each pixel stores one ink and its coverage in fifteen steps, so all possible
+//! colours fit one palette, and the image stays small.
 
 use std::{f64::consts::SQRT_2, io, ops::Range};
 
-/// In pixels, two for each that a message shows.
+/// In pixels, at twice the size at which a message shows the picture.
 pub(super) const WIDTH: usize = 1_200;
 pub(super) const HEIGHT: usize = 520;
 
-/// A pixel that is covered by one ink alone.
-const WHOLE: u8 = 15;
+/// Full coverage of a pixel.
+const FULL: u8 = 15;
 
-/// Of the inks, by their numbers. Those of series are told apart by people who see few colours, too.
+/// Indexed by ink. Colour-blind people can tell the colours of the series apart too.
 const COLOURS: [[u8; 3]; 11] = [
     [0xde, 0xe2, 0xe6],
     [0x34, 0x3a, 0x40],
@@ -25,12 +25,12 @@ const COLOURS: [[u8; 3]; 11] = [
     [0x5c, 0x94, 0x0d],
 ];
 
-/// What is drawn with.
+/// An index into the colours.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Ink(u8);
 
 impl Ink {
-    /// Whatever comes covers it.
+    /// Any other ink covers it.
     pub(super) const GRID: Self = Self(0);
     pub(super) const TEXT: Self = Self(1);
     pub(super) const ALARM: Self = Self(2);
@@ -47,7 +47,7 @@ pub(super) struct Point {
 }
 
 pub(super) struct Canvas {
-    /// The number of an ink in the upper four bits, how much it covers in the lower; 0 = white.
+    /// The ink in the upper four bits, its coverage in the lower four; 0 is white.
     pixels: Vec<u8>,
 }
 
@@ -56,20 +56,21 @@ impl Canvas {
         Self { pixels: vec![0; WIDTH * HEIGHT] }
     }
 
-    /// A straight line with round ends; a dot where both are the same.
+    /// A straight line with round ends; a dot if `from` equals `to`.
     pub(super) fn line(&mut self, from: Point, to: Point, width: f64, ink: Ink) {
         let is_steep = (to.y - from.y).abs() > (to.x - from.x).abs();
-        // Turned so that it runs along the first axis, from its beginning on.
-        let turned = |point: Point| if is_steep { (point.y, point.x) } else { (point.x, point.y) };
-        let (mut from, mut to) = (turned(from), turned(to));
+        // Swap the axes and the ends so that the line runs forward along the first axis.
+        let transposed =
+            |point: Point| if is_steep { (point.y, point.x) } else { (point.x, point.y) };
+        let (mut from, mut to) = (transposed(from), transposed(to));
         if from.0 > to.0 {
             (from, to) = (to, from);
         }
         let (longest, broadest) = if is_steep { (HEIGHT, WIDTH) } else { (WIDTH, HEIGHT) };
-        // Across a line that runs slantwise it is as much as this from its middle to its edge.
+        // How far a diagonal line extends from its middle, measured along the second axis.
         let reach = width / 2.0 * SQRT_2 + 1.0;
         for along in pixels(from.0 - reach, to.0 + reach, longest) {
-            let middle = from.1 + share(centre(along) - from.0, to.0 - from.0) * (to.1 - from.1);
+            let middle = from.1 + fraction(centre(along) - from.0, to.0 - from.0) * (to.1 - from.1);
             for across in pixels(middle - reach, middle + reach, broadest) {
                 let away = distance((centre(along), centre(across)), from, to);
                 let (x, y) = if is_steep { (across, along) } else { (along, across) };
@@ -78,12 +79,12 @@ impl Canvas {
         }
     }
 
-    /// `part` of a pixel, from 0 to 1. What covers more of it stays.
+    /// Covers `part` of a pixel, from 0 to 1. An ink that already covers more of it stays.
     fn cover(&mut self, x: usize, y: usize, part: f64, ink: Ink) {
-        let part = steps(part.clamp(0.0, 1.0) * f64::from(WHOLE));
+        let part = steps(part.clamp(0.0, 1.0) * f64::from(FULL));
         let Some(pixel) = self.pixels.get_mut(y * WIDTH + x) else { return };
         let is_free = *pixel >> 4 == Ink::GRID.0;
-        if part > 0 && (is_free || part >= (*pixel & WHOLE)) {
+        if part > 0 && (is_free || part >= (*pixel & FULL)) {
             *pixel = (ink.0 << 4) | part;
         }
     }
@@ -92,11 +93,11 @@ impl Canvas {
     pub(super) fn png(&self) -> io::Result<Vec<u8>> {
         let mixed = |colour: [u8; 3], part: u8| {
             colour.map(|light| {
-                let light = u16::from(light) * u16::from(part) + 255 * u16::from(WHOLE - part);
-                u8::try_from(light / u16::from(WHOLE)).unwrap_or(u8::MAX)
+                let light = u16::from(light) * u16::from(part) + 255 * u16::from(FULL - part);
+                u8::try_from(light / u16::from(FULL)).unwrap_or(u8::MAX)
             })
         };
-        let palette = COLOURS.into_iter().flat_map(|it| (0..=WHOLE).map(move |n| mixed(it, n)));
+        let palette = COLOURS.into_iter().flat_map(|it| (0..=FULL).map(move |n| mixed(it, n)));
         let side = |pixels: usize| u32::try_from(pixels).map_err(io::Error::other);
         let mut file = Vec::new();
         let mut encoder = png::Encoder::new(&mut file, side(WIDTH)?, side(HEIGHT)?);
@@ -111,7 +112,7 @@ impl Canvas {
     }
 }
 
-/// Those that lie between two places, at most up to `end`.
+/// The pixels between two coordinates, up to `end`.
 fn pixels(from: f64, to: f64, end: usize) -> Range<usize> {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "they saturate")]
     let place = |at: f64| (at as usize).min(end);
@@ -128,15 +129,15 @@ fn steps(part: f64) -> u8 {
     part.round() as u8
 }
 
-/// How far along `length` it is, from 0 to 1.
-fn share(way: f64, length: f64) -> f64 {
-    if length > 0.0 { (way / length).clamp(0.0, 1.0) } else { 0.0 }
+/// `offset` as a fraction of `length`, clamped to 0..=1.
+fn fraction(offset: f64, length: f64) -> f64 {
+    if length > 0.0 { (offset / length).clamp(0.0, 1.0) } else { 0.0 }
 }
 
-/// From a point to the nearest one of a line.
+/// The distance from a point to a line segment.
 fn distance(point: (f64, f64), from: (f64, f64), to: (f64, f64)) -> f64 {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let way = (point.0 - from.0) * dx + (point.1 - from.1) * dy;
-    let nearest = share(way, dx * dx + dy * dy);
+    let offset = (point.0 - from.0) * dx + (point.1 - from.1) * dy;
+    let nearest = fraction(offset, dx * dx + dy * dy);
     (point.0 - from.0 - nearest * dx).hypot(point.1 - from.1 - nearest * dy)
 }

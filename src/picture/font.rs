@@ -1,22 +1,22 @@
-//! Letters made of strokes, for the canvas to draw: digits, Latin letters and the signs of ASCII.
+//! A stroke font for the canvas: the printable ASCII characters, `°` and `µ`.
 //!
-//! They are drawn on a grid. Capitals are six squares high, small letters four; tails reach two below the
-//! line. A stroke is a row of points of two digits each: how far right, and how far down from the top of
-//! the capitals. One that is a single point is a dot.
+//! Glyphs are drawn on a grid. Capitals are six squares high and lower-case letters four; descenders reach two below
+//! the baseline. A stroke is a sequence of points of two digits each: how far right, and how far down from the top of
+//! the capitals. A stroke of a single point is a dot.
 
 use super::canvas::{Canvas, Ink, Point};
 
 /// The side of a square, in pixels.
 const SQUARE: f64 = 4.0;
-/// Of the capitals.
+/// The height of capitals.
 pub(super) const HEIGHT: f64 = 6.0 * SQUARE;
 /// Between two letters, in squares.
 const GAP: f64 = 2.0;
-/// Thickness of a stroke: with an odd one upright strokes cover whole pixels.
+/// The width of a stroke. It is odd, so that vertical strokes cover whole pixels.
 const PEN: f64 = 3.0;
 const DOT: f64 = 5.0;
-/// No name keeps more letters of either end.
-const LONGEST: usize = 60;
+/// The most characters that are kept at each end of a name.
+const MAX_KEPT: usize = 60;
 
 /// The strokes of each letter.
 const LETTERS: [(char, &str); 97] = [
@@ -118,34 +118,34 @@ const LETTERS: [(char, &str); 97] = [
     ('°', "1021120110"),
     ('µ', "0208 05162635 3236"),
 ];
-/// What stands for all others: `…`.
+/// The glyph for all other characters: `…`.
 const OTHER: &str = "06 26 46";
 
 fn strokes(c: char) -> &'static str {
     LETTERS.iter().find(|(letter, _)| *letter == c).map_or(OTHER, |(_, strokes)| strokes)
 }
 
-/// Right and down of each point of a stroke, in squares.
+/// The points of a stroke as (right, down), in squares.
 fn points(stroke: &str) -> impl Iterator<Item = (f64, f64)> {
     let digit = |byte: u8| f64::from(byte.saturating_sub(b'0'));
     stroke.as_bytes().chunks_exact(2).map(move |pair| (digit(pair[0]), digit(pair[1])))
 }
 
-/// Of a letter, in squares.
-fn breadth(c: char) -> f64 {
+/// The width of a character, in squares.
+fn char_width(c: char) -> f64 {
     match c {
         ' ' => 2.0,
         _ => strokes(c).split(' ').flat_map(points).map(|(right, _)| right).fold(0.0, f64::max),
     }
 }
 
-/// Of a text in one line, in pixels.
+/// The width of a line of text, in pixels.
 pub(super) fn width(text: &str) -> f64 {
-    let all: f64 = text.chars().map(|c| breadth(c) + GAP).sum();
+    let all: f64 = text.chars().map(|c| char_width(c) + GAP).sum();
     (all - GAP).max(0.0) * SQUARE
 }
 
-/// Writes it from `left` on, above `base`.
+/// Draws `text` from `left` on, with its baseline at `base`.
 pub(super) fn write(canvas: &mut Canvas, text: &str, left: f64, base: f64, ink: Ink) {
     let (mut left, top) = (left.round() + 0.5, base.round() - HEIGHT + 0.5);
     for c in text.chars() {
@@ -158,12 +158,12 @@ pub(super) fn write(canvas: &mut Canvas, text: &str, left: f64, base: f64, ink: 
                 last = Some(point);
             }
         }
-        left += (breadth(c) + GAP) * SQUARE;
+        left += (char_width(c) + GAP) * SQUARE;
     }
 }
 
-/// As much of both ends as has `room`, in pixels: what tells names apart may stand at either. `…` is for what
-/// there are no letters for, too.
+/// Shortens `text` in the middle to fit `room` pixels, since names may differ at either end. Characters without a
+/// glyph also become `…`.
 pub(super) fn fitted(text: &str, room: f64) -> String {
     let mut letters: Vec<char> = Vec::new();
     for c in text.chars() {
@@ -172,13 +172,13 @@ pub(super) fn fitted(text: &str, room: f64) -> String {
             letters.push(c);
         }
     }
-    if letters.len() <= 2 * LONGEST {
+    if letters.len() <= 2 * MAX_KEPT {
         let whole: String = letters.iter().collect();
         if width(&whole) <= room {
             return whole;
         }
     }
-    let mut shorter = (0..=LONGEST.min(letters.len() / 2)).rev().map(|n| {
+    let mut shorter = (0..=MAX_KEPT.min(letters.len() / 2)).rev().map(|n| {
         let (first, last) = (&letters[..n], &letters[letters.len() - n..]);
         first.iter().chain(&['…']).chain(last).collect::<String>()
     });
@@ -191,10 +191,10 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn every_sign_of_ascii_has_a_look_of_its_own_on_the_grid() {
+    fn every_character_has_a_distinct_glyph_within_the_grid() {
         let signs: Vec<char> = (' '..='~').chain(['°', 'µ', '…']).collect();
-        let looks: BTreeSet<&str> = signs.iter().map(|c| strokes(*c)).collect();
-        assert_eq!(looks.len(), signs.len());
+        let glyphs: BTreeSet<&str> = signs.iter().map(|c| strokes(*c)).collect();
+        assert_eq!(glyphs.len(), signs.len());
         for c in signs {
             for stroke in strokes(c).split(' ') {
                 assert!(stroke.len() % 2 == 0 && stroke.bytes().all(|b| b.is_ascii_digit()), "{c}");

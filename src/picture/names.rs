@@ -1,19 +1,20 @@
-//! What tells series apart, as short names.
+//! Short names that tell series apart.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// One for each set of labels: the value that no other has, or all that are not the same everywhere.
+/// A name for each label set: the value of one label that is unique to each set, preferably `instance`, or else the
+/// values of all labels that differ.
 pub(super) fn differing(sets: &[&BTreeMap<String, String>]) -> Vec<String> {
     let value =
         |set: &BTreeMap<String, String>, key: &str| set.get(key).cloned().unwrap_or_default();
     let all: BTreeSet<&String> = sets.iter().flat_map(|set| set.keys()).collect();
     let n_values =
         |key: &str| sets.iter().map(|set| value(set, key)).collect::<BTreeSet<_>>().len();
-    let telling: Vec<&str> =
+    let varying: Vec<&str> =
         all.into_iter().map(String::as_str).filter(|key| n_values(key) > 1).collect();
-    let usual = telling.iter().find(|key| **key == "instance");
-    let one = usual.into_iter().chain(&telling).find(|key| n_values(key) == sets.len());
-    let keys = one.map_or(telling.as_slice(), std::slice::from_ref);
+    let instance = varying.iter().find(|key| **key == "instance");
+    let one = instance.into_iter().chain(&varying).find(|key| n_values(key) == sets.len());
+    let keys = one.map_or(varying.as_slice(), std::slice::from_ref);
     let name = |set: &&BTreeMap<String, String>| {
         let values = keys.iter().map(|key| value(set, key)).filter(|value| !value.is_empty());
         values.collect::<Vec<_>>().join(" ")
@@ -33,7 +34,7 @@ mod tests {
     }
 
     #[test]
-    fn the_least_that_tells_them_apart_is_said() {
+    fn names_use_the_fewest_labels_that_differ() {
         let (a, b) = (("instance", "db-1"), ("instance", "db-2"));
         let (root, data) = (("device", "sda"), ("device", "sdb"));
         assert_eq!(named(&[&[a, root], &[b, data]]), ["db-1", "db-2"]);

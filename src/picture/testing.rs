@@ -1,8 +1,8 @@
-//! Decodes a PNG, as a service does that shows it.
+//! Decodes a PNG, as a chat service would.
 
 use std::io::Cursor;
 
-/// What is shown: each pixel's red, green and blue, row by row.
+/// The RGB values of the pixels, row by row.
 pub struct Image {
     pub width: usize,
     pub height: usize,

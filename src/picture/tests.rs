@@ -1,4 +1,4 @@
-//! Whatever Prometheus says is drawn, and can be looked at.
+//! Any data from Prometheus gives a valid picture.
 
 use super::*;
 use proptest::prelude::*;
@@ -9,13 +9,13 @@ use std::{
 };
 use watchkeep_base::atomic_file;
 
-const UTC: Zone = Zone { ahead_min: 0 };
-const CHINA: Zone = Zone { ahead_min: 480 };
+const UTC: Zone = Zone { offset_min: 0 };
+const CHINA: Zone = Zone { offset_min: 480 };
 /// 2023-11-14 22:13:20 UTC
 const NOW: f64 = 1_700_000_000.0;
 const ALARM: [u8; 3] = [0xe0, 0x31, 0x31];
 
-/// Every 15 seconds of the last hour; `None` = it has no value then.
+/// A point every 15 seconds of the last hour, except where `value` returns `None`.
 fn series(name: &str, value: impl Fn(f64) -> Option<f64>) -> Series {
     let points = (0..=240).map(f64::from).filter_map(|n| Some((n, value(n / 240.0)?)));
     Series {
@@ -25,10 +25,10 @@ fn series(name: &str, value: impl Fn(f64) -> Option<f64>) -> Series {
 }
 
 fn chart(series: Vec<Series>) -> Chart {
-    Chart { series, from_s: NOW - 3_600.0, to_s: NOW, joined_s: 20.0, ..Chart::default() }
+    Chart { series, from_s: NOW - 3_600.0, to_s: NOW, max_gap_s: 20.0, ..Chart::default() }
 }
 
-/// What people look at when something about pictures changes.
+/// Sample charts to look at after changing the drawing code.
 fn samples() -> Vec<(&'static str, Chart, Zone)> {
     let full = series("db-1:9100", |at| Some(0.62 + 0.34 * at.powi(2)));
     let disk = Chart {
@@ -57,7 +57,7 @@ fn samples() -> Vec<(&'static str, Chart, Zone)> {
     vec![("disk", disk, CHINA), ("memory", memory, UTC), ("up", up, UTC)]
 }
 
-/// With `WATCHKEEP_PICTURES=DIR scripts/test picture` they lie in `DIR` afterwards.
+/// `WATCHKEEP_PICTURES=DIR scripts/test picture` saves them to `DIR`.
 #[test]
 fn pictures_are_whole_and_small() {
     let folder = std::env::var_os("WATCHKEEP_PICTURES").map(PathBuf::from);
@@ -74,7 +74,7 @@ fn pictures_are_whole_and_small() {
 }
 
 #[test]
-fn a_gap_stays_one_and_a_single_point_is_seen() {
+fn gaps_are_not_joined_and_a_single_point_is_visible() {
     let ink = [0x18, 0x64, 0xab];
     let columns = |value: fn(f64) -> Option<f64>| {
         let image = testing::read(&draw(&chart(vec![series("a", value)]), UTC).unwrap()).unwrap();
@@ -108,7 +108,7 @@ proptest! {
     fn anything_is_drawn_in_bounded_time(
         series in prop::collection::vec(any_series(), 0..12),
         (from_s, to_s) in prop_oneof![Just((NOW - 3_600.0, NOW)), (any_value(), any_value())],
-        (joined_s, threshold, fired) in (any_value(), any_value(), any_value()),
+        (max_gap_s, threshold, fired) in (any_value(), any_value(), any_value()),
         unit in prop::sample::select(vec![
             Unit::Number, Unit::Share, Unit::Bytes, Unit::BytesPerSecond, Unit::Seconds,
             Unit::PerSecond, Unit::Celsius,
@@ -116,7 +116,7 @@ proptest! {
         more in any::<usize>(),
     ) {
         let (threshold, fired_s) = (Some(threshold), Some(fired));
-        let chart = Chart { series, more, from_s, to_s, joined_s, unit, threshold, fired_s };
+        let chart = Chart { series, more, from_s, to_s, max_gap_s, unit, threshold, fired_s };
         let began = Instant::now();
         let png = draw(&chart, UTC).unwrap();
         prop_assert!(testing::read(&png).is_some());

@@ -120,8 +120,8 @@ pub fn any_text() -> impl Strategy<Value = String> {
 pub fn pictured(mut alert: AlertView) -> AlertView {
     let points = (0..60).map(|n| (f64::from(n) * 60.0, f64::from(n % 7))).collect();
     let series = vec![Series { points, ..Series::default() }];
-    let chart = Chart { series, to_s: 3_600.0, joined_s: 90.0, ..Chart::default() };
-    let zone = Zone { ahead_min: 0 };
+    let chart = Chart { series, to_s: 3_600.0, max_gap_s: 90.0, ..Chart::default() };
+    let zone = Zone { offset_min: 0 };
     alert.extras.picture = Some(draw(&chart, zone).unwrap().into());
     alert
 }

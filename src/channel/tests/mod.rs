@@ -242,17 +242,17 @@ fn a_password_goes_to_no_server_that_another_project_names() {
 #[tokio::test]
 async fn a_picture_shows_the_time_of_the_site_unless_its_channel_is_read_elsewhere() {
     let addr = "127.0.0.1:9".parse().unwrap();
-    let ahead_min = |location: Option<&str>| {
+    let offset_min = |location: Option<&str>| {
         let mut spec = json!({"type": "telegram", "token_secret": "token", "chat": "1"});
         if let Some(location) = location {
             spec["location"] = location.into();
         }
         let site = wall_clock::zone("Asia/Tokyo").unwrap();
         let bot = open_channel(spec, addr, &[("token", "1:a")]);
-        bot.pictures(UnixMs(1_700_000_000_000), Some(&site)).unwrap().ahead_min
+        bot.pictures(UnixMs(1_700_000_000_000), Some(&site)).unwrap().offset_min
     };
-    assert_eq!(ahead_min(None), 9 * 60);
-    assert_eq!(ahead_min(Some("Europe/Berlin")), 60);
+    assert_eq!(offset_min(None), 9 * 60);
+    assert_eq!(offset_min(Some("Europe/Berlin")), 60);
 }
 
 /// A webhook to `url`, on a site with these `outgoing` settings.
@@ -284,7 +284,11 @@ async fn a_proxy_resolves_names_but_does_not_bypass_the_guard() {
     assert_eq!((locked.class, locked.cause), (Class::Rejected, Some(Cause::Proxy)), "{locked:?}");
     // The same for HTTPS, which goes through `CONNECT`.
     let tunnelled = hook("https://chat.example/hook", through(&[])).send(&message).await;
-    assert_eq!((tunnelled.class, tunnelled.cause), (Class::Rejected, Some(Cause::Proxy)), "{tunnelled:?}");
+    assert_eq!(
+        (tunnelled.class, tunnelled.cause),
+        (Class::Rejected, Some(Cause::Proxy)),
+        "{tunnelled:?}"
+    );
     assert!(proxy.requests()[2].starts_with("CONNECT chat.example:443 HTTP/1.1"));
     let direct = hook("http://chat.example/hook", through(&["example"])).send(&message).await;
     assert_eq!(direct.cause, Some(Cause::NoName), "{direct:?}");
@@ -418,7 +422,8 @@ async fn a_response_is_waited_for_as_long_as_timeout_seconds_says() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let url = format!("http://{address}/hook");
-    let open = open_channel(json!({"type": "webhook", "url": url, "timeout_seconds": 120}), address, &[]);
+    let open =
+        open_channel(json!({"type": "webhook", "url": url, "timeout_seconds": 120}), address, &[]);
     let message = message(vec![alert("DiskFull", "critical")]);
     let slow_server = async {
         let (mut stream, _) = listener.accept().await.unwrap();

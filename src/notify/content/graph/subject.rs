@@ -18,7 +18,7 @@ use watchkeep_observe::{
     prometheus::Prometheus,
     range_query::{self, RangeSeries, Span},
 };
-use watchkeep_picture::{Chart, MOST, Series};
+use watchkeep_picture::{Chart, MAX_SERIES, Series};
 use watchkeep_scope::{Owner, Projects, projects::LABEL, promql::confine};
 
 /// So far back it looks.
@@ -104,7 +104,7 @@ impl Subject {
         let (mut meant, others): (Vec<RangeSeries>, Vec<RangeSeries>) =
             found.into_iter().partition(|series| self.is_about(&series.labels));
         // A rule may give its alerts other labels than the series have.
-        if meant.is_empty() && others.len() <= MOST && !is_cut {
+        if meant.is_empty() && others.len() <= MAX_SERIES && !is_cut {
             meant = others;
         }
         meant.retain(|series| series.points.iter().any(|(_, value)| value.is_finite()));
@@ -112,15 +112,15 @@ impl Subject {
             return None;
         }
         meant.sort_by(|a, b| self.extreme(b).total_cmp(&self.extreme(a)));
-        let more = meant.len().saturating_sub(MOST);
-        meant.truncate(MOST);
+        let more = meant.len().saturating_sub(MAX_SERIES);
+        meant.truncate(MAX_SERIES);
         let series = |RangeSeries { labels, points }: RangeSeries| Series { labels, points };
         Some(Chart {
             series: meant.into_iter().map(series).collect(),
             more,
             from_s: seconds(span.from_s),
             to_s: seconds(span.to_s),
-            joined_s: seconds(span.step_s) * 1.5,
+            max_gap_s: seconds(span.step_s) * 1.5,
             unit: unit(&self.expression),
             threshold: self.threshold.map(|threshold| threshold.value),
             fired_s: Some(seconds(self.fired.0 / 1_000)),
@@ -230,7 +230,7 @@ mod tests {
         assert_eq!(drawn(others), Some((vec!["b".to_owned(), "a".to_owned()], 0)));
         assert_eq!(drawn((0..9).map(|_| past("other", &[1.0])).collect()), None);
         let (names, more) = drawn((0..11).map(|_| past("db-1:9100", &[1.0])).collect()).unwrap();
-        assert_eq!((names.len(), more), (MOST, 3));
+        assert_eq!((names.len(), more), (MAX_SERIES, 3));
         assert_eq!(drawn(Vec::new()), None);
     }
 }

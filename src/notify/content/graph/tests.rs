@@ -9,8 +9,8 @@ use watchkeep_model::fixture::Declared;
 use watchkeep_observe::prometheus::{QueryRequest, Replica, testing::Scripted};
 use watchkeep_picture::testing::read;
 
-const UTC: Zone = Zone { ahead_min: 0 };
-const CHINA: Zone = Zone { ahead_min: 480 };
+const UTC: Zone = Zone { offset_min: 0 };
+const CHINA: Zone = Zone { offset_min: 480 };
 
 fn firing(instance: &str) -> Message {
     let mut alert = alert("DiskFull", "critical");
