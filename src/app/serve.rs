@@ -51,7 +51,7 @@ use watchkeep_peer::{
     cert,
     client::PeerClient,
     formation::{Current, Formation, FormedNode},
-    forward::{Forwarder, Passing},
+    forward::{Allowlists, Forwarder},
     renewal::CertificateUsers,
     server::PeerServer,
 };
@@ -149,7 +149,7 @@ impl Node {
         if options.components.off.contains(ALERTMANAGER.build) {
             notify.leave_alerts_to_the_site();
         }
-        let passing = Passing { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
+        let passing = Allowlists { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
         let forwarder = Forwarder::new(passing);
         let login = Login::ensure(&data.path)?;
         forwarder.set_targets(component_targets(&me, "", &login));

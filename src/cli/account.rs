@@ -161,7 +161,7 @@ fn accepted_ca(common: &Common) -> Result<Option<String>, Stop> {
         output::talk("warning: plain HTTP: others on the network can read the password");
         return Ok(None);
     }
-    let (pin, seen) = Pin::looking();
+    let (pin, seen) = Pin::capturing();
     let client = Client::nobody(common.server.clone(), &pin)?;
     client::run(client.send(Method::GET, "/-/healthy", |request| request))?;
     let hash = seen.lock().ok().and_then(|seen| seen.clone());

@@ -1,9 +1,9 @@
-//! Where the other members are, and which of them cannot be reached.
+//! The addresses of the other members, and which of them are unreachable.
 //!
-//! An address that a member says of itself, on a connection that proves who it is, counts before the
-//! one in its row: a member that has moved could otherwise never change its row, since the leader
-//! does not find it. One that is at neither place is looked for at those that `--cluster` lists: all
-//! machines may have moved at once. Who answers there is proven by certificate, as always.
+//! An address that a member announces on an authenticated connection overrides the one in its row. Otherwise a member
+//! that has moved could never update its row, since the leader would not find it. A member that is at neither address
+//! is searched for at those in `--cluster`, because all machines may have moved at once. Whoever responds there is
+//! authenticated by certificate, as always.
 
 use std::{
     collections::BTreeMap,
@@ -13,111 +13,116 @@ use std::{
 };
 use watchkeep_model::{NodeId, cluster::Member};
 
-/// For so long a member is looked for at one place; longer than it takes to give up a dial.
-const TURN: Duration = Duration::from_secs(3);
+/// How long each address is tried during a search; longer than the dial timeout.
+const TIME_PER_ADDRESS: Duration = Duration::from_secs(3);
 
-/// A member that no connection comes to.
+/// A member that we cannot connect to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnreachablePeer {
     pub node: NodeId,
-    /// Where it should be.
+    /// Its known address.
     pub address: SocketAddr,
-    /// Since when without a break.
+    /// Since when it has been unreachable without interruption.
     pub since: Instant,
-    /// Why not, in words.
+    /// For people.
     pub reason: String,
     /// When the current round through the listed addresses began.
     round: Instant,
 }
 
 #[derive(Default)]
-struct Pages {
+struct Addresses {
     rows: BTreeMap<NodeId, SocketAddr>,
-    said: BTreeMap<NodeId, SocketAddr>,
-    listed: Vec<SocketAddr>,
-    unreached: BTreeMap<NodeId, UnreachablePeer>,
+    announced: BTreeMap<NodeId, SocketAddr>,
+    fallbacks: Vec<SocketAddr>,
+    unreachable: BTreeMap<NodeId, UnreachablePeer>,
 }
 
-impl Pages {
+impl Addresses {
     fn known(&self, node: NodeId) -> Option<SocketAddr> {
-        self.said.get(&node).or_else(|| self.rows.get(&node)).copied()
+        self.announced.get(&node).or_else(|| self.rows.get(&node)).copied()
     }
 
-    /// Where to try it so long after its round began; `None` = the round is over. Followers rarely call each other,
-    /// so an old failure says nothing: only a new one at the known address starts another round.
-    fn turn(&self, known: SocketAddr, after: Duration) -> Option<SocketAddr> {
+    /// The address to try at the time `after` into a round; `None` once the round is over. Followers rarely call each
+    /// other, so an old failure means little: only a new one at the known address starts another round.
+    fn address_to_try(&self, known: SocketAddr, after: Duration) -> Option<SocketAddr> {
         let is_taken = |address: SocketAddr| {
-            let mut reachable = self.rows.keys().filter(|node| !self.unreached.contains_key(node));
+            let mut reachable =
+                self.rows.keys().filter(|node| !self.unreachable.contains_key(node));
             reachable.any(|node| self.known(*node) == Some(address))
         };
-        let others = self.listed.iter().copied().filter(|it| *it != known && !is_taken(*it));
-        let turns = usize::try_from(after.as_secs() / TURN.as_secs()).ok()?;
-        [known].into_iter().chain(others).nth(turns)
+        let others = self.fallbacks.iter().copied().filter(|it| *it != known && !is_taken(*it));
+        let index = usize::try_from(after.as_secs() / TIME_PER_ADDRESS.as_secs()).ok()?;
+        [known].into_iter().chain(others).nth(index)
     }
 }
 
 /// The address book of one node.
 #[derive(Default)]
-pub(super) struct AddressBook(RwLock<Pages>);
+pub(super) struct AddressBook(RwLock<Addresses>);
 
 impl AddressBook {
-    /// Takes over the member rows; forgets who is in none.
+    /// Loads the member rows, and forgets nodes that have none.
     pub(super) fn set(&self, members: &BTreeMap<NodeId, Member>) {
         let at = |member: &Member| SocketAddr::new(member.address, member.ports.peer);
-        let mut pages = self.write();
-        pages.rows = members.values().map(|member| (member.id, at(member))).collect();
-        pages.said.retain(|node, _| members.contains_key(node));
-        pages.unreached.retain(|node, _| members.contains_key(node));
+        let mut book = self.write();
+        book.rows = members.values().map(|member| (member.id, at(member))).collect();
+        book.announced.retain(|node, _| members.contains_key(node));
+        book.unreachable.retain(|node, _| members.contains_key(node));
     }
 
-    /// Where members may be besides.
-    pub(super) fn list(&self, addresses: Vec<SocketAddr>) {
-        self.write().listed = addresses;
+    /// Sets the further addresses at which to search for members.
+    pub(super) fn set_fallbacks(&self, addresses: Vec<SocketAddr>) {
+        self.write().fallbacks = addresses;
     }
 
-    /// A member says where it is. `true` = somewhere else than was known.
-    pub(super) fn said(&self, node: NodeId, address: SocketAddr) -> bool {
+    /// Records the address that a member announces. Returns whether it differs from the known one.
+    pub(super) fn announce(&self, node: NodeId, address: SocketAddr) -> bool {
         if self.read().known(node).is_none_or(|known| known == address) {
             return false;
         }
-        let mut pages = self.write();
-        pages.unreached.remove(&node);
-        pages.said.insert(node, address);
+        let mut book = self.write();
+        book.unreachable.remove(&node);
+        book.announced.insert(node, address);
         true
     }
 
-    /// Where this node is. Its old address is then free for others.
+    /// Records this node's address, so that other members can be searched for at its old one.
     pub(super) fn set_own(&self, me: NodeId, address: SocketAddr) {
-        self.write().said.insert(me, address);
+        self.write().announced.insert(me, address);
     }
 
-    /// Where to call it now.
+    /// The address to dial now.
     pub(super) fn of(&self, node: NodeId) -> Option<SocketAddr> {
-        let pages = self.read();
-        let known = pages.known(node)?;
-        let unreached = pages.unreached.get(&node);
-        Some(unreached.and_then(|it| pages.turn(known, it.round.elapsed())).unwrap_or(known))
+        let book = self.read();
+        let known = book.known(node)?;
+        let unreachable = book.unreachable.get(&node);
+        Some(
+            unreachable
+                .and_then(|it| book.address_to_try(known, it.round.elapsed()))
+                .unwrap_or(known),
+        )
     }
 
-    /// It answered at this address.
-    pub(super) fn reached(&self, node: NodeId, address: SocketAddr) {
-        if self.read().unreached.contains_key(&node) {
-            let mut pages = self.write();
-            pages.unreached.remove(&node);
-            if pages.known(node).is_some_and(|known| known != address) {
-                pages.said.insert(node, address);
+    /// It responded at this address.
+    pub(super) fn mark_reachable(&self, node: NodeId, address: SocketAddr) {
+        if self.read().unreachable.contains_key(&node) {
+            let mut book = self.write();
+            book.unreachable.remove(&node);
+            if book.known(node).is_some_and(|known| known != address) {
+                book.announced.insert(node, address);
             }
         }
     }
 
-    /// No connection came about.
-    pub(super) fn not_reached(&self, node: NodeId, address: SocketAddr, reason: &str) {
-        let mut pages = self.write();
-        let Some(known) = pages.known(node) else { return };
-        let round = pages.unreached.get(&node).map(|it| it.round);
-        let round =
-            round.filter(|it| address != known || pages.turn(known, it.elapsed()).is_some());
-        let entry = pages.unreached.entry(node).or_insert_with(|| UnreachablePeer {
+    /// Connecting to it at this address failed.
+    pub(super) fn mark_unreachable(&self, node: NodeId, address: SocketAddr, reason: &str) {
+        let mut book = self.write();
+        let Some(known) = book.known(node) else { return };
+        let round = book.unreachable.get(&node).map(|it| it.round);
+        let round = round
+            .filter(|it| address != known || book.address_to_try(known, it.elapsed()).is_some());
+        let entry = book.unreachable.entry(node).or_insert_with(|| UnreachablePeer {
             node,
             address: known,
             since: Instant::now(),
@@ -130,16 +135,15 @@ impl AddressBook {
         }
     }
 
-    /// Who cannot be reached now.
-    pub(super) fn unreached(&self) -> Vec<UnreachablePeer> {
-        self.read().unreached.values().cloned().collect()
+    pub(super) fn unreachable(&self) -> Vec<UnreachablePeer> {
+        self.read().unreachable.values().cloned().collect()
     }
 
-    fn read(&self) -> std::sync::RwLockReadGuard<'_, Pages> {
+    fn read(&self) -> std::sync::RwLockReadGuard<'_, Addresses> {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write(&self) -> std::sync::RwLockWriteGuard<'_, Pages> {
+    fn write(&self) -> std::sync::RwLockWriteGuard<'_, Addresses> {
         self.0.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -160,11 +164,11 @@ mod tests {
     }
 
     #[test]
-    fn what_a_member_says_of_itself_counts_before_its_row_until_it_leaves() {
+    fn an_announced_address_overrides_the_row_until_the_member_leaves() {
         let (book, node) = (book(), NodeId(1));
-        assert!(!book.said(node, at("10.0.0.1:8421")), "known");
-        assert!(!book.said(NodeId(2), at("10.0.0.1:8421")), "no member");
-        assert!(book.said(node, at("10.0.0.9:8421")));
+        assert!(!book.announce(node, at("10.0.0.1:8421")), "known");
+        assert!(!book.announce(NodeId(2), at("10.0.0.1:8421")), "no member");
+        assert!(book.announce(node, at("10.0.0.9:8421")));
         book.set(&BTreeMap::from([(node, member(1, at("10.0.0.1:8421")))]));
         assert_eq!(book.of(node), Some(at("10.0.0.9:8421")));
         book.set(&BTreeMap::new());
@@ -172,17 +176,18 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_is_not_where_it_was_is_looked_for_at_every_listed_place() {
+    fn a_moved_member_is_searched_for_at_every_listed_address() {
         let (book, node, row) = (book(), NodeId(1), at("10.0.0.1:8421"));
-        book.list(vec![at("10.1.0.1:8421"), row, at("10.1.0.2:8421")]);
-        let turns = |pages: &Pages| [0, 1, 2, 3].map(|n| pages.turn(row, TURN * n));
-        let wanted = [Some(row), Some(at("10.1.0.1:8421")), Some(at("10.1.0.2:8421")), None];
-        assert_eq!(turns(&book.read()), wanted);
-        book.not_reached(node, row, "refused");
-        assert_eq!(book.unreached()[0].reason, "refused");
-        book.reached(node, at("10.1.0.2:8421"));
+        book.set_fallbacks(vec![at("10.1.0.1:8421"), row, at("10.1.0.2:8421")]);
+        let sequence =
+            |book: &Addresses| [0, 1, 2, 3].map(|n| book.address_to_try(row, TIME_PER_ADDRESS * n));
+        let expected = [Some(row), Some(at("10.1.0.1:8421")), Some(at("10.1.0.2:8421")), None];
+        assert_eq!(sequence(&book.read()), expected);
+        book.mark_unreachable(node, row, "refused");
+        assert_eq!(book.unreachable()[0].reason, "refused");
+        book.mark_reachable(node, at("10.1.0.2:8421"));
         assert_eq!(book.of(node), Some(at("10.1.0.2:8421")));
-        assert!(book.unreached().is_empty());
+        assert!(book.unreachable().is_empty());
     }
 
     #[test]
@@ -190,19 +195,19 @@ mod tests {
         let rows = ["10.0.0.1:8421", "10.0.0.2:8421", "10.0.0.3:8421"].map(at);
         let (book, node) = (AddressBook::default(), NodeId(1));
         book.set(&(1..).zip(rows).map(|(id, row)| (NodeId(id), member(id, row))).collect());
-        book.list(rows.into());
-        let after = |n_turns| {
-            let round = Instant::now().checked_sub(TURN * n_turns).unwrap();
-            book.write().unreached.get_mut(&node).unwrap().round = round;
+        book.set_fallbacks(rows.into());
+        let after = |n_addresses| {
+            let round = Instant::now().checked_sub(TIME_PER_ADDRESS * n_addresses).unwrap();
+            book.write().unreachable.get_mut(&node).unwrap().round = round;
             book.of(node).unwrap()
         };
-        book.not_reached(node, rows[0], "refused");
+        book.mark_unreachable(node, rows[0], "refused");
         assert_eq!([1, 2].map(after), [rows[0]; 2]);
 
-        // It may have moved to where this node was.
+        // It may have moved to this node's old address.
         book.set_own(NodeId(3), at("10.1.0.3:8421"));
         assert_eq!([1, 2, 3].map(after), [rows[2], rows[0], rows[0]]);
-        book.not_reached(node, rows[0], "refused");
-        assert!(book.unreached()[0].round.elapsed() < TURN * 3, "a new round");
+        book.mark_unreachable(node, rows[0], "refused");
+        assert!(book.unreachable()[0].round.elapsed() < TIME_PER_ADDRESS * 3, "a new round");
     }
 }

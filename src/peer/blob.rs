@@ -1,5 +1,5 @@
-//! Blobs between nodes: `GET /peer/v1/blobs/SHA256`, and fetching one. What arrives under a
-//! name has that name's content: the hash is checked before the file gets its place.
+//! Serves and fetches blobs between nodes: `GET /peer/v1/blobs/SHA256`. The hash is verified before the file is
+//! moved into place.
 
 use super::client::PeerClient;
 use axum::{
@@ -28,18 +28,18 @@ use tokio_util::io::{ReaderStream, StreamReader};
 use watchkeep_base::atomic_file;
 use watchkeep_model::{NodeId, rpc::CallError};
 
-/// Read and written at once: every part of a file waits for another thread, and on a busy machine for its turn.
-pub(super) const PART: usize = 1 << 20;
-/// No byte for this long ends a transfer.
-const STALL: Duration = Duration::from_secs(30);
+/// The size of each read and write. Large, since every file operation waits for another thread, which is slow on a
+/// busy machine.
+pub(super) const CHUNK_BYTES: usize = 1 << 20;
+/// A transfer fails if no byte arrives for this long.
+const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Where a blob lies, by its SHA-256 in lower-case hex; `None` = not here.
+/// Finds a blob's file by its SHA-256 in lower-case hex.
 pub type FindBlob = Arc<dyn Fn(&str) -> Option<PathBuf> + Send + Sync>;
 
 /// Why a blob was not fetched; nothing is left behind.
 #[derive(Debug, thiserror::Error)]
 pub enum BlobError {
-    /// The name is no SHA-256.
     #[error("`{0}` is not a SHA-256 in lower-case hex")]
     Name(String),
     /// The peer did not answer.
@@ -47,27 +47,12 @@ pub enum BlobError {
     Call(#[from] CallError),
     /// The peer does not have it, or refuses.
     #[error("node {from} does not give blob {sha256}: {status}")]
-    Refused {
-        /// Whom we asked.
-        from: NodeId,
-        sha256: String,
-        status: StatusCode,
-    },
-    /// What came is something else.
+    Refused { from: NodeId, sha256: String, status: StatusCode },
+    /// The content does not match the hash.
     #[error("node {from} sent something other than blob {sha256}: its copy is damaged")]
-    Damaged {
-        /// Whom we asked.
-        from: NodeId,
-        sha256: String,
-    },
-    /// More came than was announced.
+    Damaged { from: NodeId, sha256: String },
     #[error("blob {sha256} is longer than the {max_bytes} bytes announced")]
-    TooLong {
-        sha256: String,
-        /// The limit.
-        max_bytes: u64,
-    },
-    /// Reading or writing failed.
+    TooLong { sha256: String, max_bytes: u64 },
     #[error("cannot store blob {sha256}")]
     Io { sha256: String, source: io::Error },
 }
@@ -77,13 +62,13 @@ pub fn router(find: FindBlob) -> Router {
     Router::new().route("/peer/v1/blobs/{sha256}", get(serve)).with_state(find)
 }
 
-/// 64 lower-case hex digits: nothing that could lead out of a directory.
+/// Whether it is 64 lower-case hex digits, which rules out path traversal.
 #[must_use]
 pub fn is_name(text: &str) -> bool {
     text.len() == 64 && text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
 }
 
-/// Where a blob is asked for.
+/// The URL path of a blob.
 #[must_use]
 pub fn path(sha256: &str) -> String {
     format!("/peer/v1/blobs/{sha256}")
@@ -100,15 +85,12 @@ async fn serve(State(find): State<FindBlob>, UrlPath(sha256): UrlPath<String>) -
     let Ok(meta) = file.metadata().await else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
-    let body = Body::from_stream(ReaderStream::with_capacity(file, PART));
+    let body = Body::from_stream(ReaderStream::with_capacity(file, CHUNK_BYTES));
     ([(header::CONTENT_LENGTH, meta.len())], body).into_response()
 }
 
-/// Fetches a blob of at most `max_bytes` from a node to `destination`, which appears whole and
-/// checked, or not at all. Cancel safe.
-///
-/// # Errors
-/// [`BlobError`].
+/// Fetches a blob of at most `max_bytes` from a node. `destination` appears complete and verified, or not at all.
+/// Cancel safe.
 pub async fn fetch_blob(
     client: &PeerClient,
     from: NodeId,
@@ -122,46 +104,43 @@ pub async fn fetch_blob(
     let failed = |source| BlobError::Io { sha256: sha256.to_owned(), source };
     let mut request = Request::new(Body::empty());
     *request.uri_mut() = path(sha256).parse().map_err(|_| BlobError::Name(sha256.to_owned()))?;
-    let answer = client.request(from, request).await?;
-    if answer.status() != StatusCode::OK {
-        let (sha256, status) = (sha256.to_owned(), answer.status());
+    let response = client.request(from, request).await?;
+    if response.status() != StatusCode::OK {
+        let (sha256, status) = (sha256.to_owned(), response.status());
         return Err(BlobError::Refused { from, sha256, status });
     }
     let partial = Partial::beside(destination).map_err(failed)?;
     let (hash, length) =
-        receive(answer.into_body(), &partial.0, max_bytes).await.map_err(failed)?;
+        receive(response.into_body(), &partial.0, max_bytes).await.map_err(failed)?;
     if length > max_bytes {
         return Err(BlobError::TooLong { sha256: sha256.to_owned(), max_bytes });
     }
     if hash != sha256 {
         return Err(BlobError::Damaged { from, sha256: sha256.to_owned() });
     }
-    let (temporary, place) = (partial.0.clone(), destination.to_owned());
+    let (temporary, target) = (partial.0.clone(), destination.to_owned());
     tokio::task::spawn_blocking(move || {
-        std::fs::rename(temporary, &place)?;
-        atomic_file::sync_dir(place.parent().unwrap_or(Path::new(".")))
+        std::fs::rename(temporary, &target)?;
+        atomic_file::sync_dir(target.parent().unwrap_or(Path::new(".")))
     })
     .await
     .map_err(|error| failed(io::Error::other(error)))?
     .map_err(failed)
 }
 
-/// Writes and hashes the body, at most one byte more than allowed; synced to disk. Returns the hash and
-/// how many bytes there were.
-///
-/// # Errors
-/// Reading or writing failed, or nothing came for too long.
+/// Writes the body to a new file and syncs it. Returns its hash and its length, which is `max_bytes + 1` if the body
+/// is too long. Fails if the transfer stalls.
 pub async fn receive(body: Body, path: &Path, max_bytes: u64) -> io::Result<(String, u64)> {
     let stream = body.into_data_stream().map_err(io::Error::other);
     let mut reader = StreamReader::new(stream).take(max_bytes.saturating_add(1));
     let mut options = fs::OpenOptions::new();
     let mut file = options.create_new(true).write(true).mode(0o600).open(path).await?;
-    let (mut hash, mut length, mut part) = (Sha256::new(), 0u64, Vec::with_capacity(PART));
+    let (mut hash, mut length, mut part) = (Sha256::new(), 0u64, Vec::with_capacity(CHUNK_BYTES));
     loop {
-        let n = timeout(STALL, reader.read_buf(&mut part))
+        let n = timeout(STALL_TIMEOUT, reader.read_buf(&mut part))
             .await
             .map_err(|_| io::Error::other("nothing came for 30 s"))??;
-        if part.len() >= PART || n == 0 {
+        if part.len() >= CHUNK_BYTES || n == 0 {
             hash.update(&part);
             file.write_all(&part).await?;
             length += part.len() as u64;
@@ -175,7 +154,7 @@ pub async fn receive(body: Body, path: &Path, max_bytes: u64) -> io::Result<(Str
     Ok((HEXLOWER.encode(&hash.finalize()), length))
 }
 
-/// A temporary file that goes when it is not renamed.
+/// A temporary file that is deleted on drop unless it was renamed.
 struct Partial(PathBuf);
 
 impl Partial {

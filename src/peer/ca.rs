@@ -21,7 +21,7 @@ use watchkeep_model::{HostId, NodeId};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const BACK_DATED: Duration = DAY;
-/// Life of every certificate but the CA's own.
+/// The lifetime of every certificate but the CA's own.
 pub const LEAF_LIFE: Duration = Duration::from_secs(90 * 24 * 3600);
 const CA_LIFE: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
 
@@ -31,7 +31,7 @@ pub enum CaError {
     /// Making or signing failed.
     #[error("cannot make a certificate")]
     Make(#[from] rcgen::Error),
-    /// The key does not open.
+    /// The key cannot be unsealed.
     #[error("cannot open the key of the cluster CA")]
     Key(#[from] KeyError),
     /// Certificate and key do not belong together, or are damaged.
@@ -39,7 +39,7 @@ pub enum CaError {
     Damaged(&'static str),
 }
 
-/// For whom a certificate is.
+/// The holder of a certificate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Role {
     /// A node, for 8421 and 8422. Client and server.
@@ -56,18 +56,13 @@ pub enum Role {
         address: IpAddr,
     },
     /// Portal and API (8420). Server only.
-    Public {
-        /// DNS names.
-        names: Vec<String>,
-        /// Addresses.
-        addresses: Vec<IpAddr>,
-    },
+    Public { names: Vec<String>, addresses: Vec<IpAddr> },
 }
 
 /// A new certificate and its key, both PEM.
 #[derive(Debug, Clone)]
 pub struct KeyedCertificate {
-    /// The certificate alone; the CA's is not in it.
+    /// Without the CA's certificate.
     pub cert_pem: String,
     /// PKCS#8.
     pub key_pem: Secret<String>,
@@ -87,9 +82,6 @@ pub struct Authority {
 
 impl Authority {
     /// Makes the CA of a new cluster.
-    ///
-    /// # Errors
-    /// [`CaError::Make`].
     pub fn create(cluster_id: &str) -> Result<Self, CaError> {
         Self::named(cluster_id, &format!("Watchkeep CA {cluster_id}"))
     }
@@ -183,9 +175,6 @@ impl Authority {
 
     /// What a server sends after its own certificate, so that the hash of this CA or of a former one is enough for a
     /// client. Verifiers try them in this order, and `watchkeep login` remembers the last.
-    ///
-    /// # Errors
-    /// [`CaError::Damaged`].
     pub fn chain(&self) -> Result<Vec<CertificateDer<'static>>, CaError> {
         let links = self.former.iter().map(|it| it.successor_pem.as_str());
         links.chain(self.former()).chain([self.pem()]).map(parse_certificate).collect()
@@ -198,9 +187,6 @@ impl Authority {
     }
 
     /// The key, sealed for the replicated state.
-    ///
-    /// # Errors
-    /// [`CaError::Key`].
     pub fn seal_key(&self, data_key: &DataKey) -> Result<String, CaError> {
         Ok(data_key.seal(&purpose(&self.cluster_id), self.key_pem.expose().as_bytes())?)
     }
@@ -225,18 +211,15 @@ impl Authority {
         self.issue_at(role, Duration::from_millis(clock::now_unix_ms()))
     }
 
-    /// As [`Self::issue`], at another time since 1970.
-    ///
-    /// # Errors
-    /// As [`Self::issue`].
+    /// Like [`Self::issue`], with `now` as the time since 1970.
     pub fn issue_at(&self, role: &Role, now: Duration) -> Result<KeyedCertificate, CaError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
         let cert_pem = self.certify(role, &key, now)?;
         Ok(KeyedCertificate { cert_pem, key_pem: Secret::new(key.serialize_pem()) })
     }
 
-    /// A certificate (PEM) for the holder of a key that stays where it is; `key` is its
-    /// SubjectPublicKeyInfo in DER. Whoever does not have the private half can do nothing with it.
+    /// Issues a certificate (PEM) for a key that its owner keeps. `key` is the SubjectPublicKeyInfo in DER. The
+    /// certificate is useless without the private key.
     ///
     /// # Errors
     /// [`CaError::Make`], also for bytes that are no key.
@@ -309,9 +292,6 @@ pub fn is_due(until: i64) -> bool {
 
 /// A certificate that proves nothing by itself: for 8420 before there is a CA, and for formation,
 /// where the token authenticates.
-///
-/// # Errors
-/// [`CaError::Make`].
 pub fn self_signed(common_name: &str, names: &[String]) -> Result<KeyedCertificate, CaError> {
     let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
     let now = Duration::from_millis(clock::now_unix_ms());
@@ -327,9 +307,6 @@ pub fn self_signed(common_name: &str, names: &[String]) -> Result<KeyedCertifica
 }
 
 /// The one certificate of a PEM text.
-///
-/// # Errors
-/// [`CaError::Damaged`].
 pub fn parse_certificate(pem: &str) -> Result<CertificateDer<'static>, CaError> {
     CertificateDer::from_pem_slice(pem.as_bytes())
         .map_err(|_| CaError::Damaged("its certificate is not PEM"))
@@ -350,7 +327,7 @@ fn params(common_name: &str, life: Duration, now: Duration) -> CertificateParams
     let mut params = CertificateParams::default();
     params.distinguished_name = rcgen::DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, common_name);
-    // Whole seconds: certificates know no fractions.
+    // Certificates have a resolution of whole seconds.
     let now = date_time_ymd(1970, 1, 1) + Duration::from_secs(now.as_secs());
     params.not_before = now - BACK_DATED;
     params.not_after = now + life;
@@ -362,7 +339,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sealed_ca_opens_on_another_node_and_issues_the_same_trust() {
+    fn a_sealed_ca_opens_on_another_node_and_issues_certificates() {
         let data_key = DataKey::mint().unwrap();
         let authority = Authority::create("ab12").unwrap();
         let sealed = authority.seal_key(&data_key).unwrap();

@@ -13,7 +13,7 @@ use std::net::IpAddr;
 use watchkeep_model::{HostId, NodeId};
 use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509Certificate};
 
-/// Holder of a certificate that its issuer has already been checked.
+/// The holder of a certificate whose issuer has already been verified.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Holder {
     /// A node.
@@ -42,8 +42,8 @@ pub fn host_name(host: HostId, cluster_id: &str) -> String {
     format!("host-{host}.{cluster_id}.wk")
 }
 
-/// Whose certificate this is; `None` when it names no node, component or host of `cluster_id`, or
-/// several of them. The signature is the TLS layer's business.
+/// The holder of a certificate; `None` unless it names exactly one node, component or host of `cluster_id`. Does not
+/// verify the signature; the TLS layer does.
 #[must_use]
 pub fn identify(der: &CertificateDer<'_>, cluster_id: &str) -> Option<Holder> {
     let (_, parsed) = X509Certificate::from_der(der).ok()?;
@@ -58,7 +58,7 @@ pub fn identify(der: &CertificateDer<'_>, cluster_id: &str) -> Option<Holder> {
 
 fn holder(dns: &str, cluster_id: &str) -> Option<Holder> {
     let (local, cluster) = dns.strip_suffix(".wk")?.split_once('.')?;
-    // A restored cluster has a new id and the old CA: its hosts stay its own, and the old nodes do not.
+    // A restored cluster has a new ID and the old CA. It must accept its old hosts, but not its old nodes.
     if let Some(id) = local.strip_prefix("host-") {
         return id.parse().ok().map(Holder::Host);
     }
@@ -71,8 +71,7 @@ fn holder(dns: &str, cluster_id: &str) -> Option<Holder> {
     }
 }
 
-/// Whether it names a node, of whatever cluster, and no component. The signature is the caller's
-/// business.
+/// Whether the certificate names a node of any cluster, and nothing else. Does not verify the signature.
 #[must_use]
 pub fn is_node(der: &CertificateDer<'_>) -> bool {
     let cluster = |name: &String| {
@@ -83,7 +82,7 @@ pub fn is_node(der: &CertificateDer<'_>) -> bool {
     matches!(&clusters[..], [one] if matches!(identify(der, one), Some(Holder::Node(_))))
 }
 
-/// All names and addresses it is for, as text, sorted.
+/// All its names and addresses, as text, sorted.
 #[must_use]
 pub fn names(der: &CertificateDer<'_>) -> Vec<String> {
     let Ok((_, parsed)) = X509Certificate::from_der(der) else { return Vec::new() };
@@ -120,7 +119,7 @@ pub(super) fn public_key(der: &CertificateDer<'_>) -> Option<Vec<u8>> {
     Some(X509Certificate::from_der(der).ok()?.1.public_key().raw.to_vec())
 }
 
-/// SHA-256 of the certificate's public key info: what tokens carry of a CA.
+/// SHA-256 of the certificate's public key info. Tokens identify a CA by it.
 #[must_use]
 pub fn public_key_hash(der: &CertificateDer<'_>) -> Option<[u8; 32]> {
     Some(Sha256::digest(public_key(der)?).into())
@@ -132,7 +131,7 @@ pub fn ca_hash(der: &CertificateDer<'_>) -> Option<String> {
     Some(data_encoding::BASE32_NOPAD.encode(&public_key_hash(der)?).to_lowercase())
 }
 
-/// By what curl's `--pinnedpubkey` knows the holder of a certificate: `sha256//<base64>`.
+/// The value for curl's `--pinnedpubkey`: `sha256//<base64>`.
 #[must_use]
 pub fn public_key_pin(der: &CertificateDer<'_>) -> Option<String> {
     Some(format!("sha256//{}", data_encoding::BASE64.encode(&public_key_hash(der)?)))

@@ -1,8 +1,8 @@
-//! Who a request on the cluster port comes from, and whether it is for this node.
+//! Authorises requests on the cluster port.
 //!
-//! The certificate names the node that the headers name, the headers name this cluster and this
-//! node (409), and the node is a member now (410 when it was removed, 403 when it was never heard of
-//! here). Whoever is not known here may still bring the log: it is how this node comes to know it.
+//! The headers must name this cluster, this node, and the node in the client certificate (else 409). The caller must
+//! be a member: a removed node gets 410, an unknown one 403. An unknown node may still send Raft messages, since those
+//! are how this node learns about it.
 
 use super::{AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER};
 use axum::{
@@ -21,56 +21,55 @@ use std::{
 use tracing::{debug, warn};
 use watchkeep_model::NodeId;
 
-const SAY_AGAIN: Duration = Duration::from_secs(3600);
+const LOG_INTERVAL: Duration = Duration::from_secs(3600);
 
-/// Open to nodes that are not known here but have a certificate of the cluster: perhaps they joined
-/// after what this node has applied, and lead now. Refusing them would keep it behind for ever.
+/// Paths that are open to unknown nodes with a certificate of the cluster. Such a node may have joined after the last
+/// entry that we applied, and be the leader now. Refusing it would leave this node behind for ever.
 const CATCHING_UP: [&str; 2] = ["/peer/v1/rpc/raft/", "/peer/v1/file/raft/"];
 
-/// What a node with a certificate of the cluster is to us now.
+/// The current membership of a node that has a certificate of the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Peerage {
-    /// A member.
     Member,
-    /// Not known here, perhaps not yet.
+    /// Unknown here, perhaps because this node is behind.
     Stranger,
-    /// Taken out of the cluster for good.
+    /// Removed from the cluster permanently.
     Removed,
 }
 
-/// Says what a node is now.
+/// Looks up a node's current membership.
 pub type PeerageOf = Arc<dyn Fn(NodeId) -> Peerage + Send + Sync>;
 
-/// Hears where a member says that it is reached.
-pub type WhereIs = Arc<dyn Fn(NodeId, SocketAddr) + Send + Sync>;
+/// Called with the address that a member announces.
+pub type OnAddress = Arc<dyn Fn(NodeId, SocketAddr) + Send + Sync>;
 
 /// The authenticated node a request comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Caller(pub NodeId);
 
-/// What requests are held against.
+/// The state of [`check_request`].
 pub(super) struct Check {
     pub(super) cluster_id: String,
     pub(super) me: NodeId,
     pub(super) peerage: PeerageOf,
-    pub(super) where_is: WhereIs,
-    pub(super) said: LoggedRefusals,
+    pub(super) on_address: OnAddress,
+    pub(super) logged: LoggedRefusals,
 }
 
-/// What the log was told of whom: a node of an old cluster that wakes up calls several times a
-/// second, for ever.
+/// The last logged refusal of each node. Without it, a node of an old cluster that comes back would flood the log
+/// with several calls a second.
 #[derive(Default)]
 pub(super) struct LoggedRefusals(Mutex<HashMap<NodeId, (String, Instant)>>);
 
 impl LoggedRefusals {
-    /// Whether it is worth a line: the first time, when the reason changes, and once an hour.
-    fn is_news(&self, node: NodeId, reason: &str) -> bool {
-        let mut said = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let old = said.get(&node);
-        if old.is_some_and(|(before, at)| before == reason && at.elapsed() < SAY_AGAIN) {
+    /// True the first time, when the reason changes, and once an hour.
+    fn should_log(&self, node: NodeId, reason: &str) -> bool {
+        let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let old = logged.get(&node);
+        if old.is_some_and(|(before, at)| before == reason && at.elapsed() < LOG_INTERVAL) {
             return false;
         }
-        said.insert(node, (reason.to_owned(), Instant::now()));
+        logged.insert(node, (reason.to_owned(), Instant::now()));
         true
     }
 }
@@ -81,17 +80,17 @@ pub(super) async fn check_request(
     request: Request,
     next: Next,
 ) -> Response {
-    match check.verdict(caller, request.headers(), request.uri().path()) {
+    match check.authorize(caller, request.headers(), request.uri().path()) {
         Ok(()) => {
             let at = request.headers().get(AT_HEADER).and_then(|value| value.to_str().ok());
             if let Some(at) = at.and_then(|at| at.parse().ok()) {
-                (check.where_is)(caller, at);
+                (check.on_address)(caller, at);
             }
             next.run(request).await
         }
         Err((status, reason)) => {
             let path = request.uri().path();
-            match check.said.is_news(caller, &reason) {
+            match check.logged.should_log(caller, &reason) {
                 true => warn!(from = %caller, path, reason, "calls of a node are refused"),
                 false => debug!(from = %caller, path, reason, "call refused"),
             }
@@ -101,23 +100,23 @@ pub(super) async fn check_request(
 }
 
 impl Check {
-    fn verdict(
+    fn authorize(
         &self,
         caller: NodeId,
         headers: &HeaderMap,
         path: &str,
     ) -> Result<(), (StatusCode, String)> {
-        let said = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or("");
-        let wrong = |reason: String| Err((StatusCode::CONFLICT, reason));
-        let (cluster, to, from) = (said(CLUSTER_HEADER), said(TO_HEADER), said(FROM_HEADER));
+        let header = |name| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or("");
+        let conflict = |reason: String| Err((StatusCode::CONFLICT, reason));
+        let (cluster, to, from) = (header(CLUSTER_HEADER), header(TO_HEADER), header(FROM_HEADER));
         if cluster != self.cluster_id {
-            return wrong(format!("this is cluster {}, not {cluster}", self.cluster_id));
+            return conflict(format!("this is cluster {}, not {cluster}", self.cluster_id));
         }
         if to != self.me.to_string() {
-            return wrong(format!("this is node {}, not {to}", self.me));
+            return conflict(format!("this is node {}, not {to}", self.me));
         }
         if from != caller.to_string() {
-            return wrong(format!("your certificate is of node {caller}, not {from}"));
+            return conflict(format!("your certificate is of node {caller}, not {from}"));
         }
         let cluster = &self.cluster_id;
         match (self.peerage)(caller) {

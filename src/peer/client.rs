@@ -1,9 +1,9 @@
-//! Calls other members over three long-lived HTTP/2 connections each, one a [`Lane`].
+//! Calls other members over three long-lived HTTP/2 connections each, one per [`Lane`].
 
 use super::{
     AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER,
     address_book::{AddressBook, UnreachablePeer},
-    blob::PART,
+    blob::CHUNK_BYTES,
     cert,
     lane::{Slot, Target},
     rpc::{CALL_PATH, FILE_PATH, MAX_BODY, MAX_FILE_HEADER},
@@ -42,8 +42,8 @@ struct Inner {
     cluster_id: String,
     tls: RwLock<Arc<ClientConfig>>,
     book: AddressBook,
-    /// What this node says of its own address.
-    at: RwLock<Option<HeaderValue>>,
+    /// The address that this node announces.
+    own_address: RwLock<Option<HeaderValue>>,
     slots: Mutex<HashMap<(NodeId, Lane), Arc<Slot>>>,
     runtime: Handle,
     removed: watch::Sender<Option<NodeId>>,
@@ -52,9 +52,6 @@ struct Inner {
 impl PeerClient {
     /// A client with an empty address book. Must be called on the runtime that is to carry the
     /// bulk connections; the others live on the runtime that first uses them.
-    ///
-    /// # Errors
-    /// The identity is unusable.
     pub fn new(identity: &Identity) -> Result<Self, TlsError> {
         Ok(Self {
             inner: Arc::new(Inner {
@@ -62,7 +59,7 @@ impl PeerClient {
                 cluster_id: identity.cluster_id.clone(),
                 tls: RwLock::new(Arc::new(identity.client_config()?)),
                 book: AddressBook::default(),
-                at: RwLock::default(),
+                own_address: RwLock::default(),
                 slots: Mutex::default(),
                 runtime: Handle::current(),
                 removed: watch::Sender::new(None),
@@ -76,33 +73,33 @@ impl PeerClient {
         self.slots().retain(|(node, _), slot| self.inner.book.of(*node) == Some(slot.address));
     }
 
-    /// Says with every call from now on where this node is reached.
+    /// Announces `address` with every call from now on.
     pub fn set_own_address(&self, address: SocketAddr) {
         self.inner.book.set_own(self.inner.me, address);
-        let at = HeaderValue::from_str(&address.to_string()).ok();
-        *self.inner.at.write().unwrap_or_else(PoisonError::into_inner) = at;
+        let header = HeaderValue::from_str(&address.to_string()).ok();
+        *self.inner.own_address.write().unwrap_or_else(PoisonError::into_inner) = header;
     }
 
-    /// A member has said where it is reached: counts until it says otherwise or leaves.
-    pub fn hear_address(&self, node: NodeId, address: SocketAddr) {
-        if self.inner.book.said(node, address) {
+    /// Records the address that a member has announced. It applies until the member announces another or leaves.
+    pub fn note_announced_address(&self, node: NodeId, address: SocketAddr) {
+        if self.inner.book.announce(node, address) {
             tracing::info!(%node, %address, "a member has another address than before");
             self.slots().retain(|(of, _), _| *of != node);
         }
     }
 
-    /// Where members are looked for that are not at their address.
-    pub fn look_also_at(&self, addresses: Vec<SocketAddr>) {
-        self.inner.book.list(addresses);
+    /// Sets the addresses at which to search for members that are not at their known one.
+    pub fn set_fallback_addresses(&self, addresses: Vec<SocketAddr>) {
+        self.inner.book.set_fallbacks(addresses);
     }
 
-    /// Members that no connection comes to.
+    /// The members that we cannot connect to.
     #[must_use]
     pub fn unreached(&self) -> Vec<UnreachablePeer> {
-        self.inner.book.unreached()
+        self.inner.book.unreachable()
     }
 
-    /// Shows a renewed certificate on connections made from now on.
+    /// Uses a renewed certificate for new connections.
     ///
     /// # Errors
     /// The identity is unusable; the old one stays.
@@ -112,7 +109,7 @@ impl PeerClient {
         Ok(())
     }
 
-    /// Who said first that this node was removed from the cluster, once a member has.
+    /// The first member that reported this node as removed from the cluster, if any.
     #[must_use]
     pub fn removed(&self) -> watch::Receiver<Option<NodeId>> {
         self.inner.removed.subscribe()
@@ -124,22 +121,19 @@ impl PeerClient {
         CallError::Removed { to }
     }
 
-    /// Sends any request whose path begins with `/peer/v1/` over [`Lane::Bulk`]; the answer is a
-    /// stream with whatever status the other side gave, 409 and 410 excepted. No time-out.
-    ///
-    /// # Errors
-    /// [`CallError::Unreachable`], [`CallError::Removed`], [`CallError::Refused`].
+    /// Sends a request whose path begins with `/peer/v1/` over [`Lane::Bulk`], without a timeout. Returns the streamed
+    /// response whatever its status, except that 409 and 410 become errors.
     pub async fn request(
         &self,
         to: NodeId,
         request: Request<Body>,
     ) -> Result<Response<Body>, CallError> {
         let method = request.uri().path().to_owned();
-        let answer = self.send(to, Lane::Bulk, request).await?;
-        match answer.status() {
+        let response = self.send(to, Lane::Bulk, request).await?;
+        match response.status() {
             StatusCode::GONE => Err(self.note_removed(to)),
-            StatusCode::CONFLICT => Err(refused(to, &method, answer).await),
-            _ => Ok(answer.map(Body::new)),
+            StatusCode::CONFLICT => Err(refused(to, &method, response).await),
+            _ => Ok(response.map(Body::new)),
         }
     }
 
@@ -157,8 +151,7 @@ impl PeerClient {
         Some(Arc::clone(slot))
     }
 
-    /// Sends `request`; on a pooled connection that turns out dead before the request left, once
-    /// more on a fresh one.
+    /// Sends `request`. If a pooled connection turns out to be dead before the request was sent, retries on a new one.
     async fn send(
         &self,
         to: NodeId,
@@ -170,7 +163,7 @@ impl PeerClient {
             return Err(unreachable("it is not in the address book".to_owned(), false));
         };
         let name = cert::node_name(to, &self.inner.cluster_id);
-        let mut request = self.address(to, &name, request)?;
+        let mut request = self.with_peer_headers(to, &name, request)?;
         let tls = self.inner.tls.read().unwrap_or_else(PoisonError::into_inner).clone();
         let target = Target { address: slot.address, name, tls };
         let runtime = match lane {
@@ -180,13 +173,13 @@ impl PeerClient {
         loop {
             let (mut sender, pooled) =
                 slot.sender(target.clone(), &runtime).await.map_err(|reason| {
-                    self.inner.book.not_reached(to, slot.address, &reason);
+                    self.inner.book.mark_unreachable(to, slot.address, &reason);
                     unreachable(reason, false)
                 })?;
             match sender.try_send_request(request).await {
-                Ok(answer) => {
-                    self.inner.book.reached(to, slot.address);
-                    return Ok(answer);
+                Ok(response) => {
+                    self.inner.book.mark_reachable(to, slot.address);
+                    return Ok(response);
                 }
                 Err(mut failed) => match failed.take_message() {
                     Some(unsent) if pooled => {
@@ -201,7 +194,7 @@ impl PeerClient {
         }
     }
 
-    fn address(
+    fn with_peer_headers(
         &self,
         to: NodeId,
         name: &str,
@@ -221,8 +214,10 @@ impl PeerClient {
         parts.headers.insert(CLUSTER_HEADER, cluster);
         parts.headers.insert(FROM_HEADER, self.inner.me.0.into());
         parts.headers.insert(TO_HEADER, to.0.into());
-        if let Some(at) = self.inner.at.read().unwrap_or_else(PoisonError::into_inner).clone() {
-            parts.headers.insert(AT_HEADER, at);
+        if let Some(address) =
+            self.inner.own_address.read().unwrap_or_else(PoisonError::into_inner).clone()
+        {
+            parts.headers.insert(AT_HEADER, address);
         }
         Ok(Request::from_parts(parts, body))
     }
@@ -242,13 +237,13 @@ impl PeerClient {
             method: method.to_owned(),
             message: "the method's name is not a path".to_owned(),
         })?;
-        let answer = self.send(to, lane, request).await?;
-        match answer.status() {
+        let response = self.send(to, lane, request).await?;
+        match response.status() {
             StatusCode::OK => {}
             StatusCode::GONE => return Err(self.note_removed(to)),
-            _ => return Err(refused(to, method, answer).await),
+            _ => return Err(refused(to, method, response).await),
         }
-        to_bytes(Body::new(answer.into_body()), MAX_BODY).await.map_err(|error| {
+        to_bytes(Body::new(response.into_body()), MAX_BODY).await.map_err(|error| {
             CallError::Unreachable {
                 to,
                 reason: format!("the answer was interrupted: {error}"),
@@ -258,16 +253,16 @@ impl PeerClient {
     }
 }
 
-async fn refused(to: NodeId, method: &str, answer: Response<Incoming>) -> CallError {
-    let status = answer.status();
-    let message = match to_bytes(Body::new(answer.into_body()), 64 << 10).await {
+async fn refused(to: NodeId, method: &str, response: Response<Incoming>) -> CallError {
+    let status = response.status();
+    let message = match to_bytes(Body::new(response.into_body()), 64 << 10).await {
         Ok(bytes) if !bytes.is_empty() => String::from_utf8_lossy(&bytes).into_owned(),
         _ => status.to_string(),
     };
     CallError::Refused { to, method: method.to_owned(), message }
 }
 
-async fn limited(
+async fn with_timeout(
     to: NodeId,
     method: &'static str,
     limit: Duration,
@@ -288,7 +283,7 @@ impl Transport for PeerClient {
         limit: Duration,
     ) -> BoxFuture<'_, Result<Bytes, CallError>> {
         let path = format!("{CALL_PATH}{method}");
-        Box::pin(limited(to, method, limit, self.post(to, lane, path, method, body.into())))
+        Box::pin(with_timeout(to, method, limit, self.post(to, lane, path, method, body.into())))
     }
 
     fn send_file(
@@ -300,7 +295,7 @@ impl Transport for PeerClient {
         limit: Duration,
     ) -> BoxFuture<'_, Result<Bytes, CallError>> {
         let path = format!("{FILE_PATH}{method}");
-        Box::pin(limited(to, method, limit, async move {
+        Box::pin(with_timeout(to, method, limit, async move {
             let body = file_body(header, &file).await.map_err(|error| CallError::Refused {
                 to,
                 method: method.to_owned(),
@@ -323,5 +318,5 @@ async fn file_body(header: Bytes, path: &Path) -> io::Result<Body> {
     head.extend_from_slice(&header);
     head.extend_from_slice(&length.to_be_bytes());
     let head = stream::once(async move { Ok::<_, io::Error>(Bytes::from(head)) });
-    Ok(Body::from_stream(head.chain(ReaderStream::with_capacity(file.take(length), PART))))
+    Ok(Body::from_stream(head.chain(ReaderStream::with_capacity(file.take(length), CHUNK_BYTES))))
 }

@@ -1,19 +1,19 @@
-//! The other nodes and the programs on them, as this one sees them.
+//! Access to the other nodes and their components.
 
 use bytes::Bytes;
 use futures_util::{future::BoxFuture, stream::BoxStream};
 use watchkeep_model::{NodeId, observed::NodeStatus};
 
-/// The newest thing known about a node.
+/// The latest known status of a node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ObservedNode {
-    /// What it said of itself.
+    /// As it reported it.
     pub status: NodeStatus,
-    /// Milliseconds since it said so.
+    /// Milliseconds since that report.
     pub age_ms: u64,
 }
 
-/// Why a call to another node's component or log brought nothing.
+/// Why a request for another node's component or log failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ReachError {
     /// The node or its component does not answer.
@@ -24,17 +24,16 @@ pub enum ReachError {
     Missing(String),
 }
 
-/// The other nodes, as this one sees them.
+/// This node's view of the other nodes.
 pub trait Cluster: Send + Sync + 'static {
-    /// Newest status of every member that was ever heard of, this node's own included.
+    /// The latest status of every member that has ever reported one, including this node.
     fn nodes(&self) -> Vec<ObservedNode>;
 
-    /// Moves whenever [`Cluster::nodes`] has something new.
+    /// Changes whenever [`Cluster::nodes`] does.
     fn changed(&self) -> tokio::sync::watch::Receiver<u64>;
 
-    /// Sends a request to `component` on `node` through the forwarder, which passes its
-    /// allow-list only. The URI is path and query as the component knows them, for instance
-    /// `/api/v1/query?query=up`. Bodies of answers are at most 64 MiB.
+    /// Sends a request to `component` on `node` through the forwarder, subject to its allowlist. The URI is the
+    /// component's own path and query, such as `/api/v1/query?query=up`. A response body has at most 64 MiB.
     fn forward(
         &self,
         node: NodeId,

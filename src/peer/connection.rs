@@ -1,4 +1,4 @@
-//! Connections to the cluster port: which listener each is for, and HTTP for members.
+//! Accepts connections on the cluster port, dispatches them by ALPN, and serves HTTP.
 
 use super::{
     cert::{self, Holder},
@@ -24,9 +24,9 @@ use watchkeep_base::{connection_quota::Permit, shutdown::Shutdown};
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
-/// Conversations at once with those who join or form, and of one source.
-const NEWCOMERS: usize = 64;
-const SOURCE_NEWCOMERS: usize = 8;
+/// The most concurrent connections of machines that form, join or enrol: in total, and per source address.
+const MAX_NEWCOMERS: usize = 64;
+const MAX_NEWCOMERS_PER_SOURCE: usize = 8;
 
 pub(super) async fn accept_loop(
     listener: TcpListener,
@@ -47,13 +47,13 @@ pub(super) async fn accept_loop(
                 continue;
             }
         };
-        let Some(place) = listeners.handshake(from.ip()) else {
+        let Some(permit) = listeners.handshake(from.ip()) else {
             debug!(%from, "too many handshakes at once, connection dropped");
             continue;
         };
         let (listeners, shutdown) = (Arc::clone(&listeners), shutdown.clone());
         tokio::spawn(async move {
-            if let Err(error) = connection(tcp, from, &listeners, &shutdown, place).await {
+            if let Err(error) = connection(tcp, from, &listeners, &shutdown, permit).await {
                 debug!(%from, %error, "connection to the cluster port ended");
             }
         });
@@ -65,19 +65,19 @@ async fn connection(
     from: SocketAddr,
     listeners: &Listeners,
     shutdown: &Shutdown,
-    place: Permit,
+    permit: Permit,
 ) -> io::Result<()> {
     tcp.set_nodelay(true)?;
     let acceptor = LazyConfigAcceptor::new(rustls::server::Acceptor::default(), tcp);
     let start = timeout(HANDSHAKE_TIMEOUT, acceptor).await??;
-    let asks_for = |protocol: &[u8]| {
+    let offers = |protocol: &[u8]| {
         start.client_hello().alpn().is_some_and(|mut names| names.any(|name| name == protocol))
     };
     let hosts = || read(&listeners.hosts).map(|side| side as Arc<dyn FormationListener>);
     let before_membership = match () {
-        () if asks_for(FORMATION_ALPN) => Some(read(&listeners.formation)),
-        () if asks_for(JOIN_ALPN) => Some(read(&listeners.join)),
-        () if asks_for(ENROL_ALPN) => Some(hosts()),
+        () if offers(FORMATION_ALPN) => Some(read(&listeners.formation)),
+        () if offers(JOIN_ALPN) => Some(read(&listeners.join)),
+        () if offers(ENROL_ALPN) => Some(hosts()),
         () => None,
     };
     if let Some(listener) = before_membership {
@@ -85,21 +85,21 @@ async fn connection(
             return Err(io::Error::other("nobody is let in here now"));
         };
         let stream = timeout(HANDSHAKE_TIMEOUT, start.into_stream(listener.config())).await??;
-        drop(place);
-        let newcomer = listeners.newcomers.take(from.ip(), NEWCOMERS, SOURCE_NEWCOMERS);
+        drop(permit);
+        let newcomer = listeners.newcomers.take(from.ip(), MAX_NEWCOMERS, MAX_NEWCOMERS_PER_SOURCE);
         let Some(_newcomer) = newcomer else {
             return Err(io::Error::other("too many others join at once"));
         };
         listener.serve(stream, from).await;
         return Ok(());
     }
-    if asks_for(HOST_ALPN) || asks_for(TUNNEL_ALPN) {
+    if offers(HOST_ALPN) || offers(TUNNEL_ALPN) {
         let side =
             read(&listeners.hosts).ok_or_else(|| io::Error::other("not in a cluster yet"))?;
-        let stream = timeout(HANDSHAKE_TIMEOUT, start.into_stream(side.staying())).await??;
-        drop(place);
-        let shown = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-        let host = shown.and_then(|der| side.identify(der));
+        let stream = timeout(HANDSHAKE_TIMEOUT, start.into_stream(side.enrolled())).await??;
+        drop(permit);
+        let presented = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
+        let host = presented.and_then(|der| side.identify(der));
         let host = host.ok_or_else(|| io::Error::other("the certificate names no host"))?;
         if stream.get_ref().1.alpn_protocol() == Some(TUNNEL_ALPN) {
             return listeners.tunnels.accept(host, stream).await.map_err(io::Error::other);
@@ -111,9 +111,9 @@ async fn connection(
         return Err(io::Error::other("not a member of a cluster yet"));
     };
     let stream = timeout(HANDSHAKE_TIMEOUT, start.into_stream(Arc::clone(&side.tls))).await??;
-    drop(place);
-    let shown = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-    let holder = shown.and_then(|der| cert::identify(der, &side.cluster_id));
+    drop(permit);
+    let presented = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
+    let holder = presented.and_then(|der| cert::identify(der, &side.cluster_id));
     let Some(Holder::Node(node)) = holder else {
         return Err(io::Error::other("the certificate names no node"));
     };
@@ -121,7 +121,7 @@ async fn connection(
     Ok(())
 }
 
-/// Serves HTTP/2 or HTTP/1.1 until the other side or the shutdown signal ends it.
+/// Serves HTTP/2 or HTTP/1.1 until the client disconnects or the shutdown signal.
 pub(super) async fn serve_http<S>(stream: S, router: Router, shutdown: &Shutdown)
 where
     S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin + Send + 'static,

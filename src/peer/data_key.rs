@@ -1,7 +1,7 @@
-//! The cluster's data key and the file that holds it: `secret.key`, 0600, outside the data
-//! directory, so that a copy of the data directory alone opens nothing.
+//! The cluster's data key and its file, `secret.key`. The file has mode 0600 and lies outside the data directory, so
+//! a copy of the data directory alone cannot be decrypted.
 //!
-//! The file has one line a key, `CLUSTER_ID BASE64`; a cluster gets another with each
+//! The file has one line per key, `CLUSTER_ID BASE64`; a cluster gets another with each
 //! [replacement](super::replacement). Lines are only ever added: forming a new cluster can never destroy the key of an
 //! old one.
 
@@ -21,17 +21,17 @@ use watchkeep_base::{atomic_file, redact::Secret, text_file};
 
 const NONCE: usize = 24;
 
-/// Seals what the cluster keeps secret. Clones share their keys, so all of them follow a replacement.
+/// Encrypts ("seals") the cluster's secrets. Clones share their keys, so a replacement applies to all of them.
 #[derive(Debug, Clone)]
 pub struct DataKey(Arc<RwLock<KeyRing>>);
 
 #[derive(Debug)]
 struct KeyRing {
-    /// Every key that the cluster has had, the first one first.
+    /// Every key that the cluster has had, the oldest first.
     all: Vec<Key>,
     sealing: Key,
     /// Other nodes may seal with this one during a replacement.
-    also: Option<Key>,
+    also_accepted: Option<Key>,
 }
 
 /// 256 random bits.
@@ -90,20 +90,14 @@ pub enum KeyError {
     Missing { path: PathBuf, cluster_id: String },
     /// Not sealed with this key for this purpose, or damaged.
     #[error("a sealed value ({purpose}) does not open: wrong key file, or damaged")]
-    Sealed {
-        /// What it was for.
-        purpose: String,
-    },
+    Sealed { purpose: String },
     /// The system gave no randomness.
     #[error("the system returned no random bytes")]
     Random(#[source] getrandom::Error),
 }
 
 impl DataKey {
-    /// Mints a key.
-    ///
-    /// # Errors
-    /// [`KeyError::Random`].
+    /// Generates a new key.
     pub fn mint() -> Result<Self, KeyError> {
         let mut bytes = vec![0u8; 32];
         getrandom::fill(&mut bytes).map_err(KeyError::Random)?;
@@ -112,7 +106,7 @@ impl DataKey {
 
     fn of(first: Key, later: Vec<Key>) -> Self {
         let all = std::iter::once(first.clone()).chain(later).collect();
-        Self(Arc::new(RwLock::new(KeyRing { all, sealing: first, also: None })))
+        Self(Arc::new(RwLock::new(KeyRing { all, sealing: first, also_accepted: None })))
     }
 
     fn read(&self) -> RwLockReadGuard<'_, KeyRing> {
@@ -130,7 +124,7 @@ impl DataKey {
         Some(Self::of(keys.next()??, keys.collect::<Option<_>>()?))
     }
 
-    /// All keys, separated by commas: for a backup, and for a peer that has proven itself.
+    /// All keys, separated by commas: for a backup, or for an authenticated peer.
     #[must_use]
     pub fn to_base64(&self) -> Secret<String> {
         let mut text = String::new();
@@ -159,29 +153,22 @@ impl DataKey {
         Ok(BASE64.encode(&[&nonce[..], &sealed].concat()))
     }
 
-    /// Opens what [`Self::seal`] made. A key that was replaced opens nothing, since the value may come from a client.
-    ///
-    /// # Errors
-    /// [`KeyError::Sealed`].
+    /// Opens what [`Self::seal`] made. Replaced keys are not tried, since the value may come from a client.
     pub fn unseal(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, KeyError> {
         let ring = self.read();
-        let plain =
-            [&ring.sealing].into_iter().chain(&ring.also).find_map(|it| it.open(purpose, sealed));
+        let plain = [&ring.sealing]
+            .into_iter()
+            .chain(&ring.also_accepted)
+            .find_map(|it| it.open(purpose, sealed));
         plain.ok_or_else(|| KeyError::Sealed { purpose: purpose.to_owned() })
     }
 
     /// Opens a value of the store with any key: a write that was sealed before a replacement may arrive after it.
-    ///
-    /// # Errors
-    /// [`KeyError::Sealed`].
     pub fn unseal_stored(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, KeyError> {
-        self.opening(purpose, sealed)?.unseal(purpose, sealed)
+        self.key_that_opens(purpose, sealed)?.unseal(purpose, sealed)
     }
 
-    /// A value of the store under the key that seals now; `None` if it is already, or no key opens it.
-    ///
-    /// # Errors
-    /// As [`Self::seal`].
+    /// Seals a stored value again with the current key; `None` if it already has that key, or no key opens it.
     pub fn reseal(&self, purpose: &str, sealed: &str) -> Result<Option<String>, KeyError> {
         if self.read().sealing.open(purpose, sealed).is_some() {
             return Ok(None);
@@ -191,21 +178,21 @@ impl DataKey {
     }
 
     /// The one key that a value is sealed with.
-    pub(super) fn opening(&self, purpose: &str, sealed: &str) -> Result<Self, KeyError> {
+    pub(super) fn key_that_opens(&self, purpose: &str, sealed: &str) -> Result<Self, KeyError> {
         let key = self.read().all.iter().rfind(|key| key.open(purpose, sealed).is_some()).cloned();
         let key = key.ok_or_else(|| KeyError::Sealed { purpose: purpose.to_owned() })?;
         Ok(Self::of(key, Vec::new()))
     }
 
-    pub(super) fn activate(&self, sealing: &Self, also: Option<&Self>) {
-        let (sealing, also) =
-            (sealing.read().sealing.clone(), also.map(|it| it.read().sealing.clone()));
+    pub(super) fn activate(&self, sealing: &Self, also_accepted: Option<&Self>) {
+        let (sealing, also_accepted) =
+            (sealing.read().sealing.clone(), also_accepted.map(|it| it.read().sealing.clone()));
         let mut ring = self.write();
-        (ring.sealing, ring.also) = (sealing, also);
+        (ring.sealing, ring.also_accepted) = (sealing, also_accepted);
     }
 
-    /// A key for `purpose`, from which nobody comes to the data key or to those for other purposes. It outlasts
-    /// replacements, since links in messages and the keys of Garage and Grafana are made of it.
+    /// Derives a key for `purpose` that reveals neither the data key nor other derived keys. It stays the same across
+    /// replacements, since links in messages and the keys of Garage and Grafana depend on it.
     #[must_use]
     pub fn derive(&self, purpose: &str) -> Secret<Vec<u8>> {
         let key = hmac::Key::new(hmac::HMAC_SHA256, self.read().all[0].0.expose());
@@ -226,7 +213,6 @@ impl KeyFile {
         Self { path: path.into() }
     }
 
-    /// Where it is.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
@@ -235,7 +221,7 @@ impl KeyFile {
     /// The key of a cluster. Blocking.
     ///
     /// # Errors
-    /// [`KeyError::Missing`] and all that reading can bring.
+    /// [`KeyError::Missing`], or the file cannot be read.
     pub fn get(&self, cluster_id: &str) -> Result<DataKey, KeyError> {
         let mut keys = self.keys(cluster_id)?.into_iter();
         let missing =
@@ -264,26 +250,23 @@ impl KeyFile {
     /// Adds those keys of a cluster that the file lacks. Blocking; synced to disk.
     ///
     /// # Errors
-    /// [`KeyError::Conflict`] and all that reading and writing can bring.
+    /// [`KeyError::Conflict`], or the file cannot be read or written.
     pub fn add(&self, cluster_id: &str, key: &DataKey) -> Result<(), KeyError> {
         let (known, keys) = (self.keys(cluster_id)?, key.read().all.clone());
         if known.first().zip(keys.first()).is_some_and(|(known, key)| !known.is(key)) {
             let cluster_id = cluster_id.to_owned();
             return Err(KeyError::Conflict { path: self.path.clone(), cluster_id });
         }
-        self.append(cluster_id, &lacking(&known, keys))
+        self.append(cluster_id, &missing_from(&known, keys))
     }
 
-    /// Adds `more` to the cluster's `key`: here first, so that nothing is sealed with a key that a crash could lose.
-    /// Blocking.
-    ///
-    /// # Errors
-    /// All that reading and writing can bring.
+    /// Adds `more` to the cluster's `key`. The file is written first, so that nothing is sealed with a key that a crash
+    /// could lose. Blocking.
     pub fn extend(&self, cluster_id: &str, key: &DataKey, more: &DataKey) -> Result<(), KeyError> {
         let more = more.read().all.clone();
-        self.append(cluster_id, &lacking(&self.keys(cluster_id)?, more.clone()))?;
+        self.append(cluster_id, &missing_from(&self.keys(cluster_id)?, more.clone()))?;
         let mut ring = key.write();
-        let new = lacking(&ring.all, more);
+        let new = missing_from(&ring.all, more);
         ring.all.extend(new);
         Ok(())
     }
@@ -325,7 +308,7 @@ impl KeyFile {
     }
 }
 
-fn lacking(known: &[Key], mut keys: Vec<Key>) -> Vec<Key> {
+fn missing_from(known: &[Key], mut keys: Vec<Key>) -> Vec<Key> {
     keys.retain(|key| !known.iter().any(|known| known.is(key)));
     keys
 }
@@ -341,9 +324,9 @@ mod tests {
         assert_eq!(key.unseal("ca key", &sealed).unwrap().expose(), b"hello");
         assert!(key.unseal("mail password", &sealed).is_err());
         assert!(other.unseal("ca key", &sealed).is_err());
-        let mut bent = sealed.into_bytes();
-        bent[40] = if bent[40] == b'A' { b'B' } else { b'A' };
-        assert!(key.unseal("ca key", std::str::from_utf8(&bent).unwrap()).is_err());
+        let mut tampered = sealed.into_bytes();
+        tampered[40] = if tampered[40] == b'A' { b'B' } else { b'A' };
+        assert!(key.unseal("ca key", std::str::from_utf8(&tampered).unwrap()).is_err());
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! The far end of the forwarder: `/peer/v1/forward/COMPONENT/PATH` on 8421 reaches what the components
-//! of this node let through. What is not on their lists is refused here, whoever asks.
+//! The forwarder: `/peer/v1/forward/COMPONENT/PATH` on 8421 reaches a component of this node. Requests that are not on
+//! the component's allowlist are refused here, whoever sends them.
 
 use super::local_http::LocalTarget;
 use axum::{
@@ -18,39 +18,39 @@ use std::{
 /// Where the forwarder is mounted on the cluster port.
 pub const FORWARD_PATH: &str = "/peer/v1/forward/";
 
-/// On an answer that is the forwarder's own and not the component's.
-pub const OWN_ANSWER: HeaderName = HeaderName::from_static("x-wk-forwarder");
+/// Marks a response that comes from the forwarder itself, not from the component.
+pub const OWN_RESPONSE: HeaderName = HeaderName::from_static("x-wk-forwarder");
 
-/// Whether a call may pass: which component, the method, and the path with its leading slash as it was
-/// written. Exact matches only, on the undecoded path.
-pub type Calls = fn(&str, &Method, &str) -> bool;
+/// Whether a request is allowed, by component, method and path. The path has its leading slash and is not decoded;
+/// only exact matches count.
+pub type IsAllowed = fn(&str, &Method, &str) -> bool;
 
-/// What may pass, by who asks. The lists are the components' own.
+/// The components' allowlists, by kind of caller.
 #[derive(Debug, Clone, Copy)]
-pub struct Passing {
-    /// Nodes, and programs of their machines.
-    pub for_all: Calls,
-    /// Nodes alone, besides.
-    pub for_nodes: Calls,
+pub struct Allowlists {
+    /// For nodes and their local programs.
+    pub for_all: IsAllowed,
+    /// Additionally, for nodes only.
+    pub for_nodes: IsAllowed,
 }
 
 /// Knows where this node's components listen. Cheap to clone.
 #[derive(Clone)]
 pub struct Forwarder {
-    passing: Passing,
+    allowlists: Allowlists,
     targets: Arc<RwLock<BTreeMap<String, LocalTarget>>>,
 }
 
 impl Forwarder {
-    /// One that knows no component yet.
+    /// A forwarder without targets.
     #[must_use]
-    pub fn new(passing: Passing) -> Self {
-        Self { passing, targets: Arc::default() }
+    pub fn new(allowlists: Allowlists) -> Self {
+        Self { allowlists, targets: Arc::default() }
     }
 
     /// Whether programs of this machine may make this call; `path` as in [`Forwarder::forward`].
-    pub(super) fn lets_programs(&self, component: &str, method: &Method, path: &str) -> bool {
-        (self.passing.for_all)(component, method, &format!("/{path}"))
+    pub(super) fn allows_programs(&self, component: &str, method: &Method, path: &str) -> bool {
+        (self.allowlists.for_all)(component, method, &format!("/{path}"))
     }
 
     /// Replaces the table: component (`prometheus`, `alertmanager`) → where it listens here.
@@ -65,15 +65,16 @@ impl Forwarder {
             .with_state(self.clone())
     }
 
-    /// Hands a request to a component of this node; `path` is the component's own, without a
-    /// leading slash, as it came (percent-encoding kept). The request's query is kept. Answers
-    /// 403 for what is not allowed, 404 for a component that does not run here, 502 when it does
-    /// not answer.
-    /// For nodes: programs of this machine are held against a shorter list first.
+    /// Forwards a request to a component of this node, keeping its query. `path` is the component's own, without a
+    /// leading slash and still percent-encoded. Responds with 403 if it is not allowed, 404 if the component does not
+    /// run here, and 502 if it does not respond.
+    ///
+    /// This applies the nodes' allowlist. For local programs, check [`Self::allows_programs`] first.
     pub async fn forward(&self, component: &str, path: &str, mut request: Request) -> Response {
         let method = request.method();
-        let may_nodes = || (self.passing.for_nodes)(component, method, &format!("/{path}"));
-        if !self.lets_programs(component, method, path) && !may_nodes() {
+        let is_open_to_nodes =
+            || (self.allowlists.for_nodes)(component, method, &format!("/{path}"));
+        if !self.allows_programs(component, method, path) && !is_open_to_nodes() {
             return refuse(StatusCode::FORBIDDEN, format!("{component}: {path} is not forwarded"));
         }
         let target = {
@@ -88,9 +89,9 @@ impl Forwarder {
         };
         *request.uri_mut() = uri;
         match target.send(request).await {
-            Ok(mut answer) => {
-                answer.headers_mut().remove(OWN_ANSWER);
-                answer
+            Ok(mut response) => {
+                response.headers_mut().remove(OWN_RESPONSE);
+                response
             }
             Err(error) => refuse(StatusCode::BAD_GATEWAY, format!("{component}: {error}")),
         }
@@ -103,11 +104,11 @@ pub(super) fn local_uri(path: &str, query: Option<&str>) -> Result<Uri, http::Er
     Uri::builder().path_and_query(format!("/{path}{query}")).build()
 }
 
-/// An answer of the forwarder itself.
+/// An error response from the forwarder itself.
 pub(super) fn refuse(status: StatusCode, reason: String) -> Response {
-    let mut answer = (status, reason).into_response();
-    answer.headers_mut().insert(OWN_ANSWER, HeaderValue::from_static("refused"));
-    answer
+    let mut response = (status, reason).into_response();
+    response.headers_mut().insert(OWN_RESPONSE, HeaderValue::from_static("refused"));
+    response
 }
 
 async fn from_peer(State(forwarder): State<Forwarder>, request: Request<Body>) -> Response {

@@ -99,19 +99,17 @@ impl NodeDir {
         Ok(Self { dir: dir.to_owned(), node_id })
     }
 
-    /// This node.
     #[must_use]
     pub fn node_id(&self) -> NodeId {
         self.node_id
     }
 
-    /// The data directory.
     #[must_use]
     pub fn dir(&self) -> &Path {
         &self.dir
     }
 
-    /// The cluster this directory belongs to, once it does.
+    /// The cluster that this directory belongs to, if any.
     ///
     /// # Errors
     /// Reading failed, or node.json is damaged.
@@ -119,7 +117,7 @@ impl NodeDir {
         Ok(read_json::<NodeFile>(&self.dir.join("node.json"))?.and_then(|file| file.cluster_id))
     }
 
-    /// Ties the directory to a cluster for good.
+    /// Binds the directory to a cluster permanently.
     ///
     /// # Errors
     /// [`IdentityError::Foreign`] when it belongs to another one.
@@ -196,9 +194,8 @@ impl NodeDir {
     }
 }
 
-/// As [`NodeDir::certificate`], at any path. With `reader` the file is readable by that group
-/// (0640), for supervised programs that run as another user; that needs the right to give files
-/// away.
+/// Like [`NodeDir::certificate`], at any path. With `reader`, the file is readable by that group (0640), for
+/// supervised programs that run as another user; that needs permission to change the file's group.
 ///
 /// # Errors
 /// The certificate cannot be made, written or handed over.
@@ -210,7 +207,7 @@ pub fn ensure_certificate(
 ) -> Result<KeyedCertificate, IdentityError> {
     let failed = |source| IdentityError::File { path: path.to_owned(), source };
     if let Some(issued) = read_pem(path).map_err(failed)?
-        && still_good(&issued, role, authority)
+        && is_reusable(&issued, role, authority)
     {
         return Ok(issued);
     }
@@ -226,7 +223,7 @@ pub fn ensure_certificate(
 /// It cannot be written, or given to that group.
 pub fn write_for(path: &Path, bytes: &[u8], reader: Option<RunAs>) -> io::Result<()> {
     let Some(reader) = reader else { return atomic_file::write(path, bytes, 0o600) };
-    // Its final owner before its final name: a reader never meets a file it may not read.
+    // Set the owner before renaming, so that a reader never finds a file that it may not read.
     let prepared = path.with_extension("new");
     atomic_file::write(&prepared, bytes, 0o600)?;
     rustix::fs::chown(&prepared, None, Some(rustix::fs::Gid::from_raw(reader.gid)))?;
@@ -248,7 +245,7 @@ fn read_pem(path: &Path) -> io::Result<Option<KeyedCertificate>> {
     Ok(Some(KeyedCertificate { cert_pem: cert_pem.to_owned(), key_pem }))
 }
 
-fn still_good(issued: &KeyedCertificate, role: &Role, authority: &Authority) -> bool {
+fn is_reusable(issued: &KeyedCertificate, role: &Role, authority: &Authority) -> bool {
     let Ok(der) = ca::parse_certificate(&issued.cert_pem) else { return false };
     let Some((_, until)) = cert::validity(&der) else { return false };
     !ca::is_due(until)

@@ -1,8 +1,7 @@
 //! One long-lived HTTP/2 connection to one peer for one lane, dialled when needed.
 //!
-//! A dial runs to its end even when the call that began it gives up, so that short time-outs
-//! cannot keep a slow link from ever coming up; calls that waited for a failed dial share its
-//! failure.
+//! A dial runs to completion even if the call that started it gives up, so short timeouts cannot keep a slow link from
+//! ever coming up. Calls that waited for a failed dial share its error.
 
 use super::tls;
 use axum::body::Body;
@@ -28,7 +27,7 @@ const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
 const PING_EVERY: Duration = Duration::from_secs(1);
 const PING_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// Where and as whom to dial.
+/// The address to dial, the expected server name, and our TLS identity.
 #[derive(Clone)]
 pub(super) struct Target {
     pub(super) address: SocketAddr,
@@ -36,7 +35,7 @@ pub(super) struct Target {
     pub(super) tls: Arc<ClientConfig>,
 }
 
-/// A place for one connection.
+/// Holds the connection of one lane to one peer.
 pub(super) struct Slot {
     pub(super) address: SocketAddr,
     open: Mutex<Option<SendRequest<Body>>>,
@@ -49,8 +48,7 @@ impl Slot {
         Self { address, open: Mutex::new(None), dialing: Arc::default(), failed: Mutex::new(None) }
     }
 
-    /// A usable connection and whether it was there before. `dead` is one that just proved
-    /// unusable. Cancel safe.
+    /// A usable connection, and whether it was already open. Cancel safe.
     pub(super) async fn sender(
         self: &Arc<Self>,
         target: Target,
@@ -103,8 +101,8 @@ async fn dial(target: Target) -> Result<SendRequest<Body>, String> {
         .unwrap_or_else(|_| Err(format!("no connection within {} s", DIAL_TIMEOUT.as_secs())))
 }
 
-/// HTTP/2 over a stream that stands; `ping` is how often it is asked whether it still does.
-pub(super) async fn speak<S>(stream: S, ping: Duration) -> Result<SendRequest<Body>, String>
+/// Starts an HTTP/2 client on `stream`, with a keep-alive ping every `ping`.
+pub(super) async fn start_http2<S>(stream: S, ping: Duration) -> Result<SendRequest<Body>, String>
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
@@ -136,5 +134,5 @@ async fn connect(target: Target) -> Result<SendRequest<Body>, String> {
         .connect(name, tcp)
         .await
         .map_err(|error| tls::explain(&error))?;
-    speak(stream, PING_EVERY).await
+    start_http2(stream, PING_EVERY).await
 }

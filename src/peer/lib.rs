@@ -1,10 +1,9 @@
-//! What nodes say to each other and how they know each other: the cluster port (8421), the scrape
-//! port (8422), the loopback port (8423), certificates and formation. See DESIGN.md beside this
-//! file.
+//! Communication and authentication between nodes: the cluster port (8421), the scrape port (8422), the loopback port
+//! (8423), certificates and formation. See DESIGN.md beside this file.
 //!
-//! Invariant: whoever is served on 8421 has proven by certificate to be a node of this cluster,
-//! is a member now, and meant exactly this node of this cluster. This module carries; it decides
-//! nothing. Called by `app`, and by `store`, `notify` and `web` through [`watchkeep_model::rpc`].
+//! Invariant: a node that is served on 8421 has proven by certificate that it belongs to this cluster, is a member
+//! now, and addressed exactly this node of this cluster. This crate is only the transport; it makes no decisions.
+//! Called by `app`, and by `store`, `notify` and `web` through [`watchkeep_model::rpc`].
 
 mod address_book;
 pub mod blob;
@@ -50,5 +49,5 @@ pub const CLUSTER_HEADER: &str = "x-wk-cluster";
 pub const FROM_HEADER: &str = "x-wk-from";
 /// Names the called node.
 pub const TO_HEADER: &str = "x-wk-to";
-/// Says where the calling node is reached, `address:port`; older binaries do not send it.
+/// The calling node's own `address:port`; older binaries do not send it.
 pub const AT_HEADER: &str = "x-wk-at";

@@ -1,5 +1,5 @@
-//! One plain HTTP exchange with a program of this machine. No pool: on loopback a connection
-//! costs less than finding out that a pooled one is dead.
+//! One plain HTTP exchange with a local program. There is no pool: on loopback, a new connection costs less than
+//! finding out that a pooled one is dead.
 
 use axum::body::Body;
 use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, Uri, header};
@@ -11,7 +11,7 @@ use tracing::debug;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Prometheus itself gives up on a query after 120 s.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(130);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(130);
 
 /// Headers that belong to one hop or to the caller's session with us.
 const DROPPED: [HeaderName; 9] = [
@@ -26,20 +26,19 @@ const DROPPED: [HeaderName; 9] = [
     header::COOKIE,
 ];
 
-/// `http://ADDRESS:PORT/PREFIX` with a numeric address, and what is shown there.
+/// `http://ADDRESS:PORT/PREFIX` with a numeric address, and the credentials for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocalTarget {
-    /// Where it listens.
     pub address: SocketAddr,
     /// Empty, or a path that begins with a slash and ends without.
     pub prefix: String,
-    /// Sent with each request in the place of the caller's; must be sensitive.
+    /// Replaces the caller's `Authorization`. Must be marked as sensitive.
     pub authorization: Option<HeaderValue>,
-    /// It is told who asks: cookies go there, and a 401 of it is for the caller.
+    /// The program authenticates users itself: it gets the caller's cookies, and its 401 is passed on.
     pub knows_callers: bool,
 }
 
-/// Why a local program gave no answer.
+/// Why a local program gave no response.
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
     /// No connection.
@@ -70,12 +69,11 @@ impl fmt::Display for LocalTarget {
 }
 
 impl LocalTarget {
-    /// Sends `request` with its path appended to the prefix; the answer's body is a stream.
+    /// Sends `request` with its path appended to the prefix, and streams the response.
     /// Credentials and hop-by-hop headers are dropped both ways.
     ///
     /// # Errors
-    /// [`LocalError::Unreachable`], also after 130 s without an answer, and for a 401 that is not the
-    /// caller's.
+    /// [`LocalError::Unreachable`], also after 130 s without a response, and for a 401 unless `knows_callers`.
     pub async fn send(&self, request: Request<Body>) -> Result<Response<Body>, LocalError> {
         let failed = |reason: String| LocalError::Unreachable { address: self.address, reason };
         let request = self.rewrite(request).map_err(|error| failed(error.to_string()))?;
@@ -93,12 +91,12 @@ impl LocalTarget {
             });
             sender.send_request(request).await.map_err(|error| error.to_string())
         };
-        let answer = timeout(ANSWER_TIMEOUT, exchange)
+        let response = timeout(RESPONSE_TIMEOUT, exchange)
             .await
             .map_err(|_| failed("no answer within 130 s".to_owned()))?
             .map_err(failed)?;
-        let (mut parts, body) = answer.into_parts();
-        // Ours, not the caller's: nobody is to be asked for a password here.
+        let (mut parts, body) = response.into_parts();
+        // It rejected our password, not the caller's, so the caller must not be prompted for one.
         if parts.status == StatusCode::UNAUTHORIZED && !self.knows_callers {
             return Err(failed("it refuses this node's password".to_owned()));
         }

@@ -1,14 +1,14 @@
-//! The loopback port, 8423: plain HTTP for the programs of this machine, who show a bearer token
-//! from a file that only they can read. A query shows in whose name it is asked instead.
+//! The loopback port, 8423: plain HTTP for local programs, which present a bearer token from a file that only they can
+//! read. Requests below `/query` carry the identity of a user instead.
 //!
 //! | path | leads to |
 //! | --- | --- |
 //! | `POST /notify/RECEIVER` | the intake of this node |
-//! | `/alertmanager/NODE/PATH`, `/prometheus/NODE/PATH` | that component of that node, by its list |
+//! | `/alertmanager/NODE/PATH`, `/prometheus/NODE/PATH` | that component of that node, subject to its allowlist |
 //! | `/region/NAME/federate` | series of another cluster |
 //! | `POST /shards/SHARD/read` | series of one shard |
 //! | `POST /shards/all/api/v1/query` | a query that sees every shard, or fails |
-//! | `/query/PATH` | Prometheus, as far as somebody may see it |
+//! | `/query/PATH` | Prometheus, limited to what the user may see |
 
 use super::{
     client::PeerClient,
@@ -39,19 +39,19 @@ const ALERTS: &str = "api/v2/alerts";
 /// For what is forwarded; the intake has a limit of its own.
 const MAX_BODY: usize = 16 << 20;
 
-/// A webhook that comes in, its body unread.
+/// An incoming webhook whose body has not been read yet.
 pub struct Incoming {
-    /// For whom, percent-decoded.
+    /// Percent-decoded.
     pub receiver: String,
-    /// Who says it sends it.
+    /// The sender, by its own account.
     pub sender: String,
     /// `Content-Encoding`.
     pub encoding: Option<String>,
-    /// Unbounded: the handler reads as much as it takes.
+    /// Unbounded: the handler applies its own limit.
     pub body: Body,
 }
 
-/// Takes Alertmanager's webhook.
+/// Handles Alertmanager's webhook.
 pub trait NotifyHandler: Send + Sync + 'static {
     /// HTTP status and text.
     fn notify(&self, incoming: Incoming) -> BoxFuture<'static, (u16, String)>;
@@ -62,24 +62,23 @@ pub trait NotifyHandler: Send + Sync + 'static {
     }
 }
 
-/// What the port needs. Cheap to clone.
+/// The state of the port. Cheap to clone.
 #[derive(Clone)]
 pub struct LocalPort {
-    /// This node.
     pub me: NodeId,
-    /// What callers must show.
+    /// The bearer token that callers must present.
     pub token: Arc<Secret<String>>,
-    /// The way to components here.
+    /// To the components of this node.
     pub forwarder: Forwarder,
-    /// The way to other nodes.
+    /// To other nodes.
     pub client: PeerClient,
     /// The intake.
     pub notify: Arc<dyn NotifyHandler>,
-    /// What is below `/region`.
+    /// The routes below `/region`.
     pub regions: Router,
-    /// What is below `/shards`.
+    /// The routes below `/shards`.
     pub shards: Router,
-    /// What is below `/query`; it finds out by itself who asks.
+    /// The routes below `/query`, which authenticate their callers themselves.
     pub query: Router,
 }
 
@@ -103,7 +102,7 @@ pub fn ensure_token(path: &Path, reader: Option<RunAs>) -> Result<Secret<String>
 }
 
 impl LocalPort {
-    /// The routes, behind the token but for queries.
+    /// The routes. All but `/query` require the token.
     pub fn router(self) -> Router {
         let (token, query) = (Arc::clone(&self.token), self.query.clone());
         let (regions, shards) = (self.regions.clone(), self.shards.clone());
@@ -146,12 +145,12 @@ async fn check_token(
     request: Request,
     next: Next,
 ) -> Response {
-    let shown = request
+    let presented = request
         .headers()
         .get(header::AUTHORIZATION)
         .and_then(|value| value.as_bytes().strip_prefix(b"Bearer "))
         .unwrap_or_default();
-    if bool::from(shown.ct_eq(token.expose().as_bytes())) {
+    if bool::from(presented.ct_eq(token.expose().as_bytes())) {
         return next.run(request).await;
     }
     let challenge = [(header::WWW_AUTHENTICATE, "Bearer")];
@@ -184,12 +183,13 @@ async fn to_component(State(port): State<LocalPort>, request: Request) -> Respon
     let Ok(node) = node.parse::<NodeId>() else {
         return (StatusCode::NOT_FOUND, format!("`{node}` is not a node ID")).into_response();
     };
-    if !port.forwarder.lets_programs(&component, request.method(), &path) {
+    if !port.forwarder.allows_programs(&component, request.method(), &path) {
         let reason = format!("{component}: {path} is not forwarded");
         return (StatusCode::FORBIDDEN, reason).into_response();
     }
-    let tells = component == "alertmanager" && request.method() == http::Method::POST;
-    if tells && path == ALERTS && node != port.me && !port.notify.may_spread() {
+    let is_post_to_alertmanager =
+        component == "alertmanager" && request.method() == http::Method::POST;
+    if is_post_to_alertmanager && path == ALERTS && node != port.me && !port.notify.may_spread() {
         let reason = "this node was cut off: its Prometheus has to look at its targets again";
         return refuse(StatusCode::SERVICE_UNAVAILABLE, reason.to_owned());
     }
@@ -207,19 +207,19 @@ pub async fn forward_to(
     path: &str,
     mut request: Request,
 ) -> Response {
-    let far = format!("{}{component}/{path}", &FORWARD_PATH[1..]);
-    let Ok(uri) = local_uri(&far, request.uri().query()) else {
+    let remote_path = format!("{}{component}/{path}", &FORWARD_PATH[1..]);
+    let Ok(uri) = local_uri(&remote_path, request.uri().query()) else {
         return refuse(StatusCode::BAD_REQUEST, "odd path".to_owned());
     };
     *request.uri_mut() = uri;
-    // HTTP/2 knows no such headers, and the token is for this port alone.
+    // HTTP/2 forbids the hop-by-hop headers, and the token is valid only on this port.
     for name in [header::HOST, header::CONNECTION, header::TRANSFER_ENCODING, header::AUTHORIZATION]
     {
         request.headers_mut().remove(name);
     }
     *request.version_mut() = http::Version::HTTP_2;
     match client.request(node, request).await {
-        Ok(answer) => answer,
+        Ok(response) => response,
         Err(error @ CallError::Timeout { .. }) => {
             refuse(StatusCode::GATEWAY_TIMEOUT, error.to_string())
         }

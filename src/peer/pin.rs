@@ -1,6 +1,6 @@
-//! Which server certificates are trusted: one signed by the CA whose public key has the hash we
-//! know (API tokens carry it, `login` asks once), one signed by the CA of `--ca`, or one of the
-//! public web. The server sends its CA along, so that the hash is enough.
+//! Which server certificates a client trusts: those signed by the CA with a known public key hash (API tokens carry
+//! it, and `login` asks once), by the CA of `--ca`, or by a public CA. The server sends its CA in the handshake, so the
+//! hash is enough.
 
 use super::{cert, tls};
 use rustls::{
@@ -13,18 +13,17 @@ use rustls::{
 };
 use std::sync::{Arc, Mutex};
 
-/// What is trusted.
+/// The CA to trust.
 #[derive(Debug, Clone, Default)]
 pub struct Pin {
     hash: Option<String>,
     ca: Option<CertificateDer<'static>>,
-    /// Accepts any CA and remembers its hash: for `login` to show it, before anything secret is
-    /// sent.
-    look: Option<Arc<Mutex<Option<String>>>>,
+    /// If set, any CA is accepted and its hash is stored here, so that `login` can show it before sending any secret.
+    captured: Option<Arc<Mutex<Option<String>>>>,
 }
 
 impl Pin {
-    /// The public web only.
+    /// Trusts only the public CAs.
     #[must_use]
     pub fn none() -> Self {
         Self::default()
@@ -33,14 +32,14 @@ impl Pin {
     /// This CA, or else the one with this hash.
     #[must_use]
     pub fn new(ca: Option<CertificateDer<'static>>, hash: Option<&str>) -> Self {
-        Self { hash: hash.map(str::to_owned), ca, look: None }
+        Self { hash: hash.map(str::to_owned), ca, captured: None }
     }
 
-    /// Trusts nothing and everything: gives the hash of the CA that the server shows.
+    /// Verifies nothing, and records the hash of the CA that the server presents.
     #[must_use]
-    pub fn looking() -> (Self, Arc<Mutex<Option<String>>>) {
+    pub fn capturing() -> (Self, Arc<Mutex<Option<String>>>) {
         let seen = Arc::new(Mutex::new(None));
-        (Self { look: Some(seen.clone()), ..Self::default() }, seen)
+        (Self { captured: Some(seen.clone()), ..Self::default() }, seen)
     }
 
     /// The TLS configuration.
@@ -94,7 +93,7 @@ impl ServerCertVerifier for Verifier {
         ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        if let Some(seen) = &self.0.look {
+        if let Some(seen) = &self.0.captured {
             let top = intermediates.last().unwrap_or(end_entity);
             if let Ok(mut seen) = seen.lock() {
                 *seen = cert::ca_hash(top);
@@ -105,7 +104,7 @@ impl ServerCertVerifier for Verifier {
         verifier.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now)
     }
 
-    tls::signatures_of_the_provider!();
+    tls::verify_signatures_with_provider!();
 }
 
 #[cfg(test)]
@@ -124,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_certificate_of_the_pinned_ca_for_that_name_is_taken() {
+    fn only_a_certificate_of_the_pinned_ca_for_that_name_is_accepted() {
         let (own, other) = (Authority::create("aa").unwrap(), Authority::create("bb").unwrap());
         let hash = cert::ca_hash(own.der()).unwrap();
         let pin = || Pin::new(None, Some(&hash));

@@ -1,12 +1,11 @@
-//! Under which name and address the others know this node: `DATA/address.json`, written at every
-//! start, so that a node is where it was also when it is started with less said than before.
+//! The name and address by which other nodes know this one. They are written to `DATA/address.json` at every start, so
+//! a node keeps them when it is restarted with fewer flags.
 //!
-//! What counts, the first that there is: `--advertise`; one address to listen on; what was kept,
-//! while that is still an address of this machine; the entry of `--cluster` that is this machine;
-//! the likeliest of its own addresses. The last is a guess, and corrected by the first machine that
-//! joins: where it reached this node, others do.
+//! In order of precedence: `--advertise`; a specific listen address; the stored address, if it still belongs to this
+//! machine; this machine's entry in `--cluster`; the likeliest of its own addresses. The last is a guess, which is
+//! replaced by the address at which the first joining machine reaches this node.
 //!
-//! The file is no part of the replicated state and stays when that is exchanged (`recover`).
+//! The file is not part of the replicated state, and survives when `recover` replaces that.
 
 use super::resolve::{self, Endpoint, OwnPlace, ResolveError};
 use serde::{Deserialize, Serialize};
@@ -23,39 +22,38 @@ use watchkeep_model::cluster::Member;
 pub struct Place {
     /// For people: the entry of `--cluster`, or the address.
     pub name: String,
-    /// For the others.
     pub address: IpAddr,
-    /// It was an address of this machine; another one (behind NAT) need not ever be.
+    /// It was a local address when it was stored. One that was not, as behind NAT, is not expected to become one.
     #[serde(default)]
     own: bool,
-    /// Nobody has said so, and nobody has come this way yet.
+    /// It was neither configured nor confirmed by an incoming connection.
     #[serde(default)]
     pub guessed: bool,
 }
 
-/// What a start says about it.
+/// The relevant settings of this start.
 #[derive(Debug, Clone)]
 pub struct PlaceOptions<'a> {
     /// `--advertise`
     pub advertise: Option<&'a str>,
     /// `--listen`
     pub listen: IpAddr,
-    /// `--cluster`, sorted; empty = alone, or not said again.
+    /// `--cluster`, sorted; empty for a single node, or if the flag was not repeated.
     pub cluster: &'a [Endpoint],
     /// Bound cluster port.
     pub peer_port: u16,
     /// This machine's own addresses, the likeliest first.
     pub candidates: &'a [IpAddr],
-    /// Where nothing else is known.
+    /// The last resort.
     pub loopback: IpAddr,
 }
 
-/// Where this node was in an earlier life.
+/// What is known from earlier runs.
 #[derive(Debug, Clone, Default)]
 pub struct Before {
     /// From the file.
     pub kept: Option<Place>,
-    /// It is in a cluster already: then nothing that cannot be resolved keeps it from starting.
+    /// The node is already in a cluster, so a failed name lookup must not keep it from starting.
     pub formed: bool,
 }
 
@@ -64,13 +62,13 @@ impl Place {
         Self { name, address, own: resolve::is_own(address), guessed: false }
     }
 
-    /// What was kept in `data_dir`. A file that cannot be read counts as none: it is made anew.
+    /// The place stored in `data_dir`. An unreadable file counts as missing, and will be rewritten.
     #[must_use]
     pub fn kept(data_dir: &Path) -> Option<Self> {
         serde_json::from_slice(&std::fs::read(file(data_dir)).ok()?).ok()
     }
 
-    /// As the cluster knew `member` when this node came to it, for data of before there was a file.
+    /// The place in the member entry, for data directories from before `address.json` existed.
     #[must_use]
     pub fn of_member(member: &Member) -> Option<Self> {
         let known = !member.address.is_loopback() || member.loopback == member.address;
@@ -78,7 +76,7 @@ impl Place {
         known.then(|| Self::at(member.name.clone(), member.address))
     }
 
-    /// Keeps it; durable on return.
+    /// Stores it durably.
     ///
     /// # Errors
     /// The file cannot be written.
@@ -87,12 +85,12 @@ impl Place {
         atomic_file::write_if_changed(&file(data_dir), &bytes, 0o600).map(|_| ())
     }
 
-    /// After a machine that may join has reached this node at `address`; `None` = nothing new.
-    /// `passing` goes from node to node, and says nothing of this one.
+    /// The corrected place after a joining machine has reached this node at `address`; `None` if nothing changes.
+    /// `floating` is an address that moves between nodes, and so does not identify this one.
     #[must_use]
-    pub fn reached_at(&self, address: IpAddr, passing: Option<IpAddr>) -> Option<Self> {
+    pub fn reached_at(&self, address: IpAddr, floating: Option<IpAddr>) -> Option<Self> {
         let address = address.to_canonical();
-        if !self.guessed || address.is_loopback() || passing == Some(address) {
+        if !self.guessed || address.is_loopback() || floating == Some(address) {
             return None;
         }
         let name = if self.name == self.address.to_string() {
@@ -103,7 +101,7 @@ impl Place {
         Some(Self { name, address, own: true, guessed: false })
     }
 
-    /// `member` at this place.
+    /// `member` with this name and address.
     #[must_use]
     pub fn of(&self, member: &Member) -> Member {
         let (scheme, rest) = member.url.split_once("://").unwrap_or(("https", ""));
@@ -113,7 +111,7 @@ impl Place {
         Member { name, address: self.address, url, ..member.clone() }
     }
 
-    fn still_holds(&self) -> bool {
+    fn is_still_valid(&self) -> bool {
         !self.own || resolve::is_own(self.address)
     }
 }
@@ -122,47 +120,50 @@ fn file(data_dir: &Path) -> PathBuf {
     data_dir.join("address.json")
 }
 
-/// Decides, and says which entry of `--cluster` this node is, where there is one.
+/// Determines this node's place, and its index in `--cluster` if it is listed there.
 ///
 /// # Errors
 /// Before the cluster is formed: no entry or several are this machine, or a name does not resolve.
 pub async fn settle(
-    told: &PlaceOptions<'_>,
+    options: &PlaceOptions<'_>,
     before: Before,
 ) -> Result<(Place, Option<usize>), ResolveError> {
-    if !before.formed && !told.cluster.is_empty() {
-        let (entry, address) = find_self(told).await?;
-        return Ok((Place::at(told.cluster[entry].host.clone(), address), Some(entry)));
+    if !before.formed && !options.cluster.is_empty() {
+        let (entry, address) = find_self(options).await?;
+        return Ok((Place::at(options.cluster[entry].host.clone(), address), Some(entry)));
     }
-    let place = match said(told, &before).await? {
+    let place = match configured(options, &before).await? {
         Some(place) => place,
-        None => remembered(told, before).await,
+        None => stored_or_guessed(options, before).await,
     };
-    let is_it = |entry: &Endpoint| {
-        entry.port == told.peer_port
+    let is_self = |entry: &Endpoint| {
+        entry.port == options.peer_port
             && (entry.host == place.name || entry.host == place.address.to_string())
     };
-    let entry = told.cluster.iter().position(is_it);
+    let entry = options.cluster.iter().position(is_self);
     Ok((place, entry))
 }
 
-async fn find_self(told: &PlaceOptions<'_>) -> Result<(usize, IpAddr), ResolveError> {
+async fn find_self(options: &PlaceOptions<'_>) -> Result<(usize, IpAddr), ResolveError> {
     let own = OwnPlace {
-        advertise: told.advertise.map(str::to_owned),
-        listen: Some(told.listen).filter(|listen| !listen.is_unspecified()),
-        peer_port: told.peer_port,
+        advertise: options.advertise.map(str::to_owned),
+        listen: Some(options.listen).filter(|listen| !listen.is_unspecified()),
+        peer_port: options.peer_port,
     };
-    resolve::find_self(told.cluster, &own).await
+    resolve::find_self(options.cluster, &own).await
 }
 
-/// What flags and conf file say beyond doubt.
-async fn said(told: &PlaceOptions<'_>, before: &Before) -> Result<Option<Place>, ResolveError> {
-    let (name, address) = match told.advertise {
+/// The place according to flags and conf file, if they are unambiguous.
+async fn configured(
+    options: &PlaceOptions<'_>,
+    before: &Before,
+) -> Result<Option<Place>, ResolveError> {
+    let (name, address) = match options.advertise {
         Some(host) => {
-            let host = Endpoint::parse(host, told.peer_port)?.host;
+            let host = Endpoint::parse(host, options.peer_port)?.host;
             match (resolve::lookup(&host).await, &before.kept) {
                 (Ok(found), _) => (host, found[0]),
-                // Its name server may be what is down.
+                // The name server may be down.
                 (Err(error), Some(kept)) if before.formed && kept.name == host => {
                     tracing::warn!(%error, address = %kept.address, "the address of before is kept");
                     return Ok(Some(kept.clone()));
@@ -170,23 +171,23 @@ async fn said(told: &PlaceOptions<'_>, before: &Before) -> Result<Option<Place>,
                 (Err(error), _) => return Err(error),
             }
         }
-        None if told.listen.is_unspecified() => return Ok(None),
-        None => (told.listen.to_string(), told.listen),
+        None if options.listen.is_unspecified() => return Ok(None),
+        None => (options.listen.to_string(), options.listen),
     };
-    // The name that people know stays with the address.
+    // Keep the familiar name as long as the address is the same.
     let known = before.kept.as_ref().filter(|kept| kept.address == address);
     Ok(Some(Place::at(known.map_or(name, |kept| kept.name.clone()), address)))
 }
 
-async fn remembered(told: &PlaceOptions<'_>, before: Before) -> Place {
+async fn stored_or_guessed(options: &PlaceOptions<'_>, before: Before) -> Place {
     let kept = match before.kept {
-        Some(kept) if kept.still_holds() => return kept,
+        Some(kept) if kept.is_still_valid() => return kept,
         kept => kept,
     };
-    if !told.cluster.is_empty()
-        && let Ok((entry, address)) = find_self(told).await
+    if !options.cluster.is_empty()
+        && let Ok((entry, address)) = find_self(options).await
     {
-        return Place::at(told.cluster[entry].host.clone(), address);
+        return Place::at(options.cluster[entry].host.clone(), address);
     }
     let named = kept.as_ref().filter(|kept| kept.name != kept.address.to_string());
     if let Some(kept) = named
@@ -195,7 +196,7 @@ async fn remembered(told: &PlaceOptions<'_>, before: Before) -> Place {
     {
         return Place::at(kept.name.clone(), address);
     }
-    let address = told.candidates.first().copied().unwrap_or(told.loopback);
+    let address = options.candidates.first().copied().unwrap_or(options.loopback);
     let name = named.map_or_else(|| address.to_string(), |kept| kept.name.clone());
     if let Some(kept) = &kept {
         tracing::warn!(

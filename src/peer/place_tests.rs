@@ -17,7 +17,7 @@ struct Start {
     formed: bool,
 }
 
-/// `watchkeep up`, without anything, on a machine that was never there.
+/// A first `watchkeep up`, without flags.
 const PLAIN: Start = Start {
     advertise: None,
     listen: "0.0.0.0",
@@ -33,7 +33,7 @@ async fn start(start: Start) -> Result<Place, ResolveError> {
         list => Endpoint::parse_list(list, 8421)?,
     };
     let candidates: Vec<IpAddr> = start.candidates.iter().map(|text| address(text)).collect();
-    let told = PlaceOptions {
+    let options = PlaceOptions {
         advertise: start.advertise,
         listen: address(start.listen),
         cluster: &cluster,
@@ -42,7 +42,7 @@ async fn start(start: Start) -> Result<Place, ResolveError> {
         loopback: address("127.0.0.1"),
     };
     let before = Before { kept: start.kept, formed: start.formed };
-    Ok(settle(&told, before).await?.0)
+    Ok(settle(&options, before).await?.0)
 }
 
 fn kept(name: &str, at: &str) -> Option<Place> {
@@ -50,13 +50,13 @@ fn kept(name: &str, at: &str) -> Option<Place> {
 }
 
 #[tokio::test]
-async fn a_node_alone_takes_the_likeliest_address_until_somebody_shows_a_better_one() {
+async fn a_single_node_guesses_its_address_until_a_joiner_corrects_it() {
     let place = start(PLAIN).await.unwrap();
     assert_eq!((place.address, place.guessed), (address("127.0.0.7"), true));
     assert_eq!(place.reached_at(address("127.0.0.1"), None), None, "from this very machine");
-    let passing = Some(address("10.1.2.9"));
-    assert_eq!(place.reached_at(address("10.1.2.9"), passing), None, "another node has it next");
-    let better = place.reached_at(address("10.1.2.3"), passing).unwrap();
+    let floating = Some(address("10.1.2.9"));
+    assert_eq!(place.reached_at(address("10.1.2.9"), floating), None, "another node has it next");
+    let better = place.reached_at(address("10.1.2.3"), floating).unwrap();
     assert_eq!((better.name.as_str(), better.address), ("10.1.2.3", address("10.1.2.3")));
     assert_eq!(better.reached_at(address("10.9.9.9"), None), None, "it is no guess any more");
     let nowhere = start(Start { candidates: &[], ..PLAIN }).await.unwrap();
@@ -64,17 +64,17 @@ async fn a_node_alone_takes_the_likeliest_address_until_somebody_shows_a_better_
 }
 
 #[tokio::test]
-async fn a_member_that_is_started_plainly_stays_where_it_was() {
+async fn a_member_that_is_restarted_without_flags_keeps_its_address() {
     let plain = || Start { formed: true, kept: kept("mon1", "127.0.0.8"), ..PLAIN };
     let place = start(plain()).await.unwrap();
     assert_eq!((place.name.as_str(), place.address), ("mon1", address("127.0.0.8")));
-    // Neither does a name server that is down keep it from starting, nor a list of before.
+    // Neither a failed lookup nor an outdated list keeps it from starting.
     for cluster in ["mon1.invalid,mon2.invalid", "203.0.113.1,203.0.113.2"] {
         let place = start(Start { cluster, ..plain() }).await.unwrap();
         assert_eq!(place.address, address("127.0.0.8"), "{cluster}");
     }
-    let said = start(Start { advertise: Some("127.0.0.9"), ..plain() }).await.unwrap();
-    assert_eq!((said.name.as_str(), said.address), ("127.0.0.9", address("127.0.0.9")));
+    let advertised = start(Start { advertise: Some("127.0.0.9"), ..plain() }).await.unwrap();
+    assert_eq!((advertised.name.as_str(), advertised.address), ("127.0.0.9", address("127.0.0.9")));
     let listening = start(Start { listen: "127.0.0.8", ..plain() }).await.unwrap();
     assert_eq!((listening.name.as_str(), listening.address), ("mon1", address("127.0.0.8")));
 }
@@ -91,7 +91,7 @@ async fn a_machine_that_has_moved_is_found_again() {
 }
 
 #[tokio::test]
-async fn an_address_that_never_was_this_machines_is_believed_again() {
+async fn an_address_behind_nat_is_kept() {
     let behind_nat = start(Start { advertise: Some(ELSEWHERE), ..PLAIN }).await.unwrap();
     let again = Start { formed: true, kept: Some(behind_nat), ..PLAIN };
     assert_eq!(start(again).await.unwrap().address, address(ELSEWHERE));
@@ -104,7 +104,7 @@ async fn before_it_is_formed_the_list_must_name_this_machine() {
 }
 
 #[test]
-fn it_is_kept_in_a_file_and_one_that_cannot_be_read_is_none() {
+fn the_place_is_stored_and_an_unreadable_file_is_ignored() {
     let dir = tempfile::tempdir().unwrap();
     assert_eq!(Place::kept(dir.path()), None);
     let place = Place::at("mon1".into(), own_loopback());

@@ -10,7 +10,7 @@ use tokio::net::TcpListener;
 /// Why a port cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum BindError {
-    /// Somebody else listens there.
+    /// Another process listens there.
     #[error(
         "{address}, wanted for the {port_name} port, is in use by {holder}: stop that program, or \
          change the port with `[ports] {port_name}` in the conf file"
@@ -33,9 +33,6 @@ pub enum BindError {
 }
 
 /// Listens on `address`; port 0 takes any free one. `port_name` is the key in `[ports]`.
-///
-/// # Errors
-/// [`BindError`].
 pub async fn bind(address: SocketAddr, port_name: &'static str) -> Result<TcpListener, BindError> {
     match TcpListener::bind(address).await {
         Ok(listener) => Ok(listener),
@@ -50,7 +47,7 @@ pub async fn bind(address: SocketAddr, port_name: &'static str) -> Result<TcpLis
     }
 }
 
-/// Who listens where we want to: `prometheus (process 4711)`. Blocking.
+/// The process that listens on `address`, as `prometheus (process 4711)`. Blocking.
 #[must_use]
 pub fn holder(address: SocketAddr) -> Option<String> {
     let entries = [procfs::net::tcp(), procfs::net::tcp6()];
@@ -58,7 +55,7 @@ pub fn holder(address: SocketAddr) -> Option<String> {
         .into_iter()
         .flatten()
         .flatten()
-        .filter(|entry| in_the_way(entry, address))
+        .filter(|entry| conflicts(entry, address))
         .map(|entry| entry.inode)
         .collect();
     all_processes().ok()?.flatten().find(|process| holds(process, &inodes)).map(|process| {
@@ -67,7 +64,7 @@ pub fn holder(address: SocketAddr) -> Option<String> {
     })
 }
 
-fn in_the_way(entry: &TcpNetEntry, wanted: SocketAddr) -> bool {
+fn conflicts(entry: &TcpNetEntry, wanted: SocketAddr) -> bool {
     let held = entry.local_address;
     entry.state == TcpState::Listen
         && held.port() == wanted.port()

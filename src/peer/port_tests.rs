@@ -3,7 +3,7 @@
 use super::{
     blob::{self, BlobError, fetch_blob},
     ca::{Authority, Role},
-    forward::{Forwarder, Passing},
+    forward::{Allowlists, Forwarder},
     local_http::LocalTarget,
     local_port::{self, Incoming, LocalPort, NotifyHandler},
     scrape_port::{ScrapePort, ScrapeTable},
@@ -36,9 +36,9 @@ use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::NodeId;
 use watchkeep_render::known;
 
-type Answer = anyhow::Result<(StatusCode, String)>;
+type StatusAndBody = anyhow::Result<(StatusCode, String)>;
 
-/// A component that answers with what it was asked.
+/// A component that echoes the request.
 async fn component() -> LocalTarget {
     let listener = TcpListener::bind((LOOPBACK, 0)).await.unwrap();
     let address = listener.local_addr().unwrap();
@@ -65,17 +65,17 @@ impl NotifyHandler for Intake {
 }
 
 /// Nodes 1 and 2; node 1 has a loopback port, both have a Prometheus, node 2 an Alertmanager.
-struct House {
+struct Setup {
     one: Peer,
     _two: Peer,
     port: SocketAddr,
     token: String,
 }
 
-async fn house() -> House {
+async fn setup() -> Setup {
     let authority = authority();
-    let passing = Passing { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
-    let forwarders = [Forwarder::new(passing), Forwarder::new(passing)];
+    let allowlists = Allowlists { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
+    let forwarders = [Forwarder::new(allowlists), Forwarder::new(allowlists)];
     let one = start(&authority, 1, vec![], forwarders[0].router()).await;
     let two = start(&authority, 2, vec![], forwarders[1].router()).await;
     let prometheus = || async { ("prometheus".to_owned(), component().await) };
@@ -101,17 +101,25 @@ async fn house() -> House {
     let listener = TcpListener::bind((LOOPBACK, 0)).await.unwrap();
     let address = listener.local_addr().unwrap();
     tokio::spawn(local_port::serve(listener, port.router(), Shutdown::new()));
-    House { one, _two: two, port: address, token: token.expose().clone() }
+    Setup { one, _two: two, port: address, token: token.expose().clone() }
 }
 
-impl House {
-    async fn ask(&self, method: &str, path: &str, body: &'static str) -> (StatusCode, String) {
+impl Setup {
+    async fn send(&self, method: &str, path: &str, body: &'static str) -> (StatusCode, String) {
         let token = self.token.clone();
-        ask(TcpStream::connect(self.port).await.unwrap(), method, path, &token, body).await.unwrap()
+        send(TcpStream::connect(self.port).await.unwrap(), method, path, &token, body)
+            .await
+            .unwrap()
     }
 }
 
-async fn ask<S>(stream: S, method: &str, path: &str, token: &str, body: &'static str) -> Answer
+async fn send<S>(
+    stream: S,
+    method: &str,
+    path: &str,
+    token: &str,
+    body: &'static str,
+) -> StatusAndBody
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
@@ -123,28 +131,28 @@ where
         .header(header::HOST, "x")
         .header(header::AUTHORIZATION, format!("Bearer {token}"))
         .body(Body::from(body))?;
-    let answer = sender.send_request(request).await?;
-    let status = answer.status();
-    let bytes = to_bytes(Body::new(answer.into_body()), 1 << 20).await?;
+    let response = sender.send_request(request).await?;
+    let status = response.status();
+    let bytes = to_bytes(Body::new(response.into_body()), 1 << 20).await?;
     Ok((status, String::from_utf8(bytes.to_vec())?))
 }
 
 #[tokio::test]
 async fn the_loopback_port_leads_to_components_here_and_on_other_nodes() {
-    let house = house().await;
+    let setup = setup().await;
     for node in [1, 2] {
         let path = format!("/prometheus/{node}/api/v1/query?query=up%7Ba%3D%22b%22%7D");
-        let (status, text) = house.ask("GET", &path, "").await;
+        let (status, text) = setup.send("GET", &path, "").await;
         assert_eq!(status, StatusCode::OK);
         assert_eq!(text, "GET /api/v1/query?query=up%7Ba%3D%22b%22%7D secret=false ");
     }
-    let (status, text) = house.ask("POST", "/alertmanager/2/api/v2/alerts", "[{}]").await;
+    let (status, text) = setup.send("POST", "/alertmanager/2/api/v2/alerts", "[{}]").await;
     assert_eq!((status, text.as_str()), (StatusCode::OK, "POST /api/v2/alerts secret=false [{}]"));
 }
 
 #[tokio::test]
 async fn no_trick_reaches_a_path_that_is_not_on_the_list() {
-    let house = house().await;
+    let setup = setup().await;
     for node in [1, 2] {
         for path in [
             "-/reload",
@@ -155,37 +163,38 @@ async fn no_trick_reaches_a_path_that_is_not_on_the_list() {
             "%2e%2e/-/reload",
             "/api/v1/query",
         ] {
-            let (status, text) = house.ask("POST", &format!("/prometheus/{node}/{path}"), "").await;
+            let (status, text) =
+                setup.send("POST", &format!("/prometheus/{node}/{path}"), "").await;
             assert_eq!(status, StatusCode::FORBIDDEN, "{node} {path}: {text}");
         }
     }
-    // The far end checks for itself, past our own port.
+    // The remote forwarder checks too, when our own port is bypassed.
     for path in ["-/reload", "api/v1/query/%2e%2e/admin", "api/v1/query/../../../-/reload"] {
         let mut request = http::Request::new(Body::empty());
         *request.uri_mut() = format!("/peer/v1/forward/prometheus/{path}").parse().unwrap();
-        let answer = house.one.client.request(NodeId(2), request).await.unwrap();
-        assert_eq!(answer.status(), StatusCode::FORBIDDEN, "{path}");
+        let response = setup.one.client.request(NodeId(2), request).await.unwrap();
+        assert_eq!(response.status(), StatusCode::FORBIDDEN, "{path}");
     }
 }
 
 #[tokio::test]
 async fn a_wrong_or_missing_token_opens_nothing() {
-    let mut house = house().await;
-    house.token.replace_range(0..1, "!");
+    let mut setup = setup().await;
+    setup.token.replace_range(0..1, "!");
     for path in ["/notify/ops", "/prometheus/1/api/v1/query", "/nothing"] {
-        assert_eq!(house.ask("POST", path, "").await.0, StatusCode::UNAUTHORIZED, "{path}");
+        assert_eq!(setup.send("POST", path, "").await.0, StatusCode::UNAUTHORIZED, "{path}");
     }
-    house.token.clear();
-    assert_eq!(house.ask("POST", "/notify/ops", "").await.0, StatusCode::UNAUTHORIZED);
-    // Queries show something else, to whoever answers them.
-    let (status, text) = house.ask("GET", "/query/api/v1/labels?limit=1", "").await;
+    setup.token.clear();
+    assert_eq!(setup.send("POST", "/notify/ops", "").await.0, StatusCode::UNAUTHORIZED);
+    // `/query` needs no token; its handler authenticates the caller.
+    let (status, text) = setup.send("GET", "/query/api/v1/labels?limit=1", "").await;
     assert_eq!((status, text.as_str()), (StatusCode::OK, "/api/v1/labels?limit=1"));
 }
 
 #[tokio::test]
 async fn a_notification_reaches_the_intake_with_its_receiver() {
-    let house = house().await;
-    let (status, text) = house.ask("POST", "/notify/ops%20team", "{}").await;
+    let setup = setup().await;
+    let (status, text) = setup.send("POST", "/notify/ops%20team", "{}").await;
     assert_eq!(
         (status, text.as_str()),
         (StatusCode::ACCEPTED, "ops team from a program on this node: 2 bytes")
@@ -194,13 +203,13 @@ async fn a_notification_reaches_the_intake_with_its_receiver() {
 
 #[tokio::test]
 async fn missing_components_and_nodes_are_told_apart() {
-    let house = house().await;
-    let (status, _) = house.ask("GET", "/alertmanager/1/api/v2/alerts", "").await;
+    let setup = setup().await;
+    let (status, _) = setup.send("GET", "/alertmanager/1/api/v2/alerts", "").await;
     assert_eq!(status, StatusCode::NOT_FOUND);
-    let (status, text) = house.ask("GET", "/alertmanager/9/api/v2/alerts", "").await;
+    let (status, text) = setup.send("GET", "/alertmanager/9/api/v2/alerts", "").await;
     assert_eq!(status, StatusCode::BAD_GATEWAY);
     assert!(text.contains("node 9 is unreachable"), "{text}");
-    assert_eq!(house.ask("GET", "/prometheus/x/api/v1/query", "").await.0, StatusCode::NOT_FOUND);
+    assert_eq!(setup.send("GET", "/prometheus/x/api/v1/query", "").await.0, StatusCode::NOT_FOUND);
 }
 
 async fn scrape_port(authority: &Authority) -> (SocketAddr, ScrapePort) {
@@ -229,13 +238,13 @@ async fn scrape_port(authority: &Authority) -> (SocketAddr, ScrapePort) {
 }
 
 /// Scrapes as Prometheus does: by address, HTTP/1.1, with a client certificate.
-async fn scrape(identity: &Identity, address: SocketAddr, path: &str) -> Answer {
+async fn scrape(identity: &Identity, address: SocketAddr, path: &str) -> StatusAndBody {
     let mut config = identity.client_config()?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let name = ServerName::IpAddress(address.ip().into());
     let tcp = TcpStream::connect(address).await?;
     let stream = TlsConnector::from(Arc::new(config)).connect(name, tcp).await?;
-    ask(stream, "GET", path, "", "").await
+    send(stream, "GET", path, "", "").await
 }
 
 #[tokio::test]
@@ -297,8 +306,8 @@ async fn a_blob_arrives_whole_and_checked_or_not_at_all() {
     let two = start(&authority, 2, vec![], blob::router(find)).await;
     introduce(&one.client, &[&two]);
     let target = tempfile::tempdir().unwrap();
-    let place = target.path().join("blob");
-    let fetch = |name, max_bytes| fetch_blob(&one.client, NodeId(2), name, max_bytes, &place);
+    let destination = target.path().join("blob");
+    let fetch = |name, max_bytes| fetch_blob(&one.client, NodeId(2), name, max_bytes, &destination);
     assert!(matches!(fetch(&damaged, 1 << 20).await, Err(BlobError::Damaged { .. })));
     assert!(matches!(fetch(&name, 999_999).await, Err(BlobError::TooLong { .. })));
     assert!(matches!(fetch("../../etc/passwd", 1).await, Err(BlobError::Name(_))));
@@ -307,6 +316,6 @@ async fn a_blob_arrives_whole_and_checked_or_not_at_all() {
     assert!(matches!(refused, Err(BlobError::Refused { status: StatusCode::NOT_FOUND, .. })));
     assert_eq!(std::fs::read_dir(target.path()).unwrap().count(), 0, "something was left behind");
     fetch(&name, 1_000_000).await.unwrap();
-    assert_eq!(std::fs::read(&place).unwrap(), content);
+    assert_eq!(std::fs::read(&destination).unwrap(), content);
     assert_eq!(std::fs::read_dir(target.path()).unwrap().count(), 1);
 }

@@ -17,9 +17,9 @@ use watchkeep_model::rpc::{Lane, Transport as _};
 
 const DAY: u64 = 24 * 3600;
 
-struct Nobody;
+struct AdmitsNobody;
 
-impl Gatekeeper for Nobody {
+impl Gatekeeper for AdmitsNobody {
     fn admit(
         &self,
         _: JoinRequest,
@@ -30,8 +30,12 @@ impl Gatekeeper for Nobody {
     }
 }
 
-/// The certificate that a port shows on a new connection.
-async fn shown_at(address: SocketAddr, node: NodeId, caller: &Identity) -> CertificateDer<'static> {
+/// The certificate that a port presents on a new connection.
+async fn presented_at(
+    address: SocketAddr,
+    node: NodeId,
+    caller: &Identity,
+) -> CertificateDer<'static> {
     let connector = TlsConnector::from(Arc::new(caller.client_config().unwrap()));
     let name = ServerName::try_from(cert::node_name(node, CLUSTER)).unwrap();
     let tcp = TcpStream::connect(address).await.unwrap();
@@ -45,7 +49,7 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     let (authority, node) = (authority(), NodeDir::open(dir.path()).unwrap());
     let (id, addresses) = (node.node_id(), vec![own_loopback()]);
     let role = Role::Node { id, addresses: addresses.clone() };
-    // As if the clock had moved on by 61 days since it was made: it is good for another 29.
+    // Issued 61 days ago, so it is valid for another 29.
     let then = Duration::from_millis(now_unix_ms()) - Duration::from_secs(61 * DAY);
     let old = authority.issue_at(&role, then).unwrap();
     let pem = format!("{}{}", old.cert_pem, old.key_pem.expose());
@@ -62,7 +66,7 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     let membership = Membership {
         identity: identity.clone(),
         peerage: Arc::new(|_| Peerage::Member),
-        where_is: Arc::new(|_, _| {}),
+        on_address: Arc::new(|_, _| {}),
         services: vec![("echo/", echo)],
         routes: axum::Router::new(),
     };
@@ -78,7 +82,7 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     )
     .unwrap();
     let client = PeerClient::new(&identity).unwrap();
-    let shown = CertificateUsers { client, server, scrape, gate: Arc::new(Nobody) };
+    let users = CertificateUsers { client, server, scrape, gate: Arc::new(AdmitsNobody) };
 
     let caller = node_identity(&authority, 2);
     let calling = PeerClient::new(&caller).unwrap();
@@ -91,13 +95,13 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     assert_eq!(call().await, "2 hi");
     let der = |pem: &str| ca::parse_certificate(pem).unwrap();
     for port in ports {
-        assert_eq!(shown_at(port, id, &caller).await, der(&old.cert_pem));
+        assert_eq!(presented_at(port, id, &caller).await, der(&old.cert_pem));
     }
 
-    let due = || renew(&node, &authority, CLUSTER, addresses.clone(), &shown).unwrap();
+    let due = || renew(&node, &authority, CLUSTER, addresses.clone(), &users).unwrap();
     let renewed = due();
     for port in ports {
-        assert_eq!(shown_at(port, id, &caller).await, der(&renewed));
+        assert_eq!(presented_at(port, id, &caller).await, der(&renewed));
     }
     let (_, until) = cert::validity(&der(&renewed)).unwrap();
     let left = u64::try_from(until).unwrap() - now_unix_ms() / 1000;

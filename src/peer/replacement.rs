@@ -1,5 +1,5 @@
-//! The steps by which a running cluster replaces its CA and its data key. Each begins when all nodes have taken the one
-//! before, so two nodes are at most one step apart, and accept each other.
+//! The steps by which a running cluster replaces its CA and its data key. Each step begins once all nodes have taken
+//! the previous one, so any two nodes are at most one step apart and accept each other.
 //!
 //! | stage | issues and seals | also accepted |
 //! | --- | --- | --- |
@@ -17,9 +17,9 @@ use watchkeep_model::UnixMs;
 /// Purpose of [`Other::sealed`].
 const OTHER: &str = "other ca key";
 /// rustls follows at most six intermediate certificates.
-const MOST_FORMER: usize = 5;
+const MAX_FORMER: usize = 5;
 
-/// How far a replacement is.
+/// The stage of a replacement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stage {
@@ -54,7 +54,8 @@ pub struct Replacement {
 pub(super) struct Other {
     /// Level 5.
     pub(super) ca_pem: String,
-    /// Sealed with that data key, which is found by opening it: the key of a new CA, or nothing. Level 5.
+    /// The key of a new CA, or an empty value, sealed with the other data key. That key is found by trying which one
+    /// opens this. Level 5.
     sealed: String,
 }
 
@@ -83,9 +84,9 @@ impl Keys {
     /// [`CaError::Key`] if `data_key` lacks one of the keys; nothing is changed then.
     pub fn open(&self, cluster_id: &str, data_key: &DataKey) -> Result<Authority, CaError> {
         let authority = Authority::open(cluster_id, &self.ca_pem, &self.ca_key_sealed, data_key)?;
-        let sealing = data_key.opening(&ca::purpose(cluster_id), &self.ca_key_sealed)?;
+        let sealing = data_key.key_that_opens(&ca::purpose(cluster_id), &self.ca_key_sealed)?;
         let other = self.replacement.other.as_ref();
-        let also = other.map(|it| data_key.opening(OTHER, &it.sealed)).transpose()?;
+        let also = other.map(|it| data_key.key_that_opens(OTHER, &it.sealed)).transpose()?;
         data_key.activate(&sealing, also.as_ref());
         Ok(authority.during(&self.replacement))
     }
@@ -97,9 +98,6 @@ impl Keys {
     }
 
     /// The stage `trust`, with a new CA and this new data key.
-    ///
-    /// # Errors
-    /// [`CaError`].
     pub fn begin(
         &self,
         current: &Authority,
@@ -113,9 +111,6 @@ impl Keys {
     }
 
     /// The next stage.
-    ///
-    /// # Errors
-    /// [`CaError`].
     pub fn advance(
         &self,
         cluster_id: &str,
@@ -128,15 +123,15 @@ impl Keys {
             _ => return Ok(self.then(Stage::Done, None, now)),
         };
         let old = Authority::open(cluster_id, &self.ca_pem, &self.ca_key_sealed, data_key)?;
-        let old_key = data_key.opening(&ca::purpose(cluster_id), &self.ca_key_sealed)?;
-        let new_key = data_key.opening(OTHER, &new.sealed)?;
+        let old_key = data_key.key_that_opens(&ca::purpose(cluster_id), &self.ca_key_sealed)?;
+        let new_key = data_key.key_that_opens(OTHER, &new.sealed)?;
         let new =
             Authority::with_key(cluster_id, &new.ca_pem, &new_key.unseal(OTHER, &new.sealed)?)?;
         let other = Other { ca_pem: self.ca_pem.clone(), sealed: old_key.seal(OTHER, b"")? };
         let Self { mut replacement, .. } = self.then(Stage::Switch, Some(other), now);
         let former = Former { ca_pem: self.ca_pem.clone(), successor_pem: old.cross_sign(&new)? };
         replacement.former.insert(0, former);
-        replacement.former.truncate(MOST_FORMER);
+        replacement.former.truncate(MAX_FORMER);
         Ok(Self {
             ca_pem: new.pem().to_owned(),
             ca_key_sealed: new.seal_key(&new_key)?,

@@ -90,7 +90,7 @@ fn a_resealed_value_does_not_open_with_the_old_key() {
 
 #[tokio::test]
 async fn the_hashes_of_five_former_cas_lead_to_the_new_one() {
-    let cluster = Cluster::after(MOST_FORMER + 1);
+    let cluster = Cluster::after(MAX_FORMER + 1);
     let (.., newest) = cluster.node(cluster.steps.len() - 1);
     for (generation, keys) in cluster.steps.iter().step_by(4).enumerate() {
         let hash = cert::ca_hash(&ca::parse_certificate(&keys.ca_pem).unwrap());
@@ -107,7 +107,8 @@ async fn a_host_of_a_former_ca_reaches_the_port_for_hosts_alone() {
     let issued =
         first.issue(&Role::Host { id: HostId(1), address: [127, 0, 0, 1].into() }).unwrap();
     let host = Identity::new(NodeId(0), CLUSTER, first.pem(), &issued).unwrap();
-    let verifier = Arc::new(crate::join::OfTheCluster::new(&cert::ca_hash(first.der()).unwrap()));
+    let verifier =
+        Arc::new(crate::join::ClusterVerifier::new(&cert::ca_hash(first.der()).unwrap()));
     let client = host.client_config_by(verifier, b"h2").unwrap();
     let for_hosts = node.server_config_for_hosts(|it| matches!(it, Holder::Host(_))).unwrap();
     assert!(connects(client.clone(), for_hosts).await);

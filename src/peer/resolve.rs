@@ -37,10 +37,10 @@ pub enum ResolveError {
     /// The same entry twice.
     #[error("{entry} is listed twice in --cluster")]
     Twice { entry: String },
-    /// Nobody could be asked, or who was asked does not know.
+    /// The lookup failed.
     #[error("cannot resolve {host}: {reason}")]
     Lookup { host: String, reason: String },
-    /// Whoever was asked says that there is no such name.
+    /// The name does not exist.
     #[error("cannot resolve {host}: there is no such name")]
     Unknown { host: String },
     /// No entry is this machine.
@@ -76,9 +76,6 @@ pub enum ResolveError {
 
 impl Endpoint {
     /// Parses `host`, `host:port`, `[v6]:port` or a bare IPv6 address.
-    ///
-    /// # Errors
-    /// [`ResolveError::Syntax`].
     pub fn parse(text: &str, default_port: u16) -> Result<Self, ResolveError> {
         let bad = || ResolveError::Syntax { text: text.to_owned() };
         let text = text.trim();
@@ -109,9 +106,6 @@ impl Endpoint {
     }
 
     /// Parses the entries of `--cluster`, separated by commas; sorted.
-    ///
-    /// # Errors
-    /// [`ResolveError::Syntax`], [`ResolveError::Twice`].
     pub fn parse_list(text: &str, default_port: u16) -> Result<Vec<Self>, ResolveError> {
         let mut entries = text
             .split(',')
@@ -125,9 +119,6 @@ impl Endpoint {
     }
 
     /// The addresses it stands for now, at least one.
-    ///
-    /// # Errors
-    /// [`ResolveError::Lookup`].
     pub async fn resolve(&self) -> Result<Vec<SocketAddr>, ResolveError> {
         let addresses = lookup(&self.host).await?;
         Ok(addresses.into_iter().map(|address| SocketAddr::new(address, self.port)).collect())
@@ -144,32 +135,25 @@ impl fmt::Display for Endpoint {
     }
 }
 
-/// The addresses of a host name, at least one; a numeric address is its own answer. Takes at most
-/// 5 seconds.
-///
-/// # Errors
-/// [`ResolveError::Lookup`], [`ResolveError::Unknown`].
+/// The addresses of a host name, at least one; an IP address is returned as it is. Takes at most 5 seconds.
 pub async fn lookup(host: &str) -> Result<Vec<IpAddr>, ResolveError> {
     if let Ok(address) = host.parse() {
         return Ok(vec![address]);
     }
     let failed = |reason: String| ResolveError::Lookup { host: host.to_owned(), reason };
     let resolver = resolver().map_err(failed)?;
-    let answer = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(host))
+    let response = timeout(LOOKUP_TIMEOUT, resolver.lookup_ip(host))
         .await
         .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
         .map_err(|error| match error.is_nx_domain() {
             true => ResolveError::Unknown { host: host.to_owned() },
             false => failed(error.to_string()),
         })?;
-    let addresses: Vec<_> = answer.iter().collect();
+    let addresses: Vec<_> = response.iter().collect();
     if addresses.is_empty() { Err(failed("it has no address".to_owned())) } else { Ok(addresses) }
 }
 
 /// The hosts and ports of a name's SRV records, at least one. Takes at most 5 seconds.
-///
-/// # Errors
-/// [`ResolveError::Lookup`].
 pub async fn services(name: &str) -> Result<Vec<(String, u16)>, ResolveError> {
     let failed = |reason: String| ResolveError::Lookup { host: name.to_owned(), reason };
     services_by(&resolver().map_err(failed)?, name).await
@@ -180,23 +164,23 @@ async fn services_by(
     name: &str,
 ) -> Result<Vec<(String, u16)>, ResolveError> {
     let failed = |reason: String| ResolveError::Lookup { host: name.to_owned(), reason };
-    let answer = timeout(LOOKUP_TIMEOUT, resolver.srv_lookup(name))
+    let response = timeout(LOOKUP_TIMEOUT, resolver.srv_lookup(name))
         .await
         .map_err(|_| failed(format!("no answer within {} s", LOOKUP_TIMEOUT.as_secs())))?
         .map_err(|error| failed(error.to_string()))?;
     let service = |record: &Record| match &record.data {
-        // A record that leads to the root says that there is none.
+        // A target of `.` means that the service is not available.
         RData::SRV(srv) if !srv.target.is_root() => {
             let host = srv.target.to_ascii();
             Some((host.trim_end_matches('.').to_owned(), srv.port))
         }
         _ => None,
     };
-    let found: Vec<_> = answer.answers().iter().filter_map(service).collect();
+    let found: Vec<_> = response.answers().iter().filter_map(service).collect();
     if found.is_empty() { Err(failed("it has no SRV records".to_owned())) } else { Ok(found) }
 }
 
-/// Made anew each time: resolv.conf and hosts may have changed, and lookups are rare.
+/// Built for each lookup, since resolv.conf and hosts may have changed, and lookups are rare.
 fn resolver() -> Result<TokioResolver, String> {
     let builder = TokioResolver::builder_tokio().unwrap_or_else(|_| {
         Resolver::builder_with_config(ResolverConfig::default(), TokioRuntimeProvider::default())
@@ -204,12 +188,12 @@ fn resolver() -> Result<TokioResolver, String> {
     builder.build().map_err(|error| error.to_string())
 }
 
-/// What a node knows of its own place.
+/// The settings by which a node finds its own entry.
 #[derive(Debug, Clone, Default)]
 pub struct OwnPlace {
     /// `--advertise`, name or address.
     pub advertise: Option<String>,
-    /// `--listen`, where it is one address and not all of them.
+    /// `--listen`, if it is a specific address.
     pub listen: Option<IpAddr>,
     /// Bound cluster port.
     pub peer_port: u16,
@@ -227,26 +211,26 @@ pub async fn find_self(
         Some(name) => Some((name.to_ascii_lowercase(), lookup(name).await?)),
         None => None,
     };
-    let mut fits = Vec::new();
+    let mut matches = Vec::new();
     for (position, entry) in entries.iter().enumerate() {
         let addresses = lookup(&entry.host).await?;
-        let fitting = match (&advertised, own.listen) {
+        let matching = match (&advertised, own.listen) {
             (Some((name, known)), _) if *name == entry.host => known.first().copied(),
             (Some((_, known)), _) => addresses.into_iter().find(|one| known.contains(one)),
             (None, Some(listen)) => addresses.into_iter().find(|one| *one == listen),
             (None, None) => addresses.into_iter().find(|one| is_own(*one)),
         };
-        fits.extend(fitting.map(|address| (position, address)));
+        matches.extend(matching.map(|address| (position, address)));
     }
-    if fits.len() > 1 {
-        let all = fits.clone();
-        fits.retain(|(position, _)| entries[*position].port == own.peer_port);
-        if fits.len() != 1 {
+    if matches.len() > 1 {
+        let all = matches.clone();
+        matches.retain(|(position, _)| entries[*position].port == own.peer_port);
+        if matches.len() != 1 {
             let entries = join(all.iter().map(|(position, _)| &entries[*position]));
             return Err(ResolveError::Ambiguous { entries });
         }
     }
-    let Some(&(position, address)) = fits.first() else {
+    let Some(&(position, address)) = matches.first() else {
         return Err(ResolveError::NotListed { entries: join(entries) });
     };
     let entry = &entries[position];
@@ -256,7 +240,7 @@ pub async fn find_self(
     Ok((position, address))
 }
 
-/// Whether an address belongs to this machine: only those can be bound.
+/// Whether an address belongs to this machine, tested by binding to it.
 #[must_use]
 pub fn is_own(address: IpAddr) -> bool {
     !address.is_unspecified() && UdpSocket::bind((address, 0)).is_ok()
@@ -324,20 +308,20 @@ mod tests {
         assert!(matches!(port, Err(ResolveError::Port { .. })));
     }
 
-    /// Asks a name server that has these SRV records for every name.
-    async fn asking(records: Vec<(u16, &'static str)>) -> TokioResolver {
+    /// A resolver for a fake name server that returns these SRV records for every name.
+    async fn resolver_with(records: Vec<(u16, &'static str)>) -> TokioResolver {
         let socket = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let address = socket.local_addr().unwrap();
         tokio::spawn(async move {
-            let mut question = [0; 512];
-            while let Ok((length, from)) = socket.recv_from(&mut question).await {
-                let mut answer = Message::from_vec(&question[..length]).unwrap().into_response();
-                let name = answer.queries[0].name().clone();
+            let mut query = [0; 512];
+            while let Ok((length, from)) = socket.recv_from(&mut query).await {
+                let mut response = Message::from_vec(&query[..length]).unwrap().into_response();
+                let name = response.queries[0].name().clone();
                 for (port, target) in &records {
                     let service = SRV::new(0, 0, *port, target.parse().unwrap());
-                    answer.add_answer(Record::from_rdata(name.clone(), 60, RData::SRV(service)));
+                    response.add_answer(Record::from_rdata(name.clone(), 60, RData::SRV(service)));
                 }
-                socket.send_to(&answer.to_vec().unwrap(), from).await.unwrap();
+                socket.send_to(&response.to_vec().unwrap(), from).await.unwrap();
             }
         });
         let mut connection = ConnectionConfig::udp();
@@ -350,11 +334,11 @@ mod tests {
 
     #[tokio::test]
     async fn services_have_hosts_and_ports_and_the_root_is_none() {
-        let two = asking(vec![(9100, "db1.example."), (9101, "db2.example.")]).await;
+        let two = resolver_with(vec![(9100, "db1.example."), (9101, "db2.example.")]).await;
         let mut found = services_by(&two, "_node._tcp.example.").await.unwrap();
         found.sort();
         assert_eq!(found, [("db1.example".to_owned(), 9100), ("db2.example".to_owned(), 9101)]);
-        let none = services_by(&asking(vec![(0, ".")]).await, "_node._tcp.example.").await;
+        let none = services_by(&resolver_with(vec![(0, ".")]).await, "_node._tcp.example.").await;
         assert!(none.unwrap_err().to_string().contains("_node._tcp.example."));
     }
 

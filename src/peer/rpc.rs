@@ -1,5 +1,5 @@
-//! `POST /peer/v1/rpc/METHOD` and `POST /peer/v1/file/METHOD`: hands calls of members to the
-//! services that registered for a method prefix.
+//! `POST /peer/v1/rpc/METHOD` and `POST /peer/v1/file/METHOD`: dispatches members' calls to the service that is
+//! registered for the method's prefix.
 //!
 //! A file call's body is `u32 header length, header, u64 file length, file` (big endian). A call
 //! that has begun runs to its end even when the caller goes away.
@@ -28,7 +28,7 @@ use watchkeep_model::{
 
 pub(super) const CALL_PATH: &str = "/peer/v1/rpc/";
 pub(super) const FILE_PATH: &str = "/peer/v1/file/";
-/// Longest body of a call and of its answer, bytes.
+/// Longest body of a call or its response, in bytes.
 pub(super) const MAX_BODY: usize = 16 << 20;
 /// Longest header of a file call, bytes.
 pub(super) const MAX_FILE_HEADER: u32 = 64 << 10;
@@ -65,7 +65,7 @@ async fn call(
     let Ok(body) = to_bytes(request.into_body(), MAX_BODY).await else {
         return (StatusCode::PAYLOAD_TOO_LARGE, "body too large or broken").into_response();
     };
-    answer(tokio::spawn(async move { service.handle(from, &method, body).await }).await)
+    to_response(tokio::spawn(async move { service.handle(from, &method, body).await }).await)
 }
 
 async fn file(
@@ -85,7 +85,7 @@ async fn file(
                 .into_response();
         }
     };
-    answer(handle_file(service, from, method, header, destination).await)
+    to_response(handle_file(service, from, method, header, destination).await)
 }
 
 async fn handle_file(
@@ -134,7 +134,7 @@ fn unknown(method: &str) -> Response {
     (StatusCode::NOT_FOUND, format!("{method} is not served here")).into_response()
 }
 
-fn answer(outcome: Result<Result<Bytes, Refusal>, tokio::task::JoinError>) -> Response {
+fn to_response(outcome: Result<Result<Bytes, Refusal>, tokio::task::JoinError>) -> Response {
     match outcome {
         Ok(Ok(bytes)) => bytes.into_response(),
         Ok(Err(Refusal(reason))) => (StatusCode::UNPROCESSABLE_ENTITY, reason).into_response(),

@@ -38,7 +38,7 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// Gives this process's own metrics, text format.
 pub type OwnMetrics = Arc<dyn Fn() -> String + Send + Sync>;
 
-/// Gives the metrics of an exporter that is part of this process, if the name is one. Blocking.
+/// The metrics of a built-in exporter, if there is one of this name. Blocking.
 pub type InnerExporters = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 
 /// What can be scraped here: name → whole URL of its metrics.
@@ -46,7 +46,7 @@ pub type InnerExporters = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 pub struct ScrapeTable {
     /// Below `/components/`.
     pub components: BTreeMap<String, LocalTarget>,
-    /// Those among them that run on one machine at a time: on the others they have nothing to say.
+    /// The components that run on only one node at a time. On the others, a scrape returns no metrics instead of 502.
     pub elsewhere: BTreeSet<String>,
     /// Below `/exporters/`.
     pub exporters: BTreeMap<String, LocalTarget>,
@@ -62,7 +62,7 @@ pub struct ScrapePort {
 struct Shared {
     tls: RwLock<Arc<ServerConfig>>,
     table: RwLock<ScrapeTable>,
-    /// When each exporter first gave its metrics to somebody.
+    /// When each exporter was first scraped successfully.
     scraped: RwLock<BTreeMap<String, UnixMs>>,
     own: OwnMetrics,
     inner: InnerExporters,
@@ -70,9 +70,6 @@ struct Shared {
 
 impl ScrapePort {
     /// Starts serving with an empty table; `own` is called on every scrape of `watchkeep`. `more` is served, too.
-    ///
-    /// # Errors
-    /// The identity is unusable.
     pub fn start(
         listener: TcpListener,
         identity: &Identity,
@@ -113,17 +110,17 @@ impl ScrapePort {
         self.shared.table.write().unwrap_or_else(PoisonError::into_inner).exporters = exporters;
     }
 
-    /// When each exporter was first scraped since this process runs; of those that can be scraped now.
+    /// When each current exporter was first scraped by this process.
     #[must_use]
     pub fn first_scrapes(&self) -> BTreeMap<String, UnixMs> {
         let table = self.shared.table.read().unwrap_or_else(PoisonError::into_inner);
         let mut scraped = self.shared.scraped.write().unwrap_or_else(PoisonError::into_inner);
-        // One that comes back under the same name is another.
+        // An exporter that comes back under the same name counts as new.
         scraped.retain(|name, _| table.exporters.contains_key(name));
         scraped.clone()
     }
 
-    /// Shows a renewed certificate on connections made from now on.
+    /// Uses a renewed certificate for new connections.
     ///
     /// # Errors
     /// The identity is unusable; the old one stays.
@@ -135,7 +132,7 @@ impl ScrapePort {
 }
 
 fn config(identity: &Identity) -> Result<ServerConfig, TlsError> {
-    // A host is scraped; it scrapes nobody.
+    // Hosts are scraped, but may not scrape.
     identity.server_config(|holder| !matches!(holder, Holder::Host(_)))
 }
 
@@ -197,11 +194,11 @@ async fn component(
         let table = shared.table.read().unwrap_or_else(PoisonError::into_inner);
         (table.components.get(&name).cloned(), table.elsewhere.contains(&name))
     };
-    let answer = scrape(target, &name, request).await;
-    if may_be_elsewhere && answer.status() == StatusCode::BAD_GATEWAY {
+    let response = scrape(target, &name, request).await;
+    if may_be_elsewhere && response.status() == StatusCode::BAD_GATEWAY {
         return ([(header::CONTENT_TYPE, METRICS_TYPE)], "").into_response();
     }
-    answer
+    response
 }
 
 async fn exporter(
@@ -219,11 +216,11 @@ async fn exporter(
             return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
         }
     }
-    let answer = scrape(target, &name, request).await;
-    if answer.status().is_success() {
+    let response = scrape(target, &name, request).await;
+    if response.status().is_success() {
         shared.note_scrape(name);
     }
-    super::refused_login::mark(answer).await
+    super::refused_login::mark(response).await
 }
 
 impl Shared {
@@ -238,7 +235,7 @@ impl Shared {
     }
 }
 
-/// The query goes along: exporters choose collectors by it.
+/// Passes the query on, since exporters select collectors by it.
 async fn scrape(target: Option<LocalTarget>, name: &str, mut request: Request) -> Response {
     let Some(target) = target else {
         return (StatusCode::NOT_FOUND, format!("nothing called {name} is scraped here"))
@@ -250,7 +247,7 @@ async fn scrape(target: Option<LocalTarget>, name: &str, mut request: Request) -
     };
     *request.uri_mut() = uri;
     match target.send(request).await {
-        Ok(answer) => answer,
+        Ok(response) => response,
         Err(error) => (StatusCode::BAD_GATEWAY, format!("{name}: {error}")).into_response(),
     }
 }

@@ -1,10 +1,9 @@
-//! The cluster port, 8421: one listener that serves formation before there is a cluster, and
-//! members, hosts and those who join afterwards, told apart by ALPN; all can be switched at run time.
-//! Every request of a member passes one check (`check`).
+//! The cluster port, 8421. One listener serves formation before there is a cluster, and afterwards members, hosts and
+//! joining machines, selected by ALPN. Each can be switched at run time. Every request of a member passes `check`.
 
 use super::{
     cert::Holder,
-    check::{Check, LoggedRefusals, PeerageOf, WhereIs, check_request},
+    check::{Check, LoggedRefusals, OnAddress, PeerageOf, check_request},
     connection::accept_loop,
     host::{HostSide, Tunnels},
     rpc,
@@ -29,11 +28,11 @@ use watchkeep_model::rpc::Service;
 /// ALPN name of the formation protocol.
 pub const FORMATION_ALPN: &[u8] = b"wk-form/1";
 
-/// Handshakes at once: of all who are not members' addresses, of one source of them, and of one
-/// member's address. A stranger that says nothing keeps neither a member out nor another stranger.
-const HANDSHAKES: usize = 256;
-const SOURCE_HANDSHAKES: usize = 8;
-const MEMBER_HANDSHAKES: usize = 64;
+/// Limits on concurrent handshakes: of all non-members, per non-member address, and per member address. So a client
+/// that stalls its handshakes can lock out neither a member nor another client.
+const MAX_HANDSHAKES: usize = 256;
+const MAX_HANDSHAKES_PER_SOURCE: usize = 8;
+const MAX_HANDSHAKES_PER_MEMBER: usize = 64;
 /// Says whether an address is a member's.
 pub type IsMember = Arc<dyn Fn(IpAddr) -> bool + Send + Sync>;
 
@@ -41,7 +40,7 @@ pub type IsMember = Arc<dyn Fn(IpAddr) -> bool + Send + Sync>;
 pub trait FormationListener: Send + Sync + 'static {
     /// TLS for these connections.
     fn config(&self) -> Arc<ServerConfig>;
-    /// Serves one connection to its end; bounds its own time.
+    /// Serves one connection to its end, with its own timeout.
     fn serve(&self, stream: TlsStream<TcpStream>, from: SocketAddr) -> BoxFuture<'static, ()>;
 }
 
@@ -49,10 +48,10 @@ pub trait FormationListener: Send + Sync + 'static {
 pub struct Membership {
     /// This node.
     pub identity: Identity,
-    /// Asked on every request.
+    /// Consulted on every request.
     pub peerage: PeerageOf,
-    /// Told with every request whose sender says it.
-    pub where_is: WhereIs,
+    /// Called for every request that announces its sender's address.
+    pub on_address: OnAddress,
     /// Services by method prefix, for instance `("raft/", …)`; the longest prefix wins.
     pub services: Vec<(&'static str, Arc<dyn Service>)>,
     /// Further routes, with full paths below `/peer/v1/`; handlers find the caller as
@@ -80,12 +79,12 @@ pub(super) struct Listeners {
 }
 
 impl Listeners {
-    /// A place to shake hands in.
+    /// A permit for a handshake; `None` if too many are in progress.
     pub(super) fn handshake(&self, from: IpAddr) -> Option<Permit> {
         if read(&self.addresses).is_some_and(|is_member| is_member(from.to_canonical())) {
-            return self.known.take(from, usize::MAX, MEMBER_HANDSHAKES);
+            return self.known.take(from, usize::MAX, MAX_HANDSHAKES_PER_MEMBER);
         }
-        self.strangers.take(from, HANDSHAKES, SOURCE_HANDSHAKES)
+        self.strangers.take(from, MAX_HANDSHAKES, MAX_HANDSHAKES_PER_SOURCE)
     }
 }
 
@@ -108,18 +107,17 @@ impl PeerServer {
         Ok(Self { listeners, address })
     }
 
-    /// Serves the same at a further address until the signal.
+    /// Also serves on another listener, until the shutdown signal.
     pub async fn also_serve(&self, listener: TcpListener, shutdown: Shutdown) {
         accept_loop(listener, Arc::clone(&self.listeners), shutdown).await;
     }
 
-    /// Where it listens.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Shows a renewed certificate to members and hosts on connections made from now on.
+    /// Uses a renewed certificate for new connections of members and hosts.
     ///
     /// # Errors
     /// The identity is unusable; the old one stays.
@@ -155,7 +153,7 @@ impl PeerServer {
         &self.listeners.tunnels
     }
 
-    /// Whose handshakes have places of their own from now on.
+    /// Sets which addresses get the members' separate handshake quota.
     pub fn set_addresses(&self, is_member: IsMember) {
         *write(&self.listeners.addresses) = Some(is_member);
     }
@@ -166,10 +164,11 @@ impl PeerServer {
     /// # Errors
     /// The identity is unusable; what was served stays.
     pub fn set_membership(&self, membership: Membership) -> Result<(), TlsError> {
-        let Membership { identity, peerage, where_is, services, routes } = membership;
+        let Membership { identity, peerage, on_address, services, routes } = membership;
         let tls = identity.server_config(|holder| matches!(holder, Holder::Node(_)))?;
         let (cluster_id, me) = (identity.cluster_id.clone(), identity.node);
-        let check = Check { cluster_id, me, peerage, where_is, said: LoggedRefusals::default() };
+        let check =
+            Check { cluster_id, me, peerage, on_address, logged: LoggedRefusals::default() };
         let router = rpc::router(services)
             .merge(routes)
             .layer(middleware::from_fn_with_state(Arc::new(check), check_request));

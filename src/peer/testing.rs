@@ -31,7 +31,7 @@ use watchkeep_model::{
 pub const CLUSTER: &str = "ab12";
 pub const LOOPBACK: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
-/// A loopback address that nobody else uses, so that a port of it can be bound again later.
+/// A random loopback address, so that no other test takes its ports between two binds.
 pub fn own_loopback() -> IpAddr {
     let mut bytes = [0u8; 3];
     getrandom::fill(&mut bytes).unwrap();
@@ -93,10 +93,11 @@ pub async fn start(
         _ => Peerage::Stranger,
     });
     let client = PeerClient::new(&identity).unwrap();
-    let heard = client.clone();
-    let where_is = Arc::new(move |node, address| heard.hear_address(node, address));
+    let listening_client = client.clone();
+    let on_address =
+        Arc::new(move |node, address| listening_client.note_announced_address(node, address));
     let identity = identity.clone();
-    let membership = Membership { identity, peerage, where_is, services, routes };
+    let membership = Membership { identity, peerage, on_address, services, routes };
     server.set_membership(membership).unwrap();
     Peer { id: NodeId(id), server, client, shutdown }
 }
@@ -108,7 +109,7 @@ pub fn introduce(client: &PeerClient, peers: &[&Peer]) {
     client.set_book(&book);
 }
 
-/// Answers `echo/…` with what came, refuses `echo/no`, stores files under its directory.
+/// Echoes `echo/…`, refuses `echo/no`, and stores files in its directory.
 pub struct Echo {
     pub dir: PathBuf,
 }
@@ -148,7 +149,7 @@ impl Service for Echo {
     }
 }
 
-/// For the holder of a key, as it was sent.
+/// The certificates for a host with this public key.
 pub fn papers(authority: &Authority, key: &str) -> HostCertificates {
     papers_at(
         authority,
@@ -157,7 +158,7 @@ pub fn papers(authority: &Authority, key: &str) -> HostCertificates {
     )
 }
 
-/// The same at another time since 1970.
+/// Like [`papers`], with `now` as the time since 1970.
 pub fn papers_at(authority: &Authority, key: &str, now: std::time::Duration) -> HostCertificates {
     let (key, id) = received(key).unwrap();
     let key = rcgen::SubjectPublicKeyInfo::from_der(&key).unwrap();
@@ -169,12 +170,12 @@ pub fn papers_at(authority: &Authority, key: &str, now: std::time::Duration) -> 
     }
 }
 
-/// Lets in every machine that asks.
+/// Admits every machine.
 struct OpenRegistrar(Arc<Authority>);
 
 impl Registrar for OpenRegistrar {
-    fn enrol(&self, ask: Enrol, _: Credential, _: JoinConnection) -> BoxFuture<'_, Enrolled> {
-        let papers = papers(&self.0, &ask.key);
+    fn enrol(&self, request: Enrol, _: Credential, _: JoinConnection) -> BoxFuture<'_, Enrolled> {
+        let papers = papers(&self.0, &request.key);
         Box::pin(async move { Enrolled::Welcome(papers) })
     }
 }

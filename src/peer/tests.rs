@@ -72,8 +72,8 @@ async fn a_file_arrives_whole_behind_its_header() {
     watchkeep_base::atomic_file::write(&source, &content, 0o600).unwrap();
     let header = Bytes::from_static(b"meta");
     let to = NodeId(2);
-    let answer = one.client.send_file(to, "echo/file", header, source, LIMIT).await.unwrap();
-    assert_eq!(answer, "meta 5000000");
+    let response = one.client.send_file(to, "echo/file", header, source, LIMIT).await.unwrap();
+    assert_eq!(response, "meta 5000000");
     assert_eq!(std::fs::read(dir.path().join("incoming")).unwrap(), content);
 }
 
@@ -93,7 +93,7 @@ async fn a_restarted_peer_is_dialled_afresh_by_the_next_call() {
         .set_membership(super::server::Membership {
             identity: node_identity(&authority, 2),
             peerage: Arc::new(|_| super::check::Peerage::Member),
-            where_is: Arc::new(|_, _| {}),
+            on_address: Arc::new(|_, _| {}),
             services,
             routes: Router::new(),
         })
@@ -102,7 +102,7 @@ async fn a_restarted_peer_is_dialled_afresh_by_the_next_call() {
 }
 
 #[tokio::test]
-async fn strangers_that_say_nothing_keep_no_member_and_no_other_stranger_out() {
+async fn stalled_handshakes_lock_out_neither_members_nor_other_clients() {
     let dir = tempfile::tempdir().unwrap();
     let (authority, one, two) = pair(dir.path()).await;
     let (member, silent, other) = (own_loopback(), own_loopback(), own_loopback());
@@ -112,11 +112,11 @@ async fn strangers_that_say_nothing_keep_no_member_and_no_other_stranger_out() {
     for _ in 0..300 {
         held.push(connect_from(silent, to).await);
     }
-    // Dropped at once are all but a few of them.
+    // All but a few of them are dropped at once.
     let closed = |stream: &mut TcpStream| -> bool {
         !matches!(stream.try_read(&mut [0]), Err(error) if error.kind() == std::io::ErrorKind::WouldBlock)
     };
-    // While the clock stands still no handshake ends by itself.
+    // While the clock is paused, no handshake times out.
     let began = std::time::Instant::now();
     tokio::time::pause();
     while held.iter_mut().filter_map(|it| closed(it).then_some(())).count() < 290 {
@@ -128,9 +128,9 @@ async fn strangers_that_say_nothing_keep_no_member_and_no_other_stranger_out() {
         let stream = connect_from(from, to).await;
         let config = Arc::new(node_identity(&authority, 1).client_config().unwrap());
         let name = ServerName::try_from(super::cert::node_name(NodeId(2), CLUSTER)).unwrap();
-        let hands = TlsConnector::from(config).connect(name, stream);
-        let shaken = tokio::time::timeout(LIMIT, hands).await.unwrap();
-        assert!(shaken.is_ok(), "{from}: {:?}", shaken.err());
+        let handshake = TlsConnector::from(config).connect(name, stream);
+        let result = tokio::time::timeout(LIMIT, handshake).await.unwrap();
+        assert!(result.is_ok(), "{from}: {:?}", result.err());
     }
     drop((held, one));
 }
@@ -160,8 +160,8 @@ async fn a_removed_node_is_told_so() {
     let one = start(&authority, 1, vec![], Router::new()).await;
     let removed = start(&authority, 100, vec![], Router::new()).await;
     introduce(&removed.client, &[&one]);
-    let answer = echo(&removed.client, 1, Lane::Log).await;
-    assert!(matches!(answer, Err(CallError::Removed { to: NodeId(1) })));
+    let response = echo(&removed.client, 1, Lane::Log).await;
+    assert!(matches!(response, Err(CallError::Removed { to: NodeId(1) })));
 }
 
 #[tokio::test]
@@ -178,10 +178,10 @@ async fn only_nodes_of_this_cluster_pass_the_cluster_port() {
     let foreign = foreign.issue(&Role::Node { id: NodeId(2), addresses }).unwrap();
     let foreign = Identity::new(NodeId(2), CLUSTER, authority.pem(), &foreign).unwrap();
     let good = node_identity(&authority, 2);
-    let ask = |identity| raw_call(identity, one.server.address(), [CLUSTER, "2", "1"]);
-    assert_eq!(ask(good).await.unwrap(), StatusCode::OK);
+    let call_as = |identity| raw_call(identity, one.server.address(), [CLUSTER, "2", "1"]);
+    assert_eq!(call_as(good).await.unwrap(), StatusCode::OK);
     for (who, identity) in [("component", component), ("public", public), ("foreign", foreign)] {
-        assert!(ask(identity).await.is_err(), "{who} passed");
+        assert!(call_as(identity).await.is_err(), "{who} passed");
     }
 }
 
@@ -197,8 +197,8 @@ async fn without_a_client_certificate_there_is_no_answer() {
         .with_root_certificates(roots)
         .with_no_client_auth();
     config.alpn_protocols = vec![b"h2".to_vec()];
-    let answer = raw_request(config, one.server.address(), [CLUSTER, "2", "1"]).await;
-    assert!(answer.is_err());
+    let response = raw_request(config, one.server.address(), [CLUSTER, "2", "1"]).await;
+    assert!(response.is_err());
 }
 
 #[tokio::test]
@@ -220,7 +220,7 @@ async fn raw_call(
     raw_request(identity.client_config()?, address, headers).await
 }
 
-/// One request of our own making, past `PeerClient`; headers: cluster, from, to.
+/// A hand-made request that bypasses `PeerClient`. The headers are cluster, from and to.
 async fn raw_request(
     config: rustls::ClientConfig,
     address: SocketAddr,
@@ -237,12 +237,12 @@ async fn raw_request(
         .header(FROM_HEADER, from)
         .header(TO_HEADER, to)
         .body(Body::empty())?;
-    let answer = tokio::time::timeout(LIMIT, sender.send_request(request)).await??;
-    Ok(answer.status())
+    let response = tokio::time::timeout(LIMIT, sender.send_request(request)).await??;
+    Ok(response.status())
 }
 
 #[tokio::test]
-async fn a_node_that_is_not_known_yet_may_bring_the_log_and_nothing_else() {
+async fn an_unknown_node_may_send_raft_messages_and_nothing_else() {
     let dir = tempfile::tempdir().unwrap();
     let authority = authority();
     let echo = || Arc::new(Echo { dir: dir.path().to_owned() }) as _;

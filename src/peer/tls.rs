@@ -1,5 +1,5 @@
-//! TLS between members: 1.3 only, both sides show a certificate of the cluster CA, no resumption
-//! (so that every connection proves its holder anew). The ring provider is passed explicitly.
+//! TLS between members: 1.3 only, both sides present a certificate of the cluster CA, and no resumption, so that every
+//! connection is authenticated in full. The ring provider is passed explicitly.
 
 use super::{
     ca::{self, Authority, KeyedCertificate},
@@ -35,12 +35,11 @@ pub enum TlsError {
     Anchor(#[from] rustls::server::VerifierBuilderError),
 }
 
-/// What one member shows and trusts.
+/// A member's certificate and key, and the CAs that it trusts.
 #[derive(Debug)]
 pub struct Identity {
-    /// Who; what a component shows names no node.
+    /// Meaningless for a component or a host.
     pub node: NodeId,
-    /// Of which cluster.
     pub cluster_id: String,
     cas: Cas,
     pem: String,
@@ -51,9 +50,9 @@ pub struct Identity {
 #[derive(Debug, Clone)]
 struct Cas {
     trusted: Vec<CertificateDer<'static>>,
-    /// They count for hosts alone.
+    /// Trusted only for hosts.
     former: Vec<CertificateDer<'static>>,
-    /// Sent after the own certificate to clients that know only the hash of a CA.
+    /// Sent after our own certificate, for clients that know only the hash of a CA.
     sent: Vec<CertificateDer<'static>>,
 }
 
@@ -76,10 +75,9 @@ pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
-/// The half that all certificate verifiers share, of servers and of clients: who holds the
-/// certificate has its key, shown with a signature that the one provider knows. Which TLS versions
-/// are spoken is decided by the configuration.
-macro_rules! signatures_of_the_provider {
+/// The methods that all our certificate verifiers share: they verify the handshake signature with the one provider.
+/// The configuration decides which TLS versions are allowed.
+macro_rules! verify_signatures_with_provider {
     () => {
         fn verify_tls12_signature(
             &self,
@@ -106,13 +104,10 @@ macro_rules! signatures_of_the_provider {
         }
     };
 }
-pub(crate) use signatures_of_the_provider;
+pub(crate) use verify_signatures_with_provider;
 
 impl Identity {
     /// From PEM texts. `ca_pem` may hold several CAs.
-    ///
-    /// # Errors
-    /// [`TlsError::Certificate`], [`TlsError::Key`].
     pub fn new(
         node: NodeId,
         cluster_id: &str,
@@ -131,10 +126,7 @@ impl Identity {
         })
     }
 
-    /// Of a node, which also knows the former CAs.
-    ///
-    /// # Errors
-    /// As [`Self::new`].
+    /// The identity of a node, which also knows the former CAs.
     pub fn of_node(
         node: NodeId,
         cluster_id: &str,
@@ -156,9 +148,6 @@ impl Identity {
     }
 
     /// For calling members.
-    ///
-    /// # Errors
-    /// [`TlsError::Setup`].
     pub fn client_config(&self) -> Result<ClientConfig, TlsError> {
         let mut config = ClientConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
@@ -169,7 +158,7 @@ impl Identity {
         Ok(config)
     }
 
-    /// For calling whoever `verifier` accepts, over one protocol.
+    /// For calling servers that `verifier` accepts, with one ALPN protocol.
     pub(super) fn client_config_by(
         &self,
         verifier: Arc<dyn ServerCertVerifier>,
@@ -185,26 +174,20 @@ impl Identity {
         Ok(config)
     }
 
-    /// For a port that only holders accepted by `accept` may pass.
-    ///
-    /// # Errors
-    /// [`TlsError::Setup`], [`TlsError::Anchor`].
+    /// For a port that requires a client certificate whose holder `accept` allows.
     pub fn server_config(&self, accept: fn(Holder) -> bool) -> Result<ServerConfig, TlsError> {
-        self.asking_config(accept, self.chain.clone(), self.roots(&[])?)
+        self.mutual_tls_config(accept, self.chain.clone(), self.roots(&[])?)
     }
 
     /// The same for hosts, which know only the hash of the CA, and may have been off while it was replaced.
-    ///
-    /// # Errors
-    /// As [`Self::server_config`].
     pub fn server_config_for_hosts(
         &self,
         accept: fn(Holder) -> bool,
     ) -> Result<ServerConfig, TlsError> {
-        self.asking_config(accept, self.chain_with_ca(), self.roots(&self.cas.former)?)
+        self.mutual_tls_config(accept, self.chain_with_ca(), self.roots(&self.cas.former)?)
     }
 
-    fn asking_config(
+    fn mutual_tls_config(
         &self,
         accept: fn(Holder) -> bool,
         chain: Vec<CertificateDer<'static>>,
@@ -223,11 +206,7 @@ impl Identity {
         Ok(config)
     }
 
-    /// For a port that asks for no certificate; shows the CA along with the own one, for those
-    /// who know only its hash.
-    ///
-    /// # Errors
-    /// [`TlsError::Setup`].
+    /// For a port that requires no client certificate. Sends the CA too, for clients that know only its hash.
     pub fn open_server_config(&self) -> Result<ServerConfig, TlsError> {
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
@@ -252,14 +231,11 @@ impl Identity {
 }
 
 /// The private key of a certificate just issued or read.
-///
-/// # Errors
-/// [`TlsError::Key`].
 pub fn private_key(own: &KeyedCertificate) -> Result<PrivateKeyDer<'static>, TlsError> {
     PrivateKeyDer::from_pem_slice(own.key_pem.expose().as_bytes()).map_err(|_| TlsError::Key)
 }
 
-/// A failed handshake in words; an odd clock is the usual reason for an odd validity.
+/// A failed handshake, for people. A wrong clock is the usual reason for a validity error.
 pub(super) fn explain(error: &std::io::Error) -> String {
     let text = error.to_string();
     if text.contains("NotValidYet") || text.contains("Expired") || text.contains("not valid yet") {
@@ -268,7 +244,7 @@ pub(super) fn explain(error: &std::io::Error) -> String {
     text
 }
 
-/// The usual check of the chain, then: does this holder belong here?
+/// Verifies the chain as usual, and then that its holder is allowed on this port.
 #[derive(Debug)]
 struct HolderVerifier {
     chain_check: Arc<dyn ClientCertVerifier>,
@@ -294,5 +270,5 @@ impl ClientCertVerifier for HolderVerifier {
         }
     }
 
-    signatures_of_the_provider!();
+    verify_signatures_with_provider!();
 }

@@ -1,6 +1,6 @@
-//! Formation tokens: `wkf1.<base32 of 160 random bits>`, the one secret that machines share
-//! before there is a cluster. Short ones are refused, because whoever sees a handshake could
-//! guess them offline. And the token file, which holds one of these or a node token.
+//! Formation tokens: `wkf1.<base32 of 160 random bits>`, the only secret that machines share before there is a cluster.
+//! Short ones are refused, because anyone who sees a handshake could guess them offline. This module also reads the
+//! token file, which holds a formation token or a node token.
 
 use super::join::NodeToken;
 use data_encoding::BASE32_NOPAD;
@@ -42,9 +42,6 @@ impl Token {
 
 impl NodeToken {
     /// Reads the token of a host from a file that only its owner and group may read. Blocking.
-    ///
-    /// # Errors
-    /// [`TokenError::Read`], [`TokenError::Open`], [`TokenError::NodeBody`], [`TokenError::Role`].
     pub fn read_for_host(path: &Path) -> Result<Self, TokenError> {
         Self::parse_for(HOST_ROLE, read_text(path)?.expose())
     }
@@ -60,7 +57,7 @@ fn read_text(path: &Path) -> Result<Secret<String>, TokenError> {
     text_file::read(path).map(Secret::new).map_err(failed)
 }
 
-/// Why a text is no token. Never quotes it.
+/// Why a text is not a valid token. The error never quotes the text.
 #[derive(Debug, thiserror::Error)]
 pub enum TokenError {
     /// Another kind of token, or none.
@@ -75,12 +72,12 @@ pub enum TokenError {
          2-7): copy the whole line"
     )]
     Body,
-    /// A node token of another shape.
+    /// A malformed node token.
     #[error(
         "the token is damaged (it has five parts: `wk1.CA.ROLE.ID.SECRET`): copy the whole line"
     )]
     NodeBody,
-    /// A token for something else.
+    /// A token for another role.
     #[error("this token is for role {role}: make one with `watchkeep token new --role {wanted}`")]
     Role {
         role: String,
@@ -100,9 +97,6 @@ pub enum TokenError {
 
 impl FormationToken {
     /// Mints a token.
-    ///
-    /// # Errors
-    /// [`TokenError::Random`].
     pub fn mint() -> Result<Self, TokenError> {
         let mut bytes = vec![0u8; BYTES];
         getrandom::fill(&mut bytes).map_err(TokenError::Random)?;
@@ -110,9 +104,6 @@ impl FormationToken {
     }
 
     /// Parses one token; white space around it is ignored, case does not matter.
-    ///
-    /// # Errors
-    /// [`TokenError::Prefix`], [`TokenError::Body`].
     pub fn parse(text: &str) -> Result<Self, TokenError> {
         let body = text.trim().strip_prefix(PREFIX).ok_or(TokenError::Prefix)?;
         let bytes = BASE32_NOPAD
@@ -136,7 +127,7 @@ impl FormationToken {
         Secret::new(format!("{PREFIX}{body}"))
     }
 
-    /// SHA-256 of the secret, lower-case hex: what a cluster keeps of it.
+    /// SHA-256 of the secret in lower-case hex, which is all that the cluster stores.
     #[must_use]
     pub fn hash(&self) -> String {
         data_encoding::HEXLOWER.encode(&Sha256::digest(self.0.expose()))

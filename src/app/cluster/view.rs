@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use watchkeep_model::{NodeId, observed::ProcessState};
 use watchkeep_peer::{
     client::PeerClient,
-    forward::{Forwarder, OWN_ANSWER},
+    forward::{Forwarder, OWN_RESPONSE},
     local_port,
 };
 use watchkeep_silence::sync::Alertmanagers;
@@ -68,7 +68,7 @@ impl Cluster for ClusterView {
                 })?
                 .to_bytes();
             // A component's own 404 is an answer: Alertmanager's for a silence it does not have.
-            if parts.headers.contains_key(OWN_ANSWER) {
+            if parts.headers.contains_key(OWN_RESPONSE) {
                 let why = String::from_utf8_lossy(&body);
                 let why = format!("{component} on node {node}: {} {why}", parts.status);
                 return Err(match parts.status {

@@ -73,7 +73,7 @@ impl Node {
         peer.set_membership(Membership {
             identity: self.formed.identity.clone(),
             peerage: Arc::new(move |node| peerage(&store, &first_members, node)),
-            where_is: Arc::new(move |node, address| client.hear_address(node, address)),
+            on_address: Arc::new(move |node, address| client.note_announced_address(node, address)),
             services: vec![
                 ("raft/", self.store.service()),
                 ("store/", self.store.service()),
@@ -141,7 +141,7 @@ async fn look_also_at(client: PeerClient, cluster: Vec<String>) {
             found.extend(addresses);
         }
     }
-    client.look_also_at(found);
+    client.set_fallback_addresses(found);
 }
 
 /// For how long a node has said nothing.

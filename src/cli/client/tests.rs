@@ -193,7 +193,7 @@ async fn login_sees_the_hash_of_the_ca_before_it_sends_anything() {
     let (site, shutdown) = (site().await, Shutdown::new());
     let authority = Authority::create("aa").unwrap();
     let address = tls_listener(&site, &authority, &shutdown).await;
-    let (pin, seen) = Pin::looking();
+    let (pin, seen) = Pin::capturing();
     let client = Client::nobody(vec![format!("https://{address}")], &pin).ok().unwrap();
     assert!(client.send(Method::GET, "/-/healthy", |request| request).await.is_ok());
     assert_eq!(seen.lock().unwrap().clone(), cert::ca_hash(authority.der()));

@@ -1,6 +1,6 @@
-//! The authenticated channel of formation: TLS 1.3 with throw-away certificates on both sides,
-//! then each side sends `HMAC(token, role, TLS exporter, both certificates)`. The exporter ties
-//! the proof to this very connection, so that a man in the middle gains nothing by passing it on.
+//! The authenticated channel of formation: TLS 1.3 with throw-away certificates on both sides, after which each side
+//! sends `HMAC(token, role, TLS exporter, both certificates)`. The exporter binds the proof to this connection, so a
+//! man in the middle cannot relay it.
 
 use crate::{
     ca::{self, CaError},
@@ -39,7 +39,7 @@ const ACCEPTED: u8 = 1;
 const DENIED: u8 = 0;
 const EXPORTER: &[u8] = b"EXPORTER-watchkeep-formation";
 
-/// Why the channel does not stand.
+/// Why the channel failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ChannelError {
     #[error("{0}")]
@@ -82,12 +82,12 @@ impl Secure {
         Ok(Self { server: Arc::new(server), client: Arc::new(client), cert_hash, token })
     }
 
-    /// What the cluster keeps of the token.
+    /// The hash of the token, which is all that the cluster stores.
     pub(super) fn token_hash(&self) -> String {
         self.token.hash()
     }
 
-    /// The calling side's half: proves itself first, then checks the other side.
+    /// The client's half of the handshake: sends its proof first, then verifies the server's.
     pub(super) async fn prove_as_client<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: &mut TlsStream<S>,
@@ -100,14 +100,14 @@ impl Secure {
         }
         let mut theirs = [0u8; 32];
         stream.read_exact(&mut theirs).await?;
-        if binding.fits(&self.token, b"server", &theirs) {
+        if binding.verify(&self.token, b"server", &theirs) {
             Ok(())
         } else {
             Err(ChannelError::WrongToken)
         }
     }
 
-    /// The called side's half: says nothing until the caller has proven itself.
+    /// The server's half: reveals nothing until the client's proof is verified.
     pub(super) async fn prove_as_server<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: &mut TlsStream<S>,
@@ -115,7 +115,7 @@ impl Secure {
         let binding = self.binding(stream)?;
         let mut theirs = [0u8; 32];
         stream.read_exact(&mut theirs).await?;
-        if !binding.fits(&self.token, b"client", &theirs) {
+        if !binding.verify(&self.token, b"client", &theirs) {
             stream.write_u8(DENIED).await?;
             stream.shutdown().await?;
             return Err(ChannelError::WrongToken);
@@ -161,7 +161,7 @@ impl Binding {
         token.mac(&self.parts(role))
     }
 
-    fn fits(&self, token: &FormationToken, role: &[u8], proof: &[u8]) -> bool {
+    fn verify(&self, token: &FormationToken, role: &[u8], proof: &[u8]) -> bool {
         token.verify(&self.parts(role), proof)
     }
 
@@ -170,7 +170,8 @@ impl Binding {
     }
 }
 
-/// A TLS connection to the first address of `entry` that answers; in words why there is none.
+/// Opens a TLS connection to the first address of `entry` that responds. The error is for people, and starts with
+/// `refused` if the handshake fails.
 pub(crate) async fn connect(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
@@ -189,7 +190,7 @@ pub(crate) async fn connect(
 
 /// Connects to the first of its addresses that responds.
 pub(crate) async fn dial(entry: &Endpoint) -> Result<TcpStream, String> {
-    // Asked anew each time: names may move while machines are being set up.
+    // Resolved each time, since names may change while machines are being set up.
     let addresses = entry.resolve().await.map_err(|error| ErrorChain(&error).to_string())?;
     let mut last = String::new();
     for address in addresses {
@@ -252,7 +253,7 @@ impl From<CaError> for ChannelError {
     }
 }
 
-/// Takes any certificate whose holder has its key: the token authenticates, not the certificate.
+/// Accepts any certificate whose key the peer holds. The token authenticates the peer, not the certificate.
 #[derive(Debug)]
 struct AnyCertificate;
 
@@ -268,7 +269,7 @@ impl ServerCertVerifier for AnyCertificate {
         Ok(ServerCertVerified::assertion())
     }
 
-    tls::signatures_of_the_provider!();
+    tls::verify_signatures_with_provider!();
 }
 
 impl ClientCertVerifier for AnyCertificate {
@@ -285,5 +286,5 @@ impl ClientCertVerifier for AnyCertificate {
         Ok(ClientCertVerified::assertion())
     }
 
-    tls::signatures_of_the_provider!();
+    tls::verify_signatures_with_provider!();
 }

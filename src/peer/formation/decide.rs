@@ -1,4 +1,4 @@
-//! What to do next, from what the other entries answered. Pure.
+//! Decides the next step of formation from the other entries' replies. No I/O.
 
 use super::{
     message::{Hello, HelloPhase, Offer},
@@ -8,7 +8,7 @@ use super::{
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{NodeId, cluster::Member};
 
-/// What one entry answered; an error says in words why nothing usable came.
+/// One entry's reply, or for people why there was no usable one.
 pub(super) type View = Result<(Hello, Option<Offer>), String>;
 
 pub(super) struct Situation<'a> {
@@ -21,21 +21,21 @@ pub(super) struct Situation<'a> {
 
 #[derive(Debug)]
 pub(super) enum Decision {
-    /// By entry: what is in the way.
+    /// The problem of each entry that we are waiting for.
     Wait(Vec<(String, String)>),
     /// Nothing this node can do by itself.
     Blocked(String),
-    /// This entry is in a cluster that was formed without us: ask to be let in.
+    /// This entry is in a cluster that was formed without us, so ask to join.
     Join { entry: String, cluster: String },
-    /// Somebody has committed the record that we hold.
+    /// Another node has committed the record that we hold.
     Commit(String),
-    /// Somebody committed hands over the record that lists us.
+    /// A committed node has handed over a record that lists us.
     Adopt(Box<Offer>),
     /// The record we hold can never be committed.
     Abandon(String),
-    /// It is on us: a new record of these members, at the feature level that all of them know.
+    /// We are the proposer: propose a record of these members, at the feature level that all of them support.
     Propose(Vec<Member>, u32),
-    /// It is on us: the record we hold, once more.
+    /// We are the proposer: propose the record that we hold again.
     ProposeAgain(Box<Record>),
 }
 
@@ -52,7 +52,7 @@ pub(super) fn decide(situation: &Situation<'_>) -> Decision {
     if !problems.is_empty() {
         return Decision::Wait(problems);
     }
-    // From here on everybody is there, with the same list, and nobody has committed.
+    // From here on all nodes are reachable, have the same list, and have not committed.
     match situation.phase {
         Phase::Prepared(record) if record.ids() != ids(situation) => {
             Decision::Abandon(record.cluster_id.clone())
@@ -99,7 +99,7 @@ fn follow_committed(situation: &Situation<'_>) -> Option<Decision> {
     None
 }
 
-/// Its proposer lives and holds something else: only it could have committed the record.
+/// Whether the record's proposer is up and no longer holds it. Only the proposer could have committed it.
 fn proposer_moved_on(situation: &Situation<'_>, record: &Record) -> bool {
     hellos(situation).any(|(_, hello)| {
         hello.member.id == record.proposer
@@ -136,7 +136,7 @@ fn problems(situation: &Situation<'_>) -> Vec<(String, String)> {
     problems
 }
 
-/// Everybody is there and we hold nothing.
+/// Decides when all nodes are reachable and this one holds no record.
 fn blank(situation: &Situation<'_>) -> Decision {
     if let Some(obstacle) = &situation.own.founding_obstacle {
         return Decision::Blocked(obstacle.clone());

@@ -1,4 +1,4 @@
-//! The asking half of formation: probe everybody, decide, act, again.
+//! The active half of formation: a loop that probes all entries, decides, and acts.
 
 use super::{
     FormationError, PeerNote,
@@ -26,14 +26,14 @@ use watchkeep_model::cluster::Member;
 /// One connection with its request and reply, fsync on the other side included.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Goes on until this node holds a committed record.
+/// Runs until this node holds a committed record.
 pub(super) async fn to_commit(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
 ) -> Result<Record, FormationError> {
     let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(1));
     let mut waiting = Waiting::default();
-    let mut told = LoggedStatus::default();
+    let mut logged = LoggedStatus::default();
     loop {
         if let Phase::Committed(record) = negotiation.phase() {
             return Ok(record);
@@ -47,11 +47,11 @@ pub(super) async fn to_commit(
             decide(&Situation { own: &own, phase: &phase, views: &views })
         };
         let text = describe(&decision, &mut waiting);
-        if told.is_news(&text) {
+        if logged.should_log(&text) {
             info!(status = text, "formation");
         }
         publish(negotiation, &views, text);
-        if act(negotiation, secure, decision, &mut told).await? {
+        if act(negotiation, secure, decision, &mut logged).await? {
             backoff.reset();
             continue;
         }
@@ -62,7 +62,7 @@ pub(super) async fn to_commit(
     }
 }
 
-/// Whom we have reached and found blank.
+/// Records which entries were reached and are blank. Returns whether that has changed.
 fn note_seen(negotiation: &Negotiation, views: &BTreeMap<String, View>) -> bool {
     let blank = views.iter().filter_map(|(entry, view)| {
         let (hello, _) = view.as_ref().ok()?;
@@ -101,12 +101,12 @@ fn publish(negotiation: &Negotiation, views: &BTreeMap<String, View>, text: Stri
     });
 }
 
-/// Does it; true when the next round should follow at once.
+/// Carries out a decision. Returns whether the next round should follow at once.
 async fn act(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
     decision: Decision,
-    told: &mut LoggedStatus,
+    logged: &mut LoggedStatus,
 ) -> Result<bool, FormationError> {
     let outcome = match decision {
         Decision::Wait(_) | Decision::Blocked(_) => return Ok(false),
@@ -132,7 +132,7 @@ async fn act(
     match outcome {
         Ok(()) => Ok(true),
         Err(NegotiationError::Refused(reason)) => {
-            if told.is_news(&reason) {
+            if logged.should_log(&reason) {
                 warn!(reason, "formation step not done");
             }
             negotiation.status.send_modify(|status| status.text = reason);
@@ -142,7 +142,7 @@ async fn act(
     }
 }
 
-/// Asks the committed node behind `entry` to let us in.
+/// Asks the committed node at `entry` to let us join.
 async fn join(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
@@ -153,27 +153,27 @@ async fn join(
     let Some(known) = others.iter().find(|other| other.to_string() == entry) else {
         return Err(NegotiationError::Refused(format!("{entry} is not in the list")));
     };
-    let not_in = |reason: String| {
+    let not_joined = |reason: String| {
         NegotiationError::Refused(format!(
             "joining the cluster {cluster} that {entry} is in: {reason}"
         ))
     };
-    match exchange(secure, known, &Request::Join(Box::new(negotiation.ask())))
+    match exchange(secure, known, &Request::Join(Box::new(negotiation.join_request())))
         .await
-        .map_err(not_in)?
+        .map_err(not_joined)?
     {
-        Reply::Joining(JoinResponse::Refused { reason }) => Err(not_in(format!(
+        Reply::Joining(JoinResponse::Refused { reason }) => Err(not_joined(format!(
             "refused: {reason}; or, if {entry} is to be part of a new cluster instead, stop it and \
              move its data directory away"
         ))),
-        Reply::Joining(answer) => {
-            joining::take(negotiation, answer).await.map_err(|error| match error {
-                NegotiationError::Refused(reason) => not_in(reason),
+        Reply::Joining(response) => {
+            joining::apply_response(negotiation, response).await.map_err(|error| match error {
+                NegotiationError::Refused(reason) => not_joined(reason),
                 failed @ NegotiationError::Failed(_) => failed,
             })
         }
-        Reply::Refused { reason } => Err(not_in(reason)),
-        Reply::Hello { .. } | Reply::Accepted => Err(not_in("unexpected answer".to_owned())),
+        Reply::Refused { reason } => Err(not_joined(reason)),
+        Reply::Hello { .. } | Reply::Accepted => Err(not_joined("unexpected answer".to_owned())),
     }
 }
 
@@ -203,7 +203,7 @@ async fn new_offer(
     Ok(offer)
 }
 
-/// Everybody acknowledges, then we commit, then everybody is told (who misses it asks).
+/// All nodes acknowledge the offer, then we commit and notify them. A node that misses that finds out by probing.
 async fn propose(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
@@ -212,20 +212,23 @@ async fn propose(
     let cluster_id = offer.record.cluster_id.clone();
     let entries = others(negotiation);
     let request = Request::Propose(Box::new(offer));
-    let asked = entries.iter().map(async |entry| match exchange(secure, entry, &request).await {
-        Ok(Reply::Accepted) => Ok(()),
-        Ok(Reply::Refused { reason }) => Err(format!("{entry}: {reason}")),
-        Ok(Reply::Hello { .. } | Reply::Joining(_)) => Err(format!("{entry}: unexpected answer")),
-        Err(reason) => Err(format!("{entry}: {reason}")),
-    });
-    for answer in join_all(asked).await {
-        answer.map_err(NegotiationError::Refused)?;
+    let requests =
+        entries.iter().map(async |entry| match exchange(secure, entry, &request).await {
+            Ok(Reply::Accepted) => Ok(()),
+            Ok(Reply::Refused { reason }) => Err(format!("{entry}: {reason}")),
+            Ok(Reply::Hello { .. } | Reply::Joining(_)) => {
+                Err(format!("{entry}: unexpected answer"))
+            }
+            Err(reason) => Err(format!("{entry}: {reason}")),
+        });
+    for response in join_all(requests).await {
+        response.map_err(NegotiationError::Refused)?;
     }
     let own = cluster_id.clone();
     blocking(negotiation, move |negotiation| negotiation.commit(&own)).await?;
     let request = Request::Commit { cluster_id };
-    let told = entries.iter().map(|entry| exchange(secure, entry, &request));
-    let _ = timeout(Duration::from_secs(1), join_all(told)).await;
+    let notified = entries.iter().map(|entry| exchange(secure, entry, &request));
+    let _ = timeout(Duration::from_secs(1), join_all(notified)).await;
     Ok(())
 }
 
@@ -240,7 +243,7 @@ pub(super) fn others(negotiation: &Negotiation) -> Vec<Endpoint> {
 async fn probe_all(negotiation: &Negotiation, secure: Option<&Secure>) -> BTreeMap<String, View> {
     let entries = others(negotiation);
     let request = Request::Probe(Box::new(negotiation.hello()));
-    let asked = entries.iter().map(async |entry| {
+    let requests = entries.iter().map(async |entry| {
         let view = match exchange(secure, entry, &request).await {
             Ok(Reply::Hello { hello, offer }) => Ok((*hello, offer.map(|offer| *offer))),
             Ok(Reply::Refused { reason }) => Err(reason),
@@ -249,7 +252,7 @@ async fn probe_all(negotiation: &Negotiation, secure: Option<&Secure>) -> BTreeM
         };
         (entry.to_string(), view)
     });
-    join_all(asked).await.into_iter().collect()
+    join_all(requests).await.into_iter().collect()
 }
 
 /// One request and its reply on a connection of its own.
@@ -259,19 +262,19 @@ async fn exchange(
     request: &Request,
 ) -> Result<Reply, String> {
     let Some(secure) = secure else { return Err("there is no formation token here".to_owned()) };
-    let talk = async {
+    let attempt = async {
         let no_part = "it takes no part in formation";
         let stream = channel::connect(&secure.client, entry, None, no_part).await?;
         let mut stream = tokio_rustls::TlsStream::Client(stream);
-        let said = async {
+        let reply = async {
             secure.prove_as_client(&mut stream).await?;
             channel::send(&mut stream, request).await?;
             channel::receive(&mut stream).await
         };
-        said.await.map_err(|error: ChannelError| match &error {
+        reply.await.map_err(|error: ChannelError| match &error {
             ChannelError::Io(io) => channel::explain(io),
             _ => error.to_string(),
         })
     };
-    timeout(EXCHANGE_TIMEOUT, talk).await.unwrap_or_else(|_| Err("no answer".to_owned()))
+    timeout(EXCHANGE_TIMEOUT, attempt).await.unwrap_or_else(|_| Err("no answer".to_owned()))
 }

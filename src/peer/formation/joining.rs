@@ -1,5 +1,4 @@
-//! Joining with a node token: such a machine never forms a cluster, it asks one entry after the
-//! other to be let in until one does.
+//! Joining with a node token. Such a machine never forms a cluster; it asks each entry in turn until one admits it.
 
 use super::{
     FormationError,
@@ -16,22 +15,22 @@ use std::{
 use tracing::info;
 use watchkeep_base::backoff::Backoff;
 
-/// Goes on until this node holds the record of the cluster that has let it in.
+/// Runs until this node holds the record of the cluster that has admitted it.
 pub(super) async fn to_member(
     negotiation: &Arc<Negotiation>,
     token: &NodeToken,
 ) -> Result<Record, FormationError> {
     let client = JoinClient::new(token.clone())?;
     let mut backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(3));
-    let (mut waiting, mut told) = (Waiting::default(), LoggedStatus::default());
+    let (mut waiting, mut logged) = (Waiting::default(), LoggedStatus::default());
     loop {
         let mut problems = Vec::new();
         for entry in others(negotiation) {
             if let Phase::Committed(record) = negotiation.phase() {
                 return Ok(record);
             }
-            let problem = match client.ask(&entry, negotiation.ask()).await {
-                Ok(answer) => match take(negotiation, answer).await {
+            let problem = match client.request(&entry, negotiation.join_request()).await {
+                Ok(response) => match apply_response(negotiation, response).await {
                     Ok(()) => continue,
                     Err(NegotiationError::Refused(reason)) => reason,
                     Err(NegotiationError::Failed(error)) => return Err(error),
@@ -43,8 +42,8 @@ pub(super) async fn to_member(
         if let Phase::Committed(record) = negotiation.phase() {
             return Ok(record);
         }
-        let text = waiting.said("joining through", &problems, Instant::now());
-        if told.is_news(&text) {
+        let text = waiting.text_with_prefix("joining through", &problems, Instant::now());
+        if logged.should_log(&text) {
             info!(status = text, "joining");
         }
         negotiation.status.send_modify(|status| status.text = text);
@@ -52,12 +51,12 @@ pub(super) async fn to_member(
     }
 }
 
-/// Acts on an answer: writes the record of a cluster that has let us in.
-pub(super) async fn take(
+/// Stores the record if the cluster has admitted us.
+pub(super) async fn apply_response(
     negotiation: &Arc<Negotiation>,
-    answer: JoinResponse,
+    response: JoinResponse,
 ) -> Result<(), NegotiationError> {
-    match answer {
+    match response {
         JoinResponse::Welcome(offer) => {
             blocking(negotiation, move |negotiation| negotiation.adopt(&offer)).await
         }

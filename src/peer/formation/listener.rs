@@ -1,5 +1,5 @@
-//! The answering half of formation, on the cluster port. It says nothing to a caller that has not
-//! proven to hold the token.
+//! The passive half of formation, on the cluster port. It reveals nothing to a caller that has not proven that it
+//! holds the token.
 
 use super::{
     channel::{self, ChannelError, Secure},
@@ -73,12 +73,14 @@ async fn serve(
         Request::Commit { cluster_id } => {
             step(negotiation, move |negotiation| negotiation.commit(&cluster_id)).await
         }
-        Request::Join(ask) => {
+        Request::Join(request) => {
             let credential = Credential::Formation { hash: secure.token_hash() };
             let at = stream.get_ref().0.local_addr().ok().map(|at| at.ip());
-            let way = JoinConnection { from, at };
+            let connection = JoinConnection { from, at };
             match negotiation.gatekeeper.get() {
-                Some(gatekeeper) => Reply::Joining(gatekeeper.admit(*ask, credential, way).await),
+                Some(gatekeeper) => {
+                    Reply::Joining(gatekeeper.admit(*request, credential, connection).await)
+                }
                 None => Reply::Refused { reason: "it is not ready yet".to_owned() },
             }
         }
@@ -96,7 +98,7 @@ fn introduce(negotiation: &Negotiation, hello: &Hello, from: SocketAddr) -> Repl
         turn_away(negotiation, format!("{} was started with --cluster {list} ({name})", from.ip()));
     }
     let own = negotiation.hello();
-    // Somebody we have not reached yet is up: no need to wait for the next round.
+    // A node that we have not reached yet is up, so start the next round now.
     if !own.sees.contains_key(&hello.entry) {
         negotiation.changed.notify_one();
     }
@@ -121,14 +123,14 @@ async fn step(
     }
 }
 
-/// Logged when it is news, shown in the status.
-fn turn_away(negotiation: &Negotiation, what: String) {
+/// Shows a rejected caller in the status, and logs it unless it is a repeat.
+fn turn_away(negotiation: &Negotiation, reason: String) {
     negotiation.status.send_if_modified(|status| {
-        let news = status.turned_away.as_ref() != Some(&what);
-        if news {
-            warn!(reason = what, "a machine was turned away");
-            status.turned_away = Some(what);
+        let is_new = status.turned_away.as_ref() != Some(&reason);
+        if is_new {
+            warn!(reason, "a machine was turned away");
+            status.turned_away = Some(reason);
         }
-        news
+        is_new
     });
 }

@@ -1,6 +1,5 @@
-//! What nodes say to each other before they are a cluster: one request and one reply a
-//! connection, JSON, each preceded by its length. Unknown fields are ignored, so that a newer
-//! node can be understood.
+//! The messages between nodes before they are a cluster: one request and one reply per connection, each as
+//! length-prefixed JSON. Unknown fields are ignored, for compatibility with newer nodes.
 
 use super::record::Record;
 use crate::{
@@ -14,7 +13,7 @@ use watchkeep_model::{NodeId, cluster::Member, level::FIRST_RELEASE};
 /// How a node introduces itself, on both sides of a probe.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Hello {
-    /// The entry of its list that it is itself.
+    /// Its own entry in its list.
     pub(super) entry: String,
     /// Its whole list and the cluster's name, for people.
     pub(super) list: Vec<String>,
@@ -32,12 +31,12 @@ pub(super) struct Hello {
     pub(super) founding_obstacle: Option<String>,
 }
 
-/// The first release did not say its level.
+/// The first release did not send its level.
 pub(super) const fn first_release() -> u32 {
     FIRST_RELEASE
 }
 
-/// How far a node is.
+/// A node's phase of formation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum HelloPhase {
@@ -46,17 +45,16 @@ pub(super) enum HelloPhase {
     Committed { cluster_id: String },
 }
 
-/// A record with the key that opens it: all that makes a node of a machine.
+/// A record and the key that opens it: all that a machine needs to become a node.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Offer {
-    /// What the cluster is.
     pub record: Record,
     /// Opens the CA key in it, and every secret in the store.
     #[serde(serialize_with = "reveal", deserialize_with = "hide")]
     pub data_key: DataKey,
 }
 
-/// The token has proven the other side to be one of us: the only place where the key leaves.
+/// The only place where the key is sent to another machine. The token has authenticated that machine.
 fn reveal<S: Serializer>(key: &DataKey, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(key.to_base64().expose())
 }
@@ -74,14 +72,14 @@ pub(super) enum Request {
     Commit {
         cluster_id: String,
     },
-    /// Of a machine that found the cluster formed without it.
+    /// From a machine that found the cluster formed without it.
     Join(Box<JoinRequest>),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Reply {
-    /// To a probe; the offer when the caller is a listed member of a committed record.
+    /// The reply to a probe. Has the offer if the caller is listed in a committed record.
     Hello {
         hello: Box<Hello>,
         offer: Option<Box<Offer>>,

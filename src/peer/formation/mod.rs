@@ -1,4 +1,4 @@
-//! Formation: the identical command on every machine becomes exactly one cluster.
+//! Formation: running the same command on every machine yields exactly one cluster.
 //!
 //! ```text
 //!            propose (own id lowest, everybody blank and seeing everybody)
@@ -8,11 +8,11 @@
 //!     └──────────── let in by a cluster that was formed without us ───────────┘ (joined)
 //! ```
 //!
-//! Invariants: a node writes each state to disk before it speaks of it; only the proposer decides
-//! to commit, and only after every listed node has acknowledged the very record; nobody starts
-//! Raft before `committed`. There is no time-out and no smaller cluster: until everybody is there
-//! the status says for whom it waits. The formation token authenticates both sides, bound to the
-//! connection. Called by `app` only. See ../DESIGN.md for why no crash can make two clusters.
+//! Invariants: a node writes each state to disk before it announces it; only the proposer decides to commit, and only
+//! after every listed node has acknowledged that same record; no node starts Raft before `committed`. There is no
+//! timeout and no smaller cluster: until all nodes are up, the status says which are missing. The formation token
+//! authenticates both sides, bound to the connection. Called by `app` only. ../DESIGN.md explains why no crash can
+//! yield two clusters.
 
 pub(crate) mod channel;
 mod decide;
@@ -47,7 +47,7 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use watchkeep_model::cluster::Member;
 
-/// What this machine was told.
+/// The settings that this machine was started with.
 #[derive(Debug, Clone)]
 pub struct Plan {
     /// This node as the others will know it; its id is the data directory's.
@@ -56,7 +56,7 @@ pub struct Plan {
     pub cluster_name: String,
     /// All entries of `--cluster`, this node's among them; one entry for a single node.
     pub entries: Vec<Endpoint>,
-    /// Which of them this node is.
+    /// The index of this node's entry.
     pub own: usize,
     /// Needed for more than one entry.
     pub token: Option<Token>,
@@ -64,7 +64,7 @@ pub struct Plan {
     pub founding_obstacle: Option<String>,
 }
 
-/// Why formation cannot go on by itself.
+/// Why formation cannot continue without an operator.
 #[derive(Debug, thiserror::Error)]
 pub enum FormationError {
     /// The node's own files.
@@ -102,7 +102,7 @@ pub enum FormationError {
     },
 }
 
-/// The outcome: everything to start Raft, listeners and rendering with.
+/// The result of formation: all that is needed to start Raft, the listeners and rendering.
 pub struct FormedNode {
     /// What all members agreed on.
     pub record: Record,
@@ -110,11 +110,11 @@ pub struct FormedNode {
     pub authority: Authority,
     /// The cluster's data key.
     pub data_key: DataKey,
-    /// This node towards other members.
+    /// This node's TLS identity.
     pub identity: Identity,
     /// This node proposed the record. It alone makes the first admin.
     pub initial: bool,
-    /// What the cluster is to keep of the formation token, as a join token.
+    /// The join token row that the cluster stores for the formation token.
     pub first_token: Option<Vec<u8>>,
 }
 
@@ -125,7 +125,7 @@ pub struct Current {
 }
 
 impl Current {
-    /// Goes over to other keys, also for later starts. Blocking.
+    /// Switches to other keys, and persists that. Blocking.
     ///
     /// # Errors
     /// `data_key` lacks one of them, or the record cannot be written.
@@ -142,7 +142,7 @@ impl Current {
     }
 }
 
-/// A formation on its way, or one that was finished in an earlier life.
+/// A formation in progress, or one that finished before a restart.
 pub struct Formation {
     negotiation: Arc<Negotiation>,
     secure: Option<Arc<Secure>>,
@@ -150,9 +150,6 @@ pub struct Formation {
 
 impl Formation {
     /// Reads what is on disk. Blocking.
-    ///
-    /// # Errors
-    /// All variants of [`FormationError`].
     pub fn open(plan: Plan, dir: NodeDir, keys: KeyFile) -> Result<Self, FormationError> {
         let token = plan.token.clone();
         let alone = plan.entries.len() == 1;
@@ -167,8 +164,7 @@ impl Formation {
         Ok(Self { negotiation, secure })
     }
 
-    /// From now on machines that show the formation token may join. A second call changes
-    /// nothing.
+    /// From now on, machines with the formation token may join. A second call has no effect.
     pub fn set_gatekeeper(&self, gatekeeper: Arc<dyn Gatekeeper>) {
         let _ = self.negotiation.gatekeeper.set(gatekeeper);
     }
@@ -181,20 +177,19 @@ impl Formation {
         Some(Arc::new(listener::Listener::new(Arc::clone(&self.negotiation), secure)))
     }
 
-    /// For whom or what it waits.
+    /// What it is waiting for.
     #[must_use]
     pub fn status(&self) -> watch::Receiver<FormationStatus> {
         self.negotiation.status.subscribe()
     }
 
-    /// Whether an earlier life has finished it already; [`Self::run`] then needs no network.
+    /// Whether it finished before a restart; [`Self::run`] then needs no network.
     #[must_use]
     pub fn is_formed(&self) -> bool {
         matches!(self.negotiation.phase(), Phase::Committed(_))
     }
 
-    /// Forms the cluster, however long that takes. Cancel safe: what is on disk is enough to go
-    /// on from.
+    /// Forms the cluster, however long that takes. Cancel safe: it can resume from what is on disk.
     ///
     /// # Errors
     /// Own files or keys cannot be used.
@@ -213,7 +208,7 @@ impl Formation {
     }
 }
 
-/// This node as its cluster knew it when it came to it; `None` = it is in none yet. Blocking.
+/// This node's member entry as of when it joined; `None` if it is in no cluster yet. Blocking.
 ///
 /// # Errors
 /// The record cannot be read.
@@ -223,7 +218,7 @@ pub fn known(dir: &NodeDir) -> Result<Option<Member>, IdentityError> {
     Ok(kept.and_then(|kept| kept.record.members.into_iter().find(|member| member.id == me)))
 }
 
-/// Writes what a node of a restored cluster starts from: first the key, as always. Blocking.
+/// Writes the files that a node of a restored cluster starts from, the key first. Blocking.
 ///
 /// # Errors
 /// Own files or the key file cannot be written.
@@ -239,7 +234,7 @@ pub fn keep_restored(
     Ok(())
 }
 
-/// Opens what a committed record promises; repeats what a crash left undone.
+/// Opens the keys of a committed record and issues this node's certificate. Completes what a crash left undone.
 fn finish(negotiation: &Negotiation, record: Record) -> Result<FormedNode, FormationError> {
     let me = negotiation.dir.node_id();
     negotiation.persist(|| negotiation.dir.bind_to_cluster(&record.cluster_id))?;

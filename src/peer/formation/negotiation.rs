@@ -1,5 +1,5 @@
-//! The state of this node's formation and its transitions, each durable before it counts. The
-//! listener (others ask) and the drive (we ask) both work on it, one transition at a time.
+//! The state of this node's formation, and its transitions, each persisted before it takes effect. The listener and
+//! the `drive` loop share it, one transition at a time.
 
 use super::{
     FormationError, FormationStatus, Plan,
@@ -24,7 +24,7 @@ use watchkeep_model::{NodeId, UnixMs, cluster::FEATURE_LEVEL};
 /// Listed members that lost their record may ask for it this long after formation.
 pub(super) const HAND_OVER_MILLIS: u64 = 24 * 3600 * 1000;
 
-/// How far this node is.
+/// This node's phase of formation.
 #[derive(Debug, Clone)]
 pub(super) enum Phase {
     Blank,
@@ -35,10 +35,10 @@ pub(super) enum Phase {
 /// Why a transition did not happen.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum NegotiationError {
-    /// It does not fit; the text goes to the other side.
+    /// It is not valid in this state. The text is sent to the other node.
     #[error("{0}")]
     Refused(String),
-    /// Own files or keys.
+    /// A problem with this node's files or keys.
     #[error(transparent)]
     Failed(#[from] FormationError),
 }
@@ -52,9 +52,9 @@ pub(super) struct Negotiation {
     pub(super) dir: NodeDir,
     pub(super) keys: KeyFile,
     pub(super) status: watch::Sender<FormationStatus>,
-    /// Wakes the drive.
+    /// Wakes the `drive` loop.
     pub(super) changed: Notify,
-    /// Decides who joins, once there is something to join.
+    /// Decides who may join, once the cluster exists.
     pub(super) gatekeeper: OnceLock<Arc<dyn Gatekeeper>>,
     phase: Mutex<Phase>,
     /// Held through a whole transition; `phase` only for an instant.
@@ -110,7 +110,7 @@ impl Negotiation {
         self.plan.entries[self.plan.own].to_string()
     }
 
-    /// What this node's certificates are for.
+    /// The addresses for this node's certificates.
     pub(super) fn addresses(&self) -> Vec<IpAddr> {
         let me = &self.plan.me;
         if me.address == me.loopback { vec![me.address] } else { vec![me.address, me.loopback] }
@@ -124,7 +124,7 @@ impl Negotiation {
                 HelloPhase::Prepared { cluster_id, proposer }
             }
             Phase::Committed(record) => {
-                // What it is, not what this start would have called it.
+                // The actual name, not the one that this process was started with.
                 cluster_name = record.cluster_name;
                 HelloPhase::Committed { cluster_id: record.cluster_id }
             }
@@ -142,18 +142,17 @@ impl Negotiation {
         }
     }
 
-    /// How this node asks to be let in.
-    pub(super) fn ask(&self) -> JoinRequest {
+    pub(super) fn join_request(&self) -> JoinRequest {
         let member = self.plan.me.clone();
         JoinRequest { member, version: env!("CARGO_PKG_VERSION").to_owned(), level: FEATURE_LEVEL }
     }
 
-    /// Remembers whom the last round reached and found blank; says whether that is news.
+    /// Records the entries that the last round reached and found blank. Returns whether they have changed.
     pub(super) fn note_seen(&self, seen: BTreeMap<String, NodeId>) -> bool {
         let mut known = lock(&self.seen);
-        let news = *known != seen;
+        let has_changed = *known != seen;
         *known = seen;
-        news
+        has_changed
     }
 
     /// The record and its key for a listed member that asks in time.
@@ -167,7 +166,7 @@ impl Negotiation {
         Some(Offer { record, data_key })
     }
 
-    /// Keeps a record that its proposer may commit later. Blocking.
+    /// Stores a record that its proposer may commit later. Blocking.
     pub(super) fn prepare(&self, offer: &Offer) -> Result<(), NegotiationError> {
         let _transition = lock(&self.transition);
         self.check(offer)?;
@@ -188,7 +187,7 @@ impl Negotiation {
         self.store(offer, false)
     }
 
-    /// The proposer has every acknowledgement, or says that it had. Blocking.
+    /// Commits the prepared record, once its proposer has every acknowledgement. Blocking.
     pub(super) fn commit(&self, cluster_id: &str) -> Result<(), NegotiationError> {
         let _transition = lock(&self.transition);
         match self.phase() {
@@ -201,7 +200,7 @@ impl Negotiation {
         }
     }
 
-    /// Takes the record of a committed cluster that lists this node, or has let it in. Blocking.
+    /// Stores the record of a committed cluster that lists this node or has admitted it. Blocking.
     pub(super) fn adopt(&self, offer: &Offer) -> Result<(), NegotiationError> {
         let _transition = lock(&self.transition);
         self.check(offer)?;
@@ -234,7 +233,7 @@ impl Negotiation {
         }
     }
 
-    /// The key first: a record without its key would be worth nothing.
+    /// Writes the key first, since a record without its key is useless.
     fn store(&self, offer: &Offer, committed: bool) -> Result<(), NegotiationError> {
         let key = || self.keys.add(&offer.record.cluster_id, &offer.data_key);
         self.persist(|| key().map_err(FormationError::from))?;

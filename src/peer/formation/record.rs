@@ -19,17 +19,17 @@ use watchkeep_model::{
     standing::{JoinToken, NODE_ROLE},
 };
 
-/// Version of the record's form.
+/// The version of the record's format.
 const FORMAT: u32 = 1;
 
-/// How a node came to its record.
+/// How a node got its record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Origin {
     /// All members agreed on it and start Raft with it.
     #[default]
     Formed,
-    /// Given by a cluster that was there: Raft is started by that cluster's leader.
+    /// Received from an existing cluster, whose leader starts Raft on this node.
     Joined,
     /// Made from a backup, whose Raft state is there already.
     Restored,
@@ -56,13 +56,12 @@ pub struct Record {
     pub ca_pem: String,
     /// The CA key, sealed.
     pub ca_key_sealed: String,
-    /// How this node came to it.
     #[serde(default)]
     pub origin: Origin,
-    /// Feature level that the cluster begins with: what the binaries of all founders know.
+    /// The feature level that the cluster starts with: the highest that all founders support.
     #[serde(default = "first_release")]
     pub level: u32,
-    /// Of the CA and the data key. Level 5.
+    /// The state of the replacement of the CA and the data key. Level 5.
     #[serde(default)]
     pub replacement: Replacement,
 }
@@ -130,7 +129,7 @@ impl Record {
         })
     }
 
-    /// The same cluster for a node that joins it, with all members of now, the new one included.
+    /// The record for a joining node. `members` are the current ones, including that node.
     #[must_use]
     pub fn for_joiner(&self, mut members: Vec<Member>) -> Self {
         members.sort_by_key(|member| member.id);
@@ -149,7 +148,7 @@ impl Record {
         self.members.iter().any(|member| member.id == node)
     }
 
-    /// Whether this version can read it and it makes sense.
+    /// Checks that this version can read it, and that it is consistent.
     pub(super) fn check(&self) -> Result<(), String> {
         if self.format != FORMAT {
             return Err(format!("record format {} is unknown: same version on all", self.format));
@@ -171,8 +170,7 @@ impl Record {
         Keys { ca_pem, ca_key_sealed, replacement }.open(&self.cluster_id, data_key)
     }
 
-    /// The voters to initialize Raft with, on every member the same; `None` where Raft is
-    /// started by others.
+    /// The voters to initialize Raft with, the same on every member; `None` if this node must not initialize Raft.
     #[must_use]
     pub fn founders(&self) -> Option<Vec<NodeId>> {
         (self.origin == Origin::Formed)
@@ -209,8 +207,8 @@ impl Record {
 }
 
 impl Record {
-    /// First row of the join token space: what is kept of the formation token. A token of role
-    /// `node`, good for the listed addresses for 24 hours, as JSON.
+    /// The first row of the join token space, as JSON: the hash of the formation token, as a token of role `node`
+    /// that is valid for the listed addresses for 24 hours.
     #[must_use]
     pub fn join_token_row(&self, token: &FormationToken) -> Vec<u8> {
         to_json(&JoinToken {

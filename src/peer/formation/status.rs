@@ -1,4 +1,4 @@
-//! What people are told while a cluster forms.
+//! The status that operators see while a cluster forms.
 
 use super::record::Record;
 use std::{
@@ -10,11 +10,11 @@ use std::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerNote {
     pub entry: String,
-    /// What is in its way; `None` = nothing.
+    /// Why we are waiting for it, if we are.
     pub problem: Option<String>,
 }
 
-/// Where formation stands.
+/// The progress of formation.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FormationStatus {
     /// One line, for instance `waiting for 10.0.0.3:8421: connection refused, 14 s`.
@@ -23,7 +23,7 @@ pub struct FormationStatus {
     pub peers: Vec<PeerNote>,
     /// The last caller that was turned away, and why.
     pub turned_away: Option<String>,
-    /// The cluster, once it is one.
+    /// Set once the cluster is formed.
     pub cluster_id: Option<String>,
 }
 
@@ -37,22 +37,22 @@ impl FormationStatus {
     }
 }
 
-/// Since when which entry has had which problem.
+/// The problem of each entry, and since when it has had one.
 #[derive(Debug, Default)]
 pub(super) struct Waiting {
     since: BTreeMap<String, (String, Instant)>,
 }
 
 impl Waiting {
-    /// Takes the problems of one round, by entry, and says them with their age.
+    /// Formats the problems of one round, each with its age.
     pub(super) fn text(&mut self, problems: &[(String, String)], now: Instant) -> String {
-        self.said("waiting for", problems, now)
+        self.text_with_prefix("waiting for", problems, now)
     }
 
-    /// The same, beginning with other words.
-    pub(super) fn said(
+    /// Like [`Self::text`], with another prefix.
+    pub(super) fn text_with_prefix(
         &mut self,
-        beginning: &str,
+        prefix: &str,
         problems: &[(String, String)],
         now: Instant,
     ) -> String {
@@ -67,20 +67,20 @@ impl Waiting {
             let seconds = now.saturating_duration_since(known.1).as_secs();
             parts.push(format!("{entry}: {problem}, {seconds} s"));
         }
-        format!("{beginning} {}", parts.join("; "))
+        format!("{prefix} {}", parts.join("; "))
     }
 }
 
-/// What the log was told lately: the same trouble stands there once, not every second.
+/// The recently logged texts, so that a problem is logged once and not every second.
 #[derive(Debug, Default)]
 pub(super) struct LoggedStatus(VecDeque<String>);
 
 impl LoggedStatus {
-    /// A round says where it stands and why it failed, and both may take turns with another.
+    /// Each round logs a status and a failure, and each of the two may alternate between two texts.
     const KEPT: usize = 4;
 
-    /// Whether `text` says more than how many seconds have passed.
-    pub(super) fn is_news(&mut self, text: &str) -> bool {
+    /// Whether `text` is new, apart from its counts of seconds.
+    pub(super) fn should_log(&mut self, text: &str) -> bool {
         let parts =
             text.split(" s").map(|part| part.trim_end_matches(|c: char| c.is_ascii_digit()));
         let timeless: String = parts.collect();
@@ -114,15 +114,15 @@ mod tests {
     }
 
     #[test]
-    fn seconds_that_pass_are_no_news_and_another_reason_is() {
-        let mut told = LoggedStatus::default();
-        let round = |told: &mut LoggedStatus, seconds: u32, reason: &str| {
+    fn a_new_reason_is_logged_but_passing_seconds_are_not() {
+        let mut logged = LoggedStatus::default();
+        let round = |logged: &mut LoggedStatus, seconds: u32, reason: &str| {
             let why =
                 format!("10.0.0.2: {reason}, {seconds} s; 10.0.0.3: silent for {seconds} s: wait");
-            [told.is_news("joining the cluster"), told.is_news(&why)]
+            [logged.should_log("joining the cluster"), logged.should_log(&why)]
         };
-        assert_eq!(round(&mut told, 9, "no route"), [true, true]);
-        assert_eq!(round(&mut told, 10, "no route"), [false, false]);
-        assert_eq!(round(&mut told, 11, "connection refused"), [false, true]);
+        assert_eq!(round(&mut logged, 9, "no route"), [true, true]);
+        assert_eq!(round(&mut logged, 10, "no route"), [false, false]);
+        assert_eq!(round(&mut logged, 11, "connection refused"), [false, true]);
     }
 }

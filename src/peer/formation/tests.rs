@@ -26,7 +26,7 @@ use watchkeep_model::{NodeId, cluster::Ports};
 
 const LIMIT: Duration = PATIENCE;
 
-/// Lets a node die at its n-th step: each write has one just before and one just after it.
+/// Crashes a node at its n-th step. There is a step just before and just after each write.
 pub(crate) struct CrashPoint {
     steps: AtomicI64,
     dead: Shutdown,
@@ -59,7 +59,7 @@ struct Machine {
     listener: Option<TcpListener>,
     entries: Vec<Endpoint>,
     token: Option<FormationToken>,
-    /// Wins over `token`.
+    /// Takes precedence over `token`.
     join: Option<NodeToken>,
     founding_obstacle: Option<String>,
 }
@@ -90,10 +90,10 @@ async fn machines(n: usize) -> Vec<Machine> {
         .iter()
         .map(|machine| Endpoint::parse(&machine.address.to_string(), 1).unwrap())
         .collect();
-    for (turn, machine) in machines.iter_mut().enumerate() {
+    for (index, machine) in machines.iter_mut().enumerate() {
         // Each machine has its own order.
         machine.entries = entries.clone();
-        machine.entries.rotate_left(turn);
+        machine.entries.rotate_left(index);
     }
     machines
 }
@@ -179,21 +179,21 @@ impl Process {
         }
     }
 
-    /// Ends when the armed crash has come.
+    /// Is cancelled when the armed crash happens.
     fn dead(&self) -> Shutdown {
         self.formation.negotiation.crash.dead.clone()
     }
 
-    /// Runs until the status fits.
-    async fn status(&self, fits: impl Fn(&FormationStatus) -> bool) -> FormationStatus {
+    /// Runs until the status matches.
+    async fn status(&self, matches: impl Fn(&FormationStatus) -> bool) -> FormationStatus {
         let mut status = self.formation.status();
-        let told = async {
+        let reached = async {
             tokio::select! {
                 _ = self.formation.run() => panic!("formed"),
-                told = status.wait_for(|status| fits(status)) => told.unwrap().clone(),
+                reached = status.wait_for(|status| matches(status)) => reached.unwrap().clone(),
             }
         };
-        timeout(LIMIT, told).await.expect("the status never came")
+        timeout(LIMIT, reached).await.expect("the status never came")
     }
 }
 
@@ -260,13 +260,13 @@ async fn two_of_three_wait_and_say_for_whom() {
     drop(missing);
     let entry = machines[2].address.to_string();
     let processes = start_all(&mut machines[..2]).await;
-    let wanted = format!("waiting for {entry}: connection refused, ");
-    let told = join_all(processes.iter().map(|process| {
-        let wanted = wanted.clone();
-        process.status(move |status| status.text.starts_with(&wanted))
+    let expected = format!("waiting for {entry}: connection refused, ");
+    let statuses = join_all(processes.iter().map(|process| {
+        let expected = expected.clone();
+        process.status(move |status| status.text.starts_with(&expected))
     }))
     .await;
-    assert!(told.iter().all(|status| status.cluster_id.is_none()));
+    assert!(statuses.iter().all(|status| status.cluster_id.is_none()));
     let third = machines[2].start().await;
     let all = processes.iter().chain([&third]);
     assert_one_cluster(&join_all(all.map(Process::formed)).await);
@@ -320,7 +320,9 @@ async fn a_node_wiped_after_formation_never_forms_or_takes_the_old_place() {
     wiped.status(|status| status.text.contains("not ready yet")).await;
     let refuse = |reason: &str| JoinResponse::Refused { reason: reason.to_owned() };
     for process in &processes {
-        process.formation.set_gatekeeper(Arc::new(join::Told(refuse("the token has expired"))));
+        process
+            .formation
+            .set_gatekeeper(Arc::new(join::FixedResponse(refuse("the token has expired"))));
     }
     wiped.status(|status| status.text.contains("refused: the token has expired")).await;
     assert!(!wiped.formation.is_formed());
@@ -342,7 +344,7 @@ async fn a_member_that_lost_only_its_record_gets_it_back_from_a_member() {
 async fn an_unfinished_formation_refuses_another_command() {
     let mut machines = machines(3).await;
     let processes = start_all(&mut machines).await;
-    // The proposer dies before it commits; it holds a proposal then.
+    // The proposer crashes before it commits, so it still holds a proposal.
     let first = (0..3).min_by_key(|n| machines[*n].id()).unwrap();
     processes[first].formation.negotiation.crash.arm(4);
     let dead = processes[first].dead();
@@ -370,7 +372,7 @@ async fn a_man_in_the_middle_gains_nothing_by_passing_proofs_on() {
     process.formed().await;
     let token = machines[0].token.clone().unwrap();
     let secure = |token| Secure::new(token).unwrap();
-    // Both TLS connections stand, since any certificate will do; the proof is passed on as it is.
+    // Both TLS handshakes succeed, since any certificate is accepted. The proof is relayed unchanged.
     let (near, far) = (secure(token.clone()), secure(FormationToken::mint().unwrap()));
     let (client_end, middle_end) = tokio::io::duplex(1 << 16);
     let name = || rustls_pki_types::ServerName::try_from("x").unwrap();
@@ -389,7 +391,7 @@ async fn a_man_in_the_middle_gains_nothing_by_passing_proofs_on() {
     };
     let (proven, ()) = timeout(LIMIT, async { tokio::join!(client, middle) }).await.unwrap();
     assert!(matches!(proven, Err(channel::ChannelError::WrongToken)));
-    // The same client, directly, is accepted: it was the middle that broke it.
+    // The same client is accepted when it connects directly, so the relay was the reason.
     let tcp = tokio::net::TcpStream::connect(machines[0].address).await.unwrap();
     let connector = tokio_rustls::TlsConnector::from(near.client.clone());
     let mut stream = connector.connect(name(), tcp).await.unwrap().into();

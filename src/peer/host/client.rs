@@ -1,10 +1,10 @@
-//! The host's end: it enrols with a token, then speaks to whichever node answers.
+//! The host's side: it enrols with a token, and then talks to any node that responds.
 
 use super::{ENROL_ALPN, Enrol, Enrolled, HOST_ALPN, Proxy, TUNNEL_ALPN};
 use crate::{
     connection::serve_http,
     formation::channel,
-    join::{self, Knock, NodeToken, OfTheCluster},
+    join::{self, ClusterVerifier, NodeToken, TokenRequest},
     lane,
     resolve::Endpoint,
     tls::{Identity, TlsError},
@@ -17,7 +17,7 @@ use std::{sync::Arc, time::Duration};
 use tokio::{sync::Mutex, time::timeout};
 use watchkeep_base::shutdown::Shutdown;
 
-/// A host has all the time that a scrape interval leaves it.
+/// A host can take as long as a scrape interval to notice a dead connection.
 const PING_EVERY: Duration = Duration::from_secs(15);
 const DIAL_TIMEOUT: Duration = Duration::from_secs(10);
 const REFUSED: &str = "it does not take this host";
@@ -33,8 +33,8 @@ impl EnrolClient {
     /// # Errors
     /// TLS cannot be set up.
     pub fn new(token: NodeToken) -> Result<Self, TlsError> {
-        let of_the_cluster = OfTheCluster::new(&token.ca_hash).with_a_late_clock();
-        let tls = join::towards(of_the_cluster, ENROL_ALPN)?;
+        let verifier = ClusterVerifier::new(&token.ca_hash).allowing_late_clock();
+        let tls = join::anonymous_tls(verifier, ENROL_ALPN)?;
         Ok(Self { token, tls, proxy: None })
     }
 
@@ -43,46 +43,40 @@ impl EnrolClient {
         Self { proxy, ..self }
     }
 
-    /// One try at one node.
-    ///
-    /// # Errors
-    /// In words, why there is no answer.
-    pub async fn ask(&self, node: &Endpoint, ask: &Enrol) -> Result<Enrolled, String> {
-        let knock = Knock::new(&self.token, ask);
-        join::exchange(&self.tls, node, self.proxy.as_ref(), "it lets no host enrol", &knock).await
+    /// One attempt at one node. The error is for people.
+    pub async fn ask(&self, node: &Endpoint, request: &Enrol) -> Result<Enrolled, String> {
+        let request = TokenRequest::new(&self.token, request);
+        join::exchange(&self.tls, node, self.proxy.as_ref(), "it lets no host enrol", &request)
+            .await
     }
 }
 
-/// One connection to any of the nodes, for as many questions at once as there are; another one when it
-/// breaks.
+/// One multiplexed connection to any of the nodes. Reconnects, to the next node, when it breaks.
 pub struct HostClient {
     tls: Arc<ClientConfig>,
     tunnel_tls: Arc<ClientConfig>,
     nodes: Vec<Endpoint>,
     proxy: Option<Proxy>,
-    at: Mutex<At>,
+    current: Mutex<Current>,
 }
 
-/// Which node is spoken to.
+/// The connection in use.
 #[derive(Default)]
-struct At {
-    /// Grows with each connection that was given up.
-    turn: usize,
+struct Current {
+    /// Increases with each failed connection, and selects the next node.
+    generation: usize,
     open: Option<SendRequest<Body>>,
 }
 
 impl HostClient {
-    /// For a host with this certificate; `ca_hash` says whose nodes they are.
-    ///
-    /// # Errors
-    /// The identity is unusable.
+    /// For a host with this certificate. `ca_hash` identifies the cluster.
     pub fn new(identity: &Identity, ca_hash: &str, nodes: Vec<Endpoint>) -> Result<Self, TlsError> {
-        let verifier = Arc::new(OfTheCluster::new(ca_hash).with_a_late_clock());
+        let verifier = Arc::new(ClusterVerifier::new(ca_hash).allowing_late_clock());
         let tls = identity.client_config_by(verifier, HOST_ALPN)?;
         let mut tunnel_tls = tls.clone();
         tunnel_tls.alpn_protocols = vec![TUNNEL_ALPN.to_vec()];
         let (tls, tunnel_tls) = (Arc::new(tls), Arc::new(tunnel_tls));
-        Ok(Self { tls, tunnel_tls, nodes, proxy: None, at: Mutex::default() })
+        Ok(Self { tls, tunnel_tls, nodes, proxy: None, current: Mutex::default() })
     }
 
     #[must_use]
@@ -90,10 +84,7 @@ impl HostClient {
         Self { proxy, ..self }
     }
 
-    /// Connects to `node` and serves it `routes`, until the connection ends.
-    ///
-    /// # Errors
-    /// In words, why there was no connection.
+    /// Connects to `node` and serves `routes` on that connection until it ends. The error is for people.
     pub async fn serve_tunnel(
         &self,
         node: &Endpoint,
@@ -106,44 +97,42 @@ impl HostClient {
         Ok(())
     }
 
-    /// Sends a request, of which the path counts; dials when there is no connection.
-    ///
-    /// # Errors
-    /// In words, why no node answers; the next call begins with another one.
+    /// Sends a request, connecting first if necessary. Only the path and query of its URI are used. The error is for
+    /// people; after one, the next call starts with another node.
     pub async fn send(&self, mut request: Request<Body>) -> Result<Response<Incoming>, String> {
         let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
         let uri = Uri::builder().scheme("https").authority("node").path_and_query(path).build();
         *request.uri_mut() = uri.map_err(|error| error.to_string())?;
-        let (turn, mut sender) = self.sender().await?;
+        let (generation, mut sender) = self.sender().await?;
         match sender.send_request(request).await {
-            Ok(answer) => Ok(answer),
+            Ok(response) => Ok(response),
             Err(error) => {
-                let mut at = self.at.lock().await;
-                if at.turn == turn {
-                    *at = At { turn: turn + 1, open: None };
+                let mut current = self.current.lock().await;
+                if current.generation == generation {
+                    *current = Current { generation: generation + 1, open: None };
                 }
                 Err(error.to_string())
             }
         }
     }
 
-    /// A connection, and whose turn it is.
+    /// A connection and its generation.
     async fn sender(&self) -> Result<(usize, SendRequest<Body>), String> {
-        let mut at = self.at.lock().await;
-        if let Some(open) = at.open.as_ref().filter(|open| !open.is_closed()) {
-            return Ok((at.turn, open.clone()));
+        let mut current = self.current.lock().await;
+        if let Some(open) = current.open.as_ref().filter(|open| !open.is_closed()) {
+            return Ok((current.generation, open.clone()));
         }
         let mut failed = Vec::new();
         for _ in 0..self.nodes.len() {
-            let node = &self.nodes[at.turn % self.nodes.len()];
+            let node = &self.nodes[current.generation % self.nodes.len()];
             match self.dial(node).await {
                 Ok(sender) => {
-                    at.open = Some(sender.clone());
-                    return Ok((at.turn, sender));
+                    current.open = Some(sender.clone());
+                    return Ok((current.generation, sender));
                 }
                 Err(reason) => failed.push(format!("{node}: {reason}")),
             }
-            at.turn += 1;
+            current.generation += 1;
         }
         Err(failed.join("; "))
     }
@@ -151,7 +140,7 @@ impl HostClient {
     async fn dial(&self, node: &Endpoint) -> Result<SendRequest<Body>, String> {
         let dial = async {
             let stream = channel::connect(&self.tls, node, self.proxy.as_ref(), REFUSED).await?;
-            lane::speak(stream, PING_EVERY).await
+            lane::start_http2(stream, PING_EVERY).await
         };
         timeout(DIAL_TIMEOUT, dial).await.unwrap_or_else(|_| Err("no answer".to_owned()))
     }

@@ -1,4 +1,4 @@
-//! The key of a host: made on it, shown to nobody.
+//! A host's key, which is generated on the host and never leaves it.
 
 use crate::ca::CaError;
 use data_encoding::BASE64;
@@ -14,19 +14,13 @@ pub struct HostKey {
 }
 
 impl HostKey {
-    /// Makes one.
-    ///
-    /// # Errors
-    /// [`CaError::Make`].
+    /// Generates a key.
     pub fn mint() -> Result<Self, CaError> {
         let pair = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
         Ok(Self { pem: Secret::new(pair.serialize_pem()), public: pair.subject_public_key_info() })
     }
 
-    /// Reads one back.
-    ///
-    /// # Errors
-    /// [`CaError::Make`] for a text that is no key.
+    /// Parses a stored key.
     pub fn open(pem: Secret<String>) -> Result<Self, CaError> {
         let public = KeyPair::from_pem(pem.expose())?.subject_public_key_info();
         Ok(Self { pem, public })
@@ -44,15 +38,15 @@ impl HostKey {
         BASE64.encode(&self.public)
     }
 
-    /// Whose it is.
+    /// The host's ID, which is derived from the public key.
     #[must_use]
     pub fn id(&self) -> HostId {
         id_of(&self.public)
     }
 }
 
-/// The key in what was sent, and whose it is; `None` for a text that is not base64. Whether it is a
-/// key is found when it is certified.
+/// Decodes a public key that a host has sent, and derives its ID; `None` if it is not base64. The key itself is
+/// validated when its certificate is issued.
 #[must_use]
 pub fn received(text: &str) -> Option<(Vec<u8>, HostId)> {
     let key = BASE64.decode(text.as_bytes()).ok()?;

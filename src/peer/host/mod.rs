@@ -9,9 +9,9 @@
 //!   agent ── TLS both sides, ALPN wk-tunnel/1, stays ─────────► each node, which scrapes through it
 //! ```
 //!
-//! The host's private key never leaves it; its id is made of the public one, so that a certificate
-//! is worth nothing to anybody else and an agent that asks again is known. This module carries; who
-//! is let in and what a host is told is decided by who gives [`Registrar`] and routes.
+//! The host's private key never leaves it, so its certificate is useless to anyone else. Its ID is derived from the
+//! public key, so an agent that enrols again is recognised. This module is only the transport: the [`Registrar`] and
+//! the routes decide who is admitted and what a host receives.
 
 mod client;
 mod key;
@@ -43,17 +43,16 @@ use watchkeep_model::NodeId;
 
 /// ALPN name of enrolment.
 pub const ENROL_ALPN: &[u8] = b"wk-enrol/1";
-/// ALPN name of the connection that stays.
+/// ALPN name of a host's long-lived connection.
 pub const HOST_ALPN: &[u8] = b"wk-host/1";
 /// ALPN name of the connection on which the host is the HTTP server.
 pub const TUNNEL_ALPN: &[u8] = b"wk-tunnel/1";
 
-/// Who wants to enrol.
+/// A host's request to enrol.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Enrol {
-    /// What it is to be called.
     pub name: String,
-    /// Where the nodes reach it; none = where this connection comes from.
+    /// The address at which the nodes reach it; `None` means the source address of this connection.
     #[serde(default)]
     pub address: Option<IpAddr>,
     /// Port at which it is scraped.
@@ -65,11 +64,11 @@ pub struct Enrol {
     pub outbound: bool,
 }
 
-/// What it is told.
+/// The response to an [`Enrol`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Enrolled {
-    /// A host now.
+    /// It is enrolled.
     Welcome(HostCertificates),
     /// Not now; asking again later may help.
     Wait {
@@ -83,10 +82,9 @@ pub enum Enrolled {
     },
 }
 
-/// By what a host is known, and knows others.
+/// A host's certificate, and the CAs that it trusts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostCertificates {
-    /// Of which cluster.
     pub cluster_id: String,
     /// Its certificate, PEM.
     pub certificate: String,
@@ -95,18 +93,18 @@ pub struct HostCertificates {
 }
 
 impl HostCertificates {
-    /// What the host shows, and whom it trusts.
+    /// The host's TLS identity.
     ///
     /// # Errors
     /// A damaged certificate.
     pub fn identity(&self, key: &HostKey) -> Result<Identity, TlsError> {
         let own =
             KeyedCertificate { cert_pem: self.certificate.clone(), key_pem: key.pem().clone() };
-        // No node: its certificate says which host it is.
+        // The node ID is unused: the certificate names the host.
         Identity::new(NodeId(0), &self.cluster_id, &self.ca, &own)
     }
 
-    /// Whose nodes the host speaks to.
+    /// The hash of the cluster's CA.
     ///
     /// # Errors
     /// A damaged certificate.
@@ -115,7 +113,7 @@ impl HostCertificates {
         cert::ca_hash(&ca).ok_or(CaError::Damaged("its certificate does not parse"))
     }
 
-    /// Tells whether a host has the CAs that a node trusts now.
+    /// A short hash, for checking whether a host has the CAs that a node trusts now.
     #[must_use]
     pub fn trust_tag(ca: &str) -> String {
         data_encoding::HEXLOWER.encode(&Sha256::digest(ca)[..8])
@@ -127,31 +125,31 @@ impl HostCertificates {
         self.until().is_none_or(ca::is_due)
     }
 
-    /// Whether all of it is, by this machine's clock: no node lets the host in any more.
+    /// Whether it has expired by this machine's clock. No node accepts the host then.
     #[must_use]
     pub fn is_over(&self) -> bool {
         let now = i64::try_from(now_unix_ms() / 1000).unwrap_or(i64::MAX);
         self.until().is_none_or(|until| until <= now)
     }
 
-    /// End of the certificate, seconds since 1970; `None` where it cannot be read.
+    /// The end of validity in seconds since 1970; `None` if the certificate cannot be parsed.
     fn until(&self) -> Option<i64> {
         let certificate = ca::parse_certificate(&self.certificate).ok()?;
         cert::validity(&certificate).map(|(_, until)| until)
     }
 }
 
-/// Decides who enrols. Implemented where the store is.
+/// Decides who may enrol. Implemented by a crate that has the store.
 pub trait Registrar: Send + Sync + 'static {
-    /// Lets in or not. Asked again under the same key, the answer is the same.
+    /// Admits or refuses a host. A repeated request with the same key gets the same response.
     fn enrol(
         &self,
-        ask: Enrol,
+        request: Enrol,
         credential: Credential,
-        way: JoinConnection,
+        connection: JoinConnection,
     ) -> BoxFuture<'_, Enrolled>;
 }
 
-/// From where a host's connection comes; an extension of its requests.
+/// The source address of a host's connection, as an extension of its requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct From(pub SocketAddr);

@@ -1,4 +1,4 @@
-//! An HTTP proxy between a host and the nodes. It sees only TLS, which it cannot end: both sides show certificates.
+//! An HTTP proxy between a host and the nodes. It cannot intercept the TLS, since both sides present certificates.
 
 use crate::{formation::channel, resolve::Endpoint};
 use data_encoding::BASE64;

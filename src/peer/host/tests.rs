@@ -13,7 +13,7 @@ use std::sync::Arc;
 use watchkeep_base::{eventually::PATIENCE, shutdown::Shutdown};
 
 #[tokio::test]
-async fn a_host_speaks_to_whichever_node_is_there() {
+async fn a_host_fails_over_to_another_node() {
     let authority = Arc::new(authority());
     let ends = [Shutdown::new(), Shutdown::new()];
     let who = |id: u64| Router::new().route("/who", get(move || async move { id.to_string() }));
@@ -26,13 +26,13 @@ async fn a_host_speaks_to_whichever_node_is_there() {
     let ca_hash = cert::ca_hash(authority.der()).unwrap();
     let host = HostClient::new(&own, &ca_hash, nodes).unwrap();
     let ask = async || {
-        let answer = host.send(Request::get("/who").body(Body::empty()).unwrap()).await?;
-        let body = to_bytes(Body::new(answer.into_body()), 9).await;
+        let response = host.send(Request::get("/who").body(Body::empty()).unwrap()).await?;
+        let body = to_bytes(Body::new(response.into_body()), 9).await;
         body.map(|body| body.to_vec()).map_err(|error| error.to_string())
     };
     assert_eq!(ask().await.unwrap(), b"1");
     ends[0].cancel();
-    // A question that was under way may be lost with its node.
+    // A request in flight may be lost with its node.
     let other = async { while !ask().await.is_ok_and(|who| who == b"2") {} };
     tokio::time::timeout(PATIENCE, other).await.expect("the other node");
     ends[1].cancel();

@@ -51,7 +51,7 @@ impl Tunnels {
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let sender = lane::speak(stream, PING_EVERY).await?;
+        let sender = lane::start_http2(stream, PING_EVERY).await?;
         self.lock().insert(host, sender);
         Ok(())
     }

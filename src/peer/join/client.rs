@@ -1,7 +1,6 @@
-//! The joining side: speaks to one member after it has shown a certificate of the CA that the
-//! token names.
+//! The joining side. It sends its request only after the member has presented a certificate of the token's CA.
 
-use super::{JOIN_ALPN, JoinRequest, JoinResponse, Knock, NodeToken};
+use super::{JOIN_ALPN, JoinRequest, JoinResponse, NodeToken, TokenRequest};
 use crate::{
     cert,
     formation::channel::{self, ChannelError},
@@ -22,68 +21,68 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::{sync::Arc, time::Duration};
 use tokio::time::timeout;
 
-/// One question and its answer, writes of the other side included.
+/// Covers one request and its response, including the other side's writes.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Asks members to be let in.
+/// Asks members to admit this machine.
 pub(crate) struct JoinClient {
     token: NodeToken,
     tls: Arc<ClientConfig>,
 }
 
-/// TLS towards whoever is `of_the_cluster`, for one protocol; shows nothing.
-pub(crate) fn towards(
-    of_the_cluster: OfTheCluster,
+/// A TLS configuration for one ALPN protocol, without a client certificate.
+pub(crate) fn anonymous_tls(
+    verifier: ClusterVerifier,
     protocol: &[u8],
 ) -> Result<Arc<ClientConfig>, TlsError> {
     let mut config = ClientConfig::builder_with_provider(tls::provider())
         .with_protocol_versions(&[&rustls::version::TLS13])?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(of_the_cluster))
+        .with_custom_certificate_verifier(Arc::new(verifier))
         .with_no_client_auth();
     config.alpn_protocols = vec![protocol.to_vec()];
     config.resumption = Resumption::disabled();
     Ok(Arc::new(config))
 }
 
-/// One question at one node and its answer; an error says in words why there is none. `refused`
-/// stands before what a failed handshake says.
+/// Sends one request to one node and reads the response. The error is for people, and starts with `refused` if the
+/// handshake fails.
 pub(crate) async fn exchange<Q: Serialize, A: DeserializeOwned>(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
     proxy: Option<&crate::host::Proxy>,
     refused: &str,
-    question: &Q,
+    request: &Q,
 ) -> Result<A, String> {
-    let talk = async {
+    let attempt = async {
         let mut stream = channel::connect(tls, entry, proxy, refused).await.map_err(explain)?;
-        let said = async {
-            channel::send(&mut stream, question).await?;
+        let response = async {
+            channel::send(&mut stream, request).await?;
             channel::receive(&mut stream).await
         };
-        said.await.map_err(|error: ChannelError| error.to_string())
+        response.await.map_err(|error: ChannelError| error.to_string())
     };
-    timeout(EXCHANGE_TIMEOUT, talk).await.unwrap_or_else(|_| Err("no answer".to_owned()))
+    timeout(EXCHANGE_TIMEOUT, attempt).await.unwrap_or_else(|_| Err("no answer".to_owned()))
 }
 
 impl JoinClient {
     pub(crate) fn new(token: NodeToken) -> Result<Self, TlsError> {
-        let tls = towards(OfTheCluster::new(&token.ca_hash), JOIN_ALPN)?;
+        let tls = anonymous_tls(ClusterVerifier::new(&token.ca_hash), JOIN_ALPN)?;
         Ok(Self { token, tls })
     }
 
-    /// One try at one member; an error says in words why there is no answer.
-    pub(crate) async fn ask(
+    /// One attempt at one member. The error is for people.
+    pub(crate) async fn request(
         &self,
         entry: &Endpoint,
-        ask: JoinRequest,
+        request: JoinRequest,
     ) -> Result<JoinResponse, String> {
-        let knock = Knock::new(&self.token, ask);
-        exchange(&self.tls, entry, None, "it does not let machines join", &knock).await
+        let with_token = TokenRequest::new(&self.token, request);
+        exchange(&self.tls, entry, None, "it does not let machines join", &with_token).await
     }
 }
 
-/// The reasons that an operator can do something about.
+/// Adds advice to the errors that an operator can fix.
 fn explain(reason: String) -> String {
     if reason.contains("UnknownIssuer") {
         return "it is of another cluster than the token (its CA has another hash): take a token \
@@ -96,25 +95,25 @@ fn explain(reason: String) -> String {
     reason
 }
 
-/// Any node of the cluster whose CA has this hash. The CA comes along in the handshake.
+/// Accepts any node of the cluster whose CA has this hash. The server sends the CA in the handshake.
 #[derive(Debug)]
-pub(crate) struct OfTheCluster {
+pub(crate) struct ClusterVerifier {
     ca_hash: String,
     late_clock: bool,
 }
 
-impl OfTheCluster {
+impl ClusterVerifier {
     pub(crate) fn new(ca_hash: &str) -> Self {
         Self { ca_hash: ca_hash.to_owned(), late_clock: false }
     }
 
-    /// The same for a machine whose clock may be behind: it takes a certificate whose time has not
-    /// begun. Nobody gains by that, and a host whose battery is empty can say that its clock is wrong.
-    pub(crate) fn with_a_late_clock(self) -> Self {
+    /// Also accepts certificates that are not valid yet, for a machine whose clock may be behind. That helps no
+    /// attacker, and lets a host with an empty clock battery report that its clock is wrong.
+    pub(crate) fn allowing_late_clock(self) -> Self {
         Self { late_clock: true, ..self }
     }
 
-    /// The time at which certificates are judged.
+    /// The time to verify certificates against.
     fn time(&self, now: UnixTime, certificates: &[&CertificateDer<'_>]) -> UnixTime {
         let begins = certificates.iter().filter_map(|der| cert::validity(der));
         let begins = begins.filter_map(|(begin, _)| u64::try_from(begin).ok()).max();
@@ -125,7 +124,7 @@ impl OfTheCluster {
     }
 }
 
-impl ServerCertVerifier for OfTheCluster {
+impl ServerCertVerifier for ClusterVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -146,14 +145,14 @@ impl ServerCertVerifier for OfTheCluster {
         let leaf = ParsedCertificate::try_from(end_entity)?;
         let now = self.time(now, &intermediates.iter().chain([end_entity]).collect::<Vec<_>>());
         verify_server_cert_signed_by_trust_anchor(&leaf, &roots, intermediates, now, known.all)?;
-        // Components and portals have certificates of this CA, too: they let nobody in.
+        // Components and portals have certificates of this CA too, but may not admit anyone.
         if !cert::is_node(end_entity) {
             return Err(CertificateError::ApplicationVerificationFailure.into());
         }
         Ok(ServerCertVerified::assertion())
     }
 
-    tls::signatures_of_the_provider!();
+    tls::verify_signatures_with_provider!();
 }
 
 #[cfg(test)]
@@ -162,17 +161,17 @@ mod tests {
     use crate::ca::{Authority, Role, parse_certificate};
 
     #[test]
-    fn only_where_it_may_a_late_clock_is_taken_for_one_that_is_right() {
+    fn a_late_clock_is_corrected_only_if_that_is_allowed() {
         let authority = Authority::create("ab12").unwrap();
         let role = Role::Component { addresses: Vec::new() };
         let issued = authority.issue(&role).unwrap();
         let leaf = parse_certificate(&issued.cert_pem).unwrap();
         let begin = cert::validity(&leaf).unwrap().0.unsigned_abs();
-        let strict = OfTheCluster::new("x");
-        let late = OfTheCluster::new("x").with_a_late_clock();
-        let at = |who: &OfTheCluster, seconds| {
+        let strict = ClusterVerifier::new("x");
+        let late = ClusterVerifier::new("x").allowing_late_clock();
+        let at = |verifier: &ClusterVerifier, seconds| {
             let now = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
-            who.time(now, &[&leaf, authority.der()]).as_secs()
+            verifier.time(now, &[&leaf, authority.der()]).as_secs()
         };
         assert_eq!((at(&strict, 7), at(&late, 7)), (7, begin));
         assert_eq!(at(&late, begin + 7), begin + 7);

@@ -1,7 +1,7 @@
-//! The answering side, on the cluster port of every member. It shows who it is and reads one
-//! question; what is decided about it is [`Gatekeeper`]'s.
+//! The admitting side, on the cluster port of every member. It presents its certificate and reads one request; the
+//! [`Gatekeeper`] decides on it.
 
-use super::{Gatekeeper, JOIN_ALPN, JoinConnection, JoinRequest, Knock};
+use super::{Gatekeeper, JOIN_ALPN, JoinConnection, JoinRequest, TokenRequest};
 use crate::{
     formation::channel::{self, ChannelError},
     server::FormationListener,
@@ -24,10 +24,7 @@ pub struct JoinListener {
 }
 
 impl JoinListener {
-    /// Shows `identity` and the CA; asks nobody for a certificate.
-    ///
-    /// # Errors
-    /// The identity is unusable.
+    /// Presents `identity` and the CA, and requires no client certificate.
     pub fn new(identity: &Identity, gatekeeper: Arc<dyn Gatekeeper>) -> Result<Self, TlsError> {
         let mut tls = identity.open_server_config()?;
         tls.alpn_protocols = vec![JOIN_ALPN.to_vec()];
@@ -43,33 +40,33 @@ impl FormationListener for JoinListener {
     fn serve(&self, stream: TlsStream<TcpStream>, from: SocketAddr) -> BoxFuture<'static, ()> {
         let gatekeeper = Arc::clone(&self.gatekeeper);
         Box::pin(async move {
-            let answer = |knock: Knock<JoinRequest>, way| {
-                let (ask, credential) = knock.open();
-                gatekeeper.admit(ask, credential, way)
+            let respond = |request: TokenRequest<JoinRequest>, connection| {
+                let (request, credential) = request.into_parts();
+                gatekeeper.admit(request, credential, connection)
             };
-            converse(stream, from, answer).await;
+            serve_one(stream, from, respond).await;
         })
     }
 }
 
-/// Reads one question, answers it and ends the connection, within its time.
-pub(crate) async fn converse<'a, Q, A>(
+/// Reads one request, responds and closes the connection, all within a timeout.
+pub(crate) async fn serve_one<'a, Q, A>(
     mut stream: TlsStream<TcpStream>,
     from: SocketAddr,
-    answer: impl FnOnce(Q, JoinConnection) -> BoxFuture<'a, A> + Send,
+    respond: impl FnOnce(Q, JoinConnection) -> BoxFuture<'a, A> + Send,
 ) where
     Q: DeserializeOwned + Send,
     A: Serialize + Send + Sync,
 {
-    let talk = async {
-        let question = channel::receive(&mut stream).await?;
+    let exchange = async {
+        let request = channel::receive(&mut stream).await?;
         let at = stream.get_ref().0.local_addr().ok().map(|at| at.ip());
-        let answer = answer(question, JoinConnection { from, at }).await;
-        channel::send(&mut stream, &answer).await?;
+        let response = respond(request, JoinConnection { from, at }).await;
+        channel::send(&mut stream, &response).await?;
         stream.shutdown().await?;
         Ok::<(), ChannelError>(())
     };
-    match timeout(SERVE_TIMEOUT, talk).await {
+    match timeout(SERVE_TIMEOUT, exchange).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => debug!(%from, %error, "a newcomer's connection ended"),
         Err(_) => debug!(%from, "a newcomer's connection was too slow"),

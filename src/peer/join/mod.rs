@@ -1,10 +1,10 @@
-//! Joining a formed cluster: what a machine with a token says, and what it is answered.
+//! Joining an existing cluster with a token.
 //!
-//! A node token carries the hash of the cluster CA's public key, so the machine knows whom it
-//! speaks to before it sends the secret; a formation token is proven on its own channel (see
-//! `formation`). Both lead to the same [`Gatekeeper`], which decides and writes; this module only
-//! carries. Who is let in gets the cluster's record with the sealed CA key and the data key, as
-//! every node has them, and makes its own certificate: no private key travels.
+//! A node token carries the hash of the cluster CA's public key, so the machine authenticates the member before it
+//! sends the secret. A formation token is proven on its own channel (see `formation`). Both lead to the same
+//! [`Gatekeeper`], which decides and writes; this module is only the transport. An admitted machine gets the cluster's
+//! record with the sealed CA key, and the data key, as every node has them. It then issues its own certificate, so its
+//! private key is never sent.
 //!
 //! ```text
 //!   machine ── TLS, ALPN wk-join/1, CA checked by hash ──► any member
@@ -19,8 +19,8 @@ mod token;
 pub use listener::JoinListener;
 pub use token::{NodeToken, hash as token_hash};
 
-pub(crate) use client::{JoinClient, OfTheCluster, exchange, towards};
-pub(crate) use listener::converse;
+pub(crate) use client::{ClusterVerifier, JoinClient, anonymous_tls, exchange};
+pub(crate) use listener::serve_one;
 
 use super::formation::Offer;
 use futures_util::future::BoxFuture;
@@ -32,10 +32,10 @@ use watchkeep_model::cluster::Member;
 /// ALPN name of the join protocol.
 pub const JOIN_ALPN: &[u8] = b"wk-join/1";
 
-/// Who wants to join.
+/// A machine's request to join.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinRequest {
-    /// As the others would know it.
+    /// Its future member entry.
     pub member: Member,
     /// Version of its binary.
     pub version: String,
@@ -43,7 +43,7 @@ pub struct JoinRequest {
     pub level: u32,
 }
 
-/// What it shows to be let in.
+/// A machine's proof that it may join.
 #[derive(Debug, Clone)]
 pub enum Credential {
     /// A node token.
@@ -52,27 +52,26 @@ pub enum Credential {
         /// Not checked yet.
         secret: Secret<String>,
     },
-    /// It has proven on this very connection to hold the formation token.
+    /// It has proven on this connection that it holds the formation token.
     Formation {
         /// The token's hash.
         hash: String,
     },
 }
 
-/// The connection it came over.
+/// The connection that a request arrived on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct JoinConnection {
-    /// From where.
     pub from: SocketAddr,
-    /// At which address of ours: one at which others reach us.
+    /// Our local address on that connection, which other machines can evidently reach.
     pub at: Option<IpAddr>,
 }
 
-/// What it is told.
+/// The response to a [`JoinRequest`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JoinResponse {
-    /// A member now, as learner.
+    /// It is a member now, as a learner.
     Welcome(Box<Offer>),
     /// Not now; asking again later may help.
     Wait {
@@ -86,33 +85,33 @@ pub enum JoinResponse {
     },
 }
 
-/// Decides who joins. Implemented where the store is.
+/// Decides who may join. Implemented by a crate that has the store.
 pub trait Gatekeeper: Send + Sync + 'static {
-    /// Lets in or not. Asked again by a node that it has let in already, the answer is the same.
+    /// Admits or refuses a machine. A node that was already admitted gets the same response again.
     fn admit(
         &self,
-        ask: JoinRequest,
+        request: JoinRequest,
         credential: Credential,
-        way: JoinConnection,
+        connection: JoinConnection,
     ) -> BoxFuture<'_, JoinResponse>;
 }
 
-/// A question under a token: the one message of those who want to get in.
+/// A request together with its token: the only message of a machine that joins or enrols.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Knock<T> {
+pub(crate) struct TokenRequest<T> {
     id: String,
     secret: String,
-    ask: T,
+    #[serde(rename = "ask")]
+    request: T,
 }
 
-impl<T> Knock<T> {
-    pub(crate) fn new(token: &NodeToken, ask: T) -> Self {
-        Self { id: token.id.clone(), secret: token.secret.expose().clone(), ask }
+impl<T> TokenRequest<T> {
+    pub(crate) fn new(token: &NodeToken, request: T) -> Self {
+        Self { id: token.id.clone(), secret: token.secret.expose().clone(), request }
     }
 
-    /// What is asked, and what was shown for it.
-    pub(crate) fn open(self) -> (T, Credential) {
-        let Self { id, secret, ask } = self;
-        (ask, Credential::Token { id, secret: Secret::new(secret) })
+    pub(crate) fn into_parts(self) -> (T, Credential) {
+        let Self { id, secret, request } = self;
+        (request, Credential::Token { id, secret: Secret::new(secret) })
     }
 }

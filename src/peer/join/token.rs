@@ -9,31 +9,25 @@ use watchkeep_model::standing::{NODE_ROLE, NODE_TOKEN, split_token};
 /// A token that lets a machine join as a node.
 #[derive(Debug, Clone)]
 pub struct NodeToken {
-    /// Base32 SHA-256 of the CA's public key: whom to speak to.
+    /// Base32 SHA-256 of the CA's public key, which identifies the cluster.
     pub ca_hash: String,
     pub id: String,
     pub secret: Secret<String>,
 }
 
 impl NodeToken {
-    /// Whether a text means to be a token of this family.
+    /// Whether a text has the prefix of such a token.
     #[must_use]
     pub fn is_one(text: &str) -> bool {
         text.trim().strip_prefix(NODE_TOKEN).is_some_and(|rest| rest.starts_with('.'))
     }
 
     /// Parses one token; white space around it is ignored.
-    ///
-    /// # Errors
-    /// [`TokenError::NodeBody`], [`TokenError::Role`].
     pub fn parse(text: &str) -> Result<Self, TokenError> {
         Self::parse_for(NODE_ROLE, text)
     }
 
-    /// As [`Self::parse`], for a token whose holder becomes something else.
-    ///
-    /// # Errors
-    /// As [`Self::parse`].
+    /// Like [`Self::parse`], for a token of the role `wanted`.
     pub fn parse_for(wanted: &'static str, text: &str) -> Result<Self, TokenError> {
         let [ca_hash, role, id, secret] = split_token(text).ok_or(TokenError::NodeBody)?;
         if role != wanted {
@@ -47,7 +41,7 @@ impl NodeToken {
     }
 }
 
-/// SHA-256 of a secret, lower-case hex: what a cluster keeps of it.
+/// SHA-256 of a secret in lower-case hex, which is all that the cluster stores.
 #[must_use]
 pub fn hash(secret: &str) -> String {
     HEXLOWER.encode(&Sha256::digest(secret.as_bytes()))

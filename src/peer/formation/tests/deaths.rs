@@ -1,8 +1,8 @@
-//! Deaths and lost disks at every write of a formation.
+//! Crashes and lost disks at every write of a formation.
 
 use super::*;
 
-/// Who dies at which step, and what happens to its disk.
+/// Which node crashes at which step, and what happens to its disk.
 #[derive(Debug, Clone, Copy)]
 struct Death {
     of_proposer: bool,
@@ -16,7 +16,7 @@ impl Death {
     }
 }
 
-/// Three machines sorted by id, running, the victim's death prepared.
+/// Three running machines, sorted by ID, with the victim's crash armed.
 async fn doomed(death: Death) -> (Vec<Machine>, Vec<Process>) {
     let mut machines = machines(3).await;
     machines.sort_by_key(Machine::id);
@@ -25,7 +25,7 @@ async fn doomed(death: Death) -> (Vec<Machine>, Vec<Process>) {
     (machines, processes)
 }
 
-/// One node dies and comes back while the others go on. Whether it came to the death.
+/// One node crashes and restarts while the others keep running. Returns whether the crash step was reached.
 async fn one_dies(death: Death) -> bool {
     let (mut machines, mut processes) = doomed(death).await;
     let victim = processes.remove(death.victim());
@@ -42,7 +42,7 @@ async fn one_dies(death: Death) -> bool {
         }
         let second_life = machine.start().await;
         let formed = second_life.formed().await;
-        // Up until the end of the test: the others may still have questions.
+        // Keep it up until the end of the test, since the others may still send requests.
         tokio::spawn(async move { timeout(LIMIT, second_life.power.cancelled()).await });
         formed
     };
@@ -53,7 +53,7 @@ async fn one_dies(death: Death) -> bool {
     dead.is_cancelled()
 }
 
-/// One node dies and the power goes off everywhere; all come back. Whether it came to the death.
+/// One node crashes, then all lose power and restart. Returns whether the crash step was reached.
 async fn all_die(death: Death) -> bool {
     let (mut machines, mut processes) = doomed(death).await;
     let dead = processes[death.victim()].dead();
@@ -94,9 +94,9 @@ async fn loss_of_power_at_any_write_gives_exactly_one_cluster() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_disk_lost_before_anybody_heard_of_a_commit_gives_one_cluster_with_the_new_node() {
-    // A follower's first four steps lie before its acknowledgement, so there is no commit yet.
+    // A follower's first four steps come before its acknowledgement, so there is no commit yet.
     let followers = deaths(4, true).filter(|death| !death.of_proposer);
-    // The proposer's first six lie before it tells anybody that it has committed.
+    // The proposer's first six come before it announces the commit.
     let proposers = deaths(6, true).filter(|death| death.of_proposer);
     assert_eq!(count_deaths(followers.chain(proposers).map(one_dies)).await, 10);
 }
