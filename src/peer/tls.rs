@@ -42,7 +42,6 @@ pub struct Identity {
     pub node: NodeId,
     pub cluster_id: String,
     cas: Cas,
-    pem: String,
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 }
@@ -62,7 +61,6 @@ impl Clone for Identity {
             node: self.node,
             cluster_id: self.cluster_id.clone(),
             cas: self.cas.clone(),
-            pem: self.pem.clone(),
             chain: self.chain.clone(),
             key: self.key.clone_key(),
         }
@@ -120,7 +118,6 @@ impl Identity {
             node,
             cluster_id: cluster_id.to_owned(),
             cas: Cas { trusted, former: Vec::new(), sent },
-            pem: own.cert_pem.clone(),
             chain: vec![ca::parse_certificate(&own.cert_pem)?],
             key: private_key(own)?,
         })
@@ -139,12 +136,6 @@ impl Identity {
             authority.former().map(ca::parse_certificate).collect::<Result<_, _>>()?;
         identity.cas.sent = authority.chain()?;
         Ok(identity)
-    }
-
-    /// The own certificate.
-    #[must_use]
-    pub fn certificate_pem(&self) -> &str {
-        &self.pem
     }
 
     /// For calling members.

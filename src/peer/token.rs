@@ -112,14 +112,6 @@ impl FormationToken {
         if bytes.len() == BYTES { Ok(Self(Secret::new(bytes))) } else { Err(TokenError::Body) }
     }
 
-    /// Reads the token from a file that only its owner and group may read. Blocking.
-    ///
-    /// # Errors
-    /// All variants but [`TokenError::Random`].
-    pub fn read(path: &Path) -> Result<Self, TokenError> {
-        Self::parse(read_text(path)?.expose())
-    }
-
     /// The token as text, for the one place that prints it.
     #[must_use]
     pub fn reveal(&self) -> Secret<String> {
@@ -182,9 +174,9 @@ mod tests {
         let path = dir.path().join("token");
         let text = FormationToken::mint().unwrap().reveal();
         watchkeep_base::atomic_file::write(&path, text.expose().as_bytes(), 0o644).unwrap();
-        assert!(matches!(FormationToken::read(&path), Err(TokenError::Open { .. })));
+        assert!(matches!(Token::read(&path), Err(TokenError::Open { .. })));
         watchkeep_base::atomic_file::write(&path, text.expose().as_bytes(), 0o600).unwrap();
-        assert!(FormationToken::read(&path).is_ok());
+        assert!(Token::read(&path).is_ok());
         for bytes in watchkeep_base::testing::as_windows_saves(&format!("{}\n", text.expose())) {
             watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
             assert!(matches!(Token::read(&path), Ok(Token::Formation(_))), "{bytes:?}");
