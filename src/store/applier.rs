@@ -1,5 +1,4 @@
-//! The one who applies, a thread of its own: takes jobs in order and answers them.
-//! [`StateWriter`] says what each does.
+//! The apply thread: runs jobs in order and replies to each. [`StateWriter`] does the work.
 
 use super::{
     database::File,
@@ -21,19 +20,18 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-/// Jobs that may wait. Each sender waits for its answer, so the queue stays short.
+/// Queue capacity. Each sender waits for its reply, so the queue stays short.
 const QUEUE: usize = 64;
 
-/// An entry and whom to tell.
+/// An entry, and the responder of the client that waits for its outcome.
 pub(super) type Item = (Entry, Option<ApplyResponder<Types>>);
 
-/// Something to do.
 enum Job {
     Apply {
         items: Vec<Item>,
         done: oneshot::Sender<io::Result<()>>,
     },
-    /// Answers where the file durably is.
+    /// Syncs the file and replies with its durable position.
     Sync {
         done: oneshot::Sender<io::Result<Position>>,
     },
@@ -47,7 +45,7 @@ enum Job {
     },
 }
 
-/// The way to it.
+/// Handle to the apply thread.
 #[derive(Clone)]
 pub(super) struct Applier {
     jobs: Jobs,
@@ -73,59 +71,59 @@ impl Applier {
             }
             Work::Tasks(pause) => {
                 let (jobs, inbox) = tasks::channel(QUEUE);
-                drop(tokio::spawn(run_paced(writer, inbox, pause)));
+                drop(tokio::spawn(run_simulated(writer, inbox, pause)));
                 Jobs::Task(jobs)
             }
         };
         Ok((Self { jobs }, view, position))
     }
 
-    /// Applies in order; returns after the commit and after everybody was told.
+    /// Applies the entries in order. Returns once they are committed and their clients have a reply.
     pub(super) async fn apply(&self, items: Vec<Item>) -> io::Result<()> {
-        self.ask(|done| Job::Apply { items, done }).await?
+        self.submit(|done| Job::Apply { items, done }).await?
     }
 
     /// Makes everything applied so far durable.
     pub(super) async fn sync(&self) -> io::Result<Position> {
-        self.ask(|done| Job::Sync { done }).await?
+        self.submit(|done| Job::Sync { done }).await?
     }
 
     /// Replaces the whole state by a checked snapshot file.
     pub(super) async fn install(&self, meta: SnapshotMeta, path: PathBuf) -> io::Result<()> {
-        self.ask(|done| Job::Install { meta, path, done }).await?
+        self.submit(|done| Job::Install { meta, path, done }).await?
     }
 
-    /// Syncs, closes the file and ends.
+    /// Syncs and closes the file, and stops the thread.
     pub(super) async fn close(&self) {
-        let _ = self.ask(|done| Job::Close { done }).await;
+        let _ = self.submit(|done| Job::Close { done }).await;
     }
 
-    async fn ask<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> Job) -> io::Result<T> {
+    async fn submit<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> Job) -> io::Result<T> {
         let stopped = || io::Error::other("the state's writer has stopped");
-        let (done, answer) = oneshot::channel();
+        let (done, reply) = oneshot::channel();
         match &self.jobs {
             Jobs::Thread(jobs) => jobs.send(job(done)).map_err(|_| stopped())?,
             Jobs::Task(jobs) => jobs.send(job(done)).await.map_err(|_| stopped())?,
         }
-        answer.await.map_err(|_| stopped())
+        reply.await.map_err(|_| stopped())
     }
 }
 
 /// What ended the wait for a job.
 enum WakeReason {
-    By(Job),
+    Job(Job),
     SyncDue,
-    NobodyLeft,
+    Disconnected,
 }
 
 fn run(mut writer: StateWriter, inbox: &mpsc::Receiver<Job>) {
     loop {
         let woken = match writer.sync_due() {
-            None => inbox.recv().map_or(WakeReason::NobodyLeft, WakeReason::By),
+            None => inbox.recv().map_or(WakeReason::Disconnected, WakeReason::Job),
             Some(due) => match inbox.recv_timeout(due.saturating_duration_since(Instant::now())) {
-                Ok(job) => WakeReason::By(job),
+                Ok(job) => WakeReason::Job(job),
                 Err(mpsc::RecvTimeoutError::Timeout) => WakeReason::SyncDue,
-                Err(mpsc::RecvTimeoutError::Disconnected) => WakeReason::NobodyLeft,
+                Err(mpsc::RecvTimeoutError::Disconnected) => WakeReason::Disconnected,
             },
         };
         if step(&mut writer, woken).is_break() {
@@ -134,13 +132,13 @@ fn run(mut writer: StateWriter, inbox: &mpsc::Receiver<Job>) {
     }
 }
 
-async fn run_paced(mut writer: StateWriter, mut inbox: tasks::Receiver<Job>, pause: Pause) {
+async fn run_simulated(mut writer: StateWriter, mut inbox: tasks::Receiver<Job>, pause: Pause) {
     loop {
         let next = inbox.recv();
         let woken = match writer.sync_due() {
-            None => next.await.map_or(WakeReason::NobodyLeft, WakeReason::By),
+            None => next.await.map_or(WakeReason::Disconnected, WakeReason::Job),
             Some(due) => match timeout_at(due, next).await {
-                Ok(job) => job.map_or(WakeReason::NobodyLeft, WakeReason::By),
+                Ok(job) => job.map_or(WakeReason::Disconnected, WakeReason::Job),
                 Err(_) => WakeReason::SyncDue,
             },
         };
@@ -153,23 +151,23 @@ async fn run_paced(mut writer: StateWriter, mut inbox: tasks::Receiver<Job>, pau
 
 fn step(writer: &mut StateWriter, woken: WakeReason) -> ControlFlow<()> {
     match woken {
-        WakeReason::By(Job::Apply { items, done }) => {
+        WakeReason::Job(Job::Apply { items, done }) => {
             let _ = done.send(writer.apply(items));
         }
-        WakeReason::By(Job::Sync { done }) => {
+        WakeReason::Job(Job::Sync { done }) => {
             let _ = done.send(writer.sync().map(|()| writer.position.clone()));
         }
-        WakeReason::By(Job::Install { meta, path, done }) => {
+        WakeReason::Job(Job::Install { meta, path, done }) => {
             let _ = done.send(writer.install(&meta, &path));
         }
-        WakeReason::By(Job::Close { done }) => {
-            writer.end();
+        WakeReason::Job(Job::Close { done }) => {
+            writer.close();
             let _ = done.send(());
             return ControlFlow::Break(());
         }
-        WakeReason::SyncDue => writer.sync_late(),
-        WakeReason::NobodyLeft => {
-            writer.end();
+        WakeReason::SyncDue => writer.sync_periodic(),
+        WakeReason::Disconnected => {
+            writer.close();
             return ControlFlow::Break(());
         }
     }

@@ -24,10 +24,10 @@ use watchkeep_model::{Revision, cluster::DeclaredState, resource::Key};
 
 /// Outcomes kept for repeated requests.
 const REQUESTS_KEPT: u64 = 10_000;
-/// Staged pieces that nobody committed are dropped this much later, by the proposers' clocks.
+/// Staged pieces that were never committed expire after this long, by the proposers' clocks.
 const STAGE_EXPIRES_MS: u64 = 10 * 60 * 1000;
 
-/// What an entry did, for those who watch.
+/// What an entry changed, for subscribers.
 pub(super) struct EntryEffect {
     pub(super) outcome: Outcome,
     pub(super) keys: Vec<Key>,
@@ -59,7 +59,7 @@ pub(super) fn apply(
             let commit: CommitWire = decode(&op.body)?;
             let request = request_of(&commit.request)?;
             let applied =
-                apply_once(tables, state, index, request, |tables| gather(tables, &commit))?;
+                apply_once(tables, state, index, request, |tables| join_pieces(tables, &commit))?;
             expire_stages(tables, &commit)?;
             Ok(applied)
         }
@@ -71,7 +71,7 @@ pub(super) fn apply(
     }
 }
 
-/// Answers a repeated request with its first outcome; else applies and remembers.
+/// Applies a command and stores its outcome. A repeated request gets the stored outcome instead.
 fn apply_once(
     tables: &mut Tables<'_>,
     state: &mut DeclaredState,
@@ -92,11 +92,11 @@ fn apply_once(
         Some(failed) => Outcome::Failed(failed).into(),
         None => change(tables, state, index, command)?,
     };
-    remember(tables, index, &request, &applied.outcome)?;
+    store_outcome(tables, index, &request, &applied.outcome)?;
     Ok(applied)
 }
 
-fn remember(
+fn store_outcome(
     tables: &mut Tables<'_>,
     index: u64,
     request: &[u8],
@@ -161,7 +161,7 @@ fn stage(tables: &mut Tables<'_>, piece: &StageWire) -> io::Result<()> {
 }
 
 /// Joins the pieces of a transaction; `None` if one is missing.
-fn gather(tables: &Tables<'_>, commit: &CommitWire) -> io::Result<Option<Command>> {
+fn join_pieces(tables: &Tables<'_>, commit: &CommitWire) -> io::Result<Option<Command>> {
     let mut body = Vec::new();
     for part in 0..commit.parts {
         let key = stage_key(&commit.transaction.0, part);

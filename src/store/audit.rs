@@ -2,9 +2,9 @@
 //! every node has the same chain, and a change and its record are one transaction.
 //!
 //! Rows of [`Space::Audit`]: `r` and the number (u64, big-endian) → hash (32 bytes), text;
-//! `a` → number and hash of the last record that was pruned. The head is the last row. What a
-//! record says is [`watchkeep_model::audit`]'s; here only its number, the index and what really
-//! changed are added.
+//! `a` → number and hash of the last record that was pruned. The head is the last row.
+//! [`watchkeep_model::audit`] defines a record's content. This module adds only the sequence
+//! number, the log index and the objects that changed.
 
 use super::{
     change::Author,
@@ -26,10 +26,10 @@ use watchkeep_model::{
 const ANCHOR: &[u8] = b"a";
 const RECORD: u8 = b'r';
 const HASH: usize = 32;
-/// One entry prunes at most so many records, so that applying it stays short.
-const PRUNED_AT_ONCE: u64 = 5_000;
+/// The most records that one entry prunes, so that applying it stays fast.
+const MAX_PRUNED_PER_ENTRY: u64 = 5_000;
 
-/// One record as it is kept.
+/// A stored audit record.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AuditRow {
     /// Position in the chain.
@@ -40,7 +40,7 @@ pub struct AuditRow {
     pub text: String,
 }
 
-/// From where to where the chain goes.
+/// The two ends of the hash chain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AuditEnds {
     /// Before the first record that is kept.
@@ -49,21 +49,21 @@ pub struct AuditEnds {
     pub head: ChainEnd,
 }
 
-/// What one command has to say, gathered while it is applied.
+/// The audit notes and changed objects of one command, collected while it is applied.
 #[derive(Default)]
 pub(super) struct Notes {
-    said: Vec<NoteText>,
+    texts: Vec<NoteText>,
     touched: Vec<ObjectChange>,
     n_objects: u64,
     about_objects: bool,
 }
 
 impl Notes {
-    pub(super) fn say(&mut self, text: NoteText) {
-        self.said.push(text);
+    pub(super) fn add(&mut self, text: NoteText) {
+        self.texts.push(text);
     }
 
-    /// The command means to change objects, whether or not that changes anything.
+    /// Marks the command as one that puts or deletes objects, even if that turns out to be a no-op.
     pub(super) const fn about_objects(&mut self) {
         self.about_objects = true;
     }
@@ -86,8 +86,8 @@ impl Notes {
     }
 }
 
-/// Puts what was said into the chain; what changed without a word is recorded all the same, and
-/// what changed nothing is not. Gives the rows that were written.
+/// Appends the command's notes to the chain and returns the rows written. A change without a note
+/// gets a default record. A command whose puts and deletes changed nothing gets none.
 pub(super) fn record(
     tables: &mut Tables<'_>,
     state: &DeclaredState,
@@ -99,44 +99,44 @@ pub(super) fn record(
     if notes.about_objects && !changed {
         return Ok(Vec::new());
     }
-    // By the state, not by the binary: members of an older level do not do this.
-    if notes.said.is_empty() && changed && state.meta.feature_level >= AUDIT_LEVEL {
+    // Depends on the cluster's feature level, because older members write no default record.
+    if notes.texts.is_empty() && changed && state.meta.feature_level >= AUDIT_LEVEL {
         let mut note = Note::done(author.at, author.actor.clone(), Verb::Change);
         note.why.clone_from(&author.why);
-        notes.said.push(NoteText(note.text()));
+        notes.texts.push(NoteText(note.text()));
     }
-    let mut written = Vec::with_capacity(notes.said.len());
-    for said in notes.said {
+    let mut written = Vec::with_capacity(notes.texts.len());
+    for note_text in notes.texts {
         let touched = (std::mem::take(&mut notes.touched), std::mem::take(&mut notes.n_objects));
-        let key = link_on(tables, index, touched, &said)?;
+        let key = append_record(tables, index, touched, &note_text)?;
         written.push((Space::Audit, Bytes::copy_from_slice(&key)));
     }
     Ok(written)
 }
 
-/// Puts a record at the end of the chain; gives the key of its row.
-fn link_on(
+/// Appends a record to the chain and returns the key of its row.
+fn append_record(
     tables: &mut Tables<'_>,
     index: u64,
     (touched, n_objects): (Vec<ObjectChange>, u64),
-    said: &NoteText,
+    note_text: &NoteText,
 ) -> io::Result<[u8; 9]> {
     let head = head(&tables.rows)?;
     let seq = head.seq + 1;
-    let text = text(seq, index, &touched, n_objects, said)?;
+    let text = text(seq, index, &touched, n_objects, note_text)?;
     let hash = link(&head.hash, text.as_bytes());
     let (key, value) = (key_of(seq), [hash.as_slice(), text.as_bytes()].concat());
     put(tables, &key, index, &value)?;
     Ok(key)
 }
 
-/// The same for what happens outside of the log: a state that is made from a backup.
-pub(super) fn append(tables: &mut Tables<'_>, index: u64, said: &NoteText) -> io::Result<()> {
-    link_on(tables, index, (Vec::new(), 0), said).map(drop)
+/// Appends a record outside of the log, when a state is restored from a backup.
+pub(super) fn append(tables: &mut Tables<'_>, index: u64, note_text: &NoteText) -> io::Result<()> {
+    append_record(tables, index, (Vec::new(), 0), note_text).map(drop)
 }
 
-/// Removes records below `below`, at most [`PRUNED_AT_ONCE`] and never the newest, and moves the
-/// anchor. Gives the rows that were written.
+/// Removes records below `below`, at most [`MAX_PRUNED_PER_ENTRY`] and never the newest, and moves the
+/// anchor. Returns the rows written.
 pub(super) fn prune(
     tables: &mut Tables<'_>,
     index: u64,
@@ -144,7 +144,7 @@ pub(super) fn prune(
 ) -> io::Result<Vec<(Space, Bytes)>> {
     let anchor = anchor(&tables.rows)?;
     let head = head(&tables.rows)?;
-    let last = below.min(head.seq).saturating_sub(1).min(anchor.seq + PRUNED_AT_ONCE);
+    let last = below.min(head.seq).saturating_sub(1).min(anchor.seq + MAX_PRUNED_PER_ENTRY);
     if last <= anchor.seq {
         return Ok(Vec::new());
     }
@@ -169,20 +169,20 @@ fn put(tables: &mut Tables<'_>, key: &[u8], revision: u64, value: &[u8]) -> io::
     Ok(())
 }
 
-/// The record's JSON: what the store knows, then the note's own fields, byte by byte.
+/// The record's JSON: the store's fields, then the note's fields unchanged.
 fn text(
     seq: u64,
     index: u64,
     touched: &[ObjectChange],
     n_objects: u64,
-    said: &NoteText,
+    note_text: &NoteText,
 ) -> io::Result<String> {
     let objects = match n_objects {
         0 => String::new(),
         _ => format!(r#""objects":{},"n_objects":{n_objects},"#, serde_json::to_string(touched)?),
     };
-    let said = said.0.strip_prefix('{').unwrap_or(&said.0);
-    Ok(format!(r#"{{"seq":{seq},"index":{index},{objects}{said}"#))
+    let note_text = note_text.0.strip_prefix('{').unwrap_or(&note_text.0);
+    Ok(format!(r#"{{"seq":{seq},"index":{index},{objects}{note_text}"#))
 }
 
 fn key_of(seq: u64) -> [u8; 9] {
@@ -233,7 +233,7 @@ fn malformed() -> io::Error {
 fn row(key: &[u8], value: &[u8]) -> io::Result<AuditRow> {
     let value = parse_row(value)?.1;
     let hash = hash_of(&value)?;
-    // A damaged text is shown as it is: verifying says that it is.
+    // Damaged text is returned anyway, so that verification can report it.
     let text = String::from_utf8_lossy(&value[HASH..]).into_owned();
     Ok(AuditRow { seq: seq_of(key)?, hash, text })
 }

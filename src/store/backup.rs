@@ -1,8 +1,8 @@
 //! Backup: the state as one file, and two fresh database files from it.
 //!
-//! A restored state is a new cluster of one voter: its log begins where the backup ends, far
-//! above, so that no revision means one thing in the old cluster and another in the new one. What
-//! belongs to the old cluster's machines (members, tokens, leases, sessions) does not come along.
+//! A restored state is a new cluster with one voter. Its log starts far above the backup's last
+//! index, so that the two clusters never use the same revision for different things. Rows about
+//! the old cluster's machines (members, tokens, leases, sessions) are dropped.
 
 use super::{
     Store, StoreError, audit,
@@ -33,16 +33,16 @@ use watchkeep_model::{
     cluster::{AUDIT_LEVEL, DeclaredState},
 };
 
-/// Revisions of a restored cluster go on this far above the backup's.
-const GAP: u64 = 1_000_000;
-/// Each takes a second copy of the state on disk.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
+/// A restored cluster's revisions start this far above the backup's.
+const REVISION_GAP: u64 = 1_000_000;
+/// Only one backup runs at a time, because each needs disk space for a second copy of the state.
+static BACKUP_LOCK: Mutex<()> = Mutex::const_new(());
 
-/// Spaces that are about the old cluster's machines and people's open sessions.
-const LEFT_BEHIND: [Space; 6] =
+/// Spaces that a restore drops: they describe the old cluster's machines and open sessions.
+const DROPPED_SPACES: [Space; 6] =
     [Space::Member, Space::Standing, Space::JoinToken, Space::Lease, Space::Session, Space::Login];
 
-/// The state in a backup, for whoever makes a new cluster of it.
+/// The state in a backup, as the caller of [`restore`] sees it.
 pub struct BackupState<'a> {
     /// Resources, members and meta data.
     pub state: &'a DeclaredState,
@@ -58,13 +58,13 @@ impl BackupState<'_> {
 }
 
 impl Store {
-    /// Everything that is applied here now, as an open file without a name: whatever becomes of
-    /// this process, nothing is left behind. Not linearizable by itself: see [`Store::barrier`].
+    /// Writes the locally applied state to an open, unlinked file, so that a crash leaves nothing
+    /// behind. Not linearizable by itself: see [`Store::barrier`].
     ///
     /// # Errors
     /// [`StoreError::Storage`], for instance when the disk has no room for a second copy.
     pub async fn backup(&self) -> Result<fs::File, StoreError> {
-        let _one = ONE_AT_A_TIME.lock().await;
+        let _guard = BACKUP_LOCK.lock().await;
         self.inner().applier.sync().await?;
         let (file, dir) = (self.inner().file.clone(), self.inner().snapshots.join("backup"));
         let build = move || -> io::Result<fs::File> {
@@ -81,10 +81,10 @@ impl Store {
     }
 }
 
-/// Makes the files of a store in `dir`, which must hold none, from a backup: a cluster whose one
-/// voter is `node`. `adapt` says which private rows change on the way ([`Change::PutRow`],
-/// [`Change::DeleteRow`]) and what the audit says of it ([`Change::Note`]). Blocking; returns the index from which the new cluster goes on. A crash
-/// leaves a directory that must be thrown away.
+/// Creates a store in `dir`, which must not hold one, from a backup, with `node` as the only voter.
+/// `adapt` returns the private rows to change ([`Change::PutRow`], [`Change::DeleteRow`]) and the
+/// audit notes to add ([`Change::Note`]). Returns the index at which the new cluster starts.
+/// Blocking. After a crash the directory must be deleted.
 ///
 /// # Errors
 /// [`StoreError::Open`]: the backup is damaged, or the directory cannot be used.
@@ -106,11 +106,11 @@ pub fn restore(
     let (_, declared) = load(&state).map_err(failed(&state_path))?;
     let changes = adapt(&BackupState { state: &declared, file: &state })
         .map_err(|reason| StoreError::Open { path: backup.to_owned(), reason })?;
-    let last = last_of(&meta, node);
-    settle(&state, &declared, (node, last), changes).map_err(failed(&state_path))?;
+    let last = first_log_id(&meta, node);
+    adapt_state(&state, &declared, (node, last), changes).map_err(failed(&state_path))?;
     let log = File::open(&log_path, node, LOG_CACHE_BYTES)?;
     begin_log(&log, last).map_err(failed(&log_path))?;
-    // For those who join: the log does not reach back.
+    // Nodes that join later need a snapshot, because the log starts here.
     snapshot::build(&state, &snapshots).map_err(failed(&snapshots))?;
     state.close().map_err(failed(&state_path))?;
     log.close().map_err(failed(&log_path))?;
@@ -119,9 +119,9 @@ pub fn restore(
 }
 
 /// Where the new log begins.
-fn last_of(meta: &SnapshotMeta, node: NodeId) -> LogId {
+fn first_log_id(meta: &SnapshotMeta, node: NodeId) -> LogId {
     let (term, index) = meta.last_log_id.map_or((0, 0), |id| (id.leader_id.term, id.index));
-    LogId { leader_id: LeaderId { term: term + 1, node_id: node.0 }, index: index + GAP }
+    LogId { leader_id: LeaderId { term: term + 1, node_id: node.0 }, index: index + REVISION_GAP }
 }
 
 /// Fills the tables from a checked backup.
@@ -136,8 +136,8 @@ fn fill(state: &File, backup: &Path) -> io::Result<SnapshotMeta> {
     Ok(meta)
 }
 
-/// Leaves behind what is the old cluster's, makes the changes, and moves to the new membership.
-fn settle(
+/// Drops the old cluster's rows, applies `changes` and installs the new membership.
+fn adapt_state(
     state: &File,
     declared: &DeclaredState,
     (node, last): (NodeId, LogId),
@@ -147,12 +147,12 @@ fn settle(
     let membership = Membership::new(vec![BTreeSet::from([node.0])], nodes);
     let membership = membership.map_err(|error| io::Error::other(error.to_string()))?;
     let membership = StoredMembership::new(Some(last), membership);
-    // Rows change below that no log entry tells of: the hash begins anew.
+    // The changes below are in no log entry, so the state hash starts over.
     let position = Position { applied: Some(last), membership, digest: None };
     let txn = state.write(true)?;
     {
         let mut tables = Tables::open(&txn)?;
-        for space in LEFT_BEHIND {
+        for space in DROPPED_SPACES {
             let (from, to) = ([space as u8], [space as u8 + 1]);
             tables
                 .rows
@@ -169,9 +169,9 @@ fn settle(
                 Change::DeleteRow(space, key) => {
                     tables.rows.remove(row_key(space, &key).as_slice()).map_err(io_error)?;
                 }
-                // By the level, as everywhere: members that join may not know of records yet.
+                // Members that join may be too old for audit records, so this follows the feature level.
                 Change::Note(_) if declared.meta.feature_level < AUDIT_LEVEL => {}
-                Change::Note(said) => audit::append(&mut tables, last.index, &said)?,
+                Change::Note(note) => audit::append(&mut tables, last.index, &note)?,
                 Change::Put { .. } | Change::Delete(_) | Change::PruneAudit(_) => {
                     return Err(io::Error::other("only rows change while restoring"));
                 }
@@ -182,7 +182,7 @@ fn settle(
     txn.commit().map_err(io_error)
 }
 
-/// A log that was purged up to `last`, by a node that has voted for itself.
+/// Creates a log that is purged up to `last`, with a vote for this node.
 fn begin_log(log: &File, last: LogId) -> io::Result<()> {
     let vote = Vote { leader_id: last.leader_id, committed: false };
     let txn = log.write(true)?;

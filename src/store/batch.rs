@@ -1,12 +1,11 @@
-//! Writes that come at the same time go to the leader together: one message, one append, one
-//! answer. While nothing is under way a write leaves at once, alone; the busier it is, the more
-//! travel in one.
+//! Batches concurrent writes: one message to the leader, one append, one response. On an idle node
+//! a write is sent at once. Under load the batches grow.
 
 use super::{
     codec::{decode, encode},
     service::WRITE,
     types::{Op, Outcome, Raft},
-    wire::raft::{ForwardedWire, OpWire, WritesWire, WrittenWire},
+    wire::raft::{ForwardedWire, OpWire, WritesResponseWire, WritesWire},
 };
 use futures_util::StreamExt as _;
 use openraft::errors::ClientWriteError;
@@ -21,13 +20,13 @@ use watchkeep_model::{
     rpc::{Lane, Transport},
 };
 
-/// Messages on their way to one leader at the same time. Fewer make larger batches, more let a
-/// write leave earlier; a slow one (a large command) must not hold up the rest.
-const UNDER_WAY: usize = 2;
+/// Batches in flight to one leader. A lower limit makes batches larger, a higher one lets writes
+/// leave sooner. More than one, so that a slow batch (a large command) does not block the rest.
+const MAX_IN_FLIGHT: usize = 2;
 const BATCH_BYTES: usize = 1 << 20;
 const BATCH_OPS: usize = 512;
 
-/// What a proposal came to: the log index and the outcome, or who leads instead.
+/// The result of a proposal. The error holds the current leader, if known.
 pub(super) type ProposalResult<T> = Result<T, Option<u64>>;
 
 /// Raft has stopped on this node.
@@ -35,26 +34,26 @@ pub(super) type ProposalResult<T> = Result<T, Option<u64>>;
 #[error("the store of this node has stopped")]
 pub(super) struct StoppedError;
 
-/// What became of one write with one leader.
+/// The result of sending one write to one leader.
 pub(super) enum WriteResponse {
     Done((u64, Outcome)),
     /// That node does not lead, or is not a leader with a quorum.
     NotLeader,
-    /// Nobody knows; the reason.
+    /// The outcome is unknown, for this reason.
     Unknown(String),
     /// Raft has stopped on this node.
     Stopped,
 }
 
-struct Waiting {
+struct PendingWrite {
     op: Op,
     done: oneshot::Sender<WriteResponse>,
 }
 
-/// A queue for each node that led while this one wrote.
+/// Keeps one queue for each leader that this node has written to.
 pub(super) struct Batcher {
     link: Link,
-    lanes: Mutex<HashMap<NodeId, mpsc::Sender<Waiting>>>,
+    lanes: Mutex<HashMap<NodeId, mpsc::Sender<PendingWrite>>>,
 }
 
 #[derive(Clone)]
@@ -62,7 +61,7 @@ struct Link {
     node: NodeId,
     raft: Raft,
     transport: Arc<dyn Transport>,
-    /// How long a leader may take to answer.
+    /// How long to wait for the leader's response.
     timeout: Duration,
 }
 
@@ -76,17 +75,17 @@ impl Batcher {
         Self { link: Link { node, raft, transport, timeout }, lanes: Mutex::default() }
     }
 
-    /// Proposes `op` with `leader`. Dropped while it waits it may still be written.
+    /// Proposes `op` to `leader`. If the future is dropped, the op may still be written.
     pub(super) async fn write(&self, leader: NodeId, op: Op) -> WriteResponse {
-        let (done, answer) = oneshot::channel();
-        if self.lane(leader).send(Waiting { op, done }).await.is_err() {
+        let (done, response) = oneshot::channel();
+        if self.lane(leader).send(PendingWrite { op, done }).await.is_err() {
             return WriteResponse::Unknown("the queue to the leader has ended".to_owned());
         }
         let broken = |_| WriteResponse::Unknown(format!("the call to node {leader} broke off"));
-        answer.await.unwrap_or_else(broken)
+        response.await.unwrap_or_else(broken)
     }
 
-    fn lane(&self, leader: NodeId) -> mpsc::Sender<Waiting> {
+    fn lane(&self, leader: NodeId) -> mpsc::Sender<PendingWrite> {
         let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
         // A lane ends with the runtime that its first writer ran on.
         lanes.retain(|_, lane| !lane.is_closed());
@@ -100,10 +99,10 @@ impl Batcher {
 }
 
 /// Ends when the batcher is dropped.
-async fn run(link: Link, leader: NodeId, mut inbox: mpsc::Receiver<Waiting>) {
-    let under_way = Arc::new(Semaphore::new(UNDER_WAY));
+async fn run(link: Link, leader: NodeId, mut inbox: mpsc::Receiver<PendingWrite>) {
+    let in_flight = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
     while let Some(first) = inbox.recv().await {
-        let Ok(permit) = Arc::clone(&under_way).acquire_owned().await else { return };
+        let Ok(permit) = Arc::clone(&in_flight).acquire_owned().await else { return };
         let batch = drain(first, &mut inbox);
         if batch.is_empty() {
             continue;
@@ -113,22 +112,22 @@ async fn run(link: Link, leader: NodeId, mut inbox: mpsc::Receiver<Waiting>) {
             if leader == link.node {
                 link.propose(batch).await
             } else {
-                link.ask(leader, batch).await
+                link.forward(leader, batch).await
             }
             drop(permit);
         });
     }
 }
 
-/// `first` and what waits behind it; without those whose writer has given up.
-fn drain(first: Waiting, inbox: &mut mpsc::Receiver<Waiting>) -> Vec<Waiting> {
+/// Collects `first` and the writes queued behind it, skipping those whose caller has given up.
+fn drain(first: PendingWrite, inbox: &mut mpsc::Receiver<PendingWrite>) -> Vec<PendingWrite> {
     let mut batch = Vec::new();
     let mut bytes = 0;
     let mut next = Some(first);
-    while let Some(waiting) = next.take() {
-        if !waiting.done.is_closed() {
-            bytes += waiting.op.body.len();
-            batch.push(waiting);
+    while let Some(pending) = next.take() {
+        if !pending.done.is_closed() {
+            bytes += pending.op.body.len();
+            batch.push(pending);
         }
         if bytes < BATCH_BYTES && batch.len() < BATCH_OPS {
             next = inbox.try_recv().ok();
@@ -138,32 +137,34 @@ fn drain(first: Waiting, inbox: &mut mpsc::Receiver<Waiting>) -> Vec<Waiting> {
 }
 
 impl Link {
-    async fn propose(&self, batch: Vec<Waiting>) {
+    async fn propose(&self, batch: Vec<PendingWrite>) {
         let (ops, writers): (Vec<Op>, Vec<_>) =
-            batch.into_iter().map(|waiting| (waiting.op, waiting.done)).unzip();
-        let answers = propose(&self.raft, ops).await;
+            batch.into_iter().map(|pending| (pending.op, pending.done)).unzip();
+        let responses = propose(&self.raft, ops).await;
         for (n, writer) in writers.into_iter().enumerate() {
-            let answer = match answers.get(n) {
+            let response = match responses.get(n) {
                 Some(Ok(done)) => WriteResponse::Done(done.clone()),
                 Some(Err(_)) => WriteResponse::NotLeader,
                 None => WriteResponse::Stopped,
             };
-            let _ = writer.send(answer);
+            let _ = writer.send(response);
         }
     }
 
-    async fn ask(&self, leader: NodeId, batch: Vec<Waiting>) {
-        let ops = batch.iter().map(|waiting| OpWire::from(&waiting.op)).collect();
+    async fn forward(&self, leader: NodeId, batch: Vec<PendingWrite>) {
+        let ops = batch.iter().map(|pending| OpWire::from(&pending.op)).collect();
         let body = encode(&WritesWire { ops }).into();
         let call = self.transport.call(leader, Lane::Bulk, WRITE, body, self.timeout);
-        let answers = match call.await {
-            Ok(answer) => decode::<WrittenWire>(&answer).map_err(|error| error.to_string()),
+        let responses = match call.await {
+            Ok(response) => {
+                decode::<WritesResponseWire>(&response).map_err(|error| error.to_string())
+            }
             Err(error) => Err(error.to_string()),
         };
-        match answers {
-            Ok(WrittenWire { answers }) if answers.len() == batch.len() => {
-                for (waiting, answer) in batch.into_iter().zip(answers) {
-                    let _ = waiting.done.send(match answer {
+        match responses {
+            Ok(WritesResponseWire { responses }) if responses.len() == batch.len() => {
+                for (pending, response) in batch.into_iter().zip(responses) {
+                    let _ = pending.done.send(match response {
                         ForwardedWire::Applied { index, outcome } => {
                             WriteResponse::Done((index, outcome.into()))
                         }
@@ -175,21 +176,21 @@ impl Link {
                 let reason = unusable.err().unwrap_or_else(|| {
                     format!("node {leader} answered another number of writes than it was asked")
                 });
-                for waiting in batch {
-                    let _ = waiting.done.send(WriteResponse::Unknown(reason.clone()));
+                for pending in batch {
+                    let _ = pending.done.send(WriteResponse::Unknown(reason.clone()));
                 }
             }
         }
     }
 }
 
-/// Proposes on this node only; one answer each, in order, fewer when Raft has stopped meanwhile.
+/// Proposes on this node only. Returns one result per op, in order, or fewer if Raft has stopped.
 pub(super) async fn propose(raft: &Raft, ops: Vec<Op>) -> Vec<ProposalResult<(u64, Outcome)>> {
     let n_ops = ops.len();
     let Ok(mut results) = raft.client_write_many(ops).await else { return Vec::new() };
-    let mut answers = Vec::with_capacity(n_ops);
+    let mut responses = Vec::with_capacity(n_ops);
     while let Some(Ok(result)) = results.next().await {
-        answers.push(match result {
+        responses.push(match result {
             Ok(response) => Ok((response.log_id.index, response.response)),
             Err(
                 ClientWriteError::ForwardToLeader(to) | ClientWriteError::LogEntryDiscarded(to),
@@ -197,5 +198,5 @@ pub(super) async fn propose(raft: &Raft, ops: Vec<Op>) -> Vec<ProposalResult<(u6
             Err(_) => Err(None),
         });
     }
-    answers
+    responses
 }

@@ -1,5 +1,5 @@
-//! Bugs on purpose, for the fault harness to find: which one, `WATCHKEEP_CHAOS_BUG` says. Only
-//! behind a feature that no release has, and that no release build takes.
+//! Deliberate bugs for the fault harness to find, selected by `WATCHKEEP_CHAOS_BUG`. The feature
+//! that enables them does not compile in release builds.
 
 #[cfg(not(debug_assertions))]
 compile_error!("the feature chaos-bugs is for debug builds only: it loses data on purpose");
@@ -10,14 +10,14 @@ use std::{
     time::Duration,
 };
 
-/// One that is known to have happened to somebody.
+/// Bugs that other systems are known to have had.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Bug {
-    /// Appends are answered before they are on disk.
+    /// Appends are acknowledged before they are on disk.
     AnswerBeforeFsync,
-    /// Votes are answered, but are gone after a crash.
+    /// Votes are acknowledged, but lost in a crash.
     VoteNotSynced,
-    /// What is remembered of a request is written in a transaction of its own, later.
+    /// A request's outcome is stored later, in a separate transaction.
     DedupOutside,
 }
 

@@ -1,5 +1,5 @@
-//! What one command changes: rows and objects in the tables, in the state in memory, in the
-//! history and in the audit, together or (when this fails) not at all.
+//! Applies the changes of one command atomically to the tables, the in-memory state, the history
+//! and the audit log.
 
 use super::{
     HistoryEntry,
@@ -44,7 +44,7 @@ pub(super) fn change(
 ) -> io::Result<EntryEffect> {
     let Command { at, actor, why, changes, .. } = command;
     let author = Author { revision: Revision(index), at, actor, why, position: 0 };
-    let mut changing = Changing {
+    let mut applier = CommandApplier {
         tables,
         state,
         author,
@@ -55,17 +55,17 @@ pub(super) fn change(
     };
     for change in changes {
         match change {
-            Change::Put { kind, name, labels, spec } => changing.put(kind, name, labels, spec)?,
-            Change::Delete(key) => changing.delete(key)?,
-            Change::PutRow(space, key, value) => changing.put_row(space, key, &value)?,
-            Change::DeleteRow(space, key) => changing.delete_row(space, key)?,
-            Change::Note(text) => changing.notes.say(text),
+            Change::Put { kind, name, labels, spec } => applier.put(kind, name, labels, spec)?,
+            Change::Delete(key) => applier.delete(key)?,
+            Change::PutRow(space, key, value) => applier.put_row(space, key, &value)?,
+            Change::DeleteRow(space, key) => applier.delete_row(space, key)?,
+            Change::Note(text) => applier.notes.add(text),
             Change::PruneAudit(below) => {
-                changing.rows.extend(audit::prune(changing.tables, index, below)?);
+                applier.rows.extend(audit::prune(applier.tables, index, below)?);
             }
         }
     }
-    let Changing { tables, state, author, notes, mut keys, mut rows, declared } = changing;
+    let CommandApplier { tables, state, author, notes, mut keys, mut rows, declared } = applier;
     rows.extend(audit::record(tables, state, index, &author, notes)?);
     keys.dedup();
     let declared = declared || !keys.is_empty();
@@ -73,8 +73,8 @@ pub(super) fn change(
     Ok(EntryEffect { outcome, keys, rows, declared })
 }
 
-/// A command half done.
-struct Changing<'c, 't> {
+/// A command that is being applied.
+struct CommandApplier<'c, 't> {
     tables: &'c mut Tables<'t>,
     state: &'c mut DeclaredState,
     author: Author,
@@ -85,7 +85,7 @@ struct Changing<'c, 't> {
     declared: bool,
 }
 
-impl Changing<'_, '_> {
+impl CommandApplier<'_, '_> {
     fn put(&mut self, kind: Kind, name: Name, labels: Labels, spec: Value) -> io::Result<()> {
         let key = Key { kind, name };
         self.notes.about_objects();
@@ -196,8 +196,8 @@ fn record(tables: &mut Tables<'_>, at: [u8; 12], entry: &HistoryEntry) -> io::Re
     Ok(())
 }
 
-/// Carries a row that rendering reads into the state; says whether it was one. A value that is
-/// not understood leaves the old one: proposals are checked, and `apply` must not fail.
+/// Copies a row that rendering reads into the state, and returns whether it did. A value that does
+/// not parse leaves the old one in place: proposals are validated, and `apply` must not fail.
 pub(super) fn row_to_state(
     state: &mut DeclaredState,
     space: Space,

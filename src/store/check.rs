@@ -1,5 +1,4 @@
-//! What a command must be before the leader is asked for it: of a form and size that every member applies, and
-//! nothing that the cluster's feature level is too low for.
+//! Validates a command before it is proposed: its form, its size, and the feature level it needs.
 
 use super::{
     WriteError,
@@ -12,14 +11,14 @@ use watchkeep_model::{
     level,
 };
 
-/// No command is this large.
+/// Maximum size of a command, in bytes.
 pub(super) const COMMAND_MAX: usize = 64 << 20;
 const ROW_MAX: usize = 256 << 10;
 const KEY_MAX: usize = 1024;
-/// A note says who and what, not how it looks now.
+/// A note names the actor and the action. It does not hold the object's content.
 const NOTE_MAX: usize = 8 << 10;
 
-/// What `apply` could not refuse any more.
+/// Checks the command now, because `apply` cannot reject it.
 pub(super) fn check(command: &Command) -> Result<(), WriteError> {
     let refuse = |reason: String| Err(WriteError::Refused(reason));
     let mut bytes = command.actor.len() + command.why.len();
@@ -58,8 +57,8 @@ pub(super) fn check(command: &Command) -> Result<(), WriteError> {
     Ok(())
 }
 
-/// A command as all members can apply it: below [`AUDIT_LEVEL`] some member would stop at a note,
-/// and nothing is audited. Level 0 is a cluster of ours that is being formed.
+/// Adapts a command to the cluster's feature level, or rejects it. Below [`AUDIT_LEVEL`] notes are
+/// removed, because an older member would stop at one. Level 0 means the cluster is still forming.
 pub(super) fn for_level(mut command: Command, level: u32) -> Result<Command, WriteError> {
     if level == 0 || level >= FEATURE_LEVEL {
         return Ok(command);
@@ -75,8 +74,8 @@ pub(super) fn for_level(mut command: Command, level: u32) -> Result<Command, Wri
     Ok(command)
 }
 
-/// What a change is about, and the level from which every member can read it. `level` is the
-/// cluster's: of several things in a change that are too new for it, one is named.
+/// Describes a change and returns the feature level it needs. If several parts of it are too new
+/// for the cluster's `level`, only one is named.
 fn change_needs(change: &Change, level: u32) -> (String, u32) {
     match change {
         Change::Put { kind, spec, .. } if kind.since_level() <= level => {
@@ -89,12 +88,12 @@ fn change_needs(change: &Change, level: u32) -> (String, u32) {
         Change::Delete(key) => kind_needs(key.kind),
         Change::PutRow(space, ..) | Change::DeleteRow(space, _) => space_needs(*space),
         Change::PruneAudit(_) => ("pruning the audit".to_owned(), AUDIT_LEVEL),
-        // Left out where it cannot be read.
+        // `for_level` removes notes if the level is too low.
         Change::Note(_) => (String::new(), 0),
     }
 }
 
-/// An older binary cannot read a condition about what it does not know either.
+/// An older binary cannot decode a precondition on a kind or space that it does not know.
 fn condition_needs(condition: &Precondition) -> (String, u32) {
     match condition {
         Precondition::Revision(key, _) | Precondition::Absent(key) | Precondition::Exists(key) => {

@@ -1,9 +1,9 @@
 //! Our own disk and wire encoding: one version byte, then CBOR with named fields.
 //!
 //! Invariant: no type of openraft, and no type of the model that may change its shape, is
-//! encoded by its own serde derive; each has a twin in [`super::wire`]. Unknown fields are
-//! ignored and new ones must be optional, so that a mixed cluster understands itself.
-//! Positional encodings were rejected: a new field would break the neighbour.
+//! encoded by its own serde derive; each has a wire type in [`super::wire`]. Unknown fields are
+//! ignored and new ones must be optional, so that different versions can share a cluster.
+//! Positional encodings were rejected, because a new field would break older nodes.
 
 use bytes::Bytes;
 use serde::{
@@ -15,10 +15,9 @@ use std::{fmt, io};
 /// The version that this binary writes.
 const VERSION: u8 = 1;
 
-/// Why bytes could not be understood.
+/// Why bytes could not be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(super) enum CodecError {
-    /// Nothing there.
     #[error("no bytes where a value was expected")]
     Empty,
     /// Written by a newer binary.

@@ -1,9 +1,9 @@
-//! What a write says: who, why, when, under which conditions, and which rows change.
+//! The content of a write: actor, reason, time, preconditions and changes.
 //!
-//! The state machine knows rows, not meanings: everything that needs judgement (is this rule
-//! valid, which episode does this alert belong to) is decided before, against a read state, and
-//! guarded by preconditions. So a newer binary can change its judgement without a mixed cluster
-//! diverging.
+//! The state machine only stores rows and does not interpret them. Every decision (is this rule
+//! valid, which episode does this alert belong to) is made before the write, from a state that was
+//! read, and guarded by preconditions. So a newer binary can decide differently without making a
+//! mixed cluster diverge.
 
 use bytes::Bytes;
 use watchkeep_base::clock::now_unix_ms;
@@ -13,7 +13,7 @@ use watchkeep_model::{Kind, Name, Revision, UnixMs, audit::Note, label::Labels, 
 /// larger ones by itself.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Command {
-    /// Random; a repeated one answers with the first outcome instead of applying again.
+    /// Random. A repeated request returns the first outcome and is not applied again.
     pub request: u128,
     /// Account, `system`, or `node/ID`.
     pub actor: String,
@@ -28,10 +28,10 @@ pub struct Command {
 }
 
 impl Command {
-    /// One of now, with a request id of its own.
+    /// A command with the current time and a new request id.
     ///
     /// # Errors
-    /// The system gave no randomness.
+    /// The system's random number generator failed.
     pub fn new(
         actor: impl Into<String>,
         why: impl Into<String>,
@@ -88,7 +88,7 @@ pub enum Change {
     PruneAudit(u64),
 }
 
-/// The JSON of a [`Note`], kept byte by byte: a newer binary may say more in it.
+/// The JSON of a [`Note`], kept unchanged because a newer binary may have added fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NoteText(pub(super) String);
 
@@ -120,15 +120,15 @@ macro_rules! spaces {
     };
 }
 
-// Before the name the feature level from which on its rows may be written:
-// `model::level::FEATURE_LEVEL` for a new one.
+// The number before each name is the feature level from which its rows may be written. Use
+// `model::level::FEATURE_LEVEL` for a new space.
 spaces! {
     /// Facts about the cluster: `meta`, `ca`, `ca_key` (sealed), `trusted_keys/ID`, `formed_by`.
     1 Cluster = 1,
     /// `NODE_ID` → `model::cluster::Member` as JSON.
     1 Member = 2,
     /// `USER` → password hash, `token/ID` → token hash, `disabled/USER` → when that was,
-    /// `vouched/ID` → who from outside made the link of a screen.
+    /// `vouched/ID` → the external user who created a screen's link.
     1 Credential = 3,
     /// Hash of the session id → session.
     1 Session = 4,
@@ -150,33 +150,33 @@ spaces! {
     1 Audit = 12,
     /// `NAME` → sealed value of a secret.
     1 Secret = 14,
-    /// Faults that stay until somebody acts on them: `CODE/KIND/NAME`.
+    /// Faults that stay until a user acts on them: `CODE/KIND/NAME`.
     1 Fault = 15,
     /// What is pending or firing, and how often rules fired.
     1 AlertState = 16,
     /// Changes of alert states, newest first.
     1 AlertLog = 17,
-    /// `USER/preferences`, `USER/grafana`, `USER/draft/KIND`: what an account keeps for itself.
+    /// `USER/preferences`, `USER/grafana`, `USER/draft/KIND`: an account's personal data.
     1 Account = 18,
     /// `NODE_ID` → `model::standing::Standing` as JSON: who joins, leaves or was removed.
     1 Standing = 19,
-    /// Who looks after an alert, by fingerprint.
+    /// Who has taken an alert, by fingerprint.
     3 Care = 20,
-    /// Who is told next while nobody takes an alert, in order of time.
+    /// Pending escalation steps of alerts that are not taken, in order of time.
     3 Step = 21,
-    /// `HOST_ID` → `model::host::Kept` as JSON: what a host said of itself last.
+    /// `HOST_ID` → JSON: a host's latest report about itself.
     3 Host = 22,
-    /// `EXPORTER` → `model::deployment::Deployment` as JSON: how it comes to its hosts.
+    /// `EXPORTER` → `model::deployment::Deployment` as JSON: the rollout to its hosts.
     3 Deployment = 23,
-    /// `SOURCE/KIND/NAME` → `admission::sync::Known` as JSON: what another system said of an object last.
+    /// `SOURCE/KIND/NAME` → JSON: an object as it was last synced from another system.
     3 Source = 24,
-    /// A binary for all nodes and how far each is: `plan`, `node/NODE_ID`.
+    /// A cluster upgrade and each node's progress: `plan`, `node/NODE_ID`.
     3 Upgrade = 25,
-    /// `pull/SOURCE` → how its last pull went, `ask/SOURCE` → a pull that somebody wants now,
-    /// `check/TARGET/ID` → what a service registered over `/v1` says of itself.
-    /// `found/HOST/PACK` = what runs there was monitored once without anybody's doing.
+    /// `pull/SOURCE` → the result of its last pull, `ask/SOURCE` → a request to pull now,
+    /// `check/TARGET/ID` → the status reported by a service registered over `/v1`,
+    /// `found/HOST/PACK` → marks that this service was once monitored automatically.
     4 Discovery = 26,
-    /// `PROGRAM` → `model::renewal::Renewal` as JSON: which version hosts run, and how a newer one comes to them.
+    /// `PROGRAM` → `model::renewal::Renewal` as JSON: the version that hosts run, and the rollout of a newer one.
     4 Renewal = 27,
     /// `clock`, and `run/JOB/…`: what jobs have reported; see the crate `job`.
     5 Job = 28,
@@ -197,6 +197,6 @@ pub struct Written {
 pub struct PreconditionFailed {
     /// Which of [`Command::preconditions`], from 0.
     pub position: usize,
-    /// The revision that is there instead; `None` = nothing is there.
+    /// The actual revision; `None` if the object or row does not exist.
     pub found: Option<Revision>,
 }

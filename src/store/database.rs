@@ -1,8 +1,8 @@
-//! Opening the two redb files and telling whose they are.
+//! Opens the two redb files and checks which node owns them.
 //!
 //! Both carry the node's id: a node that lost one of them has forgotten its vote, or what it
-//! applied, and must not go on under its old id. Creation order (state, then log) makes a crash
-//! in between look like what it is: a blank state file without a log.
+//! applied, and must not continue under its old id. The state file is created before the log, so
+//! a crash in between is recognizable: it leaves a blank state file without a log.
 
 use super::StoreError;
 use redb::{Builder, Database, Durability, ReadTransaction, TableDefinition, WriteTransaction};
@@ -30,7 +30,7 @@ pub(crate) struct File {
     database: RwLock<Option<Database>>,
 }
 
-/// Any redb error as what openraft wants to hear.
+/// Converts a redb error to the `io::Error` that openraft expects.
 pub(super) fn io_error<E: Into<redb::Error>>(error: E) -> io::Error {
     match error.into() {
         redb::Error::Io(error) => disk::advised(error),
@@ -38,9 +38,9 @@ pub(super) fn io_error<E: Into<redb::Error>>(error: E) -> io::Error {
     }
 }
 
-/// What to do about an error at opening.
+/// The message for an error at opening, with advice.
 fn advice(error: &io::Error) -> String {
-    if disk::is_full(error) { error.to_string() } else { format!("{error}; {REPLACE}") }
+    if disk::is_full(error) { error.to_string() } else { format!("{error}; {REPLACE_ADVICE}") }
 }
 
 impl File {
@@ -50,7 +50,7 @@ impl File {
     /// In use, damaged, of another format, or another node's; each says what to do.
     pub(super) fn open(path: &Path, node: NodeId, cache_bytes: usize) -> Result<Self, StoreError> {
         let refuse = |reason: String| StoreError::Open { path: path.to_owned(), reason };
-        // redb makes its file in several steps: killed amid them it leaves one that never opens.
+        // redb creates its file in several steps. A kill in between leaves one that never opens.
         let make = |new: &Path| Builder::new().create(new).map(drop).map_err(io_error);
         atomic_file::make_whole(path, 0o600, make)
             .and_then(|()| OpenOptions::new().write(true).open(path))
@@ -66,20 +66,19 @@ impl File {
                 return Err(refuse("another process is using it; stop that one first".to_owned()));
             }
             Ok(Err(error)) => return Err(refuse(advice(&io_error(error)))),
-            Err(_) => return Err(refuse(format!("the file is damaged; {REPLACE}"))),
+            Err(_) => return Err(refuse(format!("the file is damaged; {REPLACE_ADVICE}"))),
         };
         Self::own(path, database, node)
     }
 
-    /// Takes an open database for `node`'s, checking or writing whose it is. `path` is for
-    /// messages.
+    /// Wraps an open database and checks or records that `node` owns it. `path` is for messages.
     pub(super) fn own(path: &Path, database: Database, node: NodeId) -> Result<Self, StoreError> {
         let file = Self { path: path.to_owned(), database: RwLock::new(Some(database)) };
         file.claim(node)?;
         Ok(file)
     }
 
-    /// Writes whose file this is, or checks it.
+    /// Records the file's owner, or checks it.
     fn claim(&self, node: NodeId) -> Result<(), StoreError> {
         let refuse = |reason: String| StoreError::Open { path: self.path.clone(), reason };
         let failed = |error: io::Error| refuse(advice(&error));
@@ -108,8 +107,8 @@ impl File {
         }
     }
 
-    /// The state file of a node that has taken part.
-    pub(super) fn applied_something(&self) -> io::Result<bool> {
+    /// Whether this state file has applied any log entry.
+    pub(super) fn has_applied_entries(&self) -> io::Result<bool> {
         let meta = self.read()?.open_table(META).map_err(io_error)?;
         Ok(meta.get(super::tables::APPLIED).map_err(io_error)?.is_some())
     }
@@ -129,7 +128,7 @@ impl File {
         Ok((node, format))
     }
 
-    /// A consistent view. Short-lived, please: it pins old pages.
+    /// A consistent view. Drop it soon, because it pins old pages.
     pub(super) fn read(&self) -> io::Result<ReadTransaction> {
         let database = self.database.read().unwrap_or_else(PoisonError::into_inner);
         let database = database.as_ref().ok_or_else(|| io::Error::other("the store is closed"))?;
@@ -160,5 +159,5 @@ impl File {
 }
 
 /// What to do about a file that cannot be used.
-const REPLACE: &str = "if it stays so, move the whole data directory away and let this machine \
+const REPLACE_ADVICE: &str = "if it stays so, move the whole data directory away and let this machine \
                        join again as a new node";

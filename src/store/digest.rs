@@ -1,9 +1,9 @@
-//! A rolling hash over everything that applying the log wrote, so that nodes whose states have
-//! come apart notice: the same log must leave the same hash at the same index on every node.
+//! A rolling hash over everything that applying the log has written, to detect nodes whose states
+//! have diverged: the same log must give the same hash at the same index on every node.
 //!
-//! Kept in the state file in the same transaction as what it is about, and in snapshots. A state
-//! of an older binary has none: it begins at the next multiple of [`BEGIN_EVERY`], and hashes
-//! compare only when they began at the same index.
+//! It is stored in the state file, in the same transaction as the data, and in snapshots. A state
+//! written by an older binary has no hash and starts one at the next multiple of [`BEGIN_EVERY`].
+//! Hashes are comparable only if they started at the same index.
 
 use super::{
     codec::{Blob, CodecError, decode, encode},
@@ -15,17 +15,17 @@ use sha2::{Digest as _, Sha256};
 use std::collections::VecDeque;
 use watchkeep_model::observed::StateHash;
 
-/// A state without a hash begins one at such an index.
+/// A state without a hash starts one at a multiple of this index.
 const BEGIN_EVERY: u64 = 1024;
-/// Nodes are rarely at the same index at once, so each remembers what it had at these.
-const REMEMBER_EVERY: u64 = 256;
-const REMEMBERED: usize = 8;
+/// Nodes are rarely at the same index at once, so each keeps its hash at multiples of this index.
+const CHECKPOINT_EVERY: u64 = 256;
+const MAX_CHECKPOINTS: usize = 8;
 
 /// The hash as of an index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Digest {
     pub(super) index: u64,
-    /// Where it began.
+    /// The index at which hashing started.
     since: u64,
     hash: [u8; 32],
 }
@@ -34,7 +34,7 @@ pub(super) struct Digest {
 #[derive(Default)]
 pub(super) struct Trace(Sha256);
 
-/// How a digest lies in the state file and in a snapshot.
+/// A digest as stored in the state file and in snapshots.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct DigestWire {
     index: u64,
@@ -43,7 +43,7 @@ pub(super) struct DigestWire {
 }
 
 impl Trace {
-    /// Takes note of one row.
+    /// Hashes one written row.
     pub(super) fn note(&mut self, parts: &[&[u8]]) {
         for part in parts {
             self.0.update(part.len().to_be_bytes());
@@ -57,7 +57,7 @@ impl Trace {
 }
 
 impl Digest {
-    /// After the entry at `index` that wrote `trace`; `before` is the state's and its index.
+    /// The digest after the entry at `index`, which wrote `trace`. `before` is the previous entry.
     pub(super) fn after(
         digest: Option<Self>,
         before: Option<LogId>,
@@ -82,7 +82,7 @@ impl Digest {
         Some(Self { index, since, hash })
     }
 
-    /// What is kept of it; one of another index than the state's is from before a downgrade.
+    /// Decodes a stored digest. One whose index differs from the state's predates a downgrade and is ignored.
     pub(super) fn read(bytes: &[u8], applied: Option<LogId>) -> Result<Option<Self>, CodecError> {
         let wire: DigestWire = decode(bytes)?;
         Ok(Self::of(&wire).filter(|digest| Some(digest.index) == applied.map(|id| id.index)))
@@ -102,7 +102,7 @@ impl Digest {
         encode(&self.wire())
     }
 
-    fn shown(&self) -> StateHash {
+    fn state_hash(&self) -> StateHash {
         StateHash { index: self.index, since: self.since, hash: HEXLOWER.encode(&self.hash[..16]) }
     }
 }
@@ -110,31 +110,31 @@ impl Digest {
 /// The newest digests, for comparison with other nodes.
 #[derive(Debug, Default)]
 pub(super) struct Digests {
-    remembered: VecDeque<Digest>,
-    now: Option<Digest>,
+    checkpoints: VecDeque<Digest>,
+    current: Option<Digest>,
 }
 
 impl Digests {
-    /// Those of a batch, in order.
+    /// Adds the digests of a batch, in order.
     pub(super) fn push(&mut self, digests: impl IntoIterator<Item = Digest>) {
         for digest in digests {
-            self.now = Some(digest);
-            if digest.index.is_multiple_of(REMEMBER_EVERY) {
-                self.remembered.push_back(digest);
+            self.current = Some(digest);
+            if digest.index.is_multiple_of(CHECKPOINT_EVERY) {
+                self.checkpoints.push_back(digest);
             }
         }
-        let surplus = self.remembered.len().saturating_sub(REMEMBERED);
-        self.remembered.drain(..surplus);
+        let surplus = self.checkpoints.len().saturating_sub(MAX_CHECKPOINTS);
+        self.checkpoints.drain(..surplus);
     }
 
-    /// Another state took the place of the one these were about.
-    pub(super) fn reset(&mut self, now: Option<Digest>) {
-        *self = Self { remembered: VecDeque::new(), now };
+    /// Starts over after the state was replaced.
+    pub(super) fn reset(&mut self, current: Option<Digest>) {
+        *self = Self { checkpoints: VecDeque::new(), current };
     }
 
-    /// Oldest first; the last one is that of the state as it is.
-    pub(super) fn shown(&self) -> Vec<StateHash> {
-        self.remembered.iter().chain(&self.now).map(Digest::shown).collect()
+    /// Oldest first; the last one is the current hash.
+    pub(super) fn state_hashes(&self) -> Vec<StateHash> {
+        self.checkpoints.iter().chain(&self.current).map(Digest::state_hash).collect()
     }
 }
 
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn one_difference_long_ago_is_seen_for_ever() {
+    fn an_early_difference_changes_every_later_hash() {
         let run = |first: &[u8]| {
             let mut digest = Digest::after(None, None, 0, &mut trace(first));
             for index in 1..50 {
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_that_read_alike_when_joined_differ() {
+    fn row_boundaries_are_part_of_the_hash() {
         let hash = |parts: &[&[u8]]| {
             let mut trace = Trace::default();
             trace.note(parts);
@@ -178,17 +178,17 @@ mod tests {
     }
 
     #[test]
-    fn a_state_without_a_hash_begins_one_where_all_others_would() {
+    fn a_state_without_a_hash_starts_one_at_a_fixed_index() {
         let before = |index: u64| Some(log_id(1, index - 1));
         assert_eq!(Digest::after(None, before(7), 7, &mut trace(b"x")), None);
         let begun = Digest::after(None, before(1024), 1024, &mut trace(b"x")).unwrap();
         assert_eq!((begun.index, begun.since), (1024, 1024));
-        // One that a binary without hashes has left behind is of no use either.
+        // A stale digest, left behind by a binary without hashes, is ignored too.
         assert_eq!(Digest::after(Some(begun), before(2000), 2000, &mut trace(b"x")), None);
     }
 
     #[test]
-    fn what_is_kept_is_read_again_unless_the_state_went_on_without_it() {
+    fn a_stored_digest_is_read_back_unless_it_is_stale() {
         let digest = Digest::after(None, None, 3, &mut trace(b"x")).unwrap();
         let bytes = digest.encoded();
         assert_eq!(Digest::read(&bytes, Some(log_id(1, 3))).unwrap(), Some(digest));

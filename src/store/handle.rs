@@ -1,4 +1,4 @@
-//! The handle that everybody else holds.
+//! The store's public handle.
 
 use super::{
     Event, Options, RaftStatus, StoreError, WriteError,
@@ -61,13 +61,13 @@ pub(super) struct Inner {
     pub(super) commits: tokio_watch::Receiver<u64>,
     pub(super) snapshots: PathBuf,
     pub(super) status: watched::Sender<RaftStatus>,
-    /// Who leads; wakes only those who must know, where `status` changes with every entry.
+    /// The leader. Separate from `status`, which wakes its watchers on every entry.
     pub(super) leader: watched::Sender<Option<NodeId>>,
     pub(super) failed: tokio_watch::Sender<Option<String>>,
-    /// Cancelled by `close`, so that nobody waits for what will not come.
+    /// Cancelled by `close`, to end all waits.
     pub(super) closing: Shutdown,
-    /// When the leader was last heard.
-    pub(super) heard: Mutex<Option<Instant>>,
+    /// When the leader last contacted this node.
+    pub(super) last_leader_contact: Mutex<Option<Instant>>,
     pub(super) work: Work,
     pub(super) runtime: RaftRuntime,
 }
@@ -141,8 +141,8 @@ impl Store {
         events
     }
 
-    /// Whether an object of `kind` or a row of `space` has changed after `since` (exclusive), as far as
-    /// subscribers have been told by now; also where that is too long ago to be known.
+    /// Whether an object of `kind` or a row of `space` has changed after `since` (exclusive), going by
+    /// the events published so far. Also true if `since` is older than the events that are kept.
     #[must_use]
     pub fn has_changed(&self, since: u64, kind: Kind, space: Space) -> bool {
         self.inner.view.ring.has_any(since, |changed| {
@@ -190,11 +190,11 @@ impl Store {
         self.inner.status.subscribe()
     }
 
-    /// Hashes of the state at some recent indexes, oldest first, the last one as it is now: equal
-    /// at the same index (and beginning) on all nodes, or their states have come apart.
+    /// Hashes of the state at some recent indexes, oldest first, ending with the current one. Nodes
+    /// with different hashes for the same index and starting point have diverged.
     #[must_use]
     pub fn state_hashes(&self) -> Vec<StateHash> {
-        self.inner.view.digests().shown()
+        self.inner.view.digests().state_hashes()
     }
 
     /// `Some` once storage has failed: nothing is acknowledged any more and the node must
@@ -210,8 +210,8 @@ impl Store {
         *self.inner.commits.borrow()
     }
 
-    /// Hands leadership to the most up-to-date voter that answers, if this node leads. Waits for
-    /// it, and tries again (perhaps with another voter) until it has come about.
+    /// If this node leads, transfers leadership to the most up-to-date responsive voter. Retries,
+    /// possibly with another voter, until the transfer has happened.
     ///
     /// # Errors
     /// [`WriteError::Refused`] when no other voter answers, [`WriteError::NoQuorum`] at the
@@ -220,17 +220,16 @@ impl Store {
         let raft = &self.inner.raft;
         let until = Instant::now() + deadline;
         let attempt = Duration::from_millis(self.inner.tuning.election_max_ms);
-        let given_up = (Instant::now() + attempt).min(until);
+        let give_up_at = (Instant::now() + attempt).min(until);
         let me = Some(self.inner.node);
         let mut status = self.raft();
         while raft.is_leader() {
             let successor =
                 best_successor(&raft.metrics().borrow_watched(), self.inner.node, attempt);
             let Some(to) = successor else {
-                // On a busy machine an answer may be late: one is waited for as long as an election
-                // would take.
+                // A busy machine may respond late, so wait for up to one election timeout.
                 let others = status.borrow().voters.iter().any(|voter| Some(*voter) != me);
-                let next = tokio::time::timeout_at(given_up, status.changed());
+                let next = tokio::time::timeout_at(give_up_at, status.changed());
                 if others && next.await.is_ok_and(|changed| changed.is_ok()) {
                     continue;
                 }

@@ -122,9 +122,9 @@ pub enum WriteError {
          wait"
     )]
     TooNew {
-        /// What was to be written.
+        /// Describes the rejected change.
         what: String,
-        /// Level from which on it may be.
+        /// The feature level it needs.
         needs: u32,
         /// Level of the cluster.
         level: u32,

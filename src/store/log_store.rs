@@ -50,7 +50,7 @@ pub(super) struct LogStore {
 #[derive(Default)]
 pub(super) struct Memory {
     pub(super) vote: Option<Vote>,
-    /// Lags: written with the next batch that comes along.
+    /// Written lazily, with the next batch.
     pub(super) committed: Option<LogId>,
     purged: Option<LogId>,
     last: Option<LogId>,
@@ -114,24 +114,24 @@ impl Memory {
     fn plan(&self, range: Range<u64>) -> (Range<u64>, Vec<Entry>) {
         let start = range.start.max(self.purged.map_or(0, |id| id.index + 1));
         let end = range.end.min(self.last.map_or(0, |id| id.index + 1)).max(start);
-        let first_here = self.tail.front().map_or(end, |front| front.entry.log_id.index);
-        let split = first_here.clamp(start, end);
-        let here = self
+        let first_in_memory = self.tail.front().map_or(end, |front| front.entry.log_id.index);
+        let split = first_in_memory.clamp(start, end);
+        let in_memory = self
             .tail
             .iter()
             .skip_while(|item| item.entry.log_id.index < split)
             .take_while(|item| item.entry.log_id.index < end)
             .map(|item| item.entry.clone())
             .collect();
-        (start..split, here)
+        (start..split, in_memory)
     }
 }
 
 impl LogStore {
     /// Loads what the file says and starts its writer. Blocking.
-    ///
-    /// `applied`: how far the state is, durably. A node applies what a majority of the others has
-    /// on disk, so after a power cut its own log may end before that, or in entries of a leader
+    /// `applied` is the state file's durable position. A node applies entries that a majority of the
+    /// others has on disk, so after a power cut its own log may end earlier, or end in entries of a
+    /// deposed leader. Such a log holds nothing that the state lacks, so it restarts at `applied`.
     /// that lost. Such a log has nothing that the state lacks: it begins anew behind it.
     pub(super) fn start(
         file: Arc<File>,
@@ -144,7 +144,7 @@ impl LogStore {
         Ok((Self { file, memory, jobs, work: work.clone() }, writer))
     }
 
-    /// Up to where entries are gone from it.
+    /// The last purged entry.
     pub(super) fn purged(&self) -> Option<LogId> {
         self.memory().purged
     }
@@ -166,19 +166,19 @@ impl LogStore {
     }
 
     async fn read_range(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Entry>> {
-        let (on_disk, here) = self.memory().plan(range);
+        let (on_disk, in_memory) = self.memory().plan(range);
         if on_disk.is_empty() {
-            return Ok(cut(here, max_bytes));
+            return Ok(limit_to_bytes(in_memory, max_bytes));
         }
         let file = self.file.clone();
         let mut entries = self.work.blocking(move || read_file(&file, on_disk, max_bytes)).await?;
-        entries.extend(here);
-        Ok(cut(entries, max_bytes))
+        entries.extend(in_memory);
+        Ok(limit_to_bytes(entries, max_bytes))
     }
 }
 
 /// Keeps leading entries worth `max_bytes`, at least one.
-fn cut(mut entries: Vec<Entry>, max_bytes: usize) -> Vec<Entry> {
+fn limit_to_bytes(mut entries: Vec<Entry>, max_bytes: usize) -> Vec<Entry> {
     let mut bytes = 0;
     let fits = entries.iter().take_while(|entry| {
         let room = bytes == 0 || bytes + entry_bytes(entry) <= max_bytes;
@@ -208,7 +208,7 @@ fn read_file(file: &File, range: Range<u64>, max_bytes: usize) -> io::Result<Vec
 }
 
 fn load(file: &File, applied: Option<LogId>) -> io::Result<Memory> {
-    // Makes both tables, so that readers need not ask whether they exist.
+    // Creates both tables, so that readers can assume they exist.
     let txn = file.write(true)?;
     let memory = {
         let mut meta = txn.open_table(META).map_err(io_error)?;

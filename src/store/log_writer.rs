@@ -1,7 +1,7 @@
-//! The one writer of the log file, a thread of its own: group commit.
+//! The thread that writes the log file, with group commit.
 //!
 //! It takes a job, drains what else is queued up to [`BATCH_BYTES`], does all of it in arrival
-//! order in one transaction, commits durably, and only then answers. Votes and entries share the
+//! order in one transaction, commits durably, and only then replies. Votes and entries share the
 //! queue, so neither can overtake the other. A failed commit is final: redb refuses further
 //! writes, and nothing after it is ever acknowledged.
 
@@ -29,7 +29,6 @@ pub(super) const LOG: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("lo
 /// A batch stops growing here; an entry is at most 1 MiB.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// Something to write.
 pub(super) enum Job {
     Append { job: u64, entries: Vec<Entry>, done: IOFlushed<Types> },
     Vote { vote: Vote, done: oneshot::Sender<io::Result<()>> },
@@ -38,7 +37,7 @@ pub(super) enum Job {
     Close { done: oneshot::Sender<()> },
 }
 
-/// The writer's outside.
+/// The status of the writer thread.
 pub(super) struct Writer {
     /// Set once, when a commit failed.
     pub(super) failed: watch::Receiver<Option<String>>,
@@ -51,27 +50,27 @@ struct Worker {
     memory: Arc<Mutex<Memory>>,
     failed: watch::Sender<Option<String>>,
     commits: watch::Sender<u64>,
-    /// What the file says, so that it is not written again.
+    /// The committed id that is already in the file, to avoid writing it again.
     committed: Option<LogId>,
 }
 
 /// A batch that only needs its commit.
 struct PendingBatch {
     txn: WriteTransaction,
-    /// What the file will then say is committed.
+    /// The committed id in the file after this batch.
     committed: Option<LogId>,
 }
 
 impl Writer {
-    /// Starts it; it ends with [`Job::Close`] or when all senders are gone.
+    /// Starts the writer. It stops on [`Job::Close`] or when all senders are gone.
     pub(super) fn start(
         file: Arc<File>,
         memory: Arc<Mutex<Memory>>,
         inbox: mpsc::Receiver<Job>,
         work: &Work,
     ) -> io::Result<Self> {
-        let (failed, failed_seen) = watch::channel(None);
-        let (commits, commits_seen) = watch::channel(0);
+        let (failed, failed_receiver) = watch::channel(None);
+        let (commits, commits_receiver) = watch::channel(0);
         let committed = memory.lock().unwrap_or_else(PoisonError::into_inner).committed;
         let worker = Worker { file, memory, failed, commits, committed };
         match work.clone() {
@@ -79,9 +78,9 @@ impl Writer {
                 let thread = thread::Builder::new().name("raft-log".to_owned());
                 thread.spawn(move || worker.run(inbox))?;
             }
-            Work::Tasks(pause) => drop(tokio::spawn(worker.run_paced(inbox, pause))),
+            Work::Tasks(pause) => drop(tokio::spawn(worker.run_simulated(inbox, pause))),
         }
-        Ok(Self { failed: failed_seen, commits: commits_seen })
+        Ok(Self { failed: failed_receiver, commits: commits_receiver })
     }
 }
 
@@ -94,7 +93,7 @@ impl Worker {
         }
     }
 
-    async fn run_paced(mut self, mut inbox: mpsc::Receiver<Job>, pause: Pause) {
+    async fn run_simulated(mut self, mut inbox: mpsc::Receiver<Job>, pause: Pause) {
         while let Some(first) = inbox.recv().await {
             tokio::time::sleep(pause()).await;
             if self.step(first, &mut inbox).is_break() {
@@ -103,7 +102,7 @@ impl Worker {
         }
     }
 
-    /// Writes `first` and what has come after it, and answers; ends with a close.
+    /// Writes `first` and the jobs queued behind it, and replies. Breaks on a close job.
     fn step(&mut self, first: Job, inbox: &mut mpsc::Receiver<Job>) -> ControlFlow<()> {
         let (batch, close) = drain(first, inbox);
         if !batch.is_empty() {
@@ -123,13 +122,13 @@ impl Worker {
         let staged = result.map_err(io::Error::other).and_then(|()| self.stage(&batch));
         #[cfg(feature = "chaos-bugs")]
         if super::bug::is_planted(super::bug::Bug::AnswerBeforeFsync) && staged.is_ok() {
-            self.answer(batch, &Ok(()));
+            self.reply(batch, &Ok(()));
             thread::sleep(super::bug::UNSYNCED);
             let _ = staged.and_then(|staged| self.commit(staged));
             return;
         }
         let result = staged.and_then(|staged| self.commit(staged));
-        self.answer(batch, &result);
+        self.reply(batch, &result);
     }
 
     /// All of `batch` in one transaction, which is durable once committed.
@@ -153,8 +152,8 @@ impl Worker {
         Ok(())
     }
 
-    /// Rides along, but never names an entry that this very commit does not hold: after a crash
-    /// everything up to it is applied again.
+    /// Adds the committed id to the transaction, unless it is beyond the last entry in the file: after
+    /// a crash, every entry up to it is applied again.
     fn write_committed(
         &self,
         log: &Table<'_, u64, &'static [u8]>,
@@ -172,7 +171,7 @@ impl Worker {
         }
     }
 
-    fn answer(&self, batch: Vec<Job>, result: &io::Result<()>) {
+    fn reply(&self, batch: Vec<Job>, result: &io::Result<()>) {
         if let Err(error) = result {
             self.failed.send_if_modified(|failed| {
                 let first = failed.is_none();

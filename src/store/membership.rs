@@ -1,7 +1,7 @@
-//! Who takes part in Raft: learners, voters, and the changes between them.
+//! Raft membership: learners, voters, and the changes between them.
 //!
 //! Invariant: a change of voters goes through joint consensus and only against the membership it
-//! was decided on, so two that decide at once cannot overwrite each other. What should change is
+//! was decided on, so concurrent changes cannot overwrite each other. What should change is
 //! decided elsewhere (`app::members`); this module carries it out on the leader.
 
 use super::{
@@ -23,21 +23,21 @@ use watchkeep_model::NodeId;
 /// The Raft group as this node knows it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Membership {
-    /// Who votes; of a joint membership the coming ones.
+    /// The voters; in a joint membership, the new set.
     pub voters: BTreeSet<NodeId>,
-    /// Who is only replicated to.
+    /// Members that receive the log but do not vote.
     pub learners: BTreeSet<NodeId>,
     /// A change of voters is half done.
     pub joint: bool,
     version: Option<LogId>,
 }
 
-/// How far another member is, as its leader sees it.
+/// Another member's replication progress, as the leader sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Progress {
-    /// Log entries it lacks; `None` before its first answer.
+    /// Log entries it lacks; `None` before its first response.
     pub behind: Option<u64>,
-    /// Since its last answer; `None` = it has not answered this leader.
+    /// Time since its last response; `None` if it has never responded to this leader.
     pub silent: Option<Duration>,
 }
 
@@ -53,13 +53,12 @@ pub struct VoterChange {
 /// Why a membership was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum MembershipError {
-    /// Somebody else leads, or nobody.
     #[error("this node does not lead (any more)")]
     NotLeader,
-    /// Another change came first, is under way, or makes no sense.
+    /// Another change came first or is in progress, or this one is invalid.
     #[error("the membership was not changed: {0}")]
     Refused(String),
-    /// No quorum agreed in time: the change may still come about.
+    /// No quorum agreed in time. The change may still take effect.
     #[error("no quorum has agreed to the change of the membership in time")]
     NoQuorum,
 }
@@ -88,27 +87,24 @@ impl Store {
     pub fn progress(&self) -> Option<BTreeMap<NodeId, Progress>> {
         let metrics = self.inner().raft.metrics();
         let metrics = metrics.borrow_watched();
-        let (matched, heard) = (metrics.replication.as_ref()?, metrics.heartbeat.as_ref()?);
+        let (matched, heartbeats) = (metrics.replication.as_ref()?, metrics.heartbeat.as_ref()?);
         let last = metrics.last_log_index.unwrap_or(0);
         let of = |(id, at): (&u64, &Option<LogId>)| {
             let behind = at.as_ref().map(|at| last.saturating_sub(at.index));
-            let silent = heard.get(id).and_then(Option::as_ref).map(|at| at.elapsed());
+            let silent = heartbeats.get(id).and_then(Option::as_ref).map(|at| at.elapsed());
             (NodeId(*id), Progress { behind, silent })
         };
         Some(matched.iter().filter(|(id, _)| **id != self.inner().node.0).map(of).collect())
     }
 
-    /// Begins to replicate to `node`. A member already = nothing happens.
-    ///
-    /// # Errors
-    /// [`MembershipError`].
+    /// Starts replicating to `node`. Does nothing if it is already a member.
     pub async fn add_learner(&self, node: NodeId) -> Result<(), MembershipError> {
         let seen = self.membership();
         let nodes = BTreeMap::from([(node.0, EmptyNode {})]);
         self.change(&seen, ChangeMembers::AddNodes(nodes)).await
     }
 
-    /// Ends replicating to a learner.
+    /// Stops replicating to a learner.
     ///
     /// # Errors
     /// [`MembershipError`]; a voter is refused.
@@ -120,11 +116,8 @@ impl Store {
         self.change(seen, ChangeMembers::RemoveNodes(BTreeSet::from([node.0]))).await
     }
 
-    /// Makes learners vote and voters leave in one joint change, if the membership is still the
-    /// one that was `seen`. An empty change finishes a half done one.
-    ///
-    /// # Errors
-    /// [`MembershipError`].
+    /// Promotes learners and removes voters in one joint change, provided that the membership still
+    /// equals `seen`. An empty change completes one that is half done.
     pub async fn change_voters(
         &self,
         seen: &Membership,
@@ -167,22 +160,22 @@ impl Store {
     }
 }
 
-/// The voter with the longest log among those that have answered within `fresh`.
+/// The voter with the longest log among those that have responded within `max_age`.
 pub(super) fn best_successor(
     metrics: &openraft::RaftMetrics<Types>,
     me: NodeId,
-    fresh: Duration,
+    max_age: Duration,
 ) -> Option<u64> {
     let replicated = metrics.replication.as_ref()?;
-    let heard = metrics.heartbeat.as_ref();
-    let answers = |voter: &u64| {
-        let at = heard.and_then(|heard| heard.get(voter)).and_then(Option::as_ref);
-        at.is_some_and(|at| at.elapsed() < fresh)
+    let heartbeats = metrics.heartbeat.as_ref();
+    let is_responsive = |voter: &u64| {
+        let at = heartbeats.and_then(|heartbeats| heartbeats.get(voter)).and_then(Option::as_ref);
+        at.is_some_and(|at| at.elapsed() < max_age)
     };
     let index = |voter: &u64| replicated.get(voter).copied().flatten().map(|id| id.index);
     metrics
         .membership_config
         .voter_ids()
-        .filter(|voter| *voter != me.0 && answers(voter))
+        .filter(|voter| *voter != me.0 && is_responsive(voter))
         .max_by_key(index)
 }

@@ -1,15 +1,15 @@
 //! openraft's calls to other members, carried by [`Transport`].
 //!
 //! Heartbeats and votes, the log, and snapshots take lanes of their own, so that none waits for
-//! another. Every request type of openraft is converted to a twin of ours here.
+//! another. Every openraft request type is converted to our own wire type here.
 
 use super::{
     codec::{Blob, CodecError, decode, encode},
     snapshot::SnapshotFile,
     types::{Types, Vote},
     wire::raft::{
-        AppendWire, AppendedWire, AskVoteWire, SnapshotHeadWire, TransferWire, TransferredWire,
-        VoteWire, VotedWire, encode_entry,
+        AppendResponseWire, AppendWire, SnapshotHeadWire, TransferResponseWire, TransferWire,
+        VoteRequestWire, VoteResponseWire, VoteWire, encode_entry,
     },
 };
 use bytes::Bytes;
@@ -29,7 +29,7 @@ use watchkeep_model::{
     rpc::{CallError, Lane, Transport},
 };
 
-/// Methods of ours.
+/// RPC method names.
 pub(super) const APPEND: &str = "raft/append";
 pub(super) const VOTE: &str = "raft/vote";
 pub(super) const TRANSFER: &str = "raft/transfer";
@@ -78,19 +78,19 @@ impl Peer {
         lane: Lane,
         method: &'static str,
         action: RPCTypes,
-        question: &Q,
+        message: &Q,
         timeout: Duration,
     ) -> Result<A, RPCError<Types>> {
-        let body = Bytes::from(encode(question));
-        let answer = self
+        let body = Bytes::from(encode(message));
+        let response = self
             .transport
             .call(self.target, lane, method, body, timeout)
             .await
             .map_err(|error| self.rpc_error(action, timeout, &error))?;
-        decode(&answer).map_err(|error: CodecError| NetworkError::new(&error).into())
+        decode(&response).map_err(|error: CodecError| NetworkError::new(&error).into())
     }
 
-    /// Who cannot be reached at all is left alone for a while; the rest is tried again at once.
+    /// openraft backs off from an unreachable peer, but retries a timeout at once.
     fn rpc_error(&self, action: RPCTypes, timeout: Duration, error: &CallError) -> RPCError<Types> {
         match error {
             CallError::Timeout { .. } => {
@@ -110,22 +110,24 @@ impl RaftNetworkV2<Types> for Peer {
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
-        let question = AppendWire {
+        let message = AppendWire {
             vote: (&request.vote).into(),
             prev: request.prev_log_id.as_ref().map(Into::into),
             commit: request.leader_commit.as_ref().map(Into::into),
             entries: request.entries.iter().map(|e| Blob(encode_entry(e).into())).collect(),
         };
-        let answer: AppendedWire = self
-            .call(self.lane, APPEND, RPCTypes::AppendEntries, &question, option.hard_ttl())
+        let response: AppendResponseWire = self
+            .call(self.lane, APPEND, RPCTypes::AppendEntries, &message, option.hard_ttl())
             .await?;
-        Ok(match answer {
-            AppendedWire::Success => AppendEntriesResponse::Success,
-            AppendedWire::Partial { upto } => {
+        Ok(match response {
+            AppendResponseWire::Success => AppendEntriesResponse::Success,
+            AppendResponseWire::Partial { upto } => {
                 AppendEntriesResponse::PartialSuccess(upto.map(Into::into))
             }
-            AppendedWire::Conflict => AppendEntriesResponse::Conflict,
-            AppendedWire::HigherVote { vote } => AppendEntriesResponse::HigherVote(vote.into()),
+            AppendResponseWire::Conflict => AppendEntriesResponse::Conflict,
+            AppendResponseWire::HigherVote { vote } => {
+                AppendEntriesResponse::HigherVote(vote.into())
+            }
         })
     }
 
@@ -134,7 +136,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.ask_vote(request, false, option).await
+        self.request_vote(request, false, option).await
     }
 
     async fn pre_vote(
@@ -142,7 +144,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.ask_vote(request, true, option).await
+        self.request_vote(request, true, option).await
     }
 
     async fn full_snapshot(
@@ -156,15 +158,15 @@ impl RaftNetworkV2<Types> for Peer {
         let timeout = option.hard_ttl();
         let sending =
             self.transport.send_file(self.target, SNAPSHOT, head, snapshot.snapshot.0, timeout);
-        let answer = tokio::select! {
+        let response = tokio::select! {
             biased;
             closed = pin!(cancel) => return Err(closed.into()),
-            answer = sending => answer,
+            response = sending => response,
         };
-        let answer = answer.map_err(|error| {
+        let response = response.map_err(|error| {
             StreamingError::from(self.rpc_error(RPCTypes::InstallSnapshot, timeout, &error))
         })?;
-        let vote: VoteWire = decode(&answer).map_err(|error| NetworkError::new(&error))?;
+        let vote: VoteWire = decode(&response).map_err(|error| NetworkError::new(&error))?;
         Ok(SnapshotResponse::new(vote.into()))
     }
 
@@ -173,23 +175,23 @@ impl RaftNetworkV2<Types> for Peer {
         request: TransferLeaderRequest<Types>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
-        let question = TransferWire {
+        let message = TransferWire {
             from: request.from_leader().into(),
             to: *request.to_node_id(),
             last: request.last_log_id().map(Into::into),
         };
         let ttl = option.hard_ttl();
-        let answer: TransferredWire =
-            self.call(Lane::Heartbeat, TRANSFER, RPCTypes::TransferLeader, &question, ttl).await?;
-        Ok(match answer {
-            TransferredWire::Done => Ok(()),
-            TransferredWire::VoteChanged { expected, actual } => {
+        let response: TransferResponseWire =
+            self.call(Lane::Heartbeat, TRANSFER, RPCTypes::TransferLeader, &message, ttl).await?;
+        Ok(match response {
+            TransferResponseWire::Done => Ok(()),
+            TransferResponseWire::VoteChanged { expected, actual } => {
                 Err(TransferLeaderError::VoteChanged {
                     expected: expected.into(),
                     actual: actual.into(),
                 })
             }
-            TransferredWire::LogNotFlushed { expected, actual } => {
+            TransferResponseWire::LogNotFlushed { expected, actual } => {
                 Err(TransferLeaderError::LogNotFlushed {
                     expected: expected.map(Into::into),
                     actual: actual.map(Into::into),
@@ -200,21 +202,21 @@ impl RaftNetworkV2<Types> for Peer {
 }
 
 impl Peer {
-    async fn ask_vote(
+    async fn request_vote(
         &self,
         request: VoteRequest<Types>,
         pre: bool,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        let question = AskVoteWire {
+        let message = VoteRequestWire {
             vote: (&request.vote).into(),
             last: request.last_log_id.as_ref().map(Into::into),
             transfer: request.leadership_transfer,
             pre,
         };
-        let answer: VotedWire =
-            self.call(Lane::Heartbeat, VOTE, RPCTypes::Vote, &question, option.hard_ttl()).await?;
-        let vote = Vote::from(answer.vote);
-        Ok(VoteResponse::new(vote, answer.last.map(Into::into), answer.granted))
+        let response: VoteResponseWire =
+            self.call(Lane::Heartbeat, VOTE, RPCTypes::Vote, &message, option.hard_ttl()).await?;
+        let vote = Vote::from(response.vote);
+        Ok(VoteResponse::new(vote, response.last.map(Into::into), response.granted))
     }
 }

@@ -27,7 +27,7 @@ pub(super) struct Tuning {
     pub(super) heartbeat_ms: u64,
     pub(super) election_min_ms: u64,
     pub(super) election_max_ms: u64,
-    /// A snapshot every so many entries.
+    /// Entries between snapshots.
     pub(super) snapshot_every: u64,
     /// Entries kept in the log although a snapshot has them.
     pub(super) keep_entries: u64,
@@ -64,9 +64,9 @@ impl Tuning {
             replication_lag_threshold: self.snapshot_every + self.keep_entries,
             purge_batch_size: 64,
             enable_pre_vote: Some(true),
-            // A leader sends entries before they are on its own disk. One that is killed and
-            // resumes its term without them would give their ids to other entries: logs that
-            // look alike, and states that come apart without a sign.
+            // A leader sends entries before they are on its own disk. If it were killed and resumed
+            // its term without them, it would reuse their ids for other entries. The logs would
+            // look alike while the states silently diverged.
             enable_leader_restore: Some(false),
             backoff: format!("{}ms ...1s", self.heartbeat_ms.min(200)),
             ..Config::default()
@@ -74,7 +74,7 @@ impl Tuning {
     }
 }
 
-/// The files of one node and who writes them, without Raft.
+/// A node's files and their writers, without Raft.
 pub(super) struct Storage {
     pub(super) file: Arc<File>,
     pub(super) view: Arc<View>,
@@ -103,11 +103,11 @@ impl Storage {
         make_dir(&snapshots).map_err(failed(&snapshots))?;
         let log_existed = fs::exists(&log_path).map_err(failed(&log_path))?;
         if log_existed && !fs::exists(&state_path).map_err(failed(&state_path))? {
-            return Err(half(&state_path, &log_path));
+            return Err(missing_file(&state_path, &log_path));
         }
         let file = Arc::new(File::open(&state_path, options.node, STATE_CACHE_BYTES)?);
-        if !log_existed && file.applied_something().map_err(failed(&state_path))? {
-            return Err(half(&log_path, &state_path));
+        if !log_existed && file.has_applied_entries().map_err(failed(&state_path))? {
+            return Err(missing_file(&log_path, &state_path));
         }
         let log = Arc::new(File::open(&log_path, options.node, LOG_CACHE_BYTES)?);
         atomic_file::sync_dir(&options.dir).map_err(failed(&options.dir))?;
@@ -132,14 +132,14 @@ impl Storage {
     }
 }
 
-/// One file without the other: the vote or the applied state is gone, and with it this identity.
-fn half(missing: &Path, there: &Path) -> StoreError {
+/// The error when only one of the two files exists. The node has lost its vote or its state, so it cannot keep its id.
+fn missing_file(missing: &Path, present: &Path) -> StoreError {
     StoreError::Open {
         path: missing.to_owned(),
         reason: format!(
             "it is missing although {} is there; put it back, or move the whole data directory \
              away and let this machine join again as a new node",
-            there.display()
+            present.display()
         ),
     }
 }
@@ -165,7 +165,7 @@ fn storage_failed(error: &dyn std::fmt::Display) -> StoreError {
     StoreError::Storage(error.to_string())
 }
 
-/// Starts Raft over what is open.
+/// Starts Raft on open storage.
 pub(super) async fn start(
     node: NodeId,
     storage: Storage,
@@ -182,8 +182,8 @@ pub(super) async fn start(
         .await
         .map_err(|error| storage_failed(&error))?
         .map_err(|error| storage_failed(&error))?;
-    let patience = Duration::from_millis(tuning.election_max_ms * 2);
-    let batcher = Batcher::new(node, raft.clone(), transport.clone(), patience);
+    let write_timeout = Duration::from_millis(tuning.election_max_ms * 2);
+    let batcher = Batcher::new(node, raft.clone(), transport.clone(), write_timeout);
     let inner = Arc::new(Inner {
         write_latency: Latency::default(),
         node,
@@ -201,13 +201,13 @@ pub(super) async fn start(
         leader: watched::Sender::default(),
         failed: watch::Sender::default(),
         closing: Shutdown::new(),
-        heard: Mutex::new(None),
+        last_leader_contact: Mutex::new(None),
         work,
         runtime,
     });
     status::start(&inner, writer.failed).await.map_err(|error| storage_failed(&error))?;
     if inner.status.borrow().voters == [node] {
-        // There is nobody to wait for.
+        // A sole voter need not wait for the election timeout.
         inner.raft.trigger().elect(false).await.map_err(|error| storage_failed(&error))?;
     }
     Ok(inner)

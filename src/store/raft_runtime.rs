@@ -4,7 +4,7 @@ use super::work::Work;
 use std::io;
 use tokio::runtime::{Handle, Runtime};
 
-/// They tick and elect.
+/// Worker threads for Raft's timers and elections.
 const RAFT_THREADS: usize = 2;
 
 /// Raft's own runtime. May be dropped anywhere, also inside another runtime.

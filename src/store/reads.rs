@@ -25,7 +25,7 @@ pub(super) fn row(file: &File, space: Space, key: &[u8]) -> io::Result<Option<(R
     Ok(row.map(|row| parse_row(row.value())).transpose()?)
 }
 
-/// What became of a request, as long as that is remembered.
+/// The stored outcome of a request, if it is still kept.
 pub(super) fn outcome(file: &File, request: u128) -> io::Result<Option<Outcome>> {
     let requests = file.read()?.open_table(REQUESTS).map_err(io_error)?;
     let outcome = requests.get(request.to_be_bytes().as_slice()).map_err(io_error)?;
@@ -70,40 +70,38 @@ pub(super) fn history(
     let newest = of_object.range(from.as_slice()..to.as_slice()).map_err(io_error)?.rev();
     for row in newest.take(limit) {
         let (at, _) = row.map_err(io_error)?;
-        found.extend(one(&history, &at.value()[from.len()..])?);
+        found.extend(entry_at(&history, &at.value()[from.len()..])?);
     }
     Ok(found)
 }
 
-/// History of all objects, newest first, below `before`, of those that `wanted` takes: at least
-/// `limit` where there are so many, and never a part of what one index changed. The second value
-/// says whether there may be more.
+/// See [`super::Store::history_where`].
 pub(super) fn history_where(
     file: &File,
     before: Option<Revision>,
     limit: usize,
-    wanted: &mut dyn FnMut(&HistoryEntry) -> bool,
+    filter: &mut dyn FnMut(&HistoryEntry) -> bool,
 ) -> io::Result<(Vec<HistoryEntry>, bool)> {
     let history = file.read()?.open_table(HISTORY).map_err(io_error)?;
     let end = history_key(before.map_or(u64::MAX, |before| before.0), 0);
     let mut found: Vec<HistoryEntry> = Vec::new();
-    // Within an index the order of its changes is kept: the newest index's part is put in order
-    // once the next index begins.
-    let mut begun = 0;
+    // The scan runs backwards, but the changes of one index must keep their order. So each index's
+    // entries are reversed once the next index starts.
+    let mut index_start = 0;
     for row in history.range(..end.as_slice()).map_err(io_error)?.rev() {
         let entry = entry(row.map_err(io_error)?)?;
-        if found.get(begun).is_some_and(|first| first.revision != entry.revision) {
-            found[begun..].reverse();
-            begun = found.len();
+        if found.get(index_start).is_some_and(|first| first.revision != entry.revision) {
+            found[index_start..].reverse();
+            index_start = found.len();
             if found.len() >= limit {
                 return Ok((found, true));
             }
         }
-        if wanted(&entry) {
+        if filter(&entry) {
             found.push(entry);
         }
     }
-    found[begun..].reverse();
+    found[index_start..].reverse();
     Ok((found, false))
 }
 
@@ -123,7 +121,7 @@ pub(super) fn history_of(file: &File, revision: Revision) -> io::Result<Vec<Hist
     rows.map(|row| entry(row.map_err(io_error)?)).collect()
 }
 
-fn one(history: &Table, at: &[u8]) -> io::Result<Option<HistoryEntry>> {
+fn entry_at(history: &Table, at: &[u8]) -> io::Result<Option<HistoryEntry>> {
     let Some(value) = history.get(at).map_err(io_error)? else { return Ok(None) };
     Ok(Some(decode_history(Revision(history_index(at)?), value.value())?))
 }

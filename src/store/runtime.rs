@@ -1,5 +1,5 @@
-//! Tokio as openraft uses it, but for what would make a simulation unrepeatable: randomness comes
-//! from [`base::random`], and who waits wakes in his turn ([`super::watched`]).
+//! openraft's Tokio runtime, with two changes that make simulations repeatable: randomness comes
+//! from [`base::random`], and waiters wake in order of arrival ([`super::watched`]).
 //!
 //! [`base::random`]: crate::base::random
 
@@ -12,7 +12,7 @@ use watchkeep_base::random;
 pub(super) struct Runtime(Tokio);
 
 /// A stream of random numbers.
-pub(super) struct Draw;
+pub(super) struct SeededRng;
 
 impl fmt::Debug for Runtime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -20,7 +20,7 @@ impl fmt::Debug for Runtime {
     }
 }
 
-impl rand_core::TryRng for Draw {
+impl rand_core::TryRng for SeededRng {
     type Error = Infallible;
 
     #[expect(clippy::cast_possible_truncation, reason = "half of the bits are wanted")]
@@ -47,7 +47,7 @@ impl AsyncRuntime for Runtime {
     type Instant = <Tokio as AsyncRuntime>::Instant;
     type TimeoutError = <Tokio as AsyncRuntime>::TimeoutError;
     type Timeout<R, T: Future<Output = R> + OptionalSend> = <Tokio as AsyncRuntime>::Timeout<R, T>;
-    type ThreadLocalRng = Draw;
+    type ThreadLocalRng = SeededRng;
     type Mpsc = <Tokio as AsyncRuntime>::Mpsc;
     type Watch = WatchChannels;
     type Oneshot = <Tokio as AsyncRuntime>::Oneshot;
@@ -87,8 +87,8 @@ impl AsyncRuntime for Runtime {
         Tokio::is_panic(join_error)
     }
 
-    fn thread_rng() -> Draw {
-        Draw
+    fn thread_rng() -> SeededRng {
+        SeededRng
     }
 
     fn new(threads: usize) -> Self {

@@ -1,7 +1,7 @@
-//! What one node has kept, for a cluster that has lost its majority for good.
+//! Recovers the state from one node's files after a cluster has permanently lost its majority.
 //!
-//! Works on a copy: entries that nobody may have acknowledged are applied here, and were the node
-//! to go on in its old cluster with them in its state, states would come apart.
+//! Works on a copy, because it applies entries that may never have been committed. If the node
+//! rejoined its old cluster with them in its state, the states would diverge.
 
 use super::{Options, Profile, StoreError, open::Storage, snapshot, types::LogId};
 use openraft::{
@@ -14,20 +14,20 @@ use std::{
 };
 use watchkeep_model::NodeId;
 
-/// Entries applied in one go.
-const STEP: u64 = 512;
+/// Entries applied per batch.
+const BATCH_ENTRIES: u64 = 512;
 
-/// Which entries at the end of the log come along.
+/// Which entries at the end of the log to recover.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Tail {
-    /// All: whatever was acknowledged and reached this node is kept, and with it perhaps what was
+    /// All of them: every acknowledged write that reached this node, and possibly some that were
     /// never acknowledged.
     Kept,
-    /// Those that are known to be committed: what was acknowledged just before the end may go.
+    /// Only those known to be committed. The last acknowledged writes may be lost.
     Dropped,
 }
 
-/// How far a node has come.
+/// How far a node's log goes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredProgress {
     /// Term and index of the newest entry in its log. The node with the highest has the most.
@@ -46,8 +46,8 @@ impl StoredProgress {
     }
 }
 
-/// Copies the files of a node that does not run from `dir` to `scratch` (an empty folder) and
-/// brings the copy's state up to the end of its log.
+/// Copies the files of a stopped node from `dir` to `scratch` (an empty folder) and applies the
+/// rest of the log to the copy.
 ///
 /// # Errors
 /// [`StoreError`]: the files are damaged, the disk has no room; `dir` is as it was.
@@ -60,10 +60,10 @@ pub async fn salvage(
     let (from, to) = (dir.to_owned(), scratch.to_owned());
     let opened = tokio::task::spawn_blocking(move || open(&from, to, node)).await;
     let mut storage = opened.map_err(|error| StoreError::Storage(error.to_string()))??;
-    let kept = bring_up(&mut storage, tail).await;
+    let progress = apply_tail(&mut storage, tail).await;
     storage.applier.close().await;
     storage.log.close().await;
-    Ok(kept?)
+    Ok(progress?)
 }
 
 fn open(dir: &Path, scratch: PathBuf, node: NodeId) -> Result<Storage, StoreError> {
@@ -75,7 +75,7 @@ fn open(dir: &Path, scratch: PathBuf, node: NodeId) -> Result<Storage, StoreErro
     Storage::open(&Options { dir: scratch, node, profile: Profile::Default })
 }
 
-async fn bring_up(storage: &mut Storage, tail: Tail) -> io::Result<StoredProgress> {
+async fn apply_tail(storage: &mut Storage, tail: Tail) -> io::Result<StoredProgress> {
     let (applied, _) = storage.machine.applied_state().await?;
     let committed = storage.log.read_committed().await?.max(applied);
     let last = storage.log.get_log_state().await?.last_log_id.max(applied);
@@ -83,7 +83,7 @@ async fn bring_up(storage: &mut Storage, tail: Tail) -> io::Result<StoredProgres
     let end = index(if tail == Tail::Kept { last } else { committed });
     let mut next = index(applied) + 1;
     while next <= end {
-        let step = next..(next + STEP).min(end + 1);
+        let step = next..(next + BATCH_ENTRIES).min(end + 1);
         let entries = storage.log.try_get_log_entries(step.clone()).await?;
         if entries.first().is_none_or(|first| first.log_id.index != next) {
             return Err(io::Error::other(format!("the log has no entry {next}")));

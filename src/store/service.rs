@@ -8,8 +8,9 @@ use super::{
     snapshot::{self, SnapshotFile},
     types::{Op, Outcome, Types},
     wire::raft::{
-        AppendWire, AppendedWire, AskVoteWire, ForwardedWire, ReadIndexWire, SnapshotHeadWire,
-        TransferWire, TransferredWire, VoteWire, VotedWire, WritesWire, WrittenWire, decode_entry,
+        AppendResponseWire, AppendWire, ForwardedWire, ReadIndexWire, SnapshotHeadWire,
+        TransferResponseWire, TransferWire, VoteRequestWire, VoteResponseWire, VoteWire,
+        WritesResponseWire, WritesWire, decode_entry,
     },
 };
 use bytes::Bytes;
@@ -27,7 +28,7 @@ use watchkeep_model::{
     rpc::{Refusal, Service},
 };
 
-/// [`WritesWire`] → [`WrittenWire`].
+/// [`WritesWire`] → [`WritesResponseWire`].
 pub(super) const WRITE: &str = "store/write";
 /// Nothing → [`ReadIndexWire`].
 pub(super) const READ_INDEX: &str = "store/read-index";
@@ -78,7 +79,7 @@ impl Service for StoreService {
                 return Err(Refusal(format!("the store takes no file as {method}")));
             }
             let installed = install(&inner, &header, path.clone()).await;
-            // Renamed when it was taken; else it is of no use.
+            // An installed file was renamed. Any other is no longer needed.
             let _ = inner.work.blocking(move || std::fs::remove_file(path)).await;
             installed
         })
@@ -94,58 +95,61 @@ async fn append(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
         entries: entries.collect::<Result<_, _>>().map_err(refusal)?,
         leader_commit: wire.commit.map(Into::into),
     };
-    let answer = inner.raft.append_entries(request).await.map_err(refusal)?;
-    let answer = match answer {
-        AppendEntriesResponse::Success => AppendedWire::Success,
+    let response = inner.raft.append_entries(request).await.map_err(refusal)?;
+    let response = match response {
+        AppendEntriesResponse::Success => AppendResponseWire::Success,
         AppendEntriesResponse::PartialSuccess(upto) => {
-            AppendedWire::Partial { upto: upto.as_ref().map(Into::into) }
+            AppendResponseWire::Partial { upto: upto.as_ref().map(Into::into) }
         }
-        AppendEntriesResponse::Conflict => AppendedWire::Conflict,
+        AppendEntriesResponse::Conflict => AppendResponseWire::Conflict,
         AppendEntriesResponse::HigherVote(vote) => {
-            AppendedWire::HigherVote { vote: (&vote).into() }
+            AppendResponseWire::HigherVote { vote: (&vote).into() }
         }
     };
-    if !matches!(answer, AppendedWire::HigherVote { .. }) {
-        inner.heard_leader();
+    if !matches!(response, AppendResponseWire::HigherVote { .. }) {
+        inner.note_leader_contact();
     }
-    Ok(encode(&answer).into())
+    Ok(encode(&response).into())
 }
 
 async fn vote(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
-    let wire: AskVoteWire = decode(body).map_err(refusal)?;
+    let wire: VoteRequestWire = decode(body).map_err(refusal)?;
     let request = VoteRequest::<Types> {
         vote: wire.vote.into(),
         last_log_id: wire.last.map(Into::into),
         leadership_transfer: wire.transfer,
     };
-    let answer =
+    let response =
         if wire.pre { inner.raft.pre_vote(request).await } else { inner.raft.vote(request).await };
-    let answer = answer.map_err(refusal)?;
-    let answer = VotedWire {
-        vote: (&answer.vote).into(),
-        granted: answer.vote_granted,
-        last: answer.last_log_id.as_ref().map(Into::into),
+    let response = response.map_err(refusal)?;
+    let response = VoteResponseWire {
+        vote: (&response.vote).into(),
+        granted: response.vote_granted,
+        last: response.last_log_id.as_ref().map(Into::into),
     };
-    Ok(encode(&answer).into())
+    Ok(encode(&response).into())
 }
 
 async fn transfer(inner: &Inner, body: &[u8]) -> Result<Bytes, Refusal> {
     let wire: TransferWire = decode(body).map_err(refusal)?;
     let request =
         TransferLeaderRequest::<Types>::new(wire.from.into(), wire.to, wire.last.map(Into::into));
-    let answer = match inner.raft.handle_transfer_leader(request).await.map_err(refusal)? {
-        Ok(()) => TransferredWire::Done,
+    let response = match inner.raft.handle_transfer_leader(request).await.map_err(refusal)? {
+        Ok(()) => TransferResponseWire::Done,
         Err(TransferLeaderError::VoteChanged { expected, actual }) => {
-            TransferredWire::VoteChanged { expected: (&expected).into(), actual: (&actual).into() }
+            TransferResponseWire::VoteChanged {
+                expected: (&expected).into(),
+                actual: (&actual).into(),
+            }
         }
         Err(TransferLeaderError::LogNotFlushed { expected, actual }) => {
-            TransferredWire::LogNotFlushed {
+            TransferResponseWire::LogNotFlushed {
                 expected: expected.as_ref().map(Into::into),
                 actual: actual.as_ref().map(Into::into),
             }
         }
     };
-    Ok(encode(&answer).into())
+    Ok(encode(&response).into())
 }
 
 async fn install(inner: &Inner, header: &[u8], path: PathBuf) -> Result<Bytes, Refusal> {
@@ -154,10 +158,10 @@ async fn install(inner: &Inner, header: &[u8], path: PathBuf) -> Result<Bytes, R
     let check = move || snapshot::check(&arrived, &file);
     let meta = inner.work.blocking(check).await.map_err(refusal)?;
     let snapshot = Snapshot { meta, snapshot: SnapshotFile(path) };
-    let answer =
+    let response =
         inner.raft.install_full_snapshot(head.vote.into(), snapshot).await.map_err(refusal)?;
-    inner.heard_leader();
-    Ok(encode(&VoteWire::from(&answer.vote)).into())
+    inner.note_leader_contact();
+    Ok(encode(&VoteWire::from(&response.vote)).into())
 }
 
 /// One hop only: a node that does not lead says so instead of forwarding again.
@@ -169,17 +173,17 @@ async fn write(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusa
     if proposed.len() < n_ops {
         return Err(refusal(StoppedError));
     }
-    let answer = |proposed: &ProposalResult<(u64, Outcome)>| match proposed {
+    let response = |proposed: &ProposalResult<(u64, Outcome)>| match proposed {
         Ok((index, outcome)) => ForwardedWire::Applied { index: *index, outcome: outcome.into() },
         Err(leader) => ForwardedWire::NotLeader { leader: *leader },
     };
-    Ok(encode(&WrittenWire { answers: proposed.iter().map(answer).collect() }).into())
+    Ok(encode(&WritesResponseWire { responses: proposed.iter().map(response).collect() }).into())
 }
 
 async fn read_index(inner: &Inner) -> Result<Bytes, Refusal> {
-    let answer = match inner.read_index().await.map_err(refusal)? {
+    let response = match inner.read_index().await.map_err(refusal)? {
         Ok(index) => ReadIndexWire::Index { index },
         Err(leader) => ReadIndexWire::NotLeader { leader },
     };
-    Ok(encode(&answer).into())
+    Ok(encode(&response).into())
 }

@@ -38,8 +38,8 @@ const HEAD_MAX: u32 = 1 << 20;
 /// No row is nearly as large; more is damage.
 const ROW_MAX: u32 = 256 << 20;
 const KEPT: usize = 2;
-/// What the encoder is given at once, in bytes.
-const PIECE: usize = 64 << 10;
+/// Bytes passed to the encoder per write.
+const WRITE_BUFFER_BYTES: usize = 64 << 10;
 
 /// What openraft calls the snapshot's data: the path of a complete, checked file.
 #[derive(Debug, Clone)]
@@ -48,12 +48,12 @@ pub(super) struct SnapshotFile(pub(super) PathBuf);
 #[derive(Serialize, Deserialize)]
 struct Head {
     meta: SnapshotMetaWire,
-    /// Whose state it is; empty before the cluster has meta data.
+    /// Empty before the cluster has metadata.
     #[serde(default)]
     cluster_id: String,
     #[serde(default)]
     feature_level: u32,
-    /// Of the state; none in files of older binaries.
+    /// Absent in files written by older binaries.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     state_hash: Option<DigestWire>,
 }
@@ -91,7 +91,7 @@ pub(super) fn check(path: &Path, file: &File) -> io::Result<SnapshotMeta> {
     Ok(head.meta.try_into()?)
 }
 
-/// What a file says it is; its length and hash are checked. Blocking.
+/// Verifies a file's length and hash, and returns its metadata. Blocking.
 pub(super) fn meta(path: &Path) -> io::Result<SnapshotMeta> {
     Ok(verified_head(path)?.meta.try_into()?)
 }
@@ -108,7 +108,7 @@ pub(super) fn adopt(dir: &Path, arrived: &Path, meta: &SnapshotMeta) -> io::Resu
     Ok(SnapshotFile(path))
 }
 
-/// The newest sound snapshot; damaged ones are set aside with a warning, leftovers of a crash
+/// The newest valid snapshot; damaged ones are set aside with a warning, leftovers of a crash
 /// removed. Blocking.
 pub(super) fn newest(dir: &Path, file: &File) -> io::Result<Option<(SnapshotMeta, SnapshotFile)>> {
     for leftover in list(dir, TEMPORARY)? {
@@ -133,7 +133,7 @@ pub(super) fn incoming(dir: &Path) -> io::Result<PathBuf> {
     Ok(dir.join(format!("{:016x}{TEMPORARY}", u64::from_ne_bytes(name))))
 }
 
-/// Replaces all replicated tables by those of a checked file; the hash of that state. Blocking.
+/// Replaces all replicated tables with those of a checked file, and returns its state hash. Blocking.
 pub(super) fn read_into(path: &Path, txn: &WriteTransaction) -> io::Result<Option<Digest>> {
     let head = verified_head(path)?;
     clear(txn)?;
@@ -214,9 +214,9 @@ fn write_file(
     out.write_all(MAGIC)?;
     out.write_all(&length(&head)?)?;
     out.write_all(&head)?;
-    // In large pieces: the encoder clears its buffer anew for every write, however small.
+    // Buffered, because the encoder clears its own buffer on every write, however small.
     let body = GzEncoder::new(out, Compression::fast());
-    let mut body = BufWriter::with_capacity(PIECE, body);
+    let mut body = BufWriter::with_capacity(WRITE_BUFFER_BYTES, body);
     let mut count = 0_u64;
     for (number, definition) in REPLICATED {
         let table = txn.open_table(definition).map_err(io_error)?;

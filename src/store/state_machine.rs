@@ -44,9 +44,9 @@ impl StateMachine {
     /// `snapshots` must exist, the state file be durable as it is. Blocking: reads the newest
     /// snapshot.
     ///
-    /// What is gone from the log (up to `purged`) must be in a snapshot, or nobody who lags could
-    /// ever be caught up from this node: where the newest does not hold it (damaged, lost, or the
-    /// log ended before the state after a power cut), one is made now.
+    /// Purged entries (up to `purged`) must be covered by a snapshot, or this node could never catch
+    /// up a lagging member. If the newest snapshot does not cover them (it was damaged or lost, or a
+    /// power cut left the log behind the state), a new one is built now.
     pub(super) fn new(
         applier: Applier,
         file: Arc<File>,
@@ -56,11 +56,11 @@ impl StateMachine {
         work: Work,
     ) -> io::Result<Self> {
         let mut newest = snapshot::newest(&snapshots, &file)?;
-        let holds = newest.as_ref().and_then(|(meta, _)| meta.last_log_id);
-        if holds < purged && holds < position.applied {
+        let covered = newest.as_ref().and_then(|(meta, _)| meta.last_log_id);
+        if covered < purged && covered < position.applied {
             match snapshot::build(&file, &snapshots) {
                 Ok(built) => newest = Some(built),
-                // A full disk, say. The node itself lacks nothing; the next start tries again.
+                // For example a full disk. The node itself lacks nothing, and the next start retries.
                 Err(error) => {
                     let folder = snapshots.display();
                     tracing::error!(%folder, %error, "no snapshot holds what the log no longer has");
@@ -125,7 +125,7 @@ impl RaftStateMachine<Types> for StateMachine {
         meta: &SnapshotMeta,
         snapshot: SnapshotFile,
     ) -> io::Result<()> {
-        // The name first: a crash in between leaves a snapshot that is newer than the state, and
+        // Rename first: a crash in between leaves a snapshot that is newer than the state, and
         // the next start installs it.
         let (dir, described) = (self.snapshots.clone(), meta.clone());
         let adopt = move || snapshot::adopt(&dir, &snapshot.0, &described);

@@ -1,9 +1,9 @@
 //! Writes the state file: applies batches, keeps the view, installs snapshots. Used by the
-//! applier alone, which sees to it that only one does so at a time.
+//! applier alone, which serializes the calls.
 //!
 //! Invariant: data, last applied log id, membership and request outcomes of a batch are one
-//! transaction. A batch need not be on disk when it is answered (the log is), but it is within
-//! [`SYNC_EVERY`], and before a snapshot counts. Readers see a batch only after its commit.
+//! transaction. A batch need not be on disk when it is acknowledged (the log is), but it is synced
+//! within [`SYNC_EVERY`] and before a snapshot. Readers see a batch only after its commit.
 
 use super::{
     applier::Item,
@@ -33,7 +33,7 @@ pub(super) struct StateWriter {
     pub(super) position: Position,
     /// Since when something is applied but not on disk.
     dirty: Option<Instant>,
-    /// Why a sync in the background has failed. After that redb only says that there was an earlier error.
+    /// The error of a failed background sync. Later, redb only reports that there was an earlier error.
     sync_error: Option<String>,
 }
 
@@ -49,15 +49,15 @@ impl StateWriter {
         Ok((Self { file, view: view.clone(), position, dirty: None, sync_error: None }, view))
     }
 
-    /// When [`Self::sync_late`] is due; `None` = there is nothing to sync.
+    /// When [`Self::sync_periodic`] is due; `None` = there is nothing to sync.
     pub(super) fn sync_due(&self) -> Option<Instant> {
         self.dirty.map(|since| since + SYNC_EVERY)
     }
 
-    /// Syncs because it is time to, not because somebody waits for it.
-    pub(super) fn sync_late(&mut self) {
+    /// The periodic sync, which no caller waits for.
+    pub(super) fn sync_periodic(&mut self) {
         if let Err(error) = self.sync() {
-            // The next batch fails, too, and reports it; the log has all.
+            // The next batch will fail too and report it. The log still has every entry.
             tracing::error!(%error, "state file cannot be synced");
             self.dirty = Some(Instant::now());
             self.sync_error = Some(error.to_string());
@@ -68,7 +68,7 @@ impl StateWriter {
         self.sync_error.clone().map_or(error, io::Error::other)
     }
 
-    pub(super) fn end(&mut self) {
+    pub(super) fn close(&mut self) {
         if let Err(error) = self.sync().and_then(|()| self.file.close()) {
             tracing::warn!(%error, "state file not closed cleanly; the log will make up for it");
         }
@@ -128,15 +128,15 @@ impl StateWriter {
         txn.commit().map_err(io_error)
     }
 
-    /// First the state, then the events, then the indexes, then the answers: who is told of an
-    /// index can read it.
+    /// Publishes the state, then the events, then the indexes, then the replies, so that anyone who
+    /// learns of an index can already read it.
     fn publish(&self, mut state: DeclaredState, items: Vec<Item>, effects: Vec<EntryEffect>) {
         let Some(index) = items.last().map(|(entry, _)| entry.log_id.index) else { return };
         state.index = index;
         self.view.set_state(state);
         let mut declared = None;
         let mut events = Vec::new();
-        let mut answers = Vec::with_capacity(items.len());
+        let mut replies = Vec::with_capacity(items.len());
         for ((entry, responder), effect) in items.into_iter().zip(effects) {
             let index = entry.log_id.index;
             if effect.declared {
@@ -145,14 +145,14 @@ impl StateWriter {
             if !effect.keys.is_empty() || !effect.rows.is_empty() {
                 events.push(EntryChanges { index, keys: effect.keys, rows: effect.rows });
             }
-            answers.push((responder, effect.outcome));
+            replies.push((responder, effect.outcome));
         }
         self.view.ring.push(events, index);
-        self.view.reach(index);
+        self.view.set_applied(index);
         if let Some(index) = declared {
             self.view.changes.send_replace(index);
         }
-        for (responder, outcome) in answers {
+        for (responder, outcome) in replies {
             if let Some(responder) = responder {
                 responder.send(outcome);
             }
@@ -177,7 +177,7 @@ impl StateWriter {
         self.position = position;
         self.view.set_state(state);
         self.view.ring.reset(index);
-        self.view.reach(index);
+        self.view.set_applied(index);
         self.view.changes.send_replace(index);
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! Carries openraft's metrics into [`RaftStatus`], and failures to whoever must act on them.
+//! Publishes openraft's metrics as [`RaftStatus`], and reports storage failures.
 
 use super::{
     RaftStatus,
@@ -15,7 +15,7 @@ use std::{
 use tokio::{sync::watch, time::Instant};
 use watchkeep_model::NodeId;
 
-/// Ages are told in these steps, so that watchers are not woken by the passing of time alone.
+/// Ages are rounded down to this, so that the passing of time rarely wakes watchers.
 const AGE_STEP_MS: u64 = 500;
 const TICK: Duration = Duration::from_millis(250);
 
@@ -24,15 +24,19 @@ pub(super) async fn start(
     inner: &Arc<Inner>,
     log_failed: watch::Receiver<Option<String>>,
 ) -> Result<(), Fatal<Types>> {
-    // Answered by the core, so the metrics are real from here on.
+    // The Raft core handles this call, so the metrics are valid once it returns.
     inner.raft.is_initialized().await?;
     inner.publish_status();
-    let task = keep(Arc::downgrade(inner), inner.raft.clone(), log_failed);
+    let task = update_loop(Arc::downgrade(inner), inner.raft.clone(), log_failed);
     drop(inner.runtime.spawn(task));
     Ok(())
 }
 
-async fn keep(inner: Weak<Inner>, raft: Raft, mut log_failed: watch::Receiver<Option<String>>) {
+async fn update_loop(
+    inner: Weak<Inner>,
+    raft: Raft,
+    mut log_failed: watch::Receiver<Option<String>>,
+) {
     let mut metrics = raft.metrics();
     drop(raft);
     loop {
@@ -56,8 +60,8 @@ async fn keep(inner: Weak<Inner>, raft: Raft, mut log_failed: watch::Receiver<Op
     }
 }
 
-/// Where nobody has closed the store, Raft has panicked: a node that lives on without it looks
-/// well from outside and helps nobody.
+/// If the store was not closed, Raft has panicked. The node must fail, or it would look healthy
+/// while doing nothing.
 fn core_is_gone(inner: &Weak<Inner>) {
     if let Some(inner) = inner.upgrade().filter(|inner| !inner.closing.is_cancelled()) {
         inner.fail("Raft has ended by itself; the lines before this one say why".to_owned());
@@ -65,9 +69,10 @@ fn core_is_gone(inner: &Weak<Inner>) {
 }
 
 impl Inner {
-    /// The leader, or its snapshot, was just heard.
-    pub(super) fn heard_leader(&self) {
-        *self.heard.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+    /// Notes that the leader has just sent entries, a heartbeat or a snapshot.
+    pub(super) fn note_leader_contact(&self) {
+        *self.last_leader_contact.lock().unwrap_or_else(PoisonError::into_inner) =
+            Some(Instant::now());
     }
 
     /// The first failure stays; the node must restart.
@@ -101,7 +106,10 @@ impl Inner {
         } else if leads {
             metrics.last_quorum_acked.map(|at| at.elapsed())
         } else {
-            self.heard.lock().unwrap_or_else(PoisonError::into_inner).map(|at| at.elapsed())
+            self.last_leader_contact
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .map(|at| at.elapsed())
         };
         let lease = Duration::from_millis(self.tuning.election_max_ms);
         RaftStatus {

@@ -14,7 +14,7 @@ use watchkeep_model::{
     rpc::{CallError, Lane, Service, Transport},
 };
 
-/// How long a test waits for something that must happen: longer than that takes on whatever machine.
+/// Timeout for something that must happen in a test. Long enough for the slowest machine.
 pub const PATIENCE: Duration = Duration::from_secs(180);
 
 /// A store in `dir` with this node as only voter, leading already. Opens an existing one again.
@@ -69,7 +69,7 @@ impl MemoryNetwork {
         }
     }
 
-    /// Mends every link.
+    /// Restores every link.
     pub fn heal(&self) {
         self.links().cut.clear();
     }
@@ -105,7 +105,7 @@ struct MemoryTransport {
 }
 
 impl MemoryTransport {
-    async fn answer(
+    async fn with_timeout(
         to: NodeId,
         method: &'static str,
         timeout: Duration,
@@ -113,7 +113,7 @@ impl MemoryTransport {
     ) -> Result<Bytes, CallError> {
         let millis = timeout.as_millis();
         match tokio::time::timeout(timeout, call).await {
-            Ok(Ok(answer)) => Ok(answer),
+            Ok(Ok(response)) => Ok(response),
             Ok(Err(refusal)) => {
                 Err(CallError::Refused { to, method: method.to_owned(), message: refusal.0 })
             }
@@ -134,10 +134,11 @@ impl Transport for MemoryTransport {
         Box::pin(async move {
             let service = self.network.reach(self.node, to)?;
             self.network.count(method);
-            let answer =
-                Self::answer(to, method, timeout, service.handle(self.node, method, body)).await?;
-            // A link that was cut meanwhile swallows the answer.
-            self.network.reach(self.node, to).map(|_| answer)
+            let response =
+                Self::with_timeout(to, method, timeout, service.handle(self.node, method, body))
+                    .await?;
+            // The response is lost if the link was cut in the meantime.
+            self.network.reach(self.node, to).map(|_| response)
         })
     }
 
@@ -159,31 +160,31 @@ impl Transport for MemoryTransport {
                 .ok_or_else(|| refused("takes no file".to_owned()))?;
             std::fs::copy(&file, &path).map_err(|error| refused(error.to_string()))?;
             let call = service.handle_file(self.node, method, header, path);
-            Self::answer(to, method, timeout, call).await
+            Self::with_timeout(to, method, timeout, call).await
         })
     }
 }
 
-/// Opens `node` of a cluster in `dir/node-N` and connects it. A snapshot every 50 entries. It waits for a leader
-/// for longer than a busy machine keeps one from saying that it is there: who leads is not lost by chance.
+/// Opens `node` of a cluster in `dir/node-N` and connects it. It takes a snapshot every 50 entries.
+/// Its election timeout is long, so that a busy machine does not cause a leader change.
 ///
 /// # Panics
 /// When it does not open: it is for tests.
 pub async fn member(dir: &Path, node: NodeId, network: &MemoryNetwork) -> Store {
-    let patient = Tuning {
+    let tuning = Tuning {
         heartbeat_ms: 250,
         election_min_ms: 2_000,
         election_max_ms: 3_000,
         ..Tuning::from(Profile::Fast)
     };
-    connected(dir, node, network, patient).await
+    connected(dir, node, network, tuning).await
 }
 
-/// The same, but it soon wants to lead itself.
+/// Like [`member`], with a short election timeout.
 ///
 /// # Panics
 /// When it does not open.
-pub async fn hasty_member(dir: &Path, node: NodeId, network: &MemoryNetwork) -> Store {
+pub async fn fast_member(dir: &Path, node: NodeId, network: &MemoryNetwork) -> Store {
     connected(dir, node, network, Tuning::from(Profile::Fast)).await
 }
 

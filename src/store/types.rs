@@ -49,7 +49,7 @@ impl fmt::Display for Op {
     }
 }
 
-/// What applying an entry came to. Deterministic, and kept for repeated requests.
+/// The result of applying an entry. Deterministic, and stored for repeated requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Outcome {
     /// Nothing to report: a blank entry, a membership, a staged piece.

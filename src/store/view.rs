@@ -9,7 +9,7 @@ use super::{
     digest::{Digest, Digests},
     tables::{APPLIED, MEMBERSHIP, RESOURCES, ROWS, STATE_HASH, key_of, parse_row},
     types::{LogId, StoredMembership},
-    waiting::Waiting,
+    waiting::Waiters,
     watch::Ring,
     wire::{
         history::decode_resource,
@@ -33,7 +33,7 @@ pub(super) struct View {
     state: RwLock<Arc<DeclaredState>>,
     /// Last applied index, of any entry.
     pub(super) applied: watch::Sender<u64>,
-    waiting: Waiting,
+    waiters: Waiters,
     /// Last index that changed what rendering reads.
     pub(super) changes: watch::Sender<u64>,
     pub(super) ring: Ring,
@@ -46,7 +46,7 @@ impl View {
         Self {
             state: RwLock::new(Arc::new(state)),
             applied: watch::Sender::new(index),
-            waiting: Waiting::default(),
+            waiters: Waiters::default(),
             changes: watch::Sender::new(index),
             ring: Ring::new(index),
             digests: Mutex::default(),
@@ -58,18 +58,18 @@ impl View {
         self.digests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns once `index` is applied. Each waits for its own index: whoever writes is woken once,
-    /// not with every batch of the others.
+    /// Returns once `index` is applied. Each caller waits for its own index, so a writer is woken
+    /// once and not on every batch.
     pub(super) async fn reached(&self, index: u64) {
-        if let Some(waits) = self.waiting.until(index, &self.applied) {
+        if let Some(waits) = self.waiters.until(index, &self.applied) {
             waits.await;
         }
     }
 
-    /// Everything up to `index` is applied and can be read.
-    pub(super) fn reach(&self, index: u64) {
+    /// Announces that everything up to `index` is applied and readable.
+    pub(super) fn set_applied(&self, index: u64) {
         self.applied.send_replace(index);
-        self.waiting.wake(index);
+        self.waiters.wake(index);
     }
 
     pub(super) fn state(&self) -> Arc<DeclaredState> {

@@ -1,4 +1,4 @@
-//! Who waits for which applied index.
+//! Tasks that wait for a log index to be applied.
 
 use std::{
     collections::BTreeMap,
@@ -7,7 +7,7 @@ use std::{
 use tokio::sync::{oneshot, watch};
 
 #[derive(Default)]
-pub(super) struct Waiting(Mutex<Queue>);
+pub(super) struct Waiters(Mutex<Queue>);
 
 #[derive(Default)]
 struct Queue {
@@ -17,24 +17,24 @@ struct Queue {
 }
 
 /// Leaves the queue when dropped.
-struct Place<'a> {
-    queue: &'a Waiting,
+struct QueueEntry<'a> {
+    queue: &'a Waiters,
     at: (u64, u64),
 }
 
-impl Drop for Place<'_> {
+impl Drop for QueueEntry<'_> {
     fn drop(&mut self) {
         self.queue.lock().by_index.remove(&self.at);
     }
 }
 
-impl Waiting {
+impl Waiters {
     fn lock(&self) -> MutexGuard<'_, Queue> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A wait for `index`; `None` when `applied` is there already. `applied` is read under the lock
-    /// that [`Self::wake`] takes after it was moved, so none is forgotten.
+    /// A future that waits for `index`, or `None` if it is already applied. `applied` is read under
+    /// the lock that [`Self::wake`] takes after `applied` has advanced, so no wakeup is lost.
     pub(super) fn until(
         &self,
         index: u64,
@@ -49,10 +49,10 @@ impl Waiting {
         let at = (index, queue.arrived);
         queue.by_index.insert(at, wake);
         drop(queue);
-        let place = Place { queue: self, at };
+        let entry = QueueEntry { queue: self, at };
         Some(async move {
             let _ = woken.await;
-            drop(place);
+            drop(entry);
         })
     }
 
@@ -73,21 +73,21 @@ mod tests {
     use futures_util::FutureExt as _;
 
     #[test]
-    fn each_is_woken_by_its_own_index_and_who_leaves_is_forgotten() {
-        let (waiting, applied) = (Waiting::default(), watch::Sender::new(5));
-        assert!(waiting.until(5, &applied).is_none());
-        let mut six = Box::pin(waiting.until(6, &applied).unwrap());
-        let mut eight = Box::pin(waiting.until(8, &applied).unwrap());
-        let never = waiting.until(u64::MAX, &applied).unwrap();
+    fn waiters_wake_at_their_own_index_and_dropped_ones_are_removed() {
+        let (waiters, applied) = (Waiters::default(), watch::Sender::new(5));
+        assert!(waiters.until(5, &applied).is_none());
+        let mut six = Box::pin(waiters.until(6, &applied).unwrap());
+        let mut eight = Box::pin(waiters.until(8, &applied).unwrap());
+        let never = waiters.until(u64::MAX, &applied).unwrap();
         applied.send_replace(7);
-        waiting.wake(7);
+        waiters.wake(7);
         assert!((&mut six).now_or_never().is_some());
         assert!((&mut eight).now_or_never().is_none());
         drop(never);
-        assert_eq!(waiting.lock().by_index.len(), 1);
+        assert_eq!(waiters.lock().by_index.len(), 1);
         applied.send_replace(8);
-        waiting.wake(8);
+        waiters.wake(8);
         assert!((&mut eight).now_or_never().is_some());
-        assert!(waiting.lock().by_index.is_empty());
+        assert!(waiters.lock().by_index.is_empty());
     }
 }

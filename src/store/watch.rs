@@ -1,7 +1,7 @@
-//! The watch: every change once and in order, or an honest `Resync`.
+//! Change subscriptions: every change is delivered once and in order, or a `Resync` is sent.
 //!
 //! Invariant: the ring holds a gapless run of events above its `floor`. A reader at or above the
-//! floor loses nothing; one below it is told to read the state again. Nobody is skipped silently.
+//! floor loses nothing; one below it must read the state again. No event is skipped silently.
 
 use super::{Event, command::Space};
 use bytes::Bytes;
@@ -16,7 +16,7 @@ use watchkeep_model::resource::Key;
 const RING_EVENTS: usize = 4096;
 /// Bytes of keys kept.
 const RING_BYTES: usize = 4 << 20;
-/// What a subscriber may lag behind the ring before it is up to the ring again.
+/// Events buffered per subscriber. Beyond that, it catches up from the ring.
 const SUBSCRIBER_QUEUE: usize = 64;
 /// Events handed over under one lock.
 const STEP: usize = 64;
@@ -91,11 +91,11 @@ impl Ring {
         self.head.send_replace(index);
     }
 
-    /// Whether an entry above `after` is one that `concerns` somebody; also where that is not known any more.
-    pub(super) fn has_any(&self, after: u64, concerns: impl Fn(&EntryChanges) -> bool) -> bool {
+    /// Whether an entry above `after` passes `matches`. Also true if those entries are no longer kept.
+    pub(super) fn has_any(&self, after: u64, matches: impl Fn(&EntryChanges) -> bool) -> bool {
         let inner = self.lock();
         let from = inner.events.partition_point(|event| event.index <= after);
-        after < inner.floor || inner.events.range(from..).any(|event| concerns(event))
+        after < inner.floor || inner.events.range(from..).any(|event| matches(event))
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_subscriber_from_before_the_ring_is_told_to_read_again() {
+    async fn a_subscriber_from_before_the_ring_gets_a_resync() {
         let ring = Arc::new(Ring::new(10));
         ring.push(vec![changed(12)], 12);
         let (to, mut events) = queue();
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_known_any_more_may_have_been_anything() {
+    fn has_any_is_true_for_events_that_are_no_longer_kept() {
         let ring = Ring::new(10);
         ring.push((11..=13).map(changed).collect(), 13);
         let is_last = |changed: &EntryChanges| changed.index == 13;

@@ -1,7 +1,7 @@
-//! Tokio's watch channel, and under a seed one whose waiters wake in the order in which they
-//! came: tokio wakes them in a random order, and a simulation must be repeatable.
+//! A wrapper for Tokio's watch channel. In a seeded simulation its waiters wake in order of arrival,
+//! because Tokio's random order would make the run unrepeatable.
 //!
-//! Outside of a simulation there is no bell, and each call is tokio's alone.
+//! Outside of a simulation there is no notifier, and every call goes straight to Tokio.
 
 use futures_util::FutureExt as _;
 use openraft::{OptionalSend, OptionalSync, async_runtime::watch as raft};
@@ -19,22 +19,22 @@ use watchkeep_base::random;
 #[derive(Debug)]
 pub(super) struct Sender<T> {
     inner: watch::Sender<T>,
-    // After the sender: it must ring when that is gone.
-    bell: Option<Bell>,
+    // Declared after the sender, so that it notifies after the sender is dropped.
+    notifier: Option<Notifier>,
 }
 
 /// Sees the latest value.
 #[derive(Debug)]
 pub struct Receiver<T> {
     inner: watch::Receiver<T>,
-    bell: Option<Arc<Notify>>,
+    notifier: Option<Arc<Notify>>,
 }
 
-/// Rings when a sender is dropped, too: it may have been the last.
+/// Also notifies when a sender is dropped, because it may have been the last.
 #[derive(Debug, Clone)]
-struct Bell(Arc<Notify>);
+struct Notifier(Arc<Notify>);
 
-impl Drop for Bell {
+impl Drop for Notifier {
     fn drop(&mut self) {
         self.0.notify_waiters();
     }
@@ -42,26 +42,26 @@ impl Drop for Bell {
 
 impl<T> Clone for Sender<T> {
     fn clone(&self) -> Self {
-        Self { inner: self.inner.clone(), bell: self.bell.clone() }
+        Self { inner: self.inner.clone(), notifier: self.notifier.clone() }
     }
 }
 
 impl<T> Clone for Receiver<T> {
     fn clone(&self) -> Self {
-        Self { inner: self.inner.clone(), bell: self.bell.clone() }
+        Self { inner: self.inner.clone(), notifier: self.notifier.clone() }
     }
 }
 
 impl<T> Sender<T> {
     /// A channel without receivers yet.
     pub(super) fn new(value: T) -> Self {
-        let bell = random::is_seeded().then(|| Bell(Arc::new(Notify::new())));
-        Self { inner: watch::Sender::new(value), bell }
+        let notifier = random::is_seeded().then(|| Notifier(Arc::new(Notify::new())));
+        Self { inner: watch::Sender::new(value), notifier }
     }
 
-    fn ring(&self) {
-        if let Some(Bell(bell)) = &self.bell {
-            bell.notify_waiters();
+    fn notify(&self) {
+        if let Some(Notifier(notifier)) = &self.notifier {
+            notifier.notify_waiters();
         }
     }
 
@@ -70,19 +70,19 @@ impl<T> Sender<T> {
         self.inner.borrow()
     }
 
-    /// Changes the value; receivers are told if `modify` says so.
+    /// Changes the value, and notifies receivers if `modify` returns true.
     pub(super) fn send_if_modified(&self, modify: impl FnOnce(&mut T) -> bool) -> bool {
         let modified = self.inner.send_if_modified(modify);
         if modified {
-            self.ring();
+            self.notify();
         }
         modified
     }
 
     /// A receiver that has seen the latest value.
     pub(super) fn subscribe(&self) -> Receiver<T> {
-        let bell = self.bell.as_ref().map(|bell| bell.0.clone());
-        Receiver { inner: self.inner.subscribe(), bell }
+        let notifier = self.notifier.as_ref().map(|notifier| notifier.0.clone());
+        Receiver { inner: self.inner.subscribe(), notifier }
     }
 }
 
@@ -98,7 +98,7 @@ impl<T> Receiver<T> {
         self.inner.borrow()
     }
 
-    /// The latest value, which is seen from now on.
+    /// Returns the latest value and marks it as seen.
     pub fn borrow_and_update(&mut self) -> Ref<'_, T> {
         self.inner.borrow_and_update()
     }
@@ -106,39 +106,39 @@ impl<T> Receiver<T> {
     /// Waits for a value that was not seen yet. Cancel safe.
     ///
     /// # Errors
-    /// There is none, and no sender is left.
+    /// All senders are gone and there is no unseen value.
     pub async fn changed(&mut self) -> Result<(), RecvError> {
-        let Some(bell) = &self.bell else { return self.inner.changed().await };
+        let Some(notifier) = &self.notifier else { return self.inner.changed().await };
         loop {
-            let mut rung = pin!(bell.notified());
-            rung.as_mut().enable();
-            // A task that has used up its budget would be told "not yet", and never woken.
+            let mut notified = pin!(notifier.notified());
+            notified.as_mut().enable();
+            // Without `unconstrained`, a task that has used up its budget would miss the change.
             if let Some(changed) = unconstrained(self.inner.changed()).now_or_never() {
                 return changed;
             }
-            rung.await;
+            notified.await;
         }
     }
 
-    /// Waits for a value that `fits`; the latest may do already. Cancel safe.
+    /// Waits for a value that passes `predicate`, starting with the current one. Cancel safe.
     ///
     /// # Errors
-    /// None does, and no sender is left.
+    /// All senders are gone and no value has passed.
     pub async fn wait_for(
         &mut self,
-        mut fits: impl FnMut(&T) -> bool,
+        mut predicate: impl FnMut(&T) -> bool,
     ) -> Result<Ref<'_, T>, RecvError> {
-        if self.bell.is_none() {
-            return self.inner.wait_for(fits).await;
+        if self.notifier.is_none() {
+            return self.inner.wait_for(predicate).await;
         }
-        while !fits(&self.inner.borrow_and_update()) {
+        while !predicate(&self.inner.borrow_and_update()) {
             self.changed().await?;
         }
         Ok(self.inner.borrow())
     }
 }
 
-/// What openraft's channels are.
+/// Makes openraft use these channels.
 pub(super) struct WatchChannels;
 
 impl raft::Watch for WatchChannels {
@@ -156,7 +156,7 @@ impl raft::Watch for WatchChannels {
 impl<T: OptionalSend + OptionalSync> raft::WatchSender<WatchChannels, T> for Sender<T> {
     fn send(&self, value: T) -> Result<(), raft::SendError<T>> {
         self.inner.send(value).map_err(|error| raft::SendError(error.0))?;
-        self.ring();
+        self.notify();
         Ok(())
     }
 

@@ -1,16 +1,15 @@
-//! Where the store does what blocks. In the product: on threads. In a simulation: in tasks of
-//! the caller's runtime, after a pause that stands for the disk, so that a whole cluster runs on
-//! one thread in the order that its seed decides. What is done is the same code in both.
+//! Where the store runs blocking work. Production uses threads. A simulation uses tasks of the
+//! caller's runtime, with a pause that stands for disk latency, so that a whole cluster runs on one
+//! thread in the order that its seed decides. Both run the same code.
 
 use std::{io, sync::Arc, time::Duration};
 
 /// How long a simulated disk takes for its next piece of work.
 pub(super) type Pause = Arc<dyn Fn() -> Duration + Send + Sync>;
 
-/// See the module.
 #[derive(Clone)]
 pub(super) enum Work {
-    /// Threads of their own for the writers, the runtime's pool for the rest.
+    /// Dedicated threads for the writers, and the runtime's blocking pool for the rest.
     Threads,
     /// The runtime that the store is opened in, and nothing else.
     #[cfg_attr(not(test), expect(dead_code, reason = "no product is simulated"))]
@@ -18,7 +17,7 @@ pub(super) enum Work {
 }
 
 impl Work {
-    /// Does what blocks without keeping other tasks from going on.
+    /// Runs blocking work without stalling other tasks.
     pub(super) async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> io::Result<T> + Send + 'static,

@@ -1,7 +1,7 @@
-//! The way of a write: check, encode, stage if large, find the leader, retry until the deadline.
+//! The write path: check, encode, stage if large, find the leader, retry until the deadline.
 //!
 //! Every attempt carries the same request id, so an attempt whose outcome is unknown can be
-//! repeated. Nobody forwards what was forwarded to it.
+//! repeated. A forwarded write is never forwarded again.
 
 use super::{
     WriteError,
@@ -96,7 +96,7 @@ impl Inner {
         }
     }
 
-    /// Gets `op` committed and applied by the leader, whoever that is.
+    /// Has the current leader commit and apply `op`.
     async fn commit(&self, op: Op, until: Instant) -> Result<(u64, Outcome), WriteError> {
         Box::pin(self.with_leader(&LeaderRequest::Write(op), until)).await
     }
@@ -119,14 +119,14 @@ impl Inner {
     }
 
     /// One attempt with `leader`, here or over the network.
-    async fn attempt(&self, leader: NodeId, question: &LeaderRequest, until: Instant) -> Attempt {
-        match question {
+    async fn attempt(&self, leader: NodeId, request: &LeaderRequest, until: Instant) -> Attempt {
+        match request {
             LeaderRequest::Write(op) => match self.batcher.write(leader, op.clone()).await {
                 WriteResponse::Done(done) => Attempt::Done(done),
                 WriteResponse::NotLeader => {
-                    Attempt::Again(format!("node {leader} leads no quorum"))
+                    Attempt::Retry(format!("node {leader} leads no quorum"))
                 }
-                WriteResponse::Unknown(reason) => Attempt::Again(reason),
+                WriteResponse::Unknown(reason) => Attempt::Retry(reason),
                 WriteResponse::Stopped => Attempt::Closed,
             },
             LeaderRequest::ReadIndex => self.attempt_read(leader, until).await,
@@ -138,16 +138,16 @@ impl Inner {
         if leader == self.node {
             return match self.read_index().await {
                 Ok(Ok(index)) => done(index),
-                Ok(Err(_)) => Attempt::Again("this node leads, but has no quorum".to_owned()),
+                Ok(Err(_)) => Attempt::Retry("this node leads, but has no quorum".to_owned()),
                 Err(StoppedError) => Attempt::Closed,
             };
         }
-        match self.ask(leader, READ_INDEX, Bytes::new(), until).await {
+        match self.call_leader(leader, READ_INDEX, Bytes::new(), until).await {
             Ok(ReadIndexWire::Index { index }) => done(index),
             Ok(ReadIndexWire::NotLeader { .. }) => {
-                Attempt::Again(format!("node {leader} does not lead any more"))
+                Attempt::Retry(format!("node {leader} does not lead any more"))
             }
-            Err(reason) => Attempt::Again(reason),
+            Err(reason) => Attempt::Retry(reason),
         }
     }
 
@@ -173,7 +173,7 @@ impl Inner {
         }
     }
 
-    async fn ask<A: serde::de::DeserializeOwned>(
+    async fn call_leader<A: serde::de::DeserializeOwned>(
         &self,
         leader: NodeId,
         method: &'static str,
@@ -183,19 +183,19 @@ impl Inner {
         // A leader that hangs must not eat the whole deadline: another one may be elected.
         let attempt = Duration::from_millis(self.tuning.election_max_ms * 2);
         let timeout = until.saturating_duration_since(Instant::now()).min(attempt);
-        let answer = self
+        let response = self
             .transport
             .call(leader, Lane::Bulk, method, body, timeout)
             .await
             .map_err(|error| error.to_string())?;
-        decode(&answer).map_err(|error| error.to_string())
+        decode(&response).map_err(|error| error.to_string())
     }
 
-    /// Attempts with whoever leads until it is done or the deadline has come. To be boxed: futures
-    /// that hold this one are deep enough for the compiler without it.
+    /// Retries with the current leader until it succeeds or the deadline passes. Callers must box
+    /// this future, or theirs get too deeply nested for the compiler.
     async fn with_leader(
         &self,
-        question: &LeaderRequest,
+        request: &LeaderRequest,
         until: Instant,
     ) -> Result<(u64, Outcome), WriteError> {
         let mut backoff = Backoff::new(Duration::from_millis(20), Duration::from_millis(300));
@@ -207,18 +207,18 @@ impl Inner {
             }
             let leader = *leaders.borrow_and_update();
             if let Some(leader) = leader {
-                let attempt = timeout_at(until, self.attempt(leader, question, until));
+                let attempt = timeout_at(until, self.attempt(leader, request, until));
                 let deposed = leaders.wait_for(|now| now.is_some_and(|now| now != leader));
                 let attempt = tokio::select! {
                     biased;
                     attempt = attempt => attempt,
-                    // Asking the new one again is safe, waiting for the old one is of no use.
+                    // Retrying with the new leader is safe, and the old one will not succeed.
                     Ok(_) = deposed => continue,
                 };
                 match attempt {
                     Ok(Attempt::Done(done)) => return Ok(done),
                     Ok(Attempt::Closed) => return Err(WriteError::Closed),
-                    Ok(Attempt::Again(why)) => reason = why,
+                    Ok(Attempt::Retry(why)) => reason = why,
                     Err(_) => reason = format!("node {leader} leads, but has no quorum in time"),
                 }
             }
@@ -234,7 +234,6 @@ impl Inner {
     }
 }
 
-/// What is wanted from the leader.
 enum LeaderRequest {
     Write(Op),
     ReadIndex,
@@ -243,6 +242,6 @@ enum LeaderRequest {
 enum Attempt {
     Done((u64, Outcome)),
     /// Not done, or outcome unknown.
-    Again(String),
+    Retry(String),
     Closed,
 }

@@ -1,11 +1,11 @@
-//! The part of `base2histogram` that openraft calls for its statistics, written anew: the published
-//! crate builds lookup tables for all of its sixteen resolutions at first use, 26 MB that stay
-//! resident, of which openraft reads two kilobytes. Cargo puts this in its place
-//! (`[patch.crates-io]`). To go once upstream builds a table when its resolution is asked for.
+//! A replacement for the part of `base2histogram` that openraft uses for its statistics. On first
+//! use the published crate builds lookup tables for all sixteen resolutions: 26 MB of resident
+//! memory, of which openraft reads two kilobytes. `[patch.crates-io]` selects this crate. Remove it
+//! once upstream builds each table on demand.
 
 use std::{fmt, marker::PhantomData};
 
-/// Each power of two is divided into so many buckets.
+/// Buckets per power of two.
 const SUBDIVISIONS: u32 = 4;
 /// 0 to 3 have a bucket each; the 62 magnitudes above are divided.
 const N_BUCKETS: usize = 4 + 62 * SUBDIVISIONS as usize;
@@ -18,7 +18,7 @@ pub struct Histogram<T = ()> {
 }
 
 impl<T> Histogram<T> {
-    /// Without any value.
+    /// An empty histogram.
     #[must_use]
     pub fn new() -> Self {
         Self { counts: vec![0; N_BUCKETS], slots: PhantomData }
@@ -41,8 +41,7 @@ impl<T> Histogram<T> {
         self.counts.iter().fold(0, |sum, count| sum.saturating_add(*count))
     }
 
-    /// The least value of the bucket in which the share `p` (0 to 1) of all values is reached; 0
-    /// without any.
+    /// The lower bound of the bucket that holds the quantile `p` (0 to 1), or 0 if empty.
     #[must_use]
     #[allow(clippy::cast_precision_loss, reason = "a share of a count")]
     pub fn percentile(&self, p: f64) -> u64 {
@@ -51,7 +50,7 @@ impl<T> Histogram<T> {
         for (index, count) in self.counts.iter().enumerate() {
             seen = seen.saturating_add(*count);
             if *count > 0 && seen as f64 >= wanted {
-                return least(index);
+                return lower_bound(index);
             }
         }
         0
@@ -80,7 +79,7 @@ impl<T> Default for Histogram<T> {
     }
 }
 
-/// Where a value is counted.
+/// The index of the bucket for `value`.
 fn bucket(value: u64) -> usize {
     if value < 4 {
         return value as usize;
@@ -90,8 +89,8 @@ fn bucket(value: u64) -> usize {
     (4 + (magnitude - 2) * SUBDIVISIONS + part) as usize
 }
 
-/// The least value of a bucket.
-fn least(index: usize) -> u64 {
+/// The smallest value in a bucket.
+fn lower_bound(index: usize) -> u64 {
     let index = index as u64;
     if index < 4 {
         return index;
@@ -100,7 +99,7 @@ fn least(index: usize) -> u64 {
     (4 + part) << (magnitude - 2)
 }
 
-/// Percentiles of what was counted; `samples` says of how many values.
+/// Percentiles of a histogram with `samples` values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
 pub struct PercentileStats {
@@ -129,13 +128,13 @@ pub struct AsciiChart {
 }
 
 impl AsciiChart {
-    /// Without any line.
+    /// An empty chart.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// With one more line.
+    /// Adds a line.
     #[must_use]
     #[allow(clippy::should_implement_trait, reason = "the name that openraft calls")]
     pub fn add<T>(mut self, name: impl Into<String>, histogram: Histogram<T>) -> Self {
@@ -152,20 +151,20 @@ impl fmt::Display for AsciiChart {
 
 #[cfg(test)]
 mod tests {
-    use super::{Histogram, N_BUCKETS, bucket, least};
+    use super::{Histogram, N_BUCKETS, bucket, lower_bound};
 
     #[test]
     fn every_value_is_counted_in_the_bucket_that_begins_at_or_before_it() {
         assert_eq!(bucket(u64::MAX), N_BUCKETS - 1);
         for value in (0..4096).chain((12..64).flat_map(|bits| [1 << bits, (1 << bits) + 1])) {
             let index = bucket(value);
-            assert!(least(index) <= value, "{value}");
-            assert!(index + 1 == N_BUCKETS || value < least(index + 1), "{value}");
+            assert!(lower_bound(index) <= value, "{value}");
+            assert!(index + 1 == N_BUCKETS || value < lower_bound(index + 1), "{value}");
         }
     }
 
     #[test]
-    fn percentiles_are_those_of_what_was_counted() {
+    fn percentiles_match_the_recorded_values() {
         let mut histogram = Histogram::<()>::new();
         assert_eq!(histogram.percentile(0.5), 0);
         histogram.record_n(10, 98);

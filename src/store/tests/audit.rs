@@ -23,7 +23,7 @@ fn meta(level: u32) -> Change {
     Change::PutRow(Space::Cluster, Bytes::from_static(b"meta"), value)
 }
 
-/// Every record, once the chain was followed over all of them.
+/// Verifies the chain and returns every record.
 fn records(store: &Store) -> Vec<Record> {
     let ends = store.audit_ends().unwrap();
     let mut walk = Walk::from(ends.anchor);
@@ -50,12 +50,13 @@ async fn a_change_and_its_record_are_written_together_with_what_really_changed()
     write(&store, vec![put("b", "B"), Change::Delete(project("a")), note("nothing")]).await;
     let refused = guarded(vec![Precondition::Exists(project("a"))], vec![put("b", "C"), note("x")]);
     assert!(matches!(store.write(refused, DEADLINE).await, Err(WriteError::Precondition(_))));
-    // What is about no object is recorded as it is said.
+    // A note about no object is always recorded.
     write(&store, vec![put_row("k", b"v"), note("row")]).await;
 
     let all = records(&store);
-    let said: Vec<&str> = all.iter().filter_map(|record| record.note.about.as_deref()).collect();
-    assert_eq!(said, ["one", "two", "3", "row"]);
+    let subjects: Vec<&str> =
+        all.iter().filter_map(|record| record.note.about.as_deref()).collect();
+    assert_eq!(subjects, ["one", "two", "3", "row"]);
     assert_eq!(all.iter().map(|it| it.index).collect::<Vec<_>>()[..3], [first, second, third]);
     let touched: Vec<_> = all[1].objects.iter().map(|it| (it.name.as_str(), &it.before)).collect();
     assert_eq!(touched, [("a", &Some(Revision(first).to_string())), ("b", &None)]);
@@ -72,7 +73,7 @@ async fn a_change_and_its_record_are_written_together_with_what_really_changed()
 }
 
 #[tokio::test]
-async fn members_of_an_older_level_get_no_notes_and_from_the_level_on_nothing_goes_unrecorded() {
+async fn notes_are_dropped_below_the_audit_level_and_every_change_is_recorded_from_it_on() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     write(&store, vec![meta(1)]).await;
@@ -104,7 +105,7 @@ async fn members_of_an_older_level_get_no_notes_and_from_the_level_on_nothing_go
 }
 
 #[tokio::test]
-async fn what_is_pruned_leaves_a_chain_and_the_newest_record_stays() {
+async fn pruning_keeps_the_chain_valid_and_the_newest_record() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     for n in 0..10 {
@@ -115,7 +116,7 @@ async fn what_is_pruned_leaves_a_chain_and_the_newest_record_stays() {
     write(&store, vec![Change::PruneAudit(5)]).await;
     assert_eq!(store.audit_ends().unwrap().anchor, ChainEnd { seq: 4, hash });
     assert_eq!(records(&store).first().unwrap().seq, 5);
-    // Again, and of what was never there, changes nothing.
+    // Pruning again, or below the anchor, changes nothing.
     write(&store, vec![Change::PruneAudit(5), Change::PruneAudit(2)]).await;
     assert_eq!(records(&store).len(), 6);
     write(&store, vec![Change::PruneAudit(u64::MAX), note("pruned")]).await;
@@ -125,7 +126,7 @@ async fn what_is_pruned_leaves_a_chain_and_the_newest_record_stays() {
 }
 
 #[tokio::test]
-async fn nobody_writes_the_audit_but_by_notes_that_can_be_read() {
+async fn only_valid_notes_can_write_the_audit() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let key = || Bytes::from_static(b"r\0\0\0\0\0\0\0\x01");
@@ -145,7 +146,7 @@ async fn nobody_writes_the_audit_but_by_notes_that_can_be_read() {
 }
 
 #[tokio::test]
-async fn a_repeated_request_is_recorded_once_and_a_huge_one_names_a_part() {
+async fn a_repeated_request_is_recorded_once_and_its_object_list_is_capped() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let mut changes: Vec<Change> = (0..300).map(|n| put(&format!("p{n}"), "x")).collect();

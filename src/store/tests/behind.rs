@@ -27,14 +27,14 @@ use watchkeep_model::NodeId;
 const NODE: NodeId = NodeId(1);
 const LAGGARD: NodeId = NodeId(2);
 
-/// What a power cut leaves of one node.
+/// A node's two disks, which survive a restart.
 #[derive(Clone, Default)]
-struct Left {
+struct Disks {
     state: Disk,
     log: Disk,
 }
 
-impl Left {
+impl Disks {
     fn open(&self, snapshots: &Path) -> Storage {
         let (state, log) = (file(self.state.clone()), file(self.log.clone()));
         Storage::over(state, log, snapshots.to_owned(), Work::Threads).unwrap()
@@ -74,12 +74,12 @@ async fn apply(storage: &Storage, term: u64, indexes: Range<u64>) {
     storage.applier.apply(items).await.unwrap();
 }
 
-async fn held(storage: &mut Storage) -> Option<LogId> {
+async fn snapshot_position(storage: &mut Storage) -> Option<LogId> {
     storage.machine.get_current_snapshot().await.unwrap()?.meta.last_log_id
 }
 
-/// The node starts, leads, takes a write, and an empty node that joins gets all there is.
-async fn serves_and_brings_up_a_laggard(storage: Storage, dir: &Path) {
+/// Checks that the node starts, leads, takes a write, and catches up an empty node that joins.
+async fn assert_serves_and_catches_up_a_new_node(storage: Storage, dir: &Path) {
     let network = MemoryNetwork::default();
     let transport = network.transport(NODE);
     let tuning = Tuning { snapshot_every: 1_000, keep_entries: 5, ..Profile::Fast.into() };
@@ -99,10 +99,13 @@ async fn serves_and_brings_up_a_laggard(storage: Storage, dir: &Path) {
     store.close().await.unwrap();
 }
 
-/// A node that ended with these entries, by term, in its log and in its state.
-async fn left(logged: (u64, Range<u64>), applied: &[(u64, Range<u64>)]) -> (Left, TempDir) {
-    let (left, dir) = (Left::default(), tempfile::tempdir().unwrap());
-    let mut storage = left.open(dir.path());
+/// The disks of a stopped node with these entries, by term, in its log and in its state.
+async fn stopped_node(
+    logged: (u64, Range<u64>),
+    applied: &[(u64, Range<u64>)],
+) -> (Disks, TempDir) {
+    let (disks, dir) = (Disks::default(), tempfile::tempdir().unwrap());
+    let mut storage = disks.open(dir.path());
     let term = applied.iter().map(|(term, _)| *term).max().unwrap();
     storage.log.save_vote(&Vote::new(term, 1)).await.unwrap();
     append(&mut storage, logged.0, logged.1).await;
@@ -110,66 +113,66 @@ async fn left(logged: (u64, Range<u64>), applied: &[(u64, Range<u64>)]) -> (Left
         apply(&storage, *term, indexes.clone()).await;
     }
     close(storage).await;
-    (left, dir)
+    (disks, dir)
 }
 
 #[tokio::test]
-async fn a_log_that_ends_before_the_state_begins_anew_behind_it() {
-    let (left, dir) = left((1, 0..4), &[(1, 1..10)]).await;
-    // The second start finds what the first has mended.
+async fn a_log_that_ends_before_the_state_restarts_at_the_state() {
+    let (disks, dir) = stopped_node((1, 0..4), &[(1, 1..10)]).await;
+    // The second start finds the log that the first has repaired.
     for _ in 0..2 {
-        let mut storage = left.open(dir.path());
+        let mut storage = disks.open(dir.path());
         let log = storage.log.get_log_state().await.unwrap();
         assert_eq!(log.last_purged_log_id, Some(log_id(1, 9)));
         assert_eq!(log.last_log_id, Some(log_id(1, 9)));
-        assert_eq!(held(&mut storage).await, Some(log_id(1, 9)));
+        assert_eq!(snapshot_position(&mut storage).await, Some(log_id(1, 9)));
         close(storage).await;
     }
-    serves_and_brings_up_a_laggard(left.open(dir.path()), dir.path()).await;
+    assert_serves_and_catches_up_a_new_node(disks.open(dir.path()), dir.path()).await;
 }
 
 #[tokio::test]
-async fn what_a_leader_that_lost_has_left_in_the_log_does_not_stop_a_start() {
-    // What is of the next term was on the disks of the others: applied before this one had it.
-    let (left, dir) = left((2, 0..15), &[(2, 1..5), (3, 5..10)]).await;
-    let mut storage = left.open(dir.path());
+async fn entries_of_a_deposed_leader_do_not_prevent_a_start() {
+    // The next term's entries were on the other nodes' disks, and applied before this log had them.
+    let (disks, dir) = stopped_node((2, 0..15), &[(2, 1..5), (3, 5..10)]).await;
+    let mut storage = disks.open(dir.path());
     let log = storage.log.get_log_state().await.unwrap();
     assert_eq!(log.last_log_id, Some(log_id(3, 9)));
-    assert_eq!(held(&mut storage).await, Some(log_id(3, 9)));
-    serves_and_brings_up_a_laggard(storage, dir.path()).await;
+    assert_eq!(snapshot_position(&mut storage).await, Some(log_id(3, 9)));
+    assert_serves_and_catches_up_a_new_node(storage, dir.path()).await;
 }
 
 #[tokio::test]
 async fn a_log_that_is_ahead_of_the_state_stays_as_it_is() {
-    let (left, dir) = left((1, 0..15), &[(1, 1..10)]).await;
-    let mut storage = left.open(dir.path());
+    let (disks, dir) = stopped_node((1, 0..15), &[(1, 1..10)]).await;
+    let mut storage = disks.open(dir.path());
     let log = storage.log.get_log_state().await.unwrap();
     assert_eq!((log.last_purged_log_id, log.last_log_id), (None, Some(log_id(1, 14))));
-    assert_eq!(held(&mut storage).await, None);
+    assert_eq!(snapshot_position(&mut storage).await, None);
     close(storage).await;
 }
 
 #[tokio::test]
 async fn a_lost_snapshot_is_made_again_when_the_log_no_longer_has_what_it_held() {
-    let (left, dir) = left((1, 0..20), &[(1, 1..18)]).await;
-    let mut storage = left.open(dir.path());
+    let (disks, dir) = stopped_node((1, 0..20), &[(1, 1..18)]).await;
+    let mut storage = disks.open(dir.path());
     storage.machine.build_snapshot().await.unwrap();
     storage.log.purge(log_id(1, 15)).await.unwrap();
     close(storage).await;
     for snapshot in fs::read_dir(dir.path()).unwrap() {
         atomic_file::write(&snapshot.unwrap().path(), b"damaged", 0o600).unwrap();
     }
-    let mut storage = left.open(dir.path());
-    assert_eq!(held(&mut storage).await, Some(log_id(1, 17)));
-    serves_and_brings_up_a_laggard(storage, dir.path()).await;
+    let mut storage = disks.open(dir.path());
+    assert_eq!(snapshot_position(&mut storage).await, Some(log_id(1, 17)));
+    assert_serves_and_catches_up_a_new_node(storage, dir.path()).await;
 }
 
 #[tokio::test]
 async fn a_node_that_cannot_write_the_snapshot_still_starts() {
-    let (left, _dir) = left((1, 0..4), &[(1, 1..10)]).await;
-    // A folder that can be listed, and in which nobody can make a file.
-    let mut storage = left.open(Path::new("/proc"));
-    assert_eq!(held(&mut storage).await, None);
+    let (disks, _dir) = stopped_node((1, 0..4), &[(1, 1..10)]).await;
+    // A folder that can be listed but not written to.
+    let mut storage = disks.open(Path::new("/proc"));
+    assert_eq!(snapshot_position(&mut storage).await, None);
     let log = storage.log.get_log_state().await.unwrap();
     assert_eq!(log.last_log_id, Some(log_id(1, 9)));
     close(storage).await;

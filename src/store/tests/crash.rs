@@ -2,7 +2,7 @@
 
 use super::{
     command,
-    disk::{Chance, Disk},
+    disk::{Disk, Xorshift},
     put, put_row,
     replay::dump,
 };
@@ -100,7 +100,7 @@ impl Step {
         model
     }
 
-    /// True when it was waited for: from here on it must survive.
+    /// Returns whether the step was acknowledged, and so must survive a power cut.
     async fn perform(&self, log: &mut LogStore) -> bool {
         match *self {
             Self::Vote(term) => log.save_vote(&Vote::new(term, 1)).await.unwrap(),
@@ -108,7 +108,7 @@ impl Step {
                 let (done, flushed) = Types::oneshot();
                 let entries = (from..from + n).map(|index| entry(term, index));
                 log.append(entries, IOFlushed::signal(done)).await.unwrap();
-                // Raft never cuts off what is committed, and the story cuts term 1 after 11.
+                // Raft never truncates committed entries, and the scenario truncates term 1 after 11.
                 let committed = if term == 1 { (from + n - 1).min(11) } else { from + n - 1 };
                 log.save_committed(Some(log_id(term, committed))).await.unwrap();
                 flushed.await.unwrap().unwrap();
@@ -126,7 +126,7 @@ impl Step {
     }
 }
 
-fn story() -> Vec<Step> {
+fn scenario() -> Vec<Step> {
     use Step::{Append, Purge, TruncateAfter, Vote};
     vec![
         Vote(1),
@@ -151,7 +151,7 @@ async fn the_log_holds_every_acknowledged_vote_and_entry_after_a_power_cut_at_an
     let first = disk.ops();
     // States the log goes through, each with the operation count at which it was acknowledged.
     let mut states = vec![(Some(first), Model::default())];
-    for step in story() {
+    for step in scenario() {
         let model = step.model(&states.last().unwrap().1);
         let acknowledged = step.perform(&mut log).await;
         states.push((acknowledged.then(|| disk.ops()), model));
@@ -159,7 +159,7 @@ async fn the_log_holds_every_acknowledged_vote_and_entry_after_a_power_cut_at_an
     log.close().await;
     for seed in 1..=2 {
         for cut in first..=disk.ops() {
-            let mut chance = Chance(seed * 1_000_003 + cut as u64);
+            let mut chance = Xorshift(seed * 1_000_003 + cut as u64);
             let image = disk.after_power_cut(cut, &mut chance);
             let (mut log, _writer) =
                 LogStore::start(file(Disk::with(image)), None, &Work::Threads).unwrap();
@@ -191,7 +191,7 @@ async fn a_full_disk_is_reported_and_nothing_after_it_is_acknowledged() {
     assert!(failed.contains("raft-log.redb") && failed.contains("disk is full"), "{failed}");
     log.save_vote(&Vote::new(2, 1)).await.unwrap_err();
     assert_eq!(log.read_vote().await.unwrap(), Some(Vote::new(1, 1)));
-    let image = disk.after_power_cut(disk.ops(), &mut Chance(1));
+    let image = disk.after_power_cut(disk.ops(), &mut Xorshift(1));
     let (mut log, _writer) =
         LogStore::start(file(Disk::with(image)), None, &Work::Threads).unwrap();
     assert_eq!(Model::read(&mut log).await, Step::Vote(1).model(&Model::default()));
@@ -222,7 +222,7 @@ async fn the_state_file_is_at_one_whole_batch_and_never_behind_a_sync_after_a_po
     applier.close().await;
     for seed in 1..=2 {
         for cut in first..=disk.ops() {
-            let mut chance = Chance(seed * 7_919 + cut as u64);
+            let mut chance = Xorshift(seed * 7_919 + cut as u64);
             let state = file(Disk::with(disk.after_power_cut(cut, &mut chance)));
             let (applier, ..) = Applier::start(state.clone(), &Work::Threads).unwrap();
             let found = dump(&state);

@@ -1,5 +1,5 @@
-//! A disk in memory that records what redb does to it, and can be looked at as it might be after
-//! a power cut: what was synced is there; of the rest each write is there, gone, or torn.
+//! An in-memory disk that records redb's operations and can simulate a power cut: synced data
+//! survives, and each later write is kept, lost or torn.
 
 use redb::StorageBackend;
 use std::{
@@ -29,7 +29,6 @@ pub(super) enum Op {
 }
 
 impl Op {
-    /// Whole.
     pub(super) fn perform(&self, data: &mut Vec<u8>) {
         match self {
             Self::Write(offset, bytes) => {
@@ -44,8 +43,8 @@ impl Op {
         }
     }
 
-    /// As a power cut leaves it where it was not synced: whole, torn at a sector, or not at all.
-    pub(super) fn perform_perhaps(&self, data: &mut Vec<u8>, chance: &mut Chance) {
+    /// Performs an unsynced operation as a power cut might: fully, torn at a sector, or not at all.
+    pub(super) fn perform_unsynced(&self, data: &mut Vec<u8>, chance: &mut Xorshift) {
         match (self, chance.below(4)) {
             (_, 0) => {}
             (Self::Write(offset, bytes), 1) => {
@@ -59,7 +58,7 @@ impl Op {
 }
 
 impl Disk {
-    /// A disk with this on it.
+    /// A disk that holds `data`.
     pub(super) fn with(data: Vec<u8>) -> Self {
         Self(Arc::new(Mutex::new(Inner { data, ..Inner::default() })))
     }
@@ -76,7 +75,7 @@ impl Disk {
     }
 
     /// What could be on the disk when the power goes after `n` operations.
-    pub(super) fn after_power_cut(&self, n: usize, chance: &mut Chance) -> Vec<u8> {
+    pub(super) fn after_power_cut(&self, n: usize, chance: &mut Xorshift) -> Vec<u8> {
         let inner = self.0.lock().unwrap();
         let ops = &inner.ops[..n];
         let synced = ops.iter().rposition(|op| matches!(op, Op::Sync)).unwrap_or(0);
@@ -85,7 +84,7 @@ impl Disk {
             op.perform(&mut data);
         }
         for op in &ops[synced..] {
-            op.perform_perhaps(&mut data, chance);
+            op.perform_unsynced(&mut data, chance);
         }
         data
     }
@@ -128,9 +127,9 @@ impl StorageBackend for Disk {
 }
 
 /// Repeatable randomness (xorshift): a failing seed can be run again.
-pub(super) struct Chance(pub(super) u64);
+pub(super) struct Xorshift(pub(super) u64);
 
-impl Chance {
+impl Xorshift {
     pub(super) fn below(&mut self, limit: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;

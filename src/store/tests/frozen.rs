@@ -1,4 +1,4 @@
-//! The bytes of version 1, as they lie on disks and travel between versions. A change here
+//! The bytes of version 1, as stored on disk and sent between versions. A change here
 //! breaks a mixed cluster: add optional fields instead, or a new version beside this one.
 
 use super::{crash::log_id, name, project, put_row};

@@ -1,10 +1,10 @@
-//! Members come and go over a network in memory, under load and with deaths in between.
+//! Membership changes over an in-memory network, under load and with crashes.
 
 use super::{DEADLINE, command, put_row};
 use crate::{
     MembershipError, Store, VoterChange,
     command::Space,
-    testing::{MemoryNetwork, PATIENCE, hasty_member, member},
+    testing::{MemoryNetwork, PATIENCE, fast_member, member},
 };
 use std::{collections::BTreeSet, time::Duration};
 use tempfile::TempDir;
@@ -50,7 +50,7 @@ impl Group {
         timeout(PATIENCE, first).await.expect("a leader in time").0
     }
 
-    /// Carries the change out on whoever leads, as often as it takes.
+    /// Retries the change on the current leader until it has taken effect.
     async fn change(&self, of: &[u64], add: &[u64], remove: &[u64]) {
         let wanted = |voters: &BTreeSet<NodeId>| {
             ids(add).is_subset(voters) && ids(remove).is_disjoint(voters)
@@ -69,7 +69,7 @@ impl Group {
         timeout(PATIENCE, done).await.expect("the change comes about");
     }
 
-    async fn learn(&self, leader: u64, node: u64) {
+    async fn add_learner_and_wait(&self, leader: u64, node: u64) {
         let caught_up = async {
             loop {
                 // Refused while the change before it is not committed yet.
@@ -102,14 +102,14 @@ async fn one_grows_to_three_and_five_and_shrinks_again_without_losing_a_write() 
     let group = Group::start(5, 1).await;
     group.write(1, "alone").await;
     for node in [2, 3] {
-        group.learn(1, node).await;
+        group.add_learner_and_wait(1, node).await;
         assert!(group.store(1).membership().learners.contains(&NodeId(node)));
     }
     group.change(&[1], &[2, 3], &[]).await;
     group.write(2, "three").await;
     let leader = group.leader(&[1, 2, 3]).await;
     for node in [4, 5] {
-        group.learn(leader, node).await;
+        group.add_learner_and_wait(leader, node).await;
     }
     group.change(&[1, 2, 3], &[4, 5], &[]).await;
     group.write(5, "five").await;
@@ -124,10 +124,10 @@ async fn one_grows_to_three_and_five_and_shrinks_again_without_losing_a_write() 
 }
 
 #[tokio::test]
-async fn of_two_changes_decided_on_one_membership_only_one_comes_about() {
+async fn only_one_of_two_concurrent_changes_takes_effect() {
     let group = Group::start(4, 3).await;
     let leader = group.leader(&[1, 2, 3]).await;
-    group.learn(leader, 4).await;
+    group.add_learner_and_wait(leader, 4).await;
     let seen = group.store(leader).membership();
     let add = VoterChange { add: ids(&[4]), ..VoterChange::default() };
     let victim = (1..=3).find(|id| *id != leader).unwrap();
@@ -150,17 +150,17 @@ async fn a_dead_voter_is_swapped_in_one_change_and_never_votes_again() {
     let dead = (1..=3).find(|id| *id != leader).unwrap();
     group.network.remove(NodeId(dead));
     group.store(dead).close().await.unwrap();
-    group.learn(leader, 4).await;
+    group.add_learner_and_wait(leader, 4).await;
     let alive: Vec<u64> = (1..=4).filter(|id| *id != dead).collect();
     group.change(&alive, &[4], &[dead]).await;
     assert_eq!(group.store(leader).membership().voters, ids(&alive));
     group.write(4, "swapped").await;
-    // It comes back with its old disk: nobody asks it, and its votes are nobody's business.
+    // It restarts with its old disk. The others do not replicate to it and ignore its votes.
     let index = usize::try_from(dead - 1).unwrap();
-    let back = hasty_member(group.dir.path(), NodeId(dead), &group.network).await;
+    let back = fast_member(group.dir.path(), NodeId(dead), &group.network).await;
     group.stores[index] = back;
     let term = group.store(leader).raft().borrow().term;
-    // For longer than it waits for a leader before it stands itself.
+    // Keep writing for longer than its election timeout.
     for n in 0..20 {
         group.write(4, &format!("after-{n}")).await;
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -175,7 +175,7 @@ async fn a_leader_killed_amid_a_change_leaves_one_that_its_successor_finishes() 
     let mut group = Group::start(5, 3).await;
     let leader = group.leader(&[1, 2, 3]).await;
     for node in [4, 5] {
-        group.learn(leader, node).await;
+        group.add_learner_and_wait(leader, node).await;
     }
     let (doomed, seen) = (group.store(leader).clone(), group.store(leader).membership());
     let change = VoterChange { add: ids(&[4, 5]), ..VoterChange::default() };
@@ -234,7 +234,7 @@ async fn writes_go_on_while_leadership_is_handed_over_again_and_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removal_begun_by_a_leader_that_is_cut_off_never_comes_about() {
+async fn a_removal_by_an_isolated_leader_never_takes_effect() {
     let group = Group::start(3, 3).await;
     let cut_off = group.leader(&[1, 2, 3]).await;
     let others: Vec<u64> = (1..=3).filter(|id| *id != cut_off).collect();
@@ -270,7 +270,7 @@ async fn a_removal_that_loses_its_quorum_midway_waits_for_it_and_is_then_finishe
         group.network.remove(NodeId(*id));
         group.store(*id).close().await.unwrap();
     }
-    // One of the two that are needed: either the change was through before, or it waits.
+    // The quorum is gone: the change has either completed already, or it waits.
     let alone = command(vec![put_row("alone", b"v")]);
     let refused = group.store(leader).write(alone, Duration::from_millis(500)).await;
     assert!(refused.is_err(), "one of three takes no write: {refused:?}");

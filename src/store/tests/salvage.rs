@@ -1,4 +1,4 @@
-//! What is taken from the files of a node that does not run.
+//! Recovering the state from a stopped node's files.
 
 use super::crash::log_id;
 use crate::{
@@ -25,7 +25,7 @@ fn entry(index: u64) -> Entry {
 }
 
 /// Entries 0 to 29 in the log, 24 known to be committed, 20 of them applied.
-async fn left_in(dir: &Path) {
+async fn create_stopped_node(dir: &Path) {
     let options = Options { dir: dir.to_owned(), node: NODE, profile: Profile::Default };
     let mut storage = Storage::open(&options).unwrap();
     storage.log.save_committed(Some(log_id(3, 24))).await.unwrap();
@@ -40,7 +40,7 @@ async fn left_in(dir: &Path) {
 #[tokio::test]
 async fn the_end_of_the_log_is_kept_or_dropped_as_asked_and_the_files_stay_as_they_were() {
     let dir = tempfile::tempdir().unwrap();
-    left_in(dir.path()).await;
+    create_stopped_node(dir.path()).await;
     let bytes =
         || ["state.redb", "raft-log.redb"].map(|name| fs::read(dir.path().join(name)).unwrap());
     let before = bytes();
@@ -59,7 +59,7 @@ async fn files_of_another_node_or_none_at_all_are_refused() {
     let (dir, scratch) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let missing = salvage(dir.path(), scratch.path(), NODE, Tail::Kept).await.unwrap_err();
     assert!(missing.to_string().contains("state.redb"), "{missing}");
-    left_in(dir.path()).await;
+    create_stopped_node(dir.path()).await;
     let other = salvage(dir.path(), scratch.path(), NodeId(2), Tail::Kept).await;
     assert!(other.is_err(), "{other:?}");
 }

@@ -92,7 +92,7 @@ async fn a_follower_forwards_a_write_and_can_read_it_at_once() {
         assert_eq!(title(follower, "a"), Some(text));
         assert!(follower.state().index >= written.index);
     }
-    // Of a call that took too long another one is made.
+    // A call that times out is repeated, so there may be more.
     assert!(cluster.network.calls("store/write") >= 10);
     let guard = vec![Precondition::Absent(project("a"))];
     let refused = follower.write(guarded(guard, vec![put("a", "x")]), DEADLINE).await;
@@ -275,7 +275,7 @@ async fn a_blank_member_catches_up_by_snapshot_and_the_tail_and_its_watch_says_r
     late.write(command(vec![put("late", "1")]), DEADLINE).await.unwrap();
     cluster.stores.push(late);
 
-    // And it stands on its own feet after a restart.
+    // It keeps the state across a restart.
     let late = cluster.stores.pop().unwrap();
     cluster.network.remove(IDS[2]);
     late.close().await.unwrap();

@@ -62,7 +62,7 @@ pub(crate) struct CommitWire {
     pub(crate) transaction: Blob,
     pub(crate) parts: u32,
     pub(crate) at: u64,
-    /// Of the command inside, so that a repeated one is known after its pieces are gone.
+    /// The request id of the staged command, to recognize a repeat after its pieces are gone.
     pub(crate) request: Blob,
 }
 

@@ -1,4 +1,4 @@
-//! Resources and history entries as they lie in the state file.
+//! Resources and history entries as stored in the state file.
 
 use super::{CodecError, KeyWire, decode, encode};
 use crate::HistoryEntry;

@@ -1,5 +1,5 @@
-//! Twins of our types as they lie on disk and travel between nodes: named fields only, changed
-//! only by adding optional ones.
+//! The disk and network formats of our types. They use named fields only, and may change only by
+//! adding optional ones.
 
 pub(super) mod command;
 pub(super) mod history;

@@ -1,4 +1,4 @@
-//! Outcomes of commands, as kept for repeated requests and as answered to a forwarding node.
+//! Outcomes of commands, as stored for repeated requests and as sent to a forwarding node.
 
 use super::{CodecError, KeyWire, decode, encode};
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use watchkeep_model::Revision;
 
-/// Twin of [`Outcome`].
+/// Wire form of [`Outcome`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum OutcomeWire {
@@ -57,7 +57,7 @@ pub(crate) fn encode_outcome(outcome: &Outcome) -> Vec<u8> {
     encode(&OutcomeWire::from(outcome))
 }
 
-/// Reads it back.
+/// Decodes what [`encode_outcome`] wrote.
 pub(crate) fn decode_outcome(bytes: &[u8]) -> Result<Outcome, CodecError> {
     decode::<OutcomeWire>(bytes).map(Into::into)
 }

@@ -6,7 +6,7 @@ use openraft::{EmptyNode, EntryPayload, entry::RaftEntry};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Twin of a vote.
+/// Wire form of a vote.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct VoteWire {
     term: u64,
@@ -14,7 +14,7 @@ pub(crate) struct VoteWire {
     committed: bool,
 }
 
-/// Twin of a log id.
+/// Wire form of a log id.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct LogIdWire {
     term: u64,
@@ -22,21 +22,21 @@ pub(crate) struct LogIdWire {
     index: u64,
 }
 
-/// Twin of a membership. `nodes` holds a (yet empty) map a node, room for later facts.
+/// Wire form of a membership. `nodes` holds an empty map per node, reserved for future use.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct MembershipWire {
     configs: Vec<BTreeSet<u64>>,
     nodes: BTreeMap<u64, BTreeMap<String, String>>,
 }
 
-/// Twin of a membership with the log id that brought it.
+/// Wire form of a membership with the log id that brought it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct StoredMembershipWire {
     log_id: Option<LogIdWire>,
     membership: MembershipWire,
 }
 
-/// Twin of a snapshot's description.
+/// Wire form of a snapshot's description.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SnapshotMetaWire {
     last_log_id: Option<LogIdWire>,
@@ -57,7 +57,7 @@ enum PayloadWire {
     Membership(MembershipWire),
 }
 
-/// Twin of an op.
+/// Wire form of an op.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct OpWire {
     kind: u16,
@@ -75,10 +75,10 @@ pub(crate) struct AppendWire {
     pub(crate) entries: Vec<Blob>,
 }
 
-/// Answer to `raft/append`.
+/// Response to `raft/append`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum AppendedWire {
+pub(crate) enum AppendResponseWire {
     Success,
     Partial { upto: Option<LogIdWire> },
     Conflict,
@@ -87,7 +87,7 @@ pub(crate) enum AppendedWire {
 
 /// `raft/vote`, for both rounds.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct AskVoteWire {
+pub(crate) struct VoteRequestWire {
     pub(crate) vote: VoteWire,
     pub(crate) last: Option<LogIdWire>,
     #[serde(default)]
@@ -97,9 +97,9 @@ pub(crate) struct AskVoteWire {
     pub(crate) pre: bool,
 }
 
-/// Answer to `raft/vote`.
+/// Response to `raft/vote`.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct VotedWire {
+pub(crate) struct VoteResponseWire {
     pub(crate) vote: VoteWire,
     pub(crate) granted: bool,
     pub(crate) last: Option<LogIdWire>,
@@ -113,16 +113,16 @@ pub(crate) struct TransferWire {
     pub(crate) last: Option<LogIdWire>,
 }
 
-/// Answer to `raft/transfer`.
+/// Response to `raft/transfer`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum TransferredWire {
+pub(crate) enum TransferResponseWire {
     Done,
     VoteChanged { expected: VoteWire, actual: VoteWire },
     LogNotFlushed { expected: Option<LogIdWire>, actual: Option<LogIdWire> },
 }
 
-/// What goes before the file in `raft/snapshot`; the answer is a [`VoteWire`].
+/// The header of `raft/snapshot`, sent before the file. The response is a [`VoteWire`].
 #[derive(Serialize, Deserialize)]
 pub(crate) struct SnapshotHeadWire {
     pub(crate) vote: VoteWire,
@@ -134,13 +134,14 @@ pub(crate) struct WritesWire {
     pub(crate) ops: Vec<OpWire>,
 }
 
-/// Answer to `store/write`: one for each op, in order.
+/// Response to `store/write`: one for each op, in order.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct WrittenWire {
-    pub(crate) answers: Vec<ForwardedWire>,
+pub(crate) struct WritesResponseWire {
+    #[serde(rename = "answers")]
+    pub(crate) responses: Vec<ForwardedWire>,
 }
 
-/// What became of one op of a `store/write`.
+/// The result of one op of a `store/write`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum ForwardedWire {
@@ -148,7 +149,7 @@ pub(crate) enum ForwardedWire {
     NotLeader { leader: Option<u64> },
 }
 
-/// Answer to `store/read-index`.
+/// Response to `store/read-index`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum ReadIndexWire {

@@ -1,8 +1,8 @@
-//! A client: reads and writes through any node, and writes down what it was told.
+//! A client: reads and writes through random nodes, and records the results.
 
 use super::{
     history::{End, Exchange, Op, Seen, Swapped},
-    node::Life,
+    node::Incarnation,
     rng::Rng,
     world::World,
 };
@@ -23,7 +23,7 @@ pub(super) struct Client {
     world: Arc<World>,
     rng: Rng,
     n_writes: u32,
-    /// At which revision this client last saw a key; `None` = that it was not there.
+    /// The revision at which this client last saw each key; `None` if the key was absent.
     known: HashMap<String, Option<u64>>,
     /// An acknowledged write, to be sent again.
     acknowledged: Option<(String, Command, u64)>,
@@ -38,20 +38,20 @@ impl Client {
         while Instant::now() < until {
             sleep(self.rng.millis(5..100)).await;
             let node = self.rng.index(self.world.nodes.len());
-            let Some(life) = self.world.nodes[node].life() else { continue };
+            let Some(incarnation) = self.world.nodes[node].incarnation() else { continue };
             let key = format!("k{}", self.rng.within(0..N_KEYS));
             let call_us = self.world.trace.micros();
             let (end, what, key) = match self.rng.within(0..100) {
-                0..30 => self.read(&life, key).await,
-                30..65 => self.put(&life, key).await,
-                65..90 => self.swap(&life, key).await,
+                0..30 => self.read(&incarnation, key).await,
+                30..65 => self.put(&incarnation, key).await,
+                65..90 => self.swap(&incarnation, key).await,
                 _ => match self.acknowledged.take() {
                     None => continue,
-                    Some(write) => self.repeat(&life, write).await,
+                    Some(write) => self.repeat(&incarnation, write).await,
                 },
             };
-            // Who lost its power meanwhile has told nobody anything.
-            let end = if life.power.is_off() && end == End::Ok { End::Info } else { end };
+            // A node that lost power meanwhile cannot have responded, so the outcome is unknown.
+            let end = if incarnation.power.is_off() && end == End::Ok { End::Info } else { end };
             let op = Op {
                 client: self.id,
                 node,
@@ -78,27 +78,27 @@ impl Client {
         }
     }
 
-    async fn read(&self, life: &Life, key: String) -> (End, Exchange, String) {
-        let end = match life.store.barrier(DEADLINE).await {
+    async fn read(&self, incarnation: &Incarnation, key: String) -> (End, Exchange, String) {
+        let end = match incarnation.store.barrier(DEADLINE).await {
             Ok(_) => End::Ok,
             Err(_) => End::Info,
         };
-        (end, Exchange::Read(seen(&life.store, &key)), key)
+        (end, Exchange::Read(seen(&incarnation.store, &key)), key)
     }
 
-    async fn put(&mut self, life: &Life, key: String) -> (End, Exchange, String) {
+    async fn put(&mut self, incarnation: &Incarnation, key: String) -> (End, Exchange, String) {
         let (value, command) = self.command(&key, vec![]);
-        let (end, revision) = match life.store.write(command.clone(), DEADLINE).await {
+        let (end, revision) = match incarnation.store.write(command.clone(), DEADLINE).await {
             Ok(written) => {
                 self.acknowledged = Some((key.clone(), command, written.index));
                 (End::Ok, written.index)
             }
-            Err(error) => (how(&error), 0),
+            Err(error) => (classify(&error), 0),
         };
         (end, Exchange::Put { value, revision }, key)
     }
 
-    async fn swap(&mut self, life: &Life, key: String) -> (End, Exchange, String) {
+    async fn swap(&mut self, incarnation: &Incarnation, key: String) -> (End, Exchange, String) {
         let expected = self.known.get(&key).copied().flatten();
         let guard = match expected {
             Some(revision) => {
@@ -107,29 +107,29 @@ impl Client {
             None => Precondition::Absent(project(&key)),
         };
         let (value, command) = self.command(&key, vec![guard]);
-        let (end, outcome) = match life.store.write(command, DEADLINE).await {
+        let (end, outcome) = match incarnation.store.write(command, DEADLINE).await {
             Ok(written) => (End::Ok, Swapped::Done(written.index)),
             Err(WriteError::Precondition(_)) => {
                 self.known.remove(&key);
                 (End::Ok, Swapped::Lost)
             }
-            Err(error) => (how(&error), Swapped::Lost),
+            Err(error) => (classify(&error), Swapped::Lost),
         };
         (end, Exchange::Swap { expected, value, outcome }, key)
     }
 
     async fn repeat(
         &self,
-        life: &Life,
+        incarnation: &Incarnation,
         (key, command, first): (String, Command, u64),
     ) -> (End, Exchange, String) {
-        match life.store.write(command, DEADLINE).await {
+        match incarnation.store.write(command, DEADLINE).await {
             Ok(written) => (End::Ok, Exchange::Repeat { first, again: written.index }, key),
             Err(_) => (End::Info, Exchange::Repeat { first, again: first }, key),
         }
     }
 
-    /// A value that nobody else writes, and the command that does.
+    /// A unique value, and the command that writes it.
     fn command(&mut self, key: &str, preconditions: Vec<Precondition>) -> (String, Command) {
         self.n_writes += 1;
         let value = format!("{}-{}", self.id, self.n_writes);
@@ -148,7 +148,7 @@ impl Client {
 }
 
 /// A write that was not acknowledged may have happened.
-fn how(error: &WriteError) -> End {
+fn classify(error: &WriteError) -> End {
     if matches!(error, WriteError::Refused(_)) { End::Fail } else { End::Info }
 }
 

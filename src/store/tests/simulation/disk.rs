@@ -1,6 +1,6 @@
-//! The disks of one node's life: two files in memory that lose their power together.
+//! The disks of one node process: two in-memory files that lose power together.
 
-use crate::tests::disk::{Chance, Op};
+use crate::tests::disk::{Op, Xorshift};
 use redb::StorageBackend;
 use std::{
     collections::VecDeque,
@@ -9,19 +9,19 @@ use std::{
 };
 use watchkeep_base::shutdown::Shutdown;
 
-/// Syncs that a disk that lies has not made good.
-const LIES: usize = 8;
+/// How many of its latest syncs a lying disk has not really written.
+const FAKED_SYNCS: usize = 8;
 
-/// How a life ends.
+/// How a node process ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum End {
     /// The process is killed: what it had given to the kernel is there.
     Killed,
-    /// The power goes: of what was not synced anything may be there.
+    /// Power is lost: any part of the unsynced data may survive.
     PowerCut,
 }
 
-/// What keeps both disks running.
+/// The power supply of both disks.
 #[derive(Debug, Clone)]
 pub(super) struct Power(Arc<Supply>);
 
@@ -33,8 +33,8 @@ struct Supply {
 
 #[derive(Debug, Default)]
 struct State {
-    /// Operations until the power goes by itself.
-    fuse: Option<u64>,
+    /// Operations left until a scheduled power cut.
+    ops_until_cut: Option<u64>,
     full: bool,
 }
 
@@ -51,9 +51,9 @@ impl Power {
         self.0.off.cancel();
     }
 
-    /// Cuts itself amid the `n`th operation from now.
-    pub(super) fn light_fuse(&self, n: u64) {
-        self.0.state.lock().unwrap().fuse = Some(n);
+    /// Schedules a power cut during the `n`th operation from now.
+    pub(super) fn cut_after(&self, n: u64) {
+        self.0.state.lock().unwrap().ops_until_cut = Some(n);
     }
 
     /// From now on nothing can be written.
@@ -73,14 +73,14 @@ impl Power {
         if self.is_off() { Err(io::Error::other("the power is gone")) } else { Ok(()) }
     }
 
-    /// One operation that changes something.
-    fn spend(&self) -> io::Result<()> {
+    /// Accounts for one writing operation, and fails if the disk is full or the power is off.
+    fn count_write(&self) -> io::Result<()> {
         self.check()?;
         let mut state = self.0.state.lock().unwrap();
         if state.full {
             return Err(io::Error::new(io::ErrorKind::StorageFull, "the disk is full"));
         }
-        if let Some(left) = &mut state.fuse {
+        if let Some(left) = &mut state.ops_until_cut {
             *left = left.saturating_sub(1);
             if *left == 0 {
                 drop(state);
@@ -106,7 +106,7 @@ struct Content {
     /// As of the last sync.
     synced: Vec<u8>,
     since: Vec<Op>,
-    /// What a disk that lies has only in a cache without a battery, a sync each.
+    /// A lying disk's volatile cache, with one element per sync.
     cached: VecDeque<Vec<Op>>,
     lies: bool,
 }
@@ -118,8 +118,8 @@ impl Disk {
         Self { power: power.clone(), content: Arc::new(Mutex::new(content)) }
     }
 
-    /// What is there after the end.
-    pub(super) fn left(&self, end: End, chance: &mut Chance) -> Vec<u8> {
+    /// The file's content after the process has ended.
+    pub(super) fn left(&self, end: End, chance: &mut Xorshift) -> Vec<u8> {
         let content = self.content.lock().unwrap();
         if end == End::Killed {
             return content.seen.clone();
@@ -129,18 +129,18 @@ impl Disk {
             return data;
         }
         for op in &content.since {
-            op.perform_perhaps(&mut data, chance);
+            op.perform_unsynced(&mut data, chance);
         }
         data
     }
 
     fn change(&self, op: Op) -> io::Result<()> {
-        let spent = self.power.spend();
+        let spent = self.power.count_write();
         let mut content = self.content.lock().unwrap();
         if spent.is_ok() {
             op.perform(&mut content.seen);
         }
-        // The one in whose midst the power went may have come about, too.
+        // The operation during which the power failed may have reached the disk too.
         if spent.is_ok() || self.power.is_off() {
             content.since.push(op);
         }
@@ -168,11 +168,11 @@ impl StorageBackend for Disk {
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.power.spend()?;
+        self.power.count_write()?;
         let mut content = self.content.lock().unwrap();
         let Content { synced, since, cached, lies, .. } = &mut *content;
         cached.push_back(std::mem::take(since));
-        let held = if *lies { LIES } else { 0 };
+        let held = if *lies { FAKED_SYNCS } else { 0 };
         while cached.len() > held {
             for op in cached.pop_front().into_iter().flatten() {
                 op.perform(synced);

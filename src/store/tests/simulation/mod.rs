@@ -8,10 +8,10 @@
 mod check;
 mod client;
 mod disk;
-mod facts;
 #[path = "../../../../tests/chaos/history.rs"]
 #[allow(unreachable_pub, missing_docs, dead_code, reason = "shared with the fault harness")]
 mod history;
+mod invariants;
 mod nemesis;
 mod net;
 mod node;
@@ -124,10 +124,10 @@ fn no_promise_is_broken_whatever_goes_wrong() {
 }
 
 #[test]
-fn the_same_seed_tells_the_same_story() {
+fn the_same_seed_gives_the_same_trace() {
     for seed in [3, 77, 1_000_003] {
-        let tell = || run(Plan { seed, disks_lie: false });
-        let (one, other) = (tell().trace, tell().trace);
+        let simulate = || run(Plan { seed, disks_lie: false });
+        let (one, other) = (simulate().trace, simulate().trace);
         assert!(one.len() > 1000, "only {} lines", one.len());
         if let Some(n) = one.iter().zip(&other).position(|(one, other)| one != other) {
             let before = one[n.saturating_sub(20)..n].join("\n");

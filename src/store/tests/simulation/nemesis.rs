@@ -1,8 +1,8 @@
-//! What goes wrong: processes, disks and cables, several things at once.
+//! Fault injection: crashes, disk faults and network faults, several at once.
 
 use super::{
     disk::End,
-    net::{CALM, Weather},
+    net::{Conditions, HEALTHY},
     node::Node,
     rng::Rng,
     world::World,
@@ -24,11 +24,11 @@ fn count(counts: &Count, what: &'static str) {
 }
 
 /// Kills, power cuts, slow and full disks.
-pub(super) async fn plague_nodes(world: Arc<World>, mut rng: Rng, until: Instant, counts: Count) {
+pub(super) async fn node_faults(world: Arc<World>, mut rng: Rng, until: Instant, counts: Count) {
     while Instant::now() < until {
         sleep(rng.millis(200..2000)).await;
         let node = &world.nodes[rng.index(world.nodes.len())];
-        let Some(life) = node.life() else { continue };
+        let Some(incarnation) = node.incarnation() else { continue };
         let end = *rng.pick(&[End::Killed, End::PowerCut]);
         match rng.within(0..100) {
             0..35 => {
@@ -36,13 +36,14 @@ pub(super) async fn plague_nodes(world: Arc<World>, mut rng: Rng, until: Instant
             }
             35..65 => {
                 count(&counts, "end amid a disk operation");
-                life.power.light_fuse(rng.within(1..60));
-                let _ = tokio::time::timeout(Duration::from_secs(5), life.power.gone()).await;
+                incarnation.power.cut_after(rng.within(1..60));
+                let _ =
+                    tokio::time::timeout(Duration::from_secs(5), incarnation.power.gone()).await;
             }
             65..75 => {
                 count(&counts, "full disk");
                 world.trace.note(format_args!("the disk of {} is full", node.id));
-                life.power.fill();
+                incarnation.power.fill();
                 sleep(rng.millis(100..1500)).await;
             }
             _ => {
@@ -55,24 +56,24 @@ pub(super) async fn plague_nodes(world: Arc<World>, mut rng: Rng, until: Instant
                 continue;
             }
         }
-        if !node.end(&world, life.n, end) {
+        if !node.end(&world, incarnation.n, end) {
             continue;
         }
-        drop(life);
+        drop(incarnation);
         sleep(rng.millis(20..2500)).await;
         node.start(&world).await;
     }
 }
 
-/// Cuts of every kind, and bad weather.
-pub(super) async fn plague_net(world: Arc<World>, mut rng: Rng, until: Instant, counts: Count) {
+/// Partitions of every kind, message loss and delay.
+pub(super) async fn network_faults(world: Arc<World>, mut rng: Rng, until: Instant, counts: Count) {
     while Instant::now() < until {
         sleep(rng.millis(100..1500)).await;
         let cuts = choose_cuts(&world.ids(), &mut rng);
         if rng.chance(30) {
             count(&counts, "bad weather");
             let (lost, slow) = (rng.within(0..40), rng.within(0..60));
-            world.net.set_weather(Weather { lost, slow, slow_ms: rng.within(50..600) });
+            world.net.set_conditions(Conditions { lost, slow, slow_ms: rng.within(50..600) });
         } else {
             count(&counts, "cut");
             world.trace.note(format_args!("cut {cuts:?}"));
@@ -80,8 +81,8 @@ pub(super) async fn plague_net(world: Arc<World>, mut rng: Rng, until: Instant, 
         }
         sleep(rng.millis(50..3000)).await;
         world.trace.note(format_args!("the net is mended"));
-        world.net.mend(&cuts);
-        world.net.set_weather(CALM);
+        world.net.heal(&cuts);
+        world.net.set_conditions(HEALTHY);
     }
 }
 
@@ -93,7 +94,7 @@ fn choose_cuts(ids: &[NodeId], rng: &mut Rng) -> BTreeSet<(NodeId, NodeId)> {
     let kind = rng.within(0..5);
     pairs
         .filter(|(from, to)| match kind {
-            // One is alone; nobody hears it; it hears nobody; one link; two sides.
+            // Isolated node; cannot send; cannot receive; one link cut; two sides.
             0 => *from == one || *to == one,
             1 => *from == one,
             2 => *to == one,
@@ -104,18 +105,23 @@ fn choose_cuts(ids: &[NodeId], rng: &mut Rng) -> BTreeSet<(NodeId, NodeId)> {
 }
 
 /// Leadership is handed over, members leave and come back.
-pub(super) async fn unsettle(world: Arc<World>, mut rng: Rng, until: Instant, counts: Count) {
+pub(super) async fn membership_changes(
+    world: Arc<World>,
+    mut rng: Rng,
+    until: Instant,
+    counts: Count,
+) {
     while Instant::now() < until {
         sleep(rng.millis(500..4000)).await;
-        let Some((_, life)) = world.leader() else { continue };
+        let Some((_, incarnation)) = world.leader() else { continue };
         if rng.chance(40) {
             count(&counts, "hand over");
-            let done = life.store.hand_over(Duration::from_secs(2)).await;
+            let done = incarnation.store.hand_over(Duration::from_secs(2)).await;
             world.trace.note(format_args!("hand over: {done:?}"));
         } else {
             count(&counts, "membership");
             let node = &world.nodes[rng.index(world.nodes.len())];
-            change_members(&world, node, &life.store).await;
+            change_members(&world, node, &incarnation.store).await;
         }
     }
 }
@@ -141,17 +147,17 @@ async fn change_members(world: &World, node: &Node, store: &crate::Store) {
     world.trace.note(format_args!("membership of {}: {done:?}", node.id));
 }
 
-/// Until everybody is a voter again.
-pub(super) async fn make_whole(world: &World, until: Instant) -> bool {
+/// Changes the membership until every node is a voter again.
+pub(super) async fn restore_voters(world: &World, until: Instant) -> bool {
     while Instant::now() < until {
         sleep(Duration::from_millis(200)).await;
-        let Some((_, life)) = world.leader() else { continue };
-        let members = life.store.membership();
+        let Some((_, incarnation)) = world.leader() else { continue };
+        let members = incarnation.store.membership();
         let missing = world.nodes.iter().find(|node| !members.voters.contains(&node.id));
         match missing {
             None if !members.joint => return true,
-            None => change_members(world, &world.nodes[0], &life.store).await,
-            Some(node) => change_members(world, node, &life.store).await,
+            None => change_members(world, &world.nodes[0], &incarnation.store).await,
+            Some(node) => change_members(world, node, &incarnation.store).await,
         }
     }
     false

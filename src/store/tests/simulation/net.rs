@@ -1,9 +1,9 @@
-//! The network between the nodes: every message takes its own time, may be lost on its way there
-//! or back, and meets cuts that may be of one direction. Who has no power is gone.
+//! The simulated network. Each request and response has its own delay and may be lost. Links can
+//! be cut in one direction or both. A node without power is unreachable.
 
 use super::{
     disk::Power,
-    facts::{Facts, LifeNo},
+    invariants::{IncarnationId, Invariants},
     rng::Rng,
     trace::{Trace, short},
 };
@@ -21,25 +21,24 @@ use watchkeep_model::{
     rpc::{CallError, Lane, Refusal, Service, Transport},
 };
 
-/// How the network is.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Weather {
-    /// Of 100 messages so many are lost.
+pub(super) struct Conditions {
+    /// Percentage of messages that are lost.
     pub(super) lost: u64,
-    /// Of 100 messages so many are slow.
+    /// Percentage of messages that are slow.
     pub(super) slow: u64,
     pub(super) slow_ms: u64,
 }
 
-pub(super) const CALM: Weather = Weather { lost: 0, slow: 2, slow_ms: 30 };
+pub(super) const HEALTHY: Conditions = Conditions { lost: 0, slow: 2, slow_ms: 30 };
 const USUAL_MS: u64 = 4;
-/// A connection that brings nothing is given up after this, as the real one is by its pings.
+/// A silent connection times out after this, as a real one does through its pings.
 const DEAD_AFTER: Duration = Duration::from_secs(5);
 
-/// Who takes part with which power.
+/// A running node.
 #[derive(Clone)]
-struct Place {
-    life: LifeNo,
+struct Endpoint {
+    incarnation: IncarnationId,
     power: Power,
     service: Arc<dyn Service>,
 }
@@ -48,72 +47,77 @@ struct Place {
 #[derive(Clone)]
 pub(super) struct Net {
     trace: Trace,
-    facts: Facts,
+    invariants: Invariants,
     inner: Arc<Mutex<Inner>>,
 }
 
 struct Inner {
     rng: Rng,
-    places: BTreeMap<NodeId, Place>,
+    endpoints: BTreeMap<NodeId, Endpoint>,
     cuts: BTreeSet<(NodeId, NodeId)>,
-    weather: Weather,
+    conditions: Conditions,
     calls: u64,
 }
 
 impl Net {
-    pub(super) fn new(rng: Rng, trace: Trace, facts: Facts) -> Self {
-        let (places, cuts) = (BTreeMap::new(), BTreeSet::new());
-        let inner = Inner { rng, places, cuts, weather: CALM, calls: 0 };
-        Self { trace, facts, inner: Arc::new(Mutex::new(inner)) }
+    pub(super) fn new(rng: Rng, trace: Trace, invariants: Invariants) -> Self {
+        let (endpoints, cuts) = (BTreeMap::new(), BTreeSet::new());
+        let inner = Inner { rng, endpoints, cuts, conditions: HEALTHY, calls: 0 };
+        Self { trace, invariants, inner: Arc::new(Mutex::new(inner)) }
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
         self.inner.lock().unwrap()
     }
 
-    /// What a life of `node` calls the others with.
-    pub(super) fn transport(&self, node: NodeId, life: LifeNo, power: &Power) -> Arc<Cable> {
-        Arc::new(Cable { node, life, power: power.clone(), net: self.clone() })
+    /// The transport for one incarnation of `node`.
+    pub(super) fn transport(
+        &self,
+        node: NodeId,
+        incarnation: IncarnationId,
+        power: &Power,
+    ) -> Arc<SimTransport> {
+        Arc::new(SimTransport { node, incarnation, power: power.clone(), net: self.clone() })
     }
 
     pub(super) fn serve(
         &self,
         node: NodeId,
-        life: LifeNo,
+        incarnation: IncarnationId,
         power: &Power,
         service: Arc<dyn Service>,
     ) {
-        let place = Place { life, power: power.clone(), service };
-        self.inner().places.insert(node, place);
+        let endpoint = Endpoint { incarnation, power: power.clone(), service };
+        self.inner().endpoints.insert(node, endpoint);
     }
 
-    /// From now on nothing gets from one to the other; what is under way does not arrive either.
+    /// Cuts these links. Messages in flight on them are lost too.
     pub(super) fn cut(&self, cuts: &BTreeSet<(NodeId, NodeId)>) {
         self.inner().cuts.extend(cuts);
     }
 
-    pub(super) fn mend(&self, cuts: &BTreeSet<(NodeId, NodeId)>) {
+    pub(super) fn heal(&self, cuts: &BTreeSet<(NodeId, NodeId)>) {
         self.inner().cuts.retain(|cut| !cuts.contains(cut));
     }
 
-    pub(super) fn set_weather(&self, weather: Weather) {
-        self.inner().weather = weather;
+    pub(super) fn set_conditions(&self, conditions: Conditions) {
+        self.inner().conditions = conditions;
     }
 
     /// How long a message takes; `None` = it is lost.
-    fn journey(&self) -> Option<Duration> {
+    fn latency(&self) -> Option<Duration> {
         let mut inner = self.inner();
-        let weather = inner.weather;
-        if inner.rng.chance(weather.lost) {
+        let conditions = inner.conditions;
+        if inner.rng.chance(conditions.lost) {
             return None;
         }
-        let longest = if inner.rng.chance(weather.slow) { weather.slow_ms } else { USUAL_MS };
+        let longest = if inner.rng.chance(conditions.slow) { conditions.slow_ms } else { USUAL_MS };
         Some(inner.rng.millis(0..longest + 1))
     }
 
-    /// Waits as long as a message takes; false once its loss was noticed.
+    /// Waits for a message to arrive. If it is lost, returns false after the timeout.
     async fn travel(&self, from: NodeId, to: NodeId) -> bool {
-        let arrives = match self.journey() {
+        let arrives = match self.latency() {
             None => false,
             Some(time) => {
                 sleep(time).await;
@@ -126,31 +130,31 @@ impl Net {
         arrives
     }
 
-    fn place(&self, node: NodeId) -> Option<Place> {
-        self.inner().places.get(&node).filter(|place| !place.power.is_off()).cloned()
+    fn endpoint(&self, node: NodeId) -> Option<Endpoint> {
+        self.inner().endpoints.get(&node).filter(|endpoint| !endpoint.power.is_off()).cloned()
     }
 }
 
-/// How one life of a node reaches the others.
-pub(super) struct Cable {
+/// The transport of one incarnation of a node.
+pub(super) struct SimTransport {
     node: NodeId,
-    life: LifeNo,
+    incarnation: IncarnationId,
     power: Power,
     net: Net,
 }
 
-impl Cable {
+impl SimTransport {
     fn unreachable<T>(to: NodeId, sent: bool) -> Result<T, CallError> {
         let reason = "nobody is there".to_owned();
         Err(CallError::Unreachable { to, reason, sent })
     }
 
-    /// There, `serve`, and back.
+    /// Sends the request, runs `serve` on the target, and sends the response back.
     async fn round_trip<A>(
         &self,
         to: NodeId,
         method: &'static str,
-        serve: impl AsyncFnOnce(Place) -> Result<A, Refusal>,
+        serve: impl AsyncFnOnce(Endpoint) -> Result<A, Refusal>,
     ) -> Result<A, CallError> {
         let net = &self.net;
         if self.power.is_off() {
@@ -159,9 +163,9 @@ impl Cable {
         if !net.travel(self.node, to).await {
             return Self::unreachable(to, true);
         }
-        let Some(place) = net.place(to) else { return Self::unreachable(to, true) };
-        let power = place.power.clone();
-        let answer = serve(place).await;
+        let Some(endpoint) = net.endpoint(to) else { return Self::unreachable(to, true) };
+        let power = endpoint.power.clone();
+        let response = serve(endpoint).await;
         if power.is_off() {
             return Self::unreachable(to, true);
         }
@@ -169,10 +173,10 @@ impl Cable {
             return Self::unreachable(to, true);
         }
         let method = method.to_owned();
-        answer.map_err(|refusal| CallError::Refused { to, method, message: refusal.0 })
+        response.map_err(|refusal| CallError::Refused { to, method, message: refusal.0 })
     }
 
-    async fn in_time<A>(
+    async fn with_timeout<A>(
         &self,
         to: NodeId,
         method: &'static str,
@@ -185,56 +189,56 @@ impl Cable {
             inner.calls
         };
         self.net.trace.note(format_args!("#{n} {} calls {to} {method}", self.node));
-        let answer = timeout(limit, call).await.unwrap_or_else(|_| {
+        let response = timeout(limit, call).await.unwrap_or_else(|_| {
             let (method, millis) = (method.to_owned(), limit.as_millis());
             Err(CallError::Timeout { to, method, millis })
         });
-        let how = answer.as_ref().map_or_else(ToString::to_string, |_| "answered".to_owned());
-        self.net.trace.note(format_args!("#{n} {how}"));
-        answer
+        let result = response.as_ref().map_or_else(ToString::to_string, |_| "answered".to_owned());
+        self.net.trace.note(format_args!("#{n} {result}"));
+        response
     }
 
     async fn serve_call(
         &self,
-        place: Place,
+        endpoint: Endpoint,
         to: NodeId,
         method: &'static str,
         body: Bytes,
     ) -> Result<Bytes, Refusal> {
-        let Net { trace, facts, .. } = &self.net;
+        let Net { trace, invariants, .. } = &self.net;
         trace.note(format_args!("{to} hears {method} {} of {}", short(&body), self.node));
-        facts.asked(self.node, self.life, to, method, &body);
-        let answer = {
-            // Who gives up waiting does not stop what was asked for.
-            let call = place.service.handle(self.node, method, body.clone());
+        invariants.on_request(self.node, self.incarnation, to, method, &body);
+        let response = {
+            // Spawned, so that the handler keeps running if the caller times out.
+            let call = endpoint.service.handle(self.node, method, body.clone());
             tokio::spawn(call).await.map_err(|error| Refusal(error.to_string()))?
         };
-        if !place.power.is_off()
-            && let Ok(answer) = &answer
+        if !endpoint.power.is_off()
+            && let Ok(response) = &response
         {
-            trace.note(format_args!("{to}/{} answers {}", place.life, short(answer)));
-            facts.answered(to, method, &body, answer);
+            trace.note(format_args!("{to}/{} answers {}", endpoint.incarnation, short(response)));
+            invariants.on_response(to, method, &body, response);
         }
-        answer
+        response
     }
 
     async fn serve_file(
         &self,
-        place: Place,
+        endpoint: Endpoint,
         method: &'static str,
         header: Bytes,
         file: PathBuf,
     ) -> Result<Bytes, Refusal> {
         let refused = |what: &str| Refusal(what.to_owned());
         let path =
-            place.service.file_destination(method).ok_or_else(|| refused("takes no file"))?;
+            endpoint.service.file_destination(method).ok_or_else(|| refused("takes no file"))?;
         std::fs::copy(&file, &path).map_err(|_| refused("the file is gone"))?;
-        let call = place.service.handle_file(self.node, method, header, path);
+        let call = endpoint.service.handle_file(self.node, method, header, path);
         tokio::spawn(call).await.map_err(|error| Refusal(error.to_string()))?
     }
 }
 
-impl Transport for Cable {
+impl Transport for SimTransport {
     fn call(
         &self,
         to: NodeId,
@@ -243,8 +247,8 @@ impl Transport for Cable {
         body: Bytes,
         limit: Duration,
     ) -> BoxFuture<'_, Result<Bytes, CallError>> {
-        let serve = async move |place| self.serve_call(place, to, method, body).await;
-        Box::pin(self.in_time(to, method, limit, self.round_trip(to, method, serve)))
+        let serve = async move |endpoint| self.serve_call(endpoint, to, method, body).await;
+        Box::pin(self.with_timeout(to, method, limit, self.round_trip(to, method, serve)))
     }
 
     fn send_file(
@@ -255,7 +259,7 @@ impl Transport for Cable {
         file: PathBuf,
         limit: Duration,
     ) -> BoxFuture<'_, Result<Bytes, CallError>> {
-        let serve = async move |place| self.serve_file(place, method, header, file).await;
-        Box::pin(self.in_time(to, method, limit, self.round_trip(to, method, serve)))
+        let serve = async move |endpoint| self.serve_file(endpoint, method, header, file).await;
+        Box::pin(self.with_timeout(to, method, limit, self.round_trip(to, method, serve)))
     }
 }

@@ -1,8 +1,8 @@
-//! One node: what is on its disks, and the life that runs on them.
+//! One simulated node: its disks, and the process that runs on them.
 
 use super::{
     disk::{Disk, End, Power},
-    facts::LifeNo,
+    invariants::IncarnationId,
     rng::Rng,
     world::World,
 };
@@ -10,7 +10,7 @@ use crate::{
     Profile, Store,
     database::File,
     open::{self, Storage, Tuning},
-    tests::disk::Chance,
+    tests::disk::Xorshift,
     work::Work,
 };
 use redb::Builder;
@@ -26,30 +26,30 @@ use std::{
 use watchkeep_model::NodeId;
 
 const CACHE_BYTES: usize = 2 << 20;
-/// What a disk takes when nothing is wrong with it.
+/// Maximum latency of a healthy disk.
 const USUAL_MS: u64 = 4;
 
 pub(super) struct Node {
     pub(super) id: NodeId,
     dir: PathBuf,
     rng: Mutex<Rng>,
-    /// The longest that its disk takes.
+    /// Its disk's current maximum latency.
     slowest_ms: Arc<AtomicU64>,
     lies: bool,
-    now: Mutex<Now>,
+    current: Mutex<NodeState>,
 }
 
 #[derive(Default)]
-struct Now {
-    life: Option<Arc<Life>>,
-    lives: LifeNo,
+struct NodeState {
+    incarnation: Option<Arc<Incarnation>>,
+    n_incarnations: IncarnationId,
     state: Vec<u8>,
     log: Vec<u8>,
 }
 
-/// From a start to a kill.
-pub(super) struct Life {
-    pub(super) n: LifeNo,
+/// One process of a node, from start to kill.
+pub(super) struct Incarnation {
+    pub(super) n: IncarnationId,
     pub(super) store: Store,
     pub(super) power: Power,
     state: Disk,
@@ -58,16 +58,16 @@ pub(super) struct Life {
 }
 
 impl Node {
-    /// `lies`: its disk says that it has synced, and has not.
+    /// With `lies`, its disk acknowledges syncs without performing them.
     pub(super) fn new(id: NodeId, dir: &Path, rng: Rng, lies: bool) -> Self {
         let slowest_ms = Arc::new(AtomicU64::new(USUAL_MS));
         let dir = dir.join(id.to_string());
-        Self { id, dir, rng: Mutex::new(rng), slowest_ms, lies, now: Mutex::default() }
+        Self { id, dir, rng: Mutex::new(rng), slowest_ms, lies, current: Mutex::default() }
     }
 
-    pub(super) fn life(&self) -> Option<Arc<Life>> {
-        let now = self.now.lock().unwrap();
-        now.life.clone().filter(|life| !life.power.is_off())
+    pub(super) fn incarnation(&self) -> Option<Arc<Incarnation>> {
+        let current = self.current.lock().unwrap();
+        current.incarnation.clone().filter(|incarnation| !incarnation.power.is_off())
     }
 
     /// `None`: nothing is wrong with the disk.
@@ -75,18 +75,18 @@ impl Node {
         self.slowest_ms.store(longest_ms.unwrap_or(USUAL_MS), Ordering::Relaxed);
     }
 
-    fn snapshots(&self, life: LifeNo) -> PathBuf {
-        self.dir.join(life.to_string())
+    fn snapshots(&self, incarnation: IncarnationId) -> PathBuf {
+        self.dir.join(incarnation.to_string())
     }
 
-    /// Starts on what the last life has left.
+    /// Starts a new incarnation on the disks that the last one left.
     pub(super) async fn start(&self, world: &World) {
         let power = Power::on();
         let (n, state, log) = {
-            let mut now = self.now.lock().unwrap();
-            assert!(now.life.is_none(), "one life at a time");
-            now.lives += 1;
-            (now.lives, mem::take(&mut now.state), mem::take(&mut now.log))
+            let mut current = self.current.lock().unwrap();
+            assert!(current.incarnation.is_none(), "one life at a time");
+            current.n_incarnations += 1;
+            (current.n_incarnations, mem::take(&mut current.state), mem::take(&mut current.log))
         };
         world.trace.note(format_args!("{} starts its life {n}", self.id));
         let snapshots = self.snapshots(n);
@@ -99,14 +99,14 @@ impl Node {
             self.work(),
         )
         .unwrap();
-        world.facts.reopened(self.id, &mut storage.log).await;
+        world.invariants.reopened(self.id, &mut storage.log).await;
         let tuning = Tuning { snapshot_every: 40, keep_entries: 10, ..Profile::Fast.into() };
         let transport = world.net.transport(self.id, n, &power);
         let store = Store::of(open::start(self.id, storage, transport, tuning).await.unwrap());
         world.net.serve(self.id, n, &power, store.service());
-        let life = Arc::new(Life { n, store, power, state, log, snapshots });
-        self.now.lock().unwrap().life = Some(life.clone());
-        world.attend(self.id, life);
+        let incarnation = Arc::new(Incarnation { n, store, power, state, log, snapshots });
+        self.current.lock().unwrap().incarnation = Some(incarnation.clone());
+        world.observe(self.id, incarnation);
     }
 
     fn disk(&self, data: Vec<u8>, power: &Power) -> Disk {
@@ -133,27 +133,30 @@ impl Node {
         Rng::new(self.rng.lock().unwrap().next())
     }
 
-    /// Ends this life and takes what it leaves; false if it was ended already.
-    pub(super) fn end(&self, world: &World, n: LifeNo, end: End) -> bool {
-        let Some(life) = self.now.lock().unwrap().life.take_if(|life| life.n == n) else {
+    /// Ends incarnation `n` and keeps its disk contents. Returns false if it has already ended.
+    pub(super) fn end(&self, world: &World, n: IncarnationId, end: End) -> bool {
+        let Some(incarnation) =
+            self.current.lock().unwrap().incarnation.take_if(|incarnation| incarnation.n == n)
+        else {
             return false;
         };
-        life.power.cut();
-        world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id, life.n));
-        let mut chance = Chance(self.fork().next() | 1);
-        let (state, log) = (life.state.left(end, &mut chance), life.log.left(end, &mut chance));
+        incarnation.power.cut();
+        world.trace.note(format_args!("{} ends its life {}: {end:?}", self.id, incarnation.n));
+        let mut chance = Xorshift(self.fork().next() | 1);
+        let (state, log) =
+            (incarnation.state.left(end, &mut chance), incarnation.log.left(end, &mut chance));
         {
-            let mut now = self.now.lock().unwrap();
-            (now.state, now.log) = (state, log);
+            let mut current = self.current.lock().unwrap();
+            (current.state, current.log) = (state, log);
         }
-        let next = self.snapshots(life.n + 1);
+        let next = self.snapshots(incarnation.n + 1);
         fs::create_dir_all(&next).unwrap();
-        for file in fs::read_dir(&life.snapshots).unwrap() {
+        for file in fs::read_dir(&incarnation.snapshots).unwrap() {
             let file = file.unwrap();
             fs::hard_link(file.path(), next.join(file.file_name())).unwrap();
         }
-        // What is left of it reaches neither disk nor network; this frees its memory.
-        drop(tokio::spawn(async move { life.store.close().await }));
+        // The dead store can reach neither disk nor network. Closing it only frees its memory.
+        drop(tokio::spawn(async move { incarnation.store.close().await }));
         true
     }
 }

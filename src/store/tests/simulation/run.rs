@@ -1,12 +1,12 @@
-//! One run: a cluster, its clients, what goes wrong, and the judgement.
+//! One run: a cluster, its clients, the injected faults, and the verdict.
 
 use super::{
     check::{self, Verdict, finals::Shown},
     client::{Client, seen},
-    facts::Facts,
     history::{End, Op},
+    invariants::Invariants,
     nemesis::{self, Count},
-    net::{CALM, Net},
+    net::{HEALTHY, Net},
     node::Node,
     rng::Rng,
     trace::Trace,
@@ -24,12 +24,12 @@ use watchkeep_base::random;
 use watchkeep_model::NodeId;
 
 const N_CLIENTS: u32 = 4;
-/// How long things go wrong.
-const TROUBLE: Duration = Duration::from_secs(6);
-/// How long a cluster that is whole again may take until everybody is served.
+/// How long faults are injected.
+const FAULT_PHASE: Duration = Duration::from_secs(6);
+/// How long the healed cluster may take until every node serves again.
 const RECOVERY: Duration = Duration::from_secs(15);
 
-/// How a run is to be.
+/// The parameters of a run.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Plan {
     pub(super) seed: u64,
@@ -37,7 +37,7 @@ pub(super) struct Plan {
     pub(super) disks_lie: bool,
 }
 
-/// How it was.
+/// The result of a run.
 #[derive(Debug, Default)]
 pub(super) struct Outcome {
     pub(super) violations: Vec<String>,
@@ -60,55 +60,55 @@ pub(super) fn run(plan: Plan) -> Outcome {
         .unwrap();
     let memory = Path::new("/dev/shm");
     let dir = if memory.is_dir() { tempfile::tempdir_in(memory) } else { tempfile::tempdir() };
-    runtime.block_on(story(plan, dir.unwrap().path()))
+    runtime.block_on(simulate(plan, dir.unwrap().path()))
 }
 
-async fn story(plan: Plan, dir: &Path) -> Outcome {
+async fn simulate(plan: Plan, dir: &Path) -> Outcome {
     let trace = Trace::begin();
-    let facts = Facts::new(trace.clone());
+    let invariants = Invariants::new(trace.clone());
     let part = |n| Rng::part(plan.seed, n);
-    let net = Net::new(part(1), trace.clone(), facts.clone());
+    let net = Net::new(part(1), trace.clone(), invariants.clone());
     let n_nodes: u64 = if part(2).chance(20) { 5 } else { 3 };
     let node = |n: u64| Node::new(NodeId(n * 11), dir, part(100 + n), plan.disks_lie);
     let world = Arc::new(World {
         trace,
-        facts,
+        invariants,
         net,
         nodes: (1..=n_nodes).map(node).collect(),
         history: Mutex::default(),
         watched: Mutex::default(),
     });
     form(&world).await;
-    let faults = trouble(&world, plan.seed).await;
+    let faults = inject_faults(&world, plan.seed).await;
     let shown = recover(&world).await;
     judge(&world, &shown, &faults)
 }
 
-/// All begin together, as formation sees to.
+/// Starts and initializes all nodes together, as cluster formation does.
 async fn form(world: &World) {
     for node in &world.nodes {
         node.start(world).await;
     }
     let ids = world.ids();
     for node in &world.nodes {
-        node.life().unwrap().store.initialize(ids.clone()).await.unwrap();
+        node.incarnation().unwrap().store.initialize(ids.clone()).await.unwrap();
     }
 }
 
-async fn trouble(world: &Arc<World>, seed: u64) -> Count {
+async fn inject_faults(world: &Arc<World>, seed: u64) -> Count {
     let part = |n| Rng::part(seed, n);
-    let until = Instant::now() + TROUBLE;
+    let until = Instant::now() + FAULT_PHASE;
     let faults = Count::default();
     let clients = (0..N_CLIENTS).map(|id| {
         tokio::spawn(Client::new(id, world.clone(), part(10 + u64::from(id))).run(until))
     });
     let clients: Vec<_> = clients.collect();
     let all = [
-        tokio::spawn(nemesis::plague_nodes(world.clone(), part(3), until, faults.clone())),
-        tokio::spawn(nemesis::plague_nodes(world.clone(), part(4), until, faults.clone())),
-        tokio::spawn(nemesis::plague_net(world.clone(), part(5), until, faults.clone())),
-        tokio::spawn(nemesis::plague_net(world.clone(), part(6), until, faults.clone())),
-        tokio::spawn(nemesis::unsettle(world.clone(), part(7), until, faults.clone())),
+        tokio::spawn(nemesis::node_faults(world.clone(), part(3), until, faults.clone())),
+        tokio::spawn(nemesis::node_faults(world.clone(), part(4), until, faults.clone())),
+        tokio::spawn(nemesis::network_faults(world.clone(), part(5), until, faults.clone())),
+        tokio::spawn(nemesis::network_faults(world.clone(), part(6), until, faults.clone())),
+        tokio::spawn(nemesis::membership_changes(world.clone(), part(7), until, faults.clone())),
     ];
     for task in clients.into_iter().chain(all) {
         task.await.unwrap();
@@ -116,32 +116,34 @@ async fn trouble(world: &Arc<World>, seed: u64) -> Count {
     faults
 }
 
-/// Everything is mended: now everybody must be served, and show the same.
+/// Ends all faults. Every node must then accept writes and show the same state.
 async fn recover(world: &World) -> Vec<Shown> {
     world.trace.note(format_args!("all is mended"));
-    world.net.set_weather(CALM);
+    world.net.set_conditions(HEALTHY);
     let until = Instant::now() + RECOVERY;
-    if !nemesis::make_whole(world, until).await {
-        world.facts.violated("the membership is not mended in time".to_owned());
+    if !nemesis::restore_voters(world, until).await {
+        world.invariants.violated("the membership is not mended in time".to_owned());
     }
     let mut last = 0;
     for node in &world.nodes {
-        let life = node.life().unwrap();
-        match life.store.write(command_of(node.id), RECOVERY).await {
+        let incarnation = node.incarnation().unwrap();
+        match incarnation.store.write(command_of(node.id), RECOVERY).await {
             Ok(written) => last = written.index,
-            Err(error) => world.facts.violated(format!("node {} is not served: {error}", node.id)),
+            Err(error) => {
+                world.invariants.violated(format!("node {} is not served: {error}", node.id))
+            }
         }
     }
     let mut shown = Vec::new();
     for node in &world.nodes {
-        let store = &node.life().unwrap().store;
+        let store = &node.incarnation().unwrap().store;
         if !store.wait_applied(last, RECOVERY).await {
-            world.facts.violated(format!("node {} does not catch up", node.id));
+            world.invariants.violated(format!("node {} does not catch up", node.id));
         }
         let keys = (0..3).map(|n| format!("k{n}"));
         shown.push(keys.filter_map(|key| Some((key.clone(), seen(store, &key)?))).collect());
     }
-    // The watchers are told by tasks of their own.
+    // Let the watcher tasks receive their events.
     sleep(Duration::from_millis(100)).await;
     shown
 }
@@ -156,23 +158,23 @@ fn judge(world: &World, shown: &[Shown], faults: &Count) -> Outcome {
     let mut verdict = check::operations(&history);
     verdict.add(check::finals::check(&history, shown));
     for watched in world.watched.lock().unwrap().iter() {
-        verdict.add(heard(&history, &watched.lock().unwrap()));
+        verdict.add(check_watcher(&history, &watched.lock().unwrap()));
     }
-    verdict.violations.extend(world.facts.violations());
+    verdict.violations.extend(world.invariants.violations());
     let Verdict { violations, undecided } = verdict;
     Outcome {
         violations,
         undecided,
         n_ops: history.len(),
         n_answered: history.iter().filter(|op| op.end == End::Ok).count(),
-        n_leaders: world.facts.n_leaders(),
+        n_leaders: world.invariants.n_leaders(),
         faults: faults.lock().unwrap().clone(),
         trace: world.trace.lines(),
     }
 }
 
-/// A watcher must have heard of everything up to where its life ended.
-fn heard(history: &[Op], watched: &check::watch::Watched) -> Verdict {
+/// A watcher must have received every change up to the last one it saw.
+fn check_watcher(history: &[Op], watched: &check::watch::Watched) -> Verdict {
     let upto = watched.heard.last().map_or(0, |heard| heard.upto);
     let until_then: Vec<Op> = history
         .iter()

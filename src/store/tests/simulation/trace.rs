@@ -7,7 +7,7 @@ use std::{
 };
 use tokio::time::Instant;
 
-/// Shared by everybody in a run.
+/// Shared by all tasks of a run.
 #[derive(Clone)]
 pub(super) struct Trace {
     began: Instant,
@@ -34,7 +34,7 @@ impl Trace {
     }
 }
 
-/// A few digits that stand for some bytes.
+/// A short hash of `bytes`.
 pub(super) fn short(bytes: &[u8]) -> String {
     data_encoding::HEXLOWER.encode(&Sha256::digest(bytes)[..4])
 }

@@ -1,4 +1,4 @@
-//! What was seen of the cluster from outside of it, and what must never be seen.
+//! Observes the cluster from outside and checks Raft's safety invariants.
 
 use super::trace::Trace;
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     log_store::LogStore,
     network::{APPEND, VOTE},
     types::{LogId, Vote},
-    wire::raft::{AppendWire, AppendedWire, AskVoteWire, VotedWire, decode_entry},
+    wire::raft::{AppendResponseWire, AppendWire, VoteRequestWire, VoteResponseWire, decode_entry},
 };
 use openraft::{RaftLogReader, storage::RaftLogStorage};
 use std::{
@@ -16,11 +16,11 @@ use std::{
 use watchkeep_model::NodeId;
 
 /// Which run of a node's process, from 1.
-pub(super) type LifeNo = u32;
+pub(super) type IncarnationId = u32;
 
-/// Shared by everybody in a run.
+/// Shared by all tasks of a run.
 #[derive(Clone)]
-pub(super) struct Facts {
+pub(super) struct Invariants {
     trace: Trace,
     known: Arc<Mutex<Known>>,
 }
@@ -28,19 +28,19 @@ pub(super) struct Facts {
 #[derive(Default)]
 struct Known {
     violations: Vec<String>,
-    /// Term and node of a leader → in which life it led.
-    leaders: BTreeMap<(u64, u64), LifeNo>,
+    /// Term and node of a leader → the incarnation in which it led.
+    leaders: BTreeMap<(u64, u64), IncarnationId>,
     /// Index → the entry that some node has applied there.
     applied: BTreeMap<u64, (LogId, String)>,
     /// Index → the state's hash after it, on some node.
     hashes: BTreeMap<u64, String>,
-    /// The newest vote a node has answered for.
+    /// The newest vote that each node has acknowledged.
     promised: BTreeMap<NodeId, Vote>,
-    /// The last entry a node has told its leader it has, and that leader.
+    /// The last entry that each node has acknowledged, and the leader's vote.
     stored: BTreeMap<NodeId, (Vote, LogId)>,
 }
 
-impl Facts {
+impl Invariants {
     pub(super) fn new(trace: Trace) -> Self {
         Self { trace, known: Arc::default() }
     }
@@ -49,7 +49,7 @@ impl Facts {
         self.known.lock().unwrap()
     }
 
-    /// A promise was broken.
+    /// Records a violated invariant.
     pub(super) fn violated(&self, what: String) {
         self.trace.note(format_args!("VIOLATION {what}"));
         self.known().violations.push(what);
@@ -65,44 +65,51 @@ impl Facts {
     }
 
     /// A call has reached `to`.
-    pub(super) fn asked(&self, from: NodeId, life: LifeNo, to: NodeId, method: &str, body: &[u8]) {
+    pub(super) fn on_request(
+        &self,
+        from: NodeId,
+        incarnation: IncarnationId,
+        to: NodeId,
+        method: &str,
+        body: &[u8],
+    ) {
         if method != APPEND {
             return;
         }
         let append: AppendWire = decode(body).unwrap();
         let vote = Vote::from(append.vote);
         let (term, leader) = (vote.leader_id.term, vote.leader_id.node_id);
-        let led = *self.known().leaders.entry((term, leader)).or_insert(life);
-        if leader != from.0 || led != life {
+        let led = *self.known().leaders.entry((term, leader)).or_insert(incarnation);
+        if leader != from.0 || led != incarnation {
             self.violated(format!(
-                "node {from} in its life {life} acts as leader {term}-{leader} of life {led}"
+                "node {from} in its life {incarnation} acts as leader {term}-{leader} of life {led}"
             ));
         }
-        // Of a newer leader it may cut off what it told an older one.
+        // A newer leader may truncate entries that the node acknowledged to an older one.
         let mut known = self.known();
         if known.stored.get(&to).is_some_and(|(older, _)| *older < vote) {
             known.stored.remove(&to);
         }
     }
 
-    /// `by` has answered a call.
-    pub(super) fn answered(&self, by: NodeId, method: &str, body: &[u8], answer: &[u8]) {
+    /// `by` has responded to a call.
+    pub(super) fn on_response(&self, by: NodeId, method: &str, body: &[u8], response: &[u8]) {
         if method == VOTE {
-            let (asked, voted): (AskVoteWire, VotedWire) =
-                (decode(body).unwrap(), decode(answer).unwrap());
-            if voted.granted && !asked.pre {
-                self.promised(by, asked.vote.into());
+            let (request, voted): (VoteRequestWire, VoteResponseWire) =
+                (decode(body).unwrap(), decode(response).unwrap());
+            if voted.granted && !request.pre {
+                self.promised(by, request.vote.into());
             }
         }
         if method == APPEND {
             let append: AppendWire = decode(body).unwrap();
-            let last = match decode(answer).unwrap() {
-                AppendedWire::Success => match append.entries.last() {
+            let last = match decode(response).unwrap() {
+                AppendResponseWire::Success => match append.entries.last() {
                     Some(entry) => Some(decode_entry(&entry.0).unwrap().log_id),
                     None => append.prev.map(LogId::from),
                 },
-                AppendedWire::Partial { upto } => upto.map(LogId::from),
-                AppendedWire::Conflict | AppendedWire::HigherVote { .. } => return,
+                AppendResponseWire::Partial { upto } => upto.map(LogId::from),
+                AppendResponseWire::Conflict | AppendResponseWire::HigherVote { .. } => return,
             };
             let vote = Vote::from(append.vote);
             self.promised(by, vote);
@@ -124,7 +131,7 @@ impl Facts {
         }
     }
 
-    /// What `node` finds on its disk when it comes back: all that it has told others.
+    /// Checks that a restarted node's disk holds everything it has acknowledged.
     pub(super) async fn reopened(&self, node: NodeId, log: &mut LogStore) {
         let vote = log.read_vote().await.unwrap();
         let state = log.get_log_state().await.unwrap();
