@@ -66,7 +66,7 @@ pub fn outside(conf: &NotifyConf, brand: &BrandConf) -> Outside {
 }
 
 async fn ran(run: RunOnce) -> ProgramOutput {
-    match Runner::default().run_gently(run, GRACE).await {
+    match Runner::default().run_with_grace(run, GRACE).await {
         Ok(output) => ProgramOutput::Ended(output),
         Err(error @ (SuperviseError::TimedOut { .. } | SuperviseError::Lost { .. })) => {
             ProgramOutput::Lost(ErrorChain(&error).to_string())

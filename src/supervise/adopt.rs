@@ -1,8 +1,8 @@
-//! Finds the children that an earlier life of ours left running.
+//! Finds the children that a previous Watchkeep process left running.
 //!
-//! A record is believed only when everything agrees: boot, start time, user, executable, marker.
-//! Then the records are checked against the machine: a marked process without a record (the
-//! file was lost) is ours too, but nobody knows its spec any more.
+//! A record is trusted only if boot, start time, user, executable and marker all match. Then the
+//! machine is scanned: a marked process without a record (the file was lost) is ours too, but its
+//! spec is unknown.
 
 use super::{
     SuperviseError,
@@ -20,15 +20,15 @@ use std::{
 use tokio::time::{Instant, sleep};
 use watchkeep_model::observed::ProcessState;
 
-/// How long a launcher of ours may still need to become its program.
-const LAUNCH_PATIENCE: Duration = Duration::from_secs(2);
-/// For a program whose own grace time is not known any more.
+/// How long a launcher may still need to exec its program.
+const LAUNCH_TIMEOUT: Duration = Duration::from_secs(2);
+/// The grace time for a program whose own setting is lost.
 const UNKNOWN_GRACE: Duration = Duration::from_secs(30);
 
-/// No spec has this hash: wanted or not, the process will be stopped.
+/// No spec has this hash, so the process is always stopped.
 const UNKNOWN_SPEC: &str = "";
 
-/// A running child that nobody has asked for yet.
+/// A running child that has not been adopted or stopped yet.
 #[derive(Debug)]
 pub(super) struct Leftover {
     pub(super) process: Process,
@@ -41,18 +41,18 @@ enum Match {
     Ours,
     /// Ours, but not (yet) the program or the user it was recorded with.
     Other,
-    /// The right id and start time, but no marker: so it looks in the middle of an exec.
+    /// The right id and start time, but no marker. A process looks like this during an exec.
     Unmarked,
     Foreign,
 }
 
-/// All children of ours that run, by name. The others are forgotten.
+/// Returns our running children by name, and removes the records of the others.
 pub(super) async fn find(
     shared: &Arc<Shared>,
 ) -> Result<BTreeMap<String, Leftover>, SuperviseError> {
     let mut found = BTreeMap::new();
     for (name, record) in shared.records.all() {
-        match take(&shared.marker(&name), record).await {
+        match verify(&shared.marker(&name), record).await {
             Some(leftover) => {
                 found.insert(name, leftover);
             }
@@ -71,15 +71,15 @@ pub(super) async fn find(
     Ok(found)
 }
 
-async fn take(marker: &str, mut record: Record) -> Option<Leftover> {
-    // First hold, then look: what is seen now belongs to what is held, as no two processes have
-    // both id and start time in common.
+async fn verify(marker: &str, mut record: Record) -> Option<Leftover> {
+    // Open the pidfd before reading `/proc`. If the start time then matches, the pidfd refers to
+    // the recorded process, because no two processes share both id and start time.
     let process = Process::open(record.pid).ok()?;
-    let deadline = Instant::now() + LAUNCH_PATIENCE;
+    let deadline = Instant::now() + LAUNCH_TIMEOUT;
     loop {
         match compare(marker, &record, identity::of(record.pid).as_ref()) {
             Match::Ours => return Some(Leftover { process, record }),
-            // A launcher becomes its program in a moment; nothing tells us when.
+            // A launcher is about to exec its program. There is no event for that, so poll.
             Match::Other | Match::Unmarked if Instant::now() < deadline => {
                 sleep(Duration::from_millis(10)).await;
             }
@@ -109,8 +109,8 @@ fn compare(marker: &str, record: &Record, found: Option<&Identity>) -> Match {
     }
 }
 
-/// After an exec in place our children are still our children: one that has ended meanwhile
-/// waits for us.
+/// After Watchkeep has replaced itself with exec, it is still the parent of its children, and must
+/// reap one that has exited meanwhile.
 async fn reap_own_zombie(process: &Process, record: &Record) {
     if identity::start_time(record.pid).ok() == Some(record.start_time) {
         let _ = tokio::time::timeout(Duration::ZERO, process.exited()).await;
@@ -128,7 +128,7 @@ async fn add_unrecorded(
         source: io::Error::other(error),
     })?;
     let recorded: BTreeSet<u32> = found.values().map(|leftover| leftover.process.pid()).collect();
-    // Leaders first: what is left of a group without one is an orphan.
+    // Session leaders first. Members of a group without a leader are orphans.
     for lost in marked.iter().filter(|lost| lost.leads_session && !recorded.contains(&lost.pid)) {
         let Some(name) = name_of(lost) else { continue };
         let same = || identity::of(lost.pid).as_ref() == Some(lost);

@@ -1,4 +1,4 @@
-//! One control group per child, where a part of the cgroup v2 tree was handed to us.
+//! One control group per child, if systemd has delegated a cgroup v2 subtree to us.
 //!
 //! ```text
 //! watchkeep.service/            Delegate=yes: ours to divide
@@ -7,9 +7,9 @@
 //! └── alertmanager/
 //! ```
 //!
-//! Only this arrangement is used: a group with processes of its own cannot hand controllers on,
-//! and moving ourselves is systemd's business. Elsewhere there are no memory limits by us;
-//! `protections` says so.
+//! Only this layout is supported: a group that contains processes cannot pass controllers on, and
+//! moving our own process is left to systemd. Otherwise we set no memory limits, and `protections`
+//! reports that.
 
 use super::launcher::write_kernel_file;
 use std::fs;
@@ -54,7 +54,7 @@ impl Cgroups {
         Ok(Self { parent })
     }
 
-    /// The group for child `name`, made where it is missing, with its limit set. Blocking.
+    /// Creates the group for child `name` if needed, and sets its limit. Blocking.
     pub(super) fn prepare(&self, name: &str, limit_bytes: Option<u64>) -> io::Result<PathBuf> {
         let group = self.parent.join(name);
         match fs::create_dir(&group) {
@@ -66,7 +66,7 @@ impl Cgroups {
         Ok(group)
     }
 
-    /// Kills everything in the group of `name`, where the kernel can (5.14). Blocking.
+    /// Kills everything in the group of `name`. Needs Linux 5.14. Blocking.
     pub(super) fn kill(&self, name: &str) {
         let _ = write_kernel_file(&self.parent.join(name).join("cgroup.kill"), "1");
     }

@@ -2,13 +2,12 @@
 
 use super::{
     health::{Health, Verdict},
-    logs,
+    log_excerpt, logs,
     probe::{self, ProbeError},
     process::{Exit, Process},
     shared::Shared,
     start::start,
     stop::{clean_up, stop},
-    words,
 };
 use std::{sync::Arc, time::Duration};
 use tokio::{
@@ -23,14 +22,14 @@ use watchkeep_model::{
 };
 
 /// How much of a log's end goes into an error.
-const MAX_LAST_WORDS_BYTES: usize = 1200;
-/// How much of it is looked at: a stack may stand behind the words.
+const MAX_LOG_EXCERPT_BYTES: usize = 1200;
+/// How much of the log's end is read. The message may be followed by a long stack trace.
 const LOG_END_BYTES: u64 = 16 << 10;
-/// A program that was not ready in time gets twice the time, up to this many times: replaying a
-/// large write-ahead log must succeed at some point, a hung program must not hang for ever.
-const MAX_PATIENCE: u32 = 16;
+/// Each start timeout doubles the next one, up to this factor. Replaying a large write-ahead log
+/// must succeed eventually, but a hung program must still be restarted.
+const MAX_TIMEOUT_FACTOR: u32 = 16;
 
-/// What is asked of the task.
+/// Requests to the task.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Goal {
     /// End the process, then the task.
@@ -39,22 +38,21 @@ pub(super) struct Goal {
     pub(super) restarts: u64,
 }
 
-/// See the module.
 pub(super) struct Child {
     name: String,
     shared: Arc<Shared>,
     spec: watch::Receiver<Arc<ProcessSpec>>,
     goal: watch::Receiver<Goal>,
-    /// So many restarts had been asked for when the process was started.
-    n_asked: u64,
+    /// The value of `Goal::restarts` when the process was started.
+    restarts_at_start: u64,
     back_off: Backoff,
     failing: Option<Failing>,
-    patience: u32,
+    timeout_factor: u32,
 }
 
-/// How one life of the process went.
+/// How one run of the process ended.
 enum RunOutcome {
-    /// We let go of it; it runs on.
+    /// We stopped supervising it, and it keeps running.
     Released,
     /// We ended it for good.
     Stopped,
@@ -73,22 +71,31 @@ impl Child {
         let timing = shared.config.timing;
         let name = spec.borrow().name.clone();
         let back_off = Backoff::new(timing.back_off_floor, timing.back_off_ceiling);
-        let n_asked = goal.borrow().restarts;
-        Self { name, shared, spec, goal, n_asked, back_off, failing: None, patience: 1 }
+        let restarts_at_start = goal.borrow().restarts;
+        Self {
+            name,
+            shared,
+            spec,
+            goal,
+            restarts_at_start,
+            back_off,
+            failing: None,
+            timeout_factor: 1,
+        }
     }
 
-    /// Runs until it is told to stop, or released. `adopted`: the process is there already.
+    /// Runs until it is stopped or released. `adopted` is a process that is already running.
     pub(super) async fn run(mut self, mut adopted: Option<Process>) {
         loop {
             let mut ended = match adopted.take() {
                 Some(process) => {
                     let log_start = self.log_length();
-                    self.attend(&process, true, log_start).await
+                    self.monitor(&process, true, log_start).await
                 }
-                None => self.start_and_attend().await,
+                None => self.start_and_monitor().await,
             };
             if let RunOutcome::Failed(why) = ended {
-                ended = self.wait_after(why).await;
+                ended = self.back_off_after(why).await;
             }
             match ended {
                 RunOutcome::Released => return,
@@ -103,25 +110,25 @@ impl Child {
         }
     }
 
-    async fn start_and_attend(&mut self) -> RunOutcome {
+    async fn start_and_monitor(&mut self) -> RunOutcome {
         let is_restart = self.shared.state(&self.name).is_some();
         // One update: `BackOff` with a higher count would read as one more exit.
         self.shared.update(&self.name, |status| {
             status.restarts += u64::from(is_restart);
             status.state = ProcessState::Starting;
             status.adopted = false;
-            // Those of another program under this name are not its own.
+            // Do not inherit the failures of an earlier program with this name.
             status.failing = self.failing.clone();
         });
-        // Before its spec is read: who asks for a restart meanwhile gets one more, not none.
-        self.n_asked = self.goal.borrow().restarts;
+        // Before reading the spec, so that a concurrent restart request is not lost.
+        self.restarts_at_start = self.goal.borrow().restarts;
         let spec = self.spec.borrow_and_update().clone();
-        // Before it runs: one that ends at once has said its last words before we look.
+        // Before the start, so that we keep the output of a process that exits at once.
         let log_start = self.log_length();
         match start(&self.shared, &spec).await {
             Ok(process) => {
                 tracing::info!(process = self.name, pid = process.pid(), "process started");
-                self.attend(&process, false, log_start).await
+                self.monitor(&process, false, log_start).await
             }
             Err(error) => RunOutcome::Failed(ErrorChain(&error).to_string()),
         }
@@ -131,40 +138,40 @@ impl Child {
         logs::length(&self.shared.log_path(&self.name))
     }
 
-    /// Watches `process`, whose log begins at `log_start`, until it has ended or is let go.
-    async fn attend(&mut self, process: &Process, adopted: bool, log_start: u64) -> RunOutcome {
+    /// Watches `process`, whose log begins at `log_start`, until it exits or is released.
+    async fn monitor(&mut self, process: &Process, adopted: bool, log_start: u64) -> RunOutcome {
         self.shared.update(&self.name, |status| {
             status.state = ProcessState::Starting;
             status.pid = Some(process.pid());
             status.adopted = adopted;
         });
         let timing = self.shared.config.timing;
-        let start_timeout = self.spec.borrow().start_timeout * self.patience;
+        let start_timeout = self.spec.borrow().start_timeout * self.timeout_factor;
         let mut health = Health::new(timing, Instant::now(), start_timeout);
-        let mut last_answer = None;
+        let mut last_error = None;
         loop {
             let goal = *self.goal.borrow_and_update();
-            if goal.stop || goal.restarts != self.n_asked {
+            if goal.stop || goal.restarts != self.restarts_at_start {
                 self.stop(process).await;
                 return if goal.stop { RunOutcome::Stopped } else { RunOutcome::Restarted };
             }
             let spec = self.spec.borrow_and_update().clone();
-            let question = async {
+            let probing = async {
                 sleep_until(health.next_probe).await;
-                probe::ask(&spec.ready, timing.probe_timeout).await
+                probe::run(&spec.ready, timing.probe_timeout).await
             };
             tokio::select! {
                 biased;
                 () = self.shared.release.cancelled() => return RunOutcome::Released,
                 exit = process.exited() => return self.ended(process, exit, log_start).await,
                 changed = self.goal.changed() => if changed.is_err() { return RunOutcome::Released },
-                // Other answers may be wanted now.
+                // The probe may have changed.
                 Ok(()) = self.spec.changed() => {}
                 () = sleep_until(health.start_deadline), if !health.was_ready() =>
-                    return self.stuck(process, start_timeout, last_answer).await,
-                answer = question => {
-                    self.evaluate_probe(&mut health, answer.as_ref().err());
-                    last_answer = answer.err();
+                    return self.stuck(process, start_timeout, last_error).await,
+                result = probing => {
+                    self.evaluate_probe(&mut health, result.as_ref().err());
+                    last_error = result.err();
                 }
             }
         }
@@ -172,11 +179,11 @@ impl Child {
 
     fn evaluate_probe(&mut self, health: &mut Health, error: Option<&ProbeError>) {
         let now = Instant::now();
-        let verdict = health.answer(error.is_none(), now);
+        let verdict = health.record_probe(error.is_none(), now);
         match verdict {
             Verdict::Same => {}
             Verdict::Ready => {
-                self.patience = 1;
+                self.timeout_factor = 1;
                 tracing::info!(process = self.name, "process ready");
                 self.shared.update(&self.name, |status| status.state = ProcessState::Ready);
             }
@@ -190,7 +197,7 @@ impl Child {
             }
         }
         if health.is_settled(now) {
-            // What went wrong before is history now.
+            // It has been healthy long enough to forget earlier failures.
             self.back_off.reset();
             self.failing = None;
             self.shared.update(&self.name, |status| {
@@ -202,23 +209,23 @@ impl Child {
 
     async fn ended(&mut self, process: &Process, exit: Exit, log_start: u64) -> RunOutcome {
         clean_up(&self.shared, &self.name).await;
-        let last_words = self.last_words(log_start);
-        let since = if last_words.is_empty() { "" } else { "; its last words: " };
+        let log_excerpt = self.log_excerpt(log_start);
+        let separator = if log_excerpt.is_empty() { "" } else { "; its last words: " };
         tracing::warn!(process = self.name, pid = process.pid(), %exit, "process ended by itself");
-        RunOutcome::Failed(format!("{exit}{since}{last_words}"))
+        RunOutcome::Failed(format!("{exit}{separator}{log_excerpt}"))
     }
 
     async fn stuck(
         &mut self,
         process: &Process,
         waited: Duration,
-        last_answer: Option<ProbeError>,
+        last_error: Option<ProbeError>,
     ) -> RunOutcome {
-        self.patience = (self.patience * 2).min(MAX_PATIENCE);
+        self.timeout_factor = (self.timeout_factor * 2).min(MAX_TIMEOUT_FACTOR);
         self.stop(process).await;
-        let answer = last_answer.map_or_else(|| "no answer".to_owned(), |error| error.to_string());
+        let reason = last_error.map_or_else(|| "no answer".to_owned(), |error| error.to_string());
         RunOutcome::Failed(format!(
-            "not ready within {waited:?} ({answer}); stopped to be started again"
+            "not ready within {waited:?} ({reason}); stopped to be started again"
         ))
     }
 
@@ -227,8 +234,8 @@ impl Child {
         stop(&self.shared, &self.name, process, grace).await;
     }
 
-    /// The wait of a program that failed; ends early when it is to stop or to start at once.
-    async fn wait_after(&mut self, why: String) -> RunOutcome {
+    /// The backoff after a failure. A stop or restart request ends it early.
+    async fn back_off_after(&mut self, why: String) -> RunOutcome {
         let before = self.failing.take().map(|before| (before.times, before.since));
         let (times, since) = before.unwrap_or((0, UnixMs(now_unix_ms())));
         let failing = Failing { times: times.saturating_add(1), since, why: why.clone() };
@@ -250,7 +257,7 @@ impl Child {
             if goal.stop {
                 return RunOutcome::Stopped;
             }
-            if goal.restarts != self.n_asked {
+            if goal.restarts != self.restarts_at_start {
                 return RunOutcome::Restarted;
             }
             tokio::select! {
@@ -261,10 +268,10 @@ impl Child {
         }
     }
 
-    /// The end of what this life of the process wrote to its log.
-    fn last_words(&self, log_start: u64) -> String {
+    /// The end of what this run of the process wrote to its log.
+    fn log_excerpt(&self, log_start: u64) -> String {
         let log = self.shared.log_path(&self.name);
         let bytes = logs::last_bytes(&log, log_start, LOG_END_BYTES).unwrap_or_default();
-        words::plain(&String::from_utf8_lossy(&bytes), MAX_LAST_WORDS_BYTES)
+        log_excerpt::excerpt(&String::from_utf8_lossy(&bytes), MAX_LOG_EXCERPT_BYTES)
     }
 }

@@ -1,10 +1,10 @@
-//! What a supervisor needs to be told.
+//! The supervisor's settings.
 
 use super::logs::LogLimits;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Where things are. The folders are made when missing.
+/// Missing folders are created.
 #[derive(Debug, Clone)]
 pub struct Config {
     /// Identifies this data directory: children of another owner are never touched.
@@ -18,7 +18,6 @@ pub struct Config {
     pub launcher: PathBuf,
     /// When logs are rotated.
     pub log_limits: LogLimits,
-    /// How patient to be.
     pub timing: Timing,
 }
 
@@ -44,17 +43,17 @@ pub struct Timing {
     pub back_off_floor: Duration,
     /// Longest such wait.
     pub back_off_ceiling: Duration,
-    /// Ready for this long, and the next wait is the first one again.
+    /// The backoff is reset once a program has been ready for this long.
     pub healthy_after: Duration,
-    /// Between two questions while a program is not ready.
+    /// Probe interval while a program is not ready.
     pub probe_starting: Duration,
-    /// Between two questions while it is.
+    /// Probe interval while it is ready.
     pub probe_ready: Duration,
-    /// For one answer.
+    /// Timeout of one probe.
     pub probe_timeout: Duration,
     /// How long a start waits for the programs that start before it to become ready.
     pub order_wait: Duration,
-    /// Between two looks at the length of a log.
+    /// How often the size of the logs is checked.
     pub rotate_every: Duration,
 }
 

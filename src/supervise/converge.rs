@@ -23,15 +23,15 @@ pub(super) type HashedSpec = (Arc<ProcessSpec>, String);
 /// What should run.
 #[derive(Debug, Clone, Default)]
 pub(super) struct DesiredProcesses {
-    /// Counts changes, so that one can wait for its own.
+    /// Counts changes, so that a caller can wait for its own.
     pub(super) round: u64,
-    /// `None` until somebody has said.
+    /// `None` until the first `apply`.
     pub(super) specs: Option<BTreeMap<String, HashedSpec>>,
-    /// Nothing will be wanted after this.
+    /// This is the final set: the supervisor is shutting down.
     pub(super) is_last: bool,
 }
 
-/// The way to ask a child's task for something, by name.
+/// The request channel of each child's task, by name.
 pub(super) type Goals = Arc<Mutex<BTreeMap<String, watch::Sender<Goal>>>>;
 
 pub(super) struct Converge {
@@ -66,10 +66,10 @@ impl Converge {
             let changed = async { !wanted.is_last && self.wanted.changed().await.is_ok() };
             tokio::select! {
                 () = release.cancelled() => break,
-                goes_on = changed => if !goes_on { break },
+                has_changed = changed => if !has_changed { break },
             }
         }
-        // Released ones see it by themselves; after the last set there are none.
+        // Released tasks end by themselves. After the final set there are none.
         join_all(self.children.into_values().map(|handle| handle.task)).await;
     }
 
@@ -139,7 +139,7 @@ impl Converge {
         }
     }
 
-    /// Lower orders first; the next order when these are up, or have had their time to be.
+    /// Lower orders first. The next order starts once these are up, or after `order_wait`.
     async fn start_missing(&mut self, specs: &BTreeMap<String, HashedSpec>) {
         let mut steps: BTreeMap<u16, Vec<&HashedSpec>> = BTreeMap::new();
         for hashed in specs.values().filter(|(spec, _)| !self.children.contains_key(&spec.name)) {
@@ -164,10 +164,10 @@ impl Converge {
                 state.is_some_and(|state| state != ProcessState::Starting)
             })
         });
-        let patience: Duration = self.shared.config.timing.order_wait;
+        let max_wait: Duration = self.shared.config.timing.order_wait;
         tokio::select! {
-            _ = tokio::time::timeout(patience, all_up) => {}
-            // What is wanted now may be to stop all of it. Seen again by the caller's own look.
+            _ = tokio::time::timeout(max_wait, all_up) => {}
+            // The new set may stop all of them. Mark it unseen again for the caller's loop.
             _ = self.wanted.changed() => self.wanted.mark_changed(),
         }
     }
@@ -199,7 +199,7 @@ async fn end_leftover(shared: Arc<Shared>, name: String, leftover: Leftover) {
     });
 }
 
-/// A panic while it was held leaves a whole map behind.
+/// Ignores poisoning, because a panic cannot leave the map half changed.
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

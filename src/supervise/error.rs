@@ -1,11 +1,11 @@
-//! What can go wrong at the seam of this folder.
+//! The crate's error type.
 
 use std::{io, path::PathBuf, time::Duration};
 
 /// Why a process could not be started, watched or recorded.
 #[derive(Debug, thiserror::Error)]
 pub enum SuperviseError {
-    /// A spec that could never be started; nothing of the set it came with was taken.
+    /// A spec that can never be started. The whole set was rejected.
     #[error("process {name}: {reason}")]
     InvalidSpec {
         /// The spec's name.
@@ -15,50 +15,27 @@ pub enum SuperviseError {
     },
     /// The program could not be started at all.
     #[error("cannot start {}", exe.display())]
-    Spawn {
-        /// What was to be started.
-        exe: PathBuf,
-        /// The operating system's word.
-        source: io::Error,
-    },
+    Spawn { exe: PathBuf, source: io::Error },
     /// The launcher gave up before the program ran.
     #[error("cannot start {}: {reason}", exe.display())]
     Launch {
-        /// What was to be started.
         exe: PathBuf,
-        /// The launcher's own words, or what it left behind.
+        /// The launcher's error message, or its exit status.
         reason: String,
     },
     /// Killed, with all that it had started, because it took too long.
     #[error("{} was killed: not done after {timeout:?}", exe.display())]
-    TimedOut {
-        /// What ran.
-        exe: PathBuf,
-        /// How long it was given.
-        timeout: Duration,
-    },
+    TimedOut { exe: PathBuf, timeout: Duration },
     /// Talking to the program or waiting for it failed.
     #[error("lost touch with {}", exe.display())]
-    Lost {
-        /// What ran.
-        exe: PathBuf,
-        /// The operating system's word.
-        source: io::Error,
-    },
-    /// A folder or file of the supervisor itself; full disk and wrong owner come out here.
+    Lost { exe: PathBuf, source: io::Error },
+    /// The supervisor's own folders or files failed, for example a full disk or a wrong owner.
     #[error("cannot use {}", path.display())]
-    Files {
-        path: PathBuf,
-        /// The operating system's word.
-        source: io::Error,
-    },
+    Files { path: PathBuf, source: io::Error },
     /// No process of this name is wanted.
     #[error("no process named {name} is supervised here")]
-    UnknownProcess {
-        /// The name that was asked for.
-        name: String,
-    },
-    /// The supervisor has been told to stop or to let go.
+    UnknownProcess { name: String },
+    /// The supervisor was stopped or released.
     #[error("the supervisor has ended")]
     Ended,
 }

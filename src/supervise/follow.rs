@@ -12,7 +12,7 @@ const MAX_STEP_BYTES: u64 = 1 << 20;
 /// Inode and time of last change: an inode number alone is reused at once.
 type Part = (u64, i64, i64);
 
-/// A place in a log that moves with the log's beginning.
+/// A read position in a log, adjusted when the log is rotated.
 #[derive(Debug)]
 pub struct Follower {
     log: PathBuf,
@@ -39,7 +39,7 @@ impl Follower {
     /// # Errors
     /// The file is there and cannot be read.
     pub fn read_new(&mut self) -> io::Result<Vec<u8>> {
-        // Held to the end of this call: rotation takes it too, so that we see it done or not begun.
+        // Rotation takes this lock too, so we never see one half done.
         let _lock = shared_lock(&self.log)?;
         let part = older_part(&self.log, 1);
         let newest = part_of(&part);

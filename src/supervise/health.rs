@@ -1,13 +1,13 @@
-//! Judges a running process by the answers of its probe: pure, the clock comes in.
+//! Derives a process's health from its probe results. Pure: the caller passes the time.
 
 use super::config::Timing;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// So many unanswered questions in a row make a ready program unhealthy.
+/// This many failed probes in a row make a ready program unhealthy.
 const MAX_MISSES: u32 = 3;
 
-/// What one answer changed.
+/// What one probe result changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
     /// It has become ready (again).
@@ -18,14 +18,13 @@ pub(super) enum Verdict {
     Same,
 }
 
-/// Since one process was started or adopted.
+/// The health of one process since it was started or adopted.
 #[derive(Debug)]
 pub(super) struct Health {
     timing: Timing,
     is_ready: bool,
     was_ready: bool,
     n_misses: u32,
-    /// When to ask next.
     pub(super) next_probe: Instant,
     /// When it counts as stuck, unless it has been ready by then.
     pub(super) start_deadline: Instant,
@@ -54,7 +53,7 @@ impl Health {
         self.ready_since.is_some_and(|since| now - since >= self.timing.healthy_after)
     }
 
-    pub(super) fn answer(&mut self, is_good: bool, now: Instant) -> Verdict {
+    pub(super) fn record_probe(&mut self, is_good: bool, now: Instant) -> Verdict {
         let verdict = if is_good { self.hit(now) } else { self.miss() };
         let interval =
             if self.is_ready { self.timing.probe_ready } else { self.timing.probe_starting };
@@ -89,20 +88,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_missed_answer_is_forgiven_three_in_a_row_are_not() {
+    fn only_three_failed_probes_in_a_row_make_it_unhealthy() {
         let now = Instant::now();
         let mut health = Health::new(Timing::default(), now, Duration::from_secs(1));
-        assert_eq!(health.answer(false, now), Verdict::Same);
+        assert_eq!(health.record_probe(false, now), Verdict::Same);
         assert!(!health.was_ready());
-        assert_eq!(health.answer(true, now), Verdict::Ready);
+        assert_eq!(health.record_probe(true, now), Verdict::Ready);
         for _ in 0..5 {
-            assert_eq!(health.answer(false, now), Verdict::Same);
-            assert_eq!(health.answer(false, now), Verdict::Same);
-            assert_eq!(health.answer(true, now), Verdict::Same);
+            assert_eq!(health.record_probe(false, now), Verdict::Same);
+            assert_eq!(health.record_probe(false, now), Verdict::Same);
+            assert_eq!(health.record_probe(true, now), Verdict::Same);
         }
-        let verdicts: Vec<_> = (0..4).map(|_| health.answer(false, now)).collect();
+        let verdicts: Vec<_> = (0..4).map(|_| health.record_probe(false, now)).collect();
         assert_eq!(verdicts, [Verdict::Same, Verdict::Same, Verdict::Unhealthy, Verdict::Same]);
-        assert_eq!(health.answer(true, now), Verdict::Ready);
+        assert_eq!(health.record_probe(true, now), Verdict::Ready);
     }
 
     #[test]
@@ -110,14 +109,14 @@ mod tests {
         let timing = Timing::default();
         let begin = Instant::now();
         let mut health = Health::new(timing, begin, Duration::from_secs(1));
-        health.answer(true, begin);
+        health.record_probe(true, begin);
         let later = begin + timing.healthy_after;
         assert!(!health.is_settled(later - Duration::from_millis(1)));
         assert!(health.is_settled(later));
         for _ in 0..MAX_MISSES {
-            health.answer(false, later);
+            health.record_probe(false, later);
         }
-        health.answer(true, later);
+        health.record_probe(true, later);
         assert!(!health.is_settled(later));
     }
 }

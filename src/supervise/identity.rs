@@ -1,4 +1,4 @@
-//! Who a process is, read from `/proc`: what makes a process id more than a number.
+//! A process's identity, read from `/proc`.
 //!
 //! An id alone is reused; id, start time and boot together are not. The marker in its
 //! environment says whose child it is, and survives a lost record.
@@ -18,15 +18,15 @@ pub(super) struct Identity {
     /// Clock ticks after boot: field 22 of `/proc/PID/stat`.
     pub(super) start_time: u64,
     pub(super) uid: u32,
-    /// As the kernel has it: canonical, without the mark of a file that is gone.
+    /// Canonical, without the kernel's " (deleted)" suffix.
     pub(super) exe: PathBuf,
     /// Value of the marker variable.
     pub(super) marker: Option<String>,
-    /// First of its session: what the launcher makes of itself.
+    /// Whether it is a session leader, as every launcher becomes.
     pub(super) leads_session: bool,
 }
 
-/// `None` when there is none, when it is a zombie, or when we may not look.
+/// `None` if the process does not exist, is a zombie, or may not be inspected.
 pub(super) fn of(pid: u32) -> Option<Identity> {
     identity(&Entry::new(i32::try_from(pid).ok()?).ok()?)
 }
@@ -43,14 +43,14 @@ pub(super) fn all_of(owner: &str) -> Vec<Identity> {
     marked(|marker| marker.starts_with(&prefix))
 }
 
-/// Kills every process that carries exactly `marker`: descendants that a program left behind,
-/// wherever they hid. Says how many. Blocking.
+/// Kills every process with exactly `marker`, which finds a program's descendants even in other
+/// process groups. Returns how many were killed. Blocking.
 pub(super) fn sweep(marker: &str) -> usize {
     let kill = |found: &Identity| {
         process::kill_if(found.pid, || of(found.pid).as_ref() == Some(found)).unwrap_or(false)
     };
-    // Again until none is left: one may have forked while we looked. Bounded, because a process
-    // that cannot be killed must not hold us.
+    // Repeat, because one may have forked during the scan. Bounded, because a process may be
+    // unkillable.
     let mut killed = 0;
     for _ in 0..5 {
         let n = marked(|other| other == marker).iter().filter(|found| kill(found)).count();
@@ -67,14 +67,14 @@ pub(super) fn boot_id() -> io::Result<String> {
     Ok(std::fs::read_to_string("/proc/sys/kernel/random/boot_id")?.trim().to_owned())
 }
 
-fn marked(is_meant: impl Fn(&str) -> bool) -> Vec<Identity> {
+fn marked(predicate: impl Fn(&str) -> bool) -> Vec<Identity> {
     let own = std::process::id();
     all_processes()
         .into_iter()
         .flatten()
         .filter_map(Result::ok)
-        // The cheap look first: this goes through the whole machine.
-        .filter(|entry| marker_of(entry).flatten().as_deref().is_some_and(&is_meant))
+        // The cheap check first, because this scans every process on the machine.
+        .filter(|entry| marker_of(entry).flatten().as_deref().is_some_and(&predicate))
         .filter_map(|entry| identity(&entry))
         .filter(|found| found.pid != own)
         .collect()
@@ -95,7 +95,7 @@ fn identity(entry: &Entry) -> Option<Identity> {
     })
 }
 
-/// `None` when we may not look.
+/// `None` if the environment may not be read.
 fn marker_of(entry: &Entry) -> Option<Option<String>> {
     let value = entry.environ().ok()?.remove(OsStr::new(MARKER));
     Some(value.and_then(|value| value.into_string().ok()))

@@ -1,12 +1,12 @@
-//! Ports that stay open while this process goes on as another program: whoever connects meanwhile waits, and
-//! is not refused.
+//! Keeps listening sockets open while this process replaces itself with exec. Clients that connect
+//! meanwhile wait and are not refused.
 //!
 //! ```text
 //! listeners ─► message in a socket pair ─► exec: its other end is stdin ─► listeners ─► stdin is empty
 //! ```
-//! All descriptors of ours close with an exec, so no child and no watch has one of a port, and no program has to
-//! believe in a number. Invariant: they are left only to a program that says that it takes them. Another one would
-//! hold the ports without knowing, and find them in use.
+//! All our descriptors are close-on-exec, so no child or watchdog inherits a port, and no program has
+//! to trust a descriptor number. Invariant: listeners are passed only to a program that declares it
+//! takes them. Any other would hold the ports unknowingly and then fail to bind them.
 
 use rustix::net::sockopt::socket_acceptconn;
 use rustix::net::{
@@ -23,46 +23,46 @@ use std::os::unix::net::UnixStream;
 use std::process::{self, Command};
 use std::sync::Arc;
 
-/// Holds the id of the process whose stdin has listeners. Children inherit it, and have another id.
-const MARK: &str = "WATCHKEEP_LISTENERS";
-/// More than anybody leaves.
-const MAX: usize = 16;
+/// Holds the id of the process whose stdin has listeners. Children inherit it, but their id differs.
+const PID_VARIABLE: &str = "WATCHKEEP_LISTENERS";
+/// More listeners than are ever passed.
+const MAX_LISTENERS: usize = 16;
 
-/// Listeners that stay open when whoever accepts on them closes them. Cheap to clone; they close with the last
-/// one.
+/// Duplicates of listeners, which stay open when the server closes its own. Cheap to clone; they
+/// close with the last clone.
 #[derive(Debug, Clone, Default)]
 pub struct PersistentListeners(Arc<[TcpListener]>);
 
 impl PersistentListeners {
-    /// Of these sockets.
+    /// Duplicates these sockets.
     ///
     /// # Errors
     /// There are too many open files.
     pub fn of(listeners: &[&impl AsFd]) -> io::Result<Self> {
-        let again = listeners.iter().map(|it| it.as_fd().try_clone_to_owned());
-        again.map(|it| it.map(TcpListener::from)).collect::<io::Result<_>>().map(Self)
+        let duplicates = listeners.iter().map(|it| it.as_fd().try_clone_to_owned());
+        duplicates.map(|it| it.map(TcpListener::from)).collect::<io::Result<_>>().map(Self)
     }
 
-    /// Has the program that this process becomes by `command` find them.
-    pub(super) fn leave_to(&self, command: &mut Command) -> io::Result<()> {
-        command.env_remove(MARK);
+    /// Passes the listeners to the program that `command` will exec.
+    pub(super) fn pass_to(&self, command: &mut Command) -> io::Result<()> {
+        command.env_remove(PID_VARIABLE);
         if !self.0.is_empty() {
-            command.stdin(packed(&self.0)?).env(MARK, process::id().to_string());
+            command.stdin(pack(&self.0)?).env(PID_VARIABLE, process::id().to_string());
         }
         Ok(())
     }
 }
 
-/// Listeners that the program before has left in this process.
+/// Listeners passed on by the previous program in this process.
 #[derive(Debug)]
 pub struct InheritedListeners(Vec<TcpListener>);
 
 impl InheritedListeners {
-    /// Those at these addresses; the others close, since they may be in the way of what is bound next. To be
-    /// asked once: they are taken from standard input.
+    /// Takes the listeners at these addresses and closes the others, which might block a later bind.
+    /// Call it only once, because it consumes standard input.
     #[must_use]
     pub fn at(wanted: &[SocketAddr]) -> Self {
-        let is_ours = env::var(MARK).is_ok_and(|id| id == process::id().to_string());
+        let is_ours = env::var(PID_VARIABLE).is_ok_and(|id| id == process::id().to_string());
         let found = if is_ours { from_stdin() } else { Ok(Vec::new()) };
         let found = found.unwrap_or_else(|error| {
             tracing::warn!(%error, "the ports did not stay open");
@@ -86,27 +86,27 @@ impl InheritedListeners {
 }
 
 fn from_stdin() -> io::Result<Vec<TcpListener>> {
-    let found = unpacked(&io::stdin());
+    let found = unpack(&io::stdin());
     rustix::stdio::dup2_stdin(File::open("/dev/null")?)?;
     found
 }
 
-/// The end of a socket pair in which they wait.
-fn packed(listeners: &[TcpListener]) -> io::Result<OwnedFd> {
+/// Sends the listeners into a socket pair and returns its receiving end.
+fn pack(listeners: &[TcpListener]) -> io::Result<OwnedFd> {
     let (from, to) = UnixStream::pair()?;
     let sockets: Vec<BorrowedFd<'_>> = listeners.iter().map(AsFd::as_fd).collect();
-    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MAX))];
+    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MAX_LISTENERS))];
     let mut message = SendAncillaryBuffer::new(&mut space);
     if !message.push(SendAncillaryMessage::ScmRights(&sockets)) {
         return Err(io::Error::other("too many listeners"));
     }
-    // They travel with a byte.
+    // Ancillary data needs at least one byte of payload.
     sendmsg(&from, &[IoSlice::new(b"\n")], &mut message, SendFlags::empty())?;
     Ok(to.into())
 }
 
-fn unpacked(from: &impl AsFd) -> io::Result<Vec<TcpListener>> {
-    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MAX))];
+fn unpack(from: &impl AsFd) -> io::Result<Vec<TcpListener>> {
+    let mut space = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(MAX_LISTENERS))];
     let mut message = RecvAncillaryBuffer::new(&mut space);
     let (mut byte, flags) = ([0_u8], RecvFlags::CMSG_CLOEXEC | RecvFlags::DONTWAIT);
     recvmsg(from, &mut [IoSliceMut::new(&mut byte)], &mut message, flags)?;
@@ -133,15 +133,15 @@ mod tests {
     }
 
     #[test]
-    fn who_connects_while_nobody_accepts_is_served_by_the_next_one() {
+    fn connections_made_during_the_handover_are_accepted_afterwards() {
         let (listener, address) = listener();
-        let lasting = PersistentListeners::of(&[&listener]).unwrap();
+        let persistent = PersistentListeners::of(&[&listener]).unwrap();
         drop(listener);
         let early = TcpStream::connect(address).unwrap();
-        let waiting = packed(&lasting.0).unwrap();
-        drop(lasting);
+        let waiting = pack(&persistent.0).unwrap();
+        drop(persistent);
         let late = TcpStream::connect(address).unwrap();
-        let found = unpacked(&waiting).unwrap();
+        let found = unpack(&waiting).unwrap();
         assert!(fcntl_getfd(&found[0]).unwrap().contains(FdFlags::CLOEXEC), "children have it");
         for client in [early, late] {
             assert_eq!(found[0].accept().unwrap().1, client.local_addr().unwrap());
@@ -149,11 +149,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_what_listens_where_it_is_wanted_is_taken() {
+    async fn only_listeners_at_the_wanted_addresses_are_taken() {
         let [(wanted, here), (other, elsewhere)] = [listener(), listener()];
         let connected = TcpListener::from(OwnedFd::from(TcpStream::connect(here).unwrap()));
-        let waiting = packed(&[wanted, other, connected]).unwrap();
-        let found = unpacked(&waiting).unwrap();
+        let waiting = pack(&[wanted, other, connected]).unwrap();
+        let found = unpack(&waiting).unwrap();
         assert_eq!(found.len(), 2, "a connection is no listener");
         let mut left = InheritedListeners::among(&[here], found);
         assert_eq!(left.0.len(), 1, "the other one is closed");
@@ -163,14 +163,14 @@ mod tests {
     }
 
     #[test]
-    fn the_next_program_is_told_only_of_what_there_is() {
-        let is_told = |lasting: &PersistentListeners| {
+    fn the_variable_is_set_only_if_there_are_listeners() {
+        let has_variable = |persistent: &PersistentListeners| {
             let mut command = super::super::launch::command("/bin/true".as_ref(), [""; 0], []);
-            lasting.leave_to(&mut command).unwrap();
-            command.get_envs().any(|(name, value)| name == MARK && value.is_some())
+            persistent.pass_to(&mut command).unwrap();
+            command.get_envs().any(|(name, value)| name == PID_VARIABLE && value.is_some())
         };
-        assert!(!is_told(&PersistentListeners::default()));
-        assert!(is_told(&PersistentListeners::of(&[&listener().0]).unwrap()));
-        unpacked(&File::open("/dev/null").unwrap()).unwrap_err();
+        assert!(!has_variable(&PersistentListeners::default()));
+        assert!(has_variable(&PersistentListeners::of(&[&listener().0]).unwrap()));
+        unpack(&File::open("/dev/null").unwrap()).unwrap_err();
     }
 }

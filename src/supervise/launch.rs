@@ -1,12 +1,12 @@
-//! What the supervisor tells the launcher, and how: as bytes on its standard input.
+//! The launch request, which the supervisor writes to the launcher's standard input.
 //!
 //! ```text
 //! header length (u32, little endian) · header (JSON) · what the program reads on stdin
 //! ```
 //!
-//! Not in arguments (public on a machine) and not in a file (nothing to clean after a crash).
-//! The launcher does nothing before it has read all of it, and the header says how long "all"
-//! is: when we die half-way, so does the start. Both ends are always of the same build.
+//! Arguments would be visible to every user, and a file would need cleaning up after a crash. The
+//! launcher does nothing until it has read the full length given in the header, so the start is
+//! abandoned if we die halfway. Both ends are always of the same build.
 
 use serde::{Deserialize, Serialize};
 use std::{
@@ -23,16 +23,15 @@ use watchkeep_model::process::{Bind, RunAs};
 pub(super) const MARKER: &str = "WATCHKEEP_CHILD";
 /// The hidden subcommand.
 pub(super) const SUBCOMMAND: &str = "component-exec";
-/// First bytes on stdout when the header asks for them: the launcher did its part.
+/// Written to stdout, on request, to show that the launcher has finished its setup.
 pub(super) const ANNOUNCEMENT: &[u8] = b"\0watchkeep component-exec\0";
-/// A program that was written a moment ago may still be open for writing in a process that is just being started:
-/// it is tried again after so long, so many times.
-pub(super) const BUSY: Duration = Duration::from_millis(100);
+/// A program that was just written may still be open for writing in a forked process (`ETXTBSY`).
+/// The exec is retried at this interval, up to `BUSY_TRIES` times.
+pub(super) const BUSY_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 pub(super) const BUSY_TRIES: u32 = 100;
-/// Longest header that is believed.
 const MAX_HEADER_BYTES: u32 = 4 << 20;
 
-/// One program to become.
+/// The program to exec, and its environment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Launch {
     pub(super) exe: PathBuf,
@@ -93,7 +92,7 @@ pub(super) fn command<'a>(
     command
 }
 
-/// The launcher, waiting for its orders on a pipe.
+/// The command that starts a launcher, which then reads its request from a pipe.
 pub(super) fn launcher_command(launcher: &Path, marker: &str) -> Command {
     let env = BTreeMap::from([(MARKER.to_owned(), marker.to_owned())]);
     let mut command = command(launcher, [SUBCOMMAND], &env);
@@ -120,13 +119,13 @@ mod tests {
     }
 
     #[test]
-    fn orders_arrive_with_what_the_program_reads() {
+    fn a_request_round_trips_with_the_programs_input() {
         let bytes = launch().encode(b"hello").unwrap();
         assert_eq!(Launch::decode(bytes.as_slice()).unwrap(), (launch(), b"hello".to_vec()));
     }
 
     #[test]
-    fn orders_cut_off_anywhere_are_no_orders() {
+    fn a_truncated_request_is_rejected() {
         let bytes = launch().encode(b"hello").unwrap();
         for end in 0..bytes.len() {
             assert!(Launch::decode(&bytes[..end]).is_err(), "cut at {end}");

@@ -1,11 +1,11 @@
 //! `watchkeep component-exec`: turns a fresh process of ours into the supervised program.
 //!
-//! Reads its orders from stdin, cuts the ties to us, and `exec`s: the process id stays, nothing
-//! of ours stays in memory. Runs before any thread is started (a user namespace can only be
-//! entered by a process of one thread), so the command line asks [`intercept`] first of all.
+//! Reads its request from stdin, detaches, and calls `exec`, which keeps the process id and frees
+//! our memory. It must run before any thread is started, because only a single-threaded process can
+//! enter a user namespace. So the command line calls [`intercept`] first.
 
 use super::{
-    launch::{ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER, SUBCOMMAND, command},
+    launch::{ANNOUNCEMENT, BUSY_RETRY_INTERVAL, BUSY_TRIES, Launch, MARKER, SUBCOMMAND, command},
     lease, namespace,
 };
 use rustix::{
@@ -25,14 +25,14 @@ use watchkeep_model::process::LEASE;
 
 /// Under memory pressure the kernel takes a component before it takes us.
 const OOM_SCORE_ADJ: &str = "200";
-/// Exit code of a launcher that gave up, as `env(1)` has it.
-const GAVE_UP: u8 = 125;
+/// Exit code of a launcher that failed, as in `env(1)`.
+const LAUNCH_FAILED: u8 = 125;
 
 /// Why the program could not be started. Printed to stderr, which is the program's log.
 #[derive(Debug, thiserror::Error)]
 enum LaunchError {
     #[error("no complete orders on stdin; this command is for watchkeep itself")]
-    Orders(#[source] io::Error),
+    Request(#[source] io::Error),
     #[error("cannot leave the session")]
     Session(#[source] io::Error),
     #[error("cannot enter the control group {}", path.display())]
@@ -60,16 +60,17 @@ pub fn intercept() -> Option<ExitCode> {
 pub fn main(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     let error = match args.into_iter().next() {
         None => launch(),
-        Some(_) => LaunchError::Orders(io::Error::other("unexpected argument")),
+        Some(_) => LaunchError::Request(io::Error::other("unexpected argument")),
     };
     let _ = writeln!(io::stderr(), "watchkeep {SUBCOMMAND}: {}", ErrorChain(&error));
-    ExitCode::from(GAVE_UP)
+    ExitCode::from(LAUNCH_FAILED)
 }
 
-/// The launcher's words, when a process that ended with `code` and said `stderr` was still one.
-pub(super) fn gave_up(code: Option<i32>, stderr: &str) -> Option<String> {
-    let words = stderr.strip_prefix("watchkeep ")?.strip_prefix(SUBCOMMAND)?.strip_prefix(": ")?;
-    (code == Some(i32::from(GAVE_UP))).then(|| words.trim().to_owned())
+/// The launcher's error message, if `code` and `stderr` show that the launcher itself failed.
+pub(super) fn launch_error(code: Option<i32>, stderr: &str) -> Option<String> {
+    let message =
+        stderr.strip_prefix("watchkeep ")?.strip_prefix(SUBCOMMAND)?.strip_prefix(": ")?;
+    (code == Some(i32::from(LAUNCH_FAILED))).then(|| message.trim().to_owned())
 }
 
 fn launch() -> LaunchError {
@@ -94,22 +95,22 @@ fn exec(command: &mut std::process::Command) -> io::Error {
             return error;
         }
         tries += 1;
-        std::thread::sleep(BUSY);
+        std::thread::sleep(BUSY_RETRY_INTERVAL);
     }
 }
 
-/// What to look at where the kernel does not run a program. `root` is `/` but in tests.
+/// Advice for a failed exec. `root` is `/` except in tests.
 fn hint(exe: &Path, error: &io::Error, root: &Path) -> &'static str {
     let is_denied = error.kind() == io::ErrorKind::PermissionDenied;
     let disk = rustix::fs::statvfs(exe).ok().filter(|_| is_denied);
     if disk.is_some_and(|disk| disk.f_flag.contains(StatVfsMountFlags::NOEXEC)) {
         return "its disk is mounted `noexec`, so no program may run there";
     }
-    // We are that user by now, and have reached it. Then its mode forbids nothing, either.
-    let everybody_may =
+    // We already run as that user. If we can stat it and its mode allows it, SELinux is the cause.
+    let is_world_executable =
         || fs::metadata(exe).is_ok_and(|file| file.permissions().mode() & 0o001 != 0);
     match is_denied && selinux::is_enforcing(root) {
-        true if everybody_may() => selinux::FORBIDS_PROGRAM,
+        true if is_world_executable() => selinux::FORBIDS_PROGRAM,
         true => selinux::MAY_FORBID_PROGRAM,
         false => "is it executable, of this machine's architecture, and reachable for that user?",
     }
@@ -118,12 +119,12 @@ fn hint(exe: &Path, error: &io::Error, root: &Path) -> &'static str {
 struct Program {
     launch: Launch,
     command: std::process::Command,
-    /// Ends the program with its lease.
-    _watch: Option<std::process::Child>,
+    /// Kills the program when its lease expires.
+    _watchdog: Option<std::process::Child>,
 }
 
 fn prepare() -> Result<Program, LaunchError> {
-    let (launch, stdin) = Launch::decode(io::stdin().lock()).map_err(LaunchError::Orders)?;
+    let (launch, stdin) = Launch::decode(io::stdin().lock()).map_err(LaunchError::Request)?;
     detach()?;
     if let Some(path) = &launch.cgroup {
         enter_cgroup(path)?;
@@ -131,7 +132,7 @@ fn prepare() -> Result<Program, LaunchError> {
     let watch = launch.env.get(LEASE).map(|lease| lease::watch(lease, launch.env.get(MARKER)));
     let watch = watch.transpose().map_err(LaunchError::Lease)?;
     if !launch.binds.is_empty() {
-        namespace::show(&launch.binds).map_err(LaunchError::Binds)?;
+        namespace::mount_binds(&launch.binds).map_err(LaunchError::Binds)?;
     }
     rustix::thread::set_no_new_privs(true).map_err(|e| LaunchError::Privileges(e.into()))?;
     hand_over_stdin(&stdin).map_err(LaunchError::Stdin)?;
@@ -142,7 +143,7 @@ fn prepare() -> Result<Program, LaunchError> {
     let mut command = command(&launch.exe, &launch.args, &launch.env);
     command.current_dir(&launch.cwd);
     if let Some(run_as) = launch.run_as {
-        // std empties the supplementary groups when root becomes somebody else.
+        // std clears the supplementary groups when root changes user.
         if run_as.uid != rustix::process::geteuid().as_raw() {
             command.uid(run_as.uid);
         }
@@ -150,14 +151,14 @@ fn prepare() -> Result<Program, LaunchError> {
             command.gid(run_as.gid);
         }
     }
-    Ok(Program { launch, command, _watch: watch })
+    Ok(Program { launch, command, _watchdog: watch })
 }
 
-/// Own session (a Ctrl-C or hang-up at our terminal is not for it), no core dumps (they hold
-/// secrets), first in line when memory runs out.
+/// Starts a new session (to escape our terminal's Ctrl-C and hang-up), disables core dumps (they
+/// hold secrets), and raises the OOM score.
 fn detach() -> Result<(), LaunchError> {
     match rustix::process::setsid() {
-        // A group leader cannot leave: a checker, which was started as one to be killed as one.
+        // `setsid` fails for a group leader. Checkers are group leaders, so that they can be killed as a group.
         Ok(_) | Err(rustix::io::Errno::PERM) => {}
         Err(error) => return Err(LaunchError::Session(error.into())),
     }
@@ -174,12 +175,12 @@ fn enter_cgroup(path: &Path) -> Result<(), LaunchError> {
         .map_err(|source| LaunchError::Cgroup { path: path.to_owned(), source })
 }
 
-/// Kernel files take one `write` and know no rename.
+/// Writes in place, because kernel files need a single `write` and cannot be renamed.
 pub(super) fn write_kernel_file(path: &Path, text: &str) -> io::Result<()> {
     fs::OpenOptions::new().write(true).open(path)?.write_all(text.as_bytes())
 }
 
-/// The pipe our orders came through becomes `/dev/null`, or a file that holds `stdin`.
+/// Replaces the request pipe with `/dev/null`, or with a file that holds `stdin`.
 fn hand_over_stdin(stdin: &[u8]) -> io::Result<()> {
     let file = if stdin.is_empty() {
         File::open("/dev/null")?

@@ -1,14 +1,14 @@
-//! Programs of which a cluster must not have two end with the lease of their node, also when nobody is
-//! left here who could stop them: the control plane is dead, hangs or is stopped.
+//! Kills a cluster-wide singleton when its node's lease expires, even if the control plane is dead,
+//! hung or stopped.
 //!
 //! ```text
-//! control plane ──lease renewed──► file: until when ◄──looks── launcher, which starts nothing without it
-//!                                      ▲                          │ starts the watch, becomes the program
-//!                                      └──looks every second── watch ──time is over──► SIGKILL
+//! control plane ──renews lease──► file: expiry time ◄──checks── launcher, which needs a valid lease
+//!                                     ▲                             │ starts the watchdog, execs the program
+//!                                     └──checks every second── watchdog ──expired──► SIGKILL
 //! ```
 //!
-//! The time is that since the machine started: setting the clock does not change it, and it goes on
-//! while the machine sleeps.
+//! Expiry is measured in time since boot, which is unaffected by setting the clock and keeps
+//! running while the machine is suspended.
 
 use super::identity;
 use super::launch::{MARKER, command};
@@ -27,12 +27,12 @@ use std::time::Duration;
 
 /// The hidden subcommand.
 const SUBCOMMAND: &str = "lease-watch";
-const LOOK: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
+const POLL_INTERVAL: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
 
 /// Lets the program with this lease run for `time` from now on. Blocking.
 ///
 /// # Errors
-/// The file cannot be written: the program ends when the time before is over.
+/// The file cannot be written. The previous expiry time then applies.
 pub fn extend(lease: &Path, time: Duration) -> io::Result<()> {
     let until = uptime()? + time.as_secs_f64();
     let new = lease.with_extension("new");
@@ -41,14 +41,14 @@ pub fn extend(lease: &Path, time: Duration) -> io::Result<()> {
     fs::rename(&new, lease)
 }
 
-/// `Some(exit code)` when this process was started as a watch; it has then done its work.
+/// If this process was started as a lease watchdog, runs it and returns its exit code.
 #[must_use]
 pub fn intercept() -> Option<ExitCode> {
     let mut args = env::args_os().skip(1);
     if args.next()? != SUBCOMMAND {
         return None;
     }
-    let watched = WatchArguments::read(args).map(|watched| watched.until_the_end());
+    let watched = WatchdogArguments::read(args).map(|watched| watched.run());
     if let Some(Ok(())) = watched {
         return Some(ExitCode::SUCCESS);
     }
@@ -56,25 +56,25 @@ pub fn intercept() -> Option<ExitCode> {
     Some(ExitCode::FAILURE)
 }
 
-/// Has this process, which is about to become the program, ended with its lease.
+/// Starts a watchdog that kills this process, which is about to exec the program, when the lease expires.
 ///
 /// # Errors
-/// There is no lease now, or nobody could watch.
+/// The lease is not valid now, or the watchdog could not be started.
 pub(super) fn watch(lease: &str, marker: Option<&String>) -> io::Result<Child> {
-    if !holds(Path::new(lease)) {
+    if !is_valid(Path::new(lease)) {
         return Err(io::Error::other("this node does not have its lease now"));
     }
     let pid = std::process::id();
     let start_time = identity::start_time(pid)?;
     let args = [SUBCOMMAND.to_owned(), pid.to_string(), start_time.to_string(), lease.to_owned()];
-    // What is left of the program is found by it.
+    // The marker lets the sweep find the watchdog with the program's other descendants.
     let env: BTreeMap<String, String> =
         marker.map(|marker| (MARKER.to_owned(), marker.clone())).into_iter().collect();
     command(Path::new("/proc/self/exe"), args, &env).stdin(Stdio::null()).spawn()
 }
 
 /// Whether a program with this lease may run now.
-fn holds(lease: &Path) -> bool {
+fn is_valid(lease: &Path) -> bool {
     let read = || {
         let text = fs::read_to_string(lease).ok()?;
         let (boot, until) = text.split_once(' ')?;
@@ -89,30 +89,30 @@ fn uptime() -> io::Result<f64> {
     procfs::Uptime::current().map(|up| up.uptime).map_err(io::Error::other)
 }
 
-/// What a watch is told in its arguments. None of it is secret.
-struct WatchArguments {
+/// The watchdog's arguments. None of them is secret.
+struct WatchdogArguments {
     pid: u32,
-    /// Of the process that is meant; an exec does not change it.
+    /// Identifies the process together with `pid`. An exec does not change it.
     start_time: u64,
     lease: PathBuf,
 }
 
-impl WatchArguments {
+impl WatchdogArguments {
     fn read(mut args: impl Iterator<Item = OsString>) -> Option<Self> {
         let mut number = || args.next()?.into_string().ok()?.parse::<u64>().ok();
         let (pid, start_time) = (u32::try_from(number()?).ok()?, number()?);
         Some(Self { pid, start_time, lease: args.next()?.into() })
     }
 
-    /// Of the program, or of its lease.
-    fn until_the_end(&self) -> io::Result<()> {
+    /// Waits until the program exits, or kills it when the lease expires.
+    fn run(&self) -> io::Result<()> {
         let Ok(process) = pidfd_open(to_pid(self.pid)?, PidfdFlags::empty()) else { return Ok(()) };
         if identity::start_time(self.pid).ok() != Some(self.start_time) {
             return Ok(());
         }
-        while holds(&self.lease) {
+        while is_valid(&self.lease) {
             let mut ended = [PollFd::new(&process, PollFlags::IN)];
-            if poll(&mut ended, Some(&LOOK)).is_ok_and(|n| n > 0) {
+            if poll(&mut ended, Some(&POLL_INTERVAL)).is_ok_and(|n| n > 0) {
                 return Ok(());
             }
         }
@@ -131,17 +131,17 @@ mod tests {
     fn a_lease_is_good_for_its_time_and_for_this_start_of_the_machine() {
         let dir = tempfile::tempdir().unwrap();
         let lease = dir.path().join("a.lease");
-        assert!(!holds(&lease), "there is none");
+        assert!(!is_valid(&lease), "there is none");
         extend(&lease, Duration::from_secs(1000)).unwrap();
-        assert!(holds(&lease));
+        assert!(is_valid(&lease));
         let text = fs::read_to_string(&lease).unwrap();
         let before = text.replace(&identity::boot_id().unwrap(), "before");
         for none in [before.as_str(), "", "x", &text[..text.len() / 2]] {
             atomic_file::write(&lease, none.as_bytes(), 0o600).unwrap();
-            assert!(!holds(&lease), "{none}");
+            assert!(!is_valid(&lease), "{none}");
         }
         extend(&lease, Duration::ZERO).unwrap();
-        assert!(!holds(&lease));
+        assert!(!is_valid(&lease));
         assert!(watch(lease.to_str().unwrap(), None).is_err(), "nothing starts without it");
     }
 
@@ -152,21 +152,21 @@ mod tests {
         let env = BTreeMap::<String, String>::new();
         let watched = |pid| {
             let start_time = identity::start_time(pid).unwrap();
-            let words = [pid.to_string(), start_time.to_string()].map(OsString::from);
-            let words = words.into_iter().chain([lease.clone().into_os_string()]);
-            WatchArguments::read(words).unwrap()
+            let args = [pid.to_string(), start_time.to_string()].map(OsString::from);
+            let args = args.into_iter().chain([lease.clone().into_os_string()]);
+            WatchdogArguments::read(args).unwrap()
         };
 
         extend(&lease, Duration::from_millis(500)).unwrap();
         let mut program = command("/bin/sleep".as_ref(), ["1000"], &env).spawn().unwrap();
-        watched(program.id()).until_the_end().unwrap();
+        watched(program.id()).run().unwrap();
         assert_eq!(program.wait().unwrap().signal(), Some(9));
 
         extend(&lease, Duration::from_secs(1000)).unwrap();
         let mut program = command("/bin/sleep".as_ref(), ["1000"], &env).spawn().unwrap();
         let watched = watched(program.id());
         program.kill().unwrap();
-        watched.until_the_end().unwrap();
+        watched.run().unwrap();
         program.wait().unwrap();
     }
 }

@@ -2,10 +2,10 @@
 //!
 //! Invariants:
 //! - a child outlives us: own session, log files instead of pipes, no parent-death signal;
-//! - no process runs that is not in `children.json`: the launcher gets its orders only after the
+//! - no process runs that is not in `children.json`: the launcher gets its request only after the
 //!   record is durable, so that a `kill -9` at any line leaves nothing unknown behind;
 //! - a signal goes to the process that was meant (pidfd), never to a reused process id;
-//! - one that may run only with a lease ends with it, whoever else lives or dies ([`lease`]).
+//! - a program that needs a lease is killed when it expires, even if we are dead ([`lease`]).
 //!
 //! `DESIGN.md` beside this file has the flow and what was rejected. Used by reconcile, bundle,
 //! admission (checkers) and app; the command line calls [`launcher::intercept`],
@@ -21,10 +21,11 @@ mod follow;
 mod health;
 mod identity;
 pub mod inherited_sockets;
-mod keeper;
 mod launch;
 pub mod launcher;
 pub mod lease;
+mod log_excerpt;
+mod log_rotator;
 mod logs;
 mod namespace;
 mod probe;
@@ -39,8 +40,7 @@ mod start;
 mod stop;
 pub mod successor;
 mod supervisor;
-mod wanted;
-mod words;
+mod validate;
 
 pub use config::{Config, Timing};
 pub use error::SuperviseError;

@@ -1,8 +1,8 @@
 //! Log files of the children: `LOGS/NAME.log`, older parts in `NAME.log.1`, `.2`, …
 //!
-//! A child writes to the file itself, through a descriptor opened for appending: no pipe that
-//! breaks with us, no thread of ours that copies. It never reopens the file, so rotation has to
-//! leave that descriptor good. `rotate.rs` has how.
+//! A child appends to the file directly, so there is no pipe that breaks when we exit and no thread
+//! that copies. It never reopens the file, so rotation must keep its descriptor valid: see
+//! `rotate.rs`.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom};

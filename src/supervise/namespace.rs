@@ -1,10 +1,10 @@
-//! Shows folders at other places to one process and its children, in a mount namespace of their
-//! own: the machine's file system is not changed. Called by the launcher only.
+//! Bind-mounts folders for one process and its children in a private mount namespace, without
+//! changing the machine's file system. Called by the launcher only.
 //!
-//! As root a mount namespace is enough; a plain user gets one inside a user namespace that maps
-//! nobody but that user. Where a target does not exist it is not made (that would be the
-//! machine's file system): its nearest existing parent is covered by a small tmpfs that shows
-//! everything that was there, each entry bound in place, and has room for the new folder.
+//! Root needs only a mount namespace. A plain user gets one inside a user namespace that maps only
+//! that user. A missing target is not created on the real file system. Instead its nearest existing
+//! parent is covered by a small tmpfs, the parent's entries are bound into it, and the target is
+//! created there.
 //! Overlayfs would be one mount instead of many, but is missing or forbidden in many containers.
 
 use rustix::{
@@ -43,7 +43,7 @@ pub(super) enum NamespaceError {
 }
 
 /// Moves this process into its own namespace and makes `binds` visible in it, read-only.
-pub(super) fn show(binds: &[Bind]) -> Result<(), NamespaceError> {
+pub(super) fn mount_binds(binds: &[Bind]) -> Result<(), NamespaceError> {
     enter()?;
     let mut covers = Vec::new();
     for bind in binds {
@@ -65,8 +65,8 @@ pub(super) fn show(binds: &[Bind]) -> Result<(), NamespaceError> {
     Ok(())
 }
 
-/// A mount namespace into which later mounts of the machine still come (an unplugged disk does
-/// not stay busy because of us) and out of which none goes.
+/// Enters a mount namespace that receives the machine's later mounts and unmounts (so we do not keep
+/// an unplugged disk busy) but propagates none of its own.
 fn enter() -> Result<(), NamespaceError> {
     match unshare(UnshareFlags::NEWNS) {
         Ok(()) => {}
@@ -119,7 +119,7 @@ fn make_room(target: &Path, covers: &mut Vec<PathBuf>) -> Result<(), NamespaceEr
     Ok(())
 }
 
-/// Puts a tmpfs over `dir` that shows all that `dir` shows.
+/// Mounts a tmpfs over `dir` and binds all of `dir`'s entries into it.
 fn cover(dir: &Path) -> io::Result<()> {
     let below: OwnedFd =
         rustix::fs::open(dir, OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC, Mode::empty())?;
@@ -136,7 +136,7 @@ fn cover(dir: &Path) -> io::Result<()> {
     for (name, kind) in entries {
         let from = Path::new("/proc/self/fd").join(below.as_raw_fd().to_string()).join(&name);
         let to = dir.join(&name);
-        match show_entry(&from, &to, kind) {
+        match bind_entry(&from, &to, kind) {
             // Gone since it was listed.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             other => other?,
@@ -145,11 +145,11 @@ fn cover(dir: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn show_entry(from: &Path, to: &Path, kind: FileType) -> io::Result<()> {
+fn bind_entry(from: &Path, to: &Path, kind: FileType) -> io::Result<()> {
     if kind.is_symlink() {
         return symlink(fs::read_link(from)?, to);
     }
-    // Ask before making the place for it.
+    // Check that it still exists before creating its mount point.
     rustix::fs::statat(rustix::fs::CWD, from, AtFlags::SYMLINK_NOFOLLOW)?;
     if kind.is_dir() {
         fs::create_dir(to)?;

@@ -1,4 +1,4 @@
-//! Asks a program whether it is there: one GET, plain HTTP, a numeric address.
+//! The readiness probe: one plain HTTP GET to a numeric address.
 
 use http::{
     Request, StatusCode, Uri,
@@ -17,31 +17,31 @@ pub(super) enum ProbeError {
     #[error("{0} is not a plain http URL with a numeric address and a port")]
     Url(String),
     #[error("{url} does not answer: {reason}")]
-    NoAnswer { url: String, reason: String },
+    NoResponse { url: String, reason: String },
     #[error("{url} answered {status}")]
     Status { url: String, status: StatusCode },
 }
 
 /// One try. Cancel safe.
-pub(super) async fn ask(probe: &Probe, timeout: Duration) -> Result<(), ProbeError> {
-    let (url, login, takes_any) = match probe {
+pub(super) async fn run(probe: &Probe, timeout: Duration) -> Result<(), ProbeError> {
+    let (url, login, accepts_any_status) = match probe {
         Probe::None => return Ok(()),
         Probe::Http { url, login } => (url, login.as_deref(), false),
         Probe::Answers { url } => (url, None, true),
     };
     let (uri, address) = parse(url)?;
-    let no_answer = |reason: String| ProbeError::NoAnswer { url: url.clone(), reason };
+    let no_response = |reason: String| ProbeError::NoResponse { url: url.clone(), reason };
     let status = tokio::time::timeout(timeout, get(&uri, address, login))
         .await
-        .map_err(|_| no_answer(format!("nothing within {timeout:?}")))?
-        .map_err(|error| no_answer(error.to_string()))?;
-    match takes_any || status.is_success() {
+        .map_err(|_| no_response(format!("nothing within {timeout:?}")))?
+        .map_err(|error| no_response(error.to_string()))?;
+    match accepts_any_status || status.is_success() {
         true => Ok(()),
         false => Err(ProbeError::Status { url: url.clone(), status }),
     }
 }
 
-/// Whether `probe` could ever be asked.
+/// Validates `probe`'s URL.
 pub(super) fn check(probe: &Probe) -> Result<(), ProbeError> {
     match probe {
         Probe::None => Ok(()),
@@ -75,13 +75,13 @@ async fn get(
         let header = basic_auth::header(LOGIN_USER, &password).ok_or("the password is not text")?;
         request.headers_mut().insert(AUTHORIZATION, header);
     }
-    let mut answer = std::pin::pin!(sender.send_request(request));
-    // The connection lives exactly as long as this call. One that was closed may have brought
-    // the answer before.
+    let mut response = std::pin::pin!(sender.send_request(request));
+    // The connection lives exactly as long as this call. If it closes first, the response may
+    // already have arrived.
     tokio::select! {
         biased;
-        answer = &mut answer => Ok(answer?.status()),
-        _ = connection => Ok(answer.await?.status()),
+        response = &mut response => Ok(response?.status()),
+        _ = connection => Ok(response.await?.status()),
     }
 }
 
@@ -92,8 +92,8 @@ mod tests {
 
     const TIMEOUT: Duration = watchkeep_base::eventually::PATIENCE;
 
-    /// A server that gives one answer to the first connection.
-    async fn answering(answer: &'static str) -> Probe {
+    /// A server that sends `response` on the first connection.
+    async fn serving(response: &'static str) -> Probe {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/ready?x=1", listener.local_addr().unwrap());
         tokio::spawn(async move {
@@ -101,25 +101,25 @@ mod tests {
             let mut request = [0u8; 512];
             let n = stream.read(&mut request).await.unwrap();
             assert!(request[..n].starts_with(b"GET /ready?x=1 HTTP/1.1\r\n"));
-            stream.write_all(answer.as_bytes()).await.unwrap();
+            stream.write_all(response.as_bytes()).await.unwrap();
         });
         Probe::Http { url, login: None }
     }
 
     #[tokio::test]
     async fn any_2xx_is_ready_and_anything_else_is_not() {
-        let yes = answering("HTTP/1.1 204 No Content\r\n\r\n").await;
-        ask(&yes, TIMEOUT).await.unwrap();
-        let no = answering("HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n").await;
-        let error = ask(&no, TIMEOUT).await.unwrap_err();
+        let yes = serving("HTTP/1.1 204 No Content\r\n\r\n").await;
+        run(&yes, TIMEOUT).await.unwrap();
+        let no = serving("HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n").await;
+        let error = run(&no, TIMEOUT).await.unwrap_err();
         assert!(error.to_string().contains("503"), "{error}");
     }
 
     #[tokio::test]
-    async fn who_may_say_no_is_there_when_it_does() {
-        let no = answering("HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n").await;
+    async fn an_answers_probe_accepts_any_status() {
+        let no = serving("HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n").await;
         let Probe::Http { url, .. } = no else { panic!("a probe of another kind") };
-        ask(&Probe::Answers { url }, TIMEOUT).await.unwrap();
+        run(&Probe::Answers { url }, TIMEOUT).await.unwrap();
     }
 
     #[tokio::test]
@@ -127,8 +127,8 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("http://{}/", listener.local_addr().unwrap());
         let error =
-            ask(&Probe::Http { url, login: None }, Duration::from_millis(50)).await.unwrap_err();
-        assert!(matches!(error, ProbeError::NoAnswer { .. }), "{error}");
+            run(&Probe::Http { url, login: None }, Duration::from_millis(50)).await.unwrap_err();
+        assert!(matches!(error, ProbeError::NoResponse { .. }), "{error}");
     }
 
     #[test]

@@ -17,7 +17,7 @@ pub(super) enum Exit {
     Code(i32),
     /// By this signal.
     Signal(i32),
-    /// Not our child (adopted after a restart of ours): the kernel told somebody else.
+    /// Not our child (it was adopted after a restart), so its status went to another process.
     Unknown,
 }
 
@@ -39,8 +39,8 @@ pub(super) struct Process {
 }
 
 impl Process {
-    /// Holds the process that has `pid` now. The caller makes sure that it is the right one:
-    /// by being its parent, or by looking at it again after this call.
+    /// Opens a pidfd for `pid`. The caller must ensure that it is the right process, by being its
+    /// parent or by checking its identity after this call.
     /// Needs a tokio runtime.
     pub(super) fn open(pid: u32) -> io::Result<Self> {
         let fd = pidfd_open(to_pid(pid)?, PidfdFlags::NONBLOCK)?;
@@ -68,18 +68,18 @@ impl Process {
     }
 }
 
-/// Kills the process that has `pid` if, once it is held, `is_meant` still says so.
-pub(super) fn kill_if(pid: u32, is_meant: impl FnOnce() -> bool) -> io::Result<bool> {
+/// Opens a pidfd for `pid`, and kills the process if `is_target` then confirms its identity.
+pub(super) fn kill_if(pid: u32, is_target: impl FnOnce() -> bool) -> io::Result<bool> {
     let fd = match pidfd_open(to_pid(pid)?, PidfdFlags::empty()) {
         Err(Errno::SRCH) => return Ok(false),
         other => other?,
     };
-    if !is_meant() {
+    if !is_target() {
         return Ok(false);
     }
     send(&fd, Signal::KILL)?;
-    // Its end takes a moment; whoever asked wants its ports and files free. A process stuck in
-    // the kernel is not waited for.
+    // Wait for it to exit, because the caller needs its ports and files. The wait is bounded,
+    // because it may be stuck in the kernel.
     let deadline = Timespec { tv_sec: 2, tv_nsec: 0 };
     let mut ended = [PollFd::new(&fd, PollFlags::IN)];
     poll(&mut ended, Some(&deadline))?;

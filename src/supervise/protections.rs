@@ -21,8 +21,8 @@ pub(super) async fn list(runner: &Runner, no_cgroups: Option<&String>) -> Vec<St
     .collect()
 }
 
-/// `Some(why)` when the launcher cannot show a folder at another place here. What it runs does
-/// not matter: the launcher fails before, or has shown that it can.
+/// The reason why bind mounts do not work here, if so. The program is irrelevant, because the
+/// launcher mounts before it execs.
 async fn try_namespace(runner: &Runner) -> Option<String> {
     let run = RunOnce {
         exe: "/proc/self/exe".into(),

@@ -1,4 +1,4 @@
-//! `children.json`: which processes of this machine are ours, for the life of ours that follows.
+//! `children.json`: records our child processes, so that the next Watchkeep process can adopt them.
 //!
 //! Written (whole, synced) before a child gets to run and after it has ended; a record may thus
 //! outlive its process, never the other way round.
@@ -107,7 +107,7 @@ fn write(path: &Path, file: &File) -> io::Result<()> {
     atomic_file::write_if_changed(path, &bytes, 0o600).map(drop)
 }
 
-/// A panic while it was held leaves whole records behind: each change is one map operation.
+/// Ignores poisoning: each change is one map operation, so a panic leaves no half record.
 fn lock(file: &Mutex<File>) -> MutexGuard<'_, File> {
     file.lock().unwrap_or_else(PoisonError::into_inner)
 }

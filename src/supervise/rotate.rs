@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 /// Rotates `log` when it is longer than `limits` allow. Says whether it was. Blocking.
 ///
 /// # Errors
-/// As I/O has them; the log itself is then untouched. On a full disk the oldest parts go first.
+/// An I/O error, which leaves the log itself untouched. On a full disk the oldest parts go first.
 pub(super) fn rotate_if_long(log: &Path, limits: LogLimits) -> io::Result<bool> {
     let mut file = match OpenOptions::new().read(true).write(true).open(log) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),

@@ -11,9 +11,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// A process of ours that is between fork and exec holds the old lock for a moment.
-const PATIENCE: Duration = Duration::from_secs(2);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Makes the folders and takes the lock; it goes with the file and with us. Blocking.
+/// Creates the folders and takes the lock, which lasts until the file is closed. Blocking.
 pub(super) fn take(config: &Config) -> Result<File, SuperviseError> {
     make_dir(&config.run_dir, 0o700)?;
     make_dir(&config.logs_dir, 0o750)?;
@@ -26,7 +26,7 @@ pub(super) fn take(config: &Config) -> Result<File, SuperviseError> {
         .mode(0o600)
         .open(&path)
         .map_err(error)?;
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + LOCK_TIMEOUT;
     loop {
         match flock(&file, FlockOperation::NonBlockingLockExclusive) {
             Ok(()) => return Ok(file),
@@ -34,8 +34,8 @@ pub(super) fn take(config: &Config) -> Result<File, SuperviseError> {
                 std::thread::sleep(Duration::from_millis(10));
             }
             Err(Errno::WOULDBLOCK) => {
-                let words = "another watchkeep is running in this data directory; stop it first";
-                return Err(error(io::Error::new(io::ErrorKind::WouldBlock, words)));
+                let message = "another watchkeep is running in this data directory; stop it first";
+                return Err(error(io::Error::new(io::ErrorKind::WouldBlock, message)));
             }
             Err(other) => return Err(error(other.into())),
         }

@@ -1,9 +1,9 @@
-//! Runs a program to its end and hands back what it said: the checkers (promtool, amtool) and
+//! Runs a program to completion and returns its output: the checkers (promtool, amtool) and
 //! the tools of a bundle build.
 
 use super::{
     SuperviseError,
-    launch::{self, ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER},
+    launch::{self, ANNOUNCEMENT, BUSY_RETRY_INTERVAL, BUSY_TRIES, Launch, MARKER},
     launcher,
 };
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -24,8 +24,8 @@ use watchkeep_model::process::{RunOnce, RunOutput};
 pub const MAX_OUTPUT_BYTES: usize = 256 << 10;
 /// How long descendants may keep the output open once the program itself has ended.
 const LINGER: Duration = Duration::from_secs(1);
-/// How long the output of killed ones may take to end: a busy machine needs time even for that.
-const KILL_PATIENCE: Duration = Duration::from_secs(10);
+/// How long to wait for the output to close after a kill. A busy machine can be slow.
+const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Knows which binary to start as launcher, where a run needs one. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -41,35 +41,29 @@ impl Default for Runner {
 }
 
 /// [`Runner::run`] with the default launcher.
-///
-/// # Errors
-/// As [`Runner::run`].
 pub async fn run_once(run: RunOnce) -> Result<RunOutput, SuperviseError> {
     Runner::default().run(run).await
 }
 
 impl Runner {
-    /// `launcher`: a watchkeep binary. For tests, whose own binary is none.
+    /// `launcher` is a watchkeep binary. For tests, whose own binary is not one.
     #[must_use]
     pub fn new(launcher: PathBuf) -> Self {
         Self { launcher }
     }
 
-    /// Runs to the end or to the time-out. Any exit code is an `Ok`: its meaning is the caller's.
+    /// Runs until exit or timeout. Any exit code is `Ok`: the caller interprets it.
     /// Dropped half-way it kills the program and all that it started in its process group.
     ///
     /// # Errors
     /// `Spawn` and `Launch` when it never ran, `TimedOut` when it took too long, `Lost` when its
     /// end could not be seen.
     pub async fn run(&self, run: RunOnce) -> Result<RunOutput, SuperviseError> {
-        self.run_gently(run, Duration::ZERO).await
+        self.run_with_grace(run, Duration::ZERO).await
     }
 
-    /// As [`Self::run`], but what takes too long is asked to end (`SIGTERM`), and killed after `grace`.
-    ///
-    /// # Errors
-    /// As [`Self::run`].
-    pub async fn run_gently(
+    /// Like [`Self::run`], but on timeout sends `SIGTERM` first, and kills after `grace`.
+    pub async fn run_with_grace(
         &self,
         run: RunOnce,
         grace: Duration,
@@ -81,7 +75,7 @@ impl Runner {
             Err(_) => {
                 if !grace.is_zero() {
                     group.signal(Signal::TERM);
-                    streams.silent(grace).await;
+                    streams.wait_closed(grace).await;
                 }
                 // Dropping the group kills it.
                 return Err(SuperviseError::TimedOut { exe: run.exe, timeout: run.timeout });
@@ -110,7 +104,7 @@ impl Runner {
                     if error.kind() == io::ErrorKind::ExecutableFileBusy && tries < BUSY_TRIES =>
                 {
                     tries += 1;
-                    tokio::time::sleep(BUSY).await;
+                    tokio::time::sleep(BUSY_RETRY_INTERVAL).await;
                 }
                 started => {
                     return started
@@ -167,7 +161,7 @@ impl Group {
 
 impl Drop for Group {
     fn drop(&mut self) {
-        // While the leader is not reaped its id cannot be anybody else's.
+        // Until the leader is reaped, its id cannot be reused.
         if self.child.id().is_some() {
             self.signal(Signal::KILL);
         }
@@ -182,22 +176,22 @@ struct Streams {
 }
 
 impl Streams {
-    /// Waits until nobody holds the output open, at most so long.
-    async fn silent(self, longest: Duration) {
-        let said = async { tokio::join!(self.stdout, self.stderr) };
-        let _ = tokio::time::timeout(longest, said).await;
+    /// Waits until the output is closed, for at most `timeout`.
+    async fn wait_closed(self, timeout: Duration) {
+        let output = async { tokio::join!(self.stdout, self.stderr) };
+        let _ = tokio::time::timeout(timeout, output).await;
     }
 
-    /// What was said. A descendant that still holds the output open is killed.
+    /// Returns stdout and stderr. A descendant that still holds them open is killed.
     async fn finish(self, group: &Group) -> io::Result<(Vec<u8>, Vec<u8>)> {
         self.stdin.abort();
-        let mut said = std::pin::pin!(async { tokio::try_join!(self.stdout, self.stderr) });
-        if let Ok(said) = tokio::time::timeout(LINGER, &mut said).await {
-            return said.map_err(io::Error::other);
+        let mut output = std::pin::pin!(async { tokio::try_join!(self.stdout, self.stderr) });
+        if let Ok(output) = tokio::time::timeout(LINGER, &mut output).await {
+            return output.map_err(io::Error::other);
         }
-        // Someone of the group is alive and holds the pipe, so the group's id is still its own.
+        // A member of the group still holds the pipe, so the group's id has not been reused.
         group.signal(Signal::KILL);
-        tokio::time::timeout(KILL_PATIENCE, said)
+        tokio::time::timeout(KILL_TIMEOUT, output)
             .await
             .map_err(|_| io::Error::other("a descendant outside its group keeps the output open"))?
             .map_err(io::Error::other)
@@ -249,8 +243,8 @@ fn output(
     let mut stdout = stdout.as_slice();
     if launched {
         let announced = stdout.strip_prefix(ANNOUNCEMENT);
-        let said = text(&stderr);
-        match (announced, launcher::gave_up(status.code(), &said)) {
+        let errors = text(&stderr);
+        match (announced, launcher::launch_error(status.code(), &errors)) {
             (Some(rest), None) => stdout = rest,
             (_, reason) => {
                 let reason = reason
@@ -313,17 +307,17 @@ mod tests {
         let fifo = rustix::fs::FileType::Fifo;
         rustix::fs::mknodat(rustix::fs::CWD, &path, fifo, mode, 0).unwrap();
         let mut pipe = tokio::net::unix::pipe::OpenOptions::new().open_receiver(&path).unwrap();
-        // Whoever of the group lives holds the pipe open for writing; its end is the proof.
+        // Every live member of the group holds the pipe open, so EOF proves that all are dead.
         let script = format!("exec 3>{}; echo up >&3; sleep 1000 & sleep 1000", path.display());
         let running = tokio::spawn(run_once(shell(&script)));
-        let mut said = [0; 3];
-        tokio::time::timeout(PATIENCE, pipe.read_exact(&mut said)).await.unwrap().unwrap();
+        let mut first_line = [0; 3];
+        tokio::time::timeout(PATIENCE, pipe.read_exact(&mut first_line)).await.unwrap().unwrap();
         let_pass(PATIENCE).await;
         assert!(matches!(running.await.unwrap(), Err(SuperviseError::TimedOut { .. })));
         let mut rest = String::new();
         let closed = pipe.read_to_string(&mut rest);
         tokio::time::timeout(PATIENCE, closed).await.unwrap().unwrap();
-        assert_eq!((&said, rest.as_str()), (b"up\n", ""));
+        assert_eq!((&first_line, rest.as_str()), (b"up\n", ""));
     }
 
     #[tokio::test]

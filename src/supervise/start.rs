@@ -1,7 +1,7 @@
-//! Starts one child: launcher, durable record, orders, in this order.
+//! Starts one child: spawn the launcher, write the record, then send the launch request.
 //!
 //! ```text
-//! sweep ─► spawn launcher ─► record on disk ─► orders ─► exec
+//! sweep ─► spawn launcher ─► record on disk ─► request ─► exec
 //!               │ we die here: it reads an end of file and ends
 //!                             │ we die here: adopted, or ended without having run
 //! ```
@@ -23,8 +23,8 @@ use std::{
 };
 use watchkeep_model::process::ProcessSpec;
 
-/// Starts what `spec` says. When it returns, the process is recorded and has its orders; whether
-/// the program came up is seen by watching it.
+/// Starts `spec`. On return the process is recorded and has its launch request. The caller must
+/// watch it to learn whether the program came up.
 pub(super) async fn start(
     shared: &Arc<Shared>,
     spec: &Arc<ProcessSpec>,
@@ -33,7 +33,7 @@ pub(super) async fn start(
     let (on_thread, with) = (Arc::clone(shared), Arc::clone(spec));
     let spawned = tokio::task::spawn_blocking(move || spawn(&on_thread, &with));
     let spawned = spawned.await.map_err(|error| lost(io::Error::other(error)))??;
-    let process = hold(spawned.child).map_err(lost)?;
+    let process = open_pidfd(spawned.child).map_err(lost)?;
     let record = Record {
         pid: process.pid(),
         start_time: identity::start_time(process.pid()).map_err(lost)?,
@@ -44,15 +44,15 @@ pub(super) async fn start(
         stop_grace_ms: u64::try_from(spec.stop_grace.as_millis()).unwrap_or(u64::MAX),
     };
     if let Err(error) = shared.records.put(&spec.name, record).await {
-        // Without its orders it ends by itself.
+        // Without its request, the launcher exits by itself.
         drop(spawned.stdin);
         process.exited().await;
         return Err(error);
     }
-    let (mut stdin, orders) = (spawned.stdin, spawned.orders);
-    let written = tokio::task::spawn_blocking(move || stdin.write_all(&orders)).await;
+    let (mut stdin, request) = (spawned.stdin, spawned.request);
+    let written = tokio::task::spawn_blocking(move || stdin.write_all(&request)).await;
     if let Ok(Err(error)) = written {
-        // It ended before it had read all; its exit says more than this does.
+        // It exited before reading everything. Its exit status will say why.
         tracing::debug!(process = spec.name, %error, "launcher did not take its orders");
     }
     Ok(process)
@@ -61,7 +61,7 @@ pub(super) async fn start(
 struct NewProcess {
     child: std::process::Child,
     stdin: ChildStdin,
-    orders: Vec<u8>,
+    request: Vec<u8>,
 }
 
 /// The part that blocks.
@@ -72,9 +72,9 @@ fn spawn(shared: &Shared, spec: &ProcessSpec) -> Result<NewProcess, SuperviseErr
         tracing::warn!(process = spec.name, n_killed, "killed what an earlier run had left behind");
     }
     let cgroup = prepare_cgroup(shared, spec);
-    let orders = orders(spec, &marker, cgroup);
-    let orders =
-        orders.map_err(|source| SuperviseError::Spawn { exe: spec.exe.clone(), source })?;
+    let request = request(spec, &marker, cgroup);
+    let request =
+        request.map_err(|source| SuperviseError::Spawn { exe: spec.exe.clone(), source })?;
     let log = shared.log_path(&spec.name);
     let files = |source| SuperviseError::Files { path: log.clone(), source };
     let output = logs::open_for_child(&log).map_err(files)?;
@@ -87,10 +87,10 @@ fn spawn(shared: &Shared, spec: &ProcessSpec) -> Result<NewProcess, SuperviseErr
         .spawn()
         .map_err(failed)?;
     let stdin = child.stdin.take().ok_or_else(|| failed(io::Error::other("no stdin")))?;
-    Ok(NewProcess { child, stdin, orders })
+    Ok(NewProcess { child, stdin, request })
 }
 
-fn orders(spec: &ProcessSpec, marker: &str, cgroup: Option<PathBuf>) -> io::Result<Vec<u8>> {
+fn request(spec: &ProcessSpec, marker: &str, cgroup: Option<PathBuf>) -> io::Result<Vec<u8>> {
     let mut env = spec.env.clone();
     env.insert(MARKER.to_owned(), marker.to_owned());
     let launch = Launch {
@@ -107,7 +107,7 @@ fn orders(spec: &ProcessSpec, marker: &str, cgroup: Option<PathBuf>) -> io::Resu
     launch.encode(&[])
 }
 
-/// A limit that cannot be set is no reason not to monitor.
+/// If the limit cannot be set, the program runs without it: monitoring matters more.
 fn prepare_cgroup(shared: &Shared, spec: &ProcessSpec) -> Option<PathBuf> {
     let prepared = shared.cgroups.as_ref()?.prepare(&spec.name, spec.memory_limit_bytes);
     prepared
@@ -117,9 +117,9 @@ fn prepare_cgroup(shared: &Shared, spec: &ProcessSpec) -> Option<PathBuf> {
         .ok()
 }
 
-/// Takes over from std, which would neither wait for it nor know of pidfds.
-fn hold(mut child: std::process::Child) -> io::Result<Process> {
-    // Nobody but us can reap it, so the id is still its own.
+/// Converts std's child handle to a pidfd.
+fn open_pidfd(mut child: std::process::Child) -> io::Result<Process> {
+    // Only we can reap it, so its id has not been reused.
     Process::open(child.id()).inspect_err(|_| {
         let _ = child.kill();
         let _ = child.wait();

@@ -9,11 +9,11 @@ use rustix::process::Signal;
 use std::{sync::Arc, time::Duration};
 use watchkeep_model::observed::ProcessState;
 
-/// How long SIGKILL may take before it is said that it does not help.
-const KILL_PATIENCE: Duration = Duration::from_secs(10);
+/// How long SIGKILL may take before the status reports a stuck process.
+const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Returns once `process` has ended, also when that takes for ever: a second instance beside one
-/// that cannot be killed would be worse than none.
+/// Returns once `process` has exited, however long that takes: starting a second instance beside
+/// an unkillable one would be worse than having none.
 pub(super) async fn stop(shared: &Arc<Shared>, name: &str, process: &Process, grace: Duration) {
     shared.update(name, |status| status.state = ProcessState::Stopping);
     send(name, process, Signal::TERM);
@@ -37,7 +37,7 @@ async fn kill(shared: &Shared, name: &str, process: &Process) -> Exit {
         cgroups.kill(name);
     }
     send(name, process, Signal::KILL);
-    if let Ok(exit) = tokio::time::timeout(KILL_PATIENCE, process.exited()).await {
+    if let Ok(exit) = tokio::time::timeout(KILL_TIMEOUT, process.exited()).await {
         return exit;
     }
     shared.update(name, |status| {

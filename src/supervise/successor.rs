@@ -1,16 +1,16 @@
-//! This process goes on as another program: same process id, same children, same standard output. And
-//! a watch over that from outside, since a program that hangs or has died cannot undo it.
+//! Replaces this process with a new binary through exec, keeping its id, children and standard output.
+//! A separate watchdog rolls back, because a successor that hangs or dies cannot do so itself.
 //!
 //! ```text
-//!  we ──start──► watch, a process of its own ───── looks at three things: mark, process, time
-//!  │ exec                                           │ mark gone: proven, or called off ─► ends
-//!  successor ──has proven itself──► mark removed    │ dead, or late and killed: says so beside the mark
-//!                                                   └─► starts what ran before, unless somebody else does
+//!  we ──start──► watchdog, a separate process ───── polls the mark file, the process and the time
+//!  │ exec                                            │ mark gone: confirmed or cancelled ─► exits
+//!  successor ──is healthy──► removes the mark        │ dead, or late and killed: writes the verdict
+//!                                                    └─► starts the previous binary, unless another process does
 //! ```
 //!
-//! The watch is the program that ran until now and reads nothing that the successor wrote, so the
-//! successor may be as broken as it likes. Whoever manages services (systemd, a test) starts a dead
-//! program again by itself, and sees it by its lock; only where nobody does is it the watch who does.
+//! The watchdog is the previous binary and reads nothing that the successor wrote, so it works
+//! however broken the successor is. A service manager (systemd, a test) restarts a dead program
+//! itself, which the watchdog sees from the lock. It starts the program only if nothing else does.
 
 use super::{identity, inherited_sockets::PersistentListeners, process::to_pid};
 use rustix::{
@@ -34,45 +34,45 @@ use watchkeep_base::atomic_file;
 
 /// The hidden subcommand.
 const SUBCOMMAND: &str = "successor-watch";
-/// Its first line: it holds the process and has begun.
+/// The watchdog's first line of output: it has opened the process and is running.
 const WATCHING: &str = "watching\n";
-/// Between two looks at the mark, and at the lock.
-const LOOK: Timespec = Timespec { tv_sec: 0, tv_nsec: 200_000_000 };
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
-/// For a killed process to be gone.
-const GONE: Duration = Duration::from_secs(5);
-/// How long it is left to others to start a dead program again.
-const OTHERS: Duration = Duration::from_secs(3);
-/// The same where systemd has started it: a second start would be one that systemd knows nothing of.
-const SYSTEMD: Duration = Duration::from_secs(60);
+/// How often the mark is checked.
+const POLL_INTERVAL: Timespec = Timespec { tv_sec: 0, tv_nsec: 200_000_000 };
+const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a killed process may take to exit.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the watchdog waits for another process to restart the program.
+const RESTART_WAIT: Duration = Duration::from_secs(3);
+/// The same under systemd. Longer, because systemd would not know of a process that we start.
+const SYSTEMD_RESTART_WAIT: Duration = Duration::from_secs(60);
 const LATE: &str = "late";
 const DIED: &str = "died";
 
-/// What a successor did not do.
+/// How a successor failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It ended, by itself or by somebody's hand, before it had proven itself.
+    /// It exited or was killed before it was confirmed healthy.
     Died,
-    /// It ran, and had not proven itself in time.
+    /// It ran, but was not confirmed healthy in time.
     Late,
 }
 
-/// How a successor is watched.
+/// The settings of the watchdog.
 #[derive(Debug, Clone)]
 pub struct Watch {
-    /// A file that exists until the successor has proven itself.
+    /// A file that exists until the successor is confirmed healthy.
     pub mark: PathBuf,
     /// A file that the program holds locked while it runs, whoever started it.
     pub lock: PathBuf,
-    /// The program that comes back.
+    /// The binary to roll back to.
     pub before: PathBuf,
-    /// From the start of the watch on.
-    pub patience: Duration,
+    /// The time that the successor has, from the start of the watchdog.
+    pub timeout: Duration,
 }
 
 impl Watch {
-    /// Starts the watch over this very process with the image in `program`; returns its process id
-    /// once it has begun. `args` are those of this process, for the program that comes back.
+    /// Starts `program` as the watchdog of this process, and returns its id once it is running.
+    /// `args` are this process's arguments, for a rollback.
     ///
     /// # Errors
     /// It could not be started, or did not begin.
@@ -85,32 +85,32 @@ impl Watch {
         let mut command = inheriting(program);
         command.arg(SUBCOMMAND).arg(pid.to_string());
         command.arg(identity::start_time(pid)?.to_string());
-        command.arg(self.patience.as_secs().to_string());
+        command.arg(self.timeout.as_secs().to_string());
         command.args([&self.mark, &self.lock, &self.before]).args(args);
         command.stdin(Stdio::null()).stdout(Stdio::piped());
         let mut watch = tokio::process::Command::from(command).spawn()?;
         let (Some(id), Some(stdout)) = (watch.id(), watch.stdout.take()) else {
             return Err(io::Error::other("the watch ended at once"));
         };
-        let mut said = String::new();
-        BufReader::new(stdout).read_line(&mut said).await?;
-        if said == WATCHING { Ok(id) } else { Err(io::Error::other("the watch did not begin")) }
+        let mut text = String::new();
+        BufReader::new(stdout).read_line(&mut text).await?;
+        if text == WATCHING { Ok(id) } else { Err(io::Error::other("the watch did not begin")) }
     }
 }
 
-/// What the watch has said of a successor that did not prove itself; `None` = nothing (yet).
+/// The watchdog's verdict on a failed successor; `None` if there is none yet.
 #[must_use]
 pub fn verdict(mark: &Path) -> Option<Verdict> {
-    let said = fs::read_to_string(beside(mark)).ok()?;
-    Some(if said == LATE { Verdict::Late } else { Verdict::Died })
+    let text = fs::read_to_string(verdict_path(mark)).ok()?;
+    Some(if text == LATE { Verdict::Late } else { Verdict::Died })
 }
 
-/// Ends the watch with this mark: the successor has proven itself, or is no longer wanted.
+/// Ends the watchdog by removing its mark: the successor is healthy, or no longer wanted.
 ///
 /// # Errors
-/// The mark cannot be removed; the watch goes on.
+/// The mark cannot be removed, and the watchdog keeps running.
 pub fn call_off(mark: &Path) -> io::Result<()> {
-    for path in [mark, &beside(mark)] {
+    for path in [mark, &verdict_path(mark)] {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
@@ -119,17 +119,16 @@ pub fn call_off(mark: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Takes note of the end of a child that an earlier program in this process has started. One that is
-/// not our child, or goes on for long, is left alone.
+/// Reaps a child that an earlier program in this process started. Does nothing if it is not our
+/// child or does not exit soon.
 pub async fn reap(pid: u32) {
     if let Ok(process) = super::process::Process::open(pid) {
-        let _ = tokio::time::timeout(GONE, process.exited()).await;
+        let _ = tokio::time::timeout(EXIT_TIMEOUT, process.exited()).await;
     }
 }
 
-/// This process goes on as `program`, with its own arguments and environment, and `ports` stay open. Returns only
-/// when that cannot be: then everything is as it was, but for signals, which have their defaults again, and
-/// standard input.
+/// Execs `program` with this process's arguments and environment, keeping `ports` open. Returns only
+/// on failure. Then signal handlers are reset and standard input is replaced, but nothing else has changed.
 #[must_use]
 pub fn go_on_as(program: &Path, ports: &PersistentListeners) -> io::Error {
     let mut args = env::args_os();
@@ -137,24 +136,24 @@ pub fn go_on_as(program: &Path, ports: &PersistentListeners) -> io::Error {
     if let Some(name) = args.next() {
         command.arg0(name);
     }
-    if let Err(error) = ports.leave_to(&mut command) {
+    if let Err(error) = ports.pass_to(&mut command) {
         tracing::warn!(%error, "the ports close until the next program opens them");
     }
     command.args(args).exec()
 }
 
-/// `Some(exit code)` when this process was started as a watch; it has then done its work.
+/// If this process was started as a successor watchdog, runs it and returns its exit code.
 #[must_use]
 pub fn intercept() -> Option<ExitCode> {
     let mut args = env::args_os().skip(1);
     if args.next()? != SUBCOMMAND {
         return None;
     }
-    let Some(orders) = Orders::read(args) else {
+    let Some(arguments) = WatchdogArguments::read(args) else {
         let _ = writeln!(io::stderr(), "watchkeep {SUBCOMMAND}: this is for watchkeep itself");
         return Some(ExitCode::FAILURE);
     };
-    Some(orders.carry_out())
+    Some(arguments.run())
 }
 
 #[expect(clippy::disallowed_methods, reason = "src/supervise is where programs are started")]
@@ -162,61 +161,61 @@ fn inheriting(program: &Path) -> Command {
     Command::new(program)
 }
 
-fn beside(mark: &Path) -> PathBuf {
+fn verdict_path(mark: &Path) -> PathBuf {
     mark.with_extension("ended")
 }
 
-/// What a watch is told in its arguments. None of it is secret.
+/// The watchdog's arguments. None of them is secret.
 #[derive(Debug, PartialEq, Eq)]
-struct Orders {
+struct WatchdogArguments {
     pid: u32,
-    /// Of the process that is meant; an exec does not change it.
+    /// Identifies the process together with `pid`. An exec does not change it.
     start_time: u64,
-    patience: Duration,
+    timeout: Duration,
     mark: PathBuf,
     lock: PathBuf,
     before: PathBuf,
     args: Vec<OsString>,
 }
 
-impl Orders {
+impl WatchdogArguments {
     fn read(mut args: impl Iterator<Item = OsString>) -> Option<Self> {
         let mut number = || args.next()?.into_string().ok()?.parse::<u64>().ok();
         let (pid, start_time, seconds) = (number()?, number()?, number()?);
         let mut path = || args.next().map(PathBuf::from);
         let (mark, lock, before) = (path()?, path()?, path()?);
-        let (pid, patience) = (u32::try_from(pid).ok()?, Duration::from_secs(seconds));
-        Some(Self { pid, start_time, patience, mark, lock, before, args: args.collect() })
+        let (pid, timeout) = (u32::try_from(pid).ok()?, Duration::from_secs(seconds));
+        Some(Self { pid, start_time, timeout, mark, lock, before, args: args.collect() })
     }
 
-    fn carry_out(self) -> ExitCode {
-        // A Ctrl-C at the terminal of the program is not for us. A group leader cannot leave.
+    fn run(self) -> ExitCode {
+        // Escape a Ctrl-C at the program's terminal. This fails harmlessly for a group leader.
         let _ = rustix::process::setsid();
-        let process = self.hold();
-        if begin().is_err() {
+        let process = self.open_process();
+        if announce_start().is_err() {
             return ExitCode::FAILURE;
         }
         let Some(verdict) = self.outcome(process.as_ref()) else { return ExitCode::SUCCESS };
-        let said = if verdict == Verdict::Late { LATE } else { DIED };
-        // Said first: whoever starts the program again may be faster than we are.
-        let _ = atomic_file::write(&beside(&self.mark), said.as_bytes(), 0o600);
+        let text = if verdict == Verdict::Late { LATE } else { DIED };
+        // Write the verdict first, because a service manager may restart the program at once.
+        let _ = atomic_file::write(&verdict_path(&self.mark), text.as_bytes(), 0o600);
         if let (Verdict::Late, Some(process)) = (verdict, &process) {
             let _ = pidfd_send_signal(process, Signal::KILL);
-            let end = Instant::now() + GONE;
+            let end = Instant::now() + EXIT_TIMEOUT;
             while !has_ended(process) && Instant::now() < end {}
         }
-        self.bring_back()
+        self.roll_back()
     }
 
-    /// The process that is meant; `None` = it has ended.
-    fn hold(&self) -> Option<OwnedFd> {
+    /// A pidfd for the watched process; `None` if it has exited.
+    fn open_process(&self) -> Option<OwnedFd> {
         let process = pidfd_open(to_pid(self.pid).ok()?, PidfdFlags::empty()).ok()?;
         (identity::start_time(self.pid).ok() == Some(self.start_time)).then_some(process)
     }
 
-    /// `None` = it has proven itself, or nobody wants to know any more.
+    /// Waits for the outcome; `None` if the mark was removed.
     fn outcome(&self, process: Option<&OwnedFd>) -> Option<Verdict> {
-        let end = Instant::now() + self.patience;
+        let end = Instant::now() + self.timeout;
         loop {
             let ended = process.is_none_or(has_ended);
             if !self.mark.exists() {
@@ -231,15 +230,15 @@ impl Orders {
         }
     }
 
-    /// Becomes what ran before, if nobody else starts it.
-    fn bring_back(&self) -> ExitCode {
+    /// Execs the previous binary, unless another process starts the program first.
+    fn roll_back(&self) -> ExitCode {
         let by_systemd = env::var("SYSTEMD_EXEC_PID").is_ok_and(|pid| pid == self.pid.to_string());
-        let end = Instant::now() + if by_systemd { SYSTEMD } else { OTHERS };
+        let end = Instant::now() + if by_systemd { SYSTEMD_RESTART_WAIT } else { RESTART_WAIT };
         while Instant::now() < end {
             if is_locked(&self.lock) || !self.mark.exists() {
                 return ExitCode::SUCCESS;
             }
-            std::thread::sleep(LOOK_AGAIN);
+            std::thread::sleep(LOCK_POLL_INTERVAL);
         }
         let error = inheriting(&self.before).args(&self.args).exec();
         let before = self.before.display();
@@ -248,18 +247,18 @@ impl Orders {
     }
 }
 
-/// Tells who started us; what we may become later writes where our errors go.
-fn begin() -> io::Result<()> {
+/// Signals readiness to the parent, then redirects stdout to stderr for a later rollback.
+fn announce_start() -> io::Result<()> {
     let mut out = io::stdout().lock();
     out.write_all(WATCHING.as_bytes())?;
     out.flush()?;
     Ok(rustix::stdio::dup2_stdout(io::stderr())?)
 }
 
-/// Whether it has, after waiting for that for a moment.
+/// Whether the process has exited, waiting for up to one poll interval.
 fn has_ended(process: &OwnedFd) -> bool {
     let mut ended = [PollFd::new(process, PollFlags::IN)];
-    poll(&mut ended, Some(&LOOK)).is_ok_and(|n| n > 0)
+    poll(&mut ended, Some(&POLL_INTERVAL)).is_ok_and(|n| n > 0)
 }
 
 /// Whether some process holds the lock.

@@ -3,33 +3,33 @@ use super::*;
 use std::collections::BTreeMap;
 use std::process::Child;
 
-/// A process that does nothing, with orders to watch it.
+/// An idle process, and the watchdog arguments for it.
 struct Watched {
     dir: tempfile::TempDir,
     child: Child,
-    orders: Orders,
+    arguments: WatchdogArguments,
 }
 
 impl Watched {
-    fn new(patience: Duration) -> Self {
+    fn new(timeout: Duration) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let env = BTreeMap::<String, String>::new();
         let child = command("/bin/sleep".as_ref(), ["1000"], &env).spawn().unwrap();
-        let orders = Orders {
+        let arguments = WatchdogArguments {
             pid: child.id(),
             start_time: identity::start_time(child.id()).unwrap(),
-            patience,
+            timeout,
             mark: dir.path().join("mark"),
             lock: dir.path().join("lock"),
             before: "/bin/true".into(),
             args: Vec::new(),
         };
-        atomic_file::write(&orders.mark, b"", 0o600).unwrap();
-        Self { dir, child, orders }
+        atomic_file::write(&arguments.mark, b"", 0o600).unwrap();
+        Self { dir, child, arguments }
     }
 
     fn outcome(&self) -> Option<Verdict> {
-        self.orders.outcome(self.orders.hold().as_ref())
+        self.arguments.outcome(self.arguments.open_process().as_ref())
     }
 }
 
@@ -41,7 +41,7 @@ impl Drop for Watched {
 }
 
 #[test]
-fn who_proves_nothing_in_time_is_late_and_who_ends_has_died() {
+fn a_running_successor_is_late_and_an_exited_one_has_died() {
     let mut late = Watched::new(Duration::from_millis(300));
     assert_eq!(late.outcome(), Some(Verdict::Late));
     late.child.kill().unwrap();
@@ -52,16 +52,19 @@ fn who_proves_nothing_in_time_is_late_and_who_ends_has_died() {
 #[test]
 fn a_successor_that_has_proven_itself_is_left_alone() {
     let watched = Watched::new(Duration::from_secs(1000));
-    call_off(&watched.orders.mark).unwrap();
+    call_off(&watched.arguments.mark).unwrap();
     assert_eq!(watched.outcome(), None);
-    call_off(&watched.orders.mark).unwrap();
+    call_off(&watched.arguments.mark).unwrap();
 }
 
 #[test]
 fn another_process_with_the_same_id_is_not_watched() {
     let watched = Watched::new(Duration::from_secs(1000));
-    let other = Orders { start_time: watched.orders.start_time + 1, ..read_back(&watched.orders) };
-    assert!(watched.orders.hold().is_some() && other.hold().is_none());
+    let other = WatchdogArguments {
+        start_time: watched.arguments.start_time + 1,
+        ..read_back(&watched.arguments)
+    };
+    assert!(watched.arguments.open_process().is_some() && other.open_process().is_none());
 }
 
 #[test]
@@ -76,33 +79,33 @@ fn a_lock_that_somebody_holds_is_seen() {
 }
 
 #[test]
-fn what_the_watch_says_is_read_beside_the_mark() {
+fn the_verdict_is_read_from_a_file_beside_the_mark() {
     let watched = Watched::new(Duration::ZERO);
-    let mark = &watched.orders.mark;
+    let mark = &watched.arguments.mark;
     assert_eq!(verdict(mark), None);
-    for (said, read) in [(LATE, Verdict::Late), (DIED, Verdict::Died)] {
-        atomic_file::write(&beside(mark), said.as_bytes(), 0o600).unwrap();
+    for (text, read) in [(LATE, Verdict::Late), (DIED, Verdict::Died)] {
+        atomic_file::write(&verdict_path(mark), text.as_bytes(), 0o600).unwrap();
         assert_eq!(verdict(mark), Some(read));
     }
     call_off(mark).unwrap();
     assert!(verdict(mark).is_none() && !mark.exists());
 }
 
-/// The orders as they arrive.
-fn read_back(orders: &Orders) -> Orders {
-    let seconds = orders.patience.as_secs();
-    let numbers = [u64::from(orders.pid), orders.start_time, seconds].map(|n| n.to_string());
-    let paths = [&orders.mark, &orders.lock, &orders.before].map(OsString::from);
-    let words = numbers.map(OsString::from).into_iter().chain(paths);
-    Orders::read(words.chain(orders.args.iter().cloned())).unwrap()
+/// Round-trips the arguments through a command line.
+fn read_back(arguments: &WatchdogArguments) -> WatchdogArguments {
+    let seconds = arguments.timeout.as_secs();
+    let numbers = [u64::from(arguments.pid), arguments.start_time, seconds].map(|n| n.to_string());
+    let paths = [&arguments.mark, &arguments.lock, &arguments.before].map(OsString::from);
+    let args = numbers.map(OsString::from).into_iter().chain(paths);
+    WatchdogArguments::read(args.chain(arguments.args.iter().cloned())).unwrap()
 }
 
 #[test]
-fn orders_arrive_as_they_were_given_and_half_of_them_are_none() {
+fn arguments_round_trip_and_incomplete_ones_are_rejected() {
     let watched = Watched::new(Duration::from_secs(20));
     let args = ["up", "--conf", "a b"].map(OsString::from).to_vec();
-    let orders = Orders { args, ..read_back(&watched.orders) };
-    assert_eq!(read_back(&orders), orders);
+    let arguments = WatchdogArguments { args, ..read_back(&watched.arguments) };
+    assert_eq!(read_back(&arguments), arguments);
     let few = ["1", "2", "3", "mark"].map(OsString::from);
-    assert_eq!(Orders::read(few.into_iter()), None);
+    assert_eq!(WatchdogArguments::read(few.into_iter()), None);
 }

@@ -1,4 +1,4 @@
-//! The handle: what should run goes in, what does run comes out.
+//! The supervisor's handle: takes the desired processes and reports their status.
 
 use super::{
     SuperviseError, adopt,
@@ -6,12 +6,12 @@ use super::{
     child::Goal,
     config::Config,
     converge::{Converge, DesiredProcesses, Goals, HashedSpec, lock},
-    keeper, protections,
+    log_rotator, protections,
     records::{Records, launch_hash},
     run_lock,
     run_once::Runner,
     shared::{Shared, Statuses},
-    wanted,
+    validate,
 };
 use std::{
     collections::BTreeMap,
@@ -37,14 +37,14 @@ pub struct Supervisor {
 }
 
 impl Supervisor {
-    /// Finds the children of an earlier life and holds on to them; what is to become of them is
-    /// said by the first [`Supervisor::apply`]. Needs a tokio runtime.
+    /// Finds the children of a previous Watchkeep process. The first [`Supervisor::apply`] decides
+    /// whether they are adopted or stopped. Needs a tokio runtime.
     ///
     /// # Errors
     /// `Files` when a folder or the record cannot be used, or when another process supervises
     /// from the same folder; `InvalidSpec` for an unusable owner.
     pub async fn open(config: Config) -> Result<Self, SuperviseError> {
-        wanted::check_owner(&config.owner)?;
+        validate::check_owner(&config.owner)?;
         let opening = config.clone();
         let opened = tokio::task::spawn_blocking(move || {
             let lock = run_lock::take(&opening)?;
@@ -76,7 +76,7 @@ impl Supervisor {
             leftovers,
             children: BTreeMap::new(),
         };
-        tokio::spawn(keeper::keep_logs_short(Arc::clone(&shared)));
+        tokio::spawn(log_rotator::rotate_logs(Arc::clone(&shared)));
         Ok(Self {
             shared,
             wanted,
@@ -88,17 +88,17 @@ impl Supervisor {
         })
     }
 
-    /// Says what should run, all of it. Returns at once; [`Supervisor::settled`] waits.
+    /// Sets the complete list of processes to run. Returns at once; [`Supervisor::settled`] waits.
     ///
     /// Missing ones are started, changed ones restarted, others stopped; an equal spec means
     /// nothing to do. A later call overtakes an earlier one.
     ///
     /// # Errors
-    /// `InvalidSpec`: nothing of the set was taken. `Ended` after `stop_all` or `release`.
+    /// `InvalidSpec`: the whole set was rejected. `Ended` after `stop_all` or `release`.
     pub fn apply(&self, specs: Vec<ProcessSpec>) -> Result<(), SuperviseError> {
         let mut by_name: BTreeMap<String, HashedSpec> = BTreeMap::new();
         for spec in specs {
-            wanted::check(&spec)?;
+            validate::check(&spec)?;
             let hash = launch_hash(&spec)?;
             let name = spec.name.clone();
             if by_name.insert(name.clone(), (Arc::new(spec), hash)).is_some() {
@@ -106,7 +106,7 @@ impl Supervisor {
                 return Err(SuperviseError::InvalidSpec { name, reason });
             }
         }
-        self.want(by_name, false).map(drop)
+        self.set_desired(by_name, false).map(drop)
     }
 
     /// Waits until what was applied last has been carried out: the last start was made, the last
@@ -141,7 +141,7 @@ impl Supervisor {
     /// # Errors
     /// `Ended` when it has been called before.
     pub async fn stop_all(&self) -> Result<(), SuperviseError> {
-        let round = self.want(BTreeMap::new(), true)?;
+        let round = self.set_desired(BTreeMap::new(), true)?;
         self.wait_for(round).await;
         self.release().await;
         Ok(())
@@ -177,7 +177,7 @@ impl Supervisor {
         self.shared.log_path(name)
     }
 
-    fn want(
+    fn set_desired(
         &self,
         specs: BTreeMap<String, HashedSpec>,
         is_last: bool,

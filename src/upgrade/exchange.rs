@@ -27,7 +27,7 @@ pub(super) async fn begin(mut trial: Probation, data_dir: &Path) -> anyhow::Resu
         mark: trial.mark.clone(),
         lock: data_dir.join("lock"),
         before: trial.installed.clone(),
-        patience: PATIENCE,
+        timeout: PATIENCE,
     };
     // As a list: the iterator must stay on its thread.
     let args: Vec<OsString> = env::args_os().skip(1).collect();

@@ -47,7 +47,7 @@ async fn folder(script: &str) -> TempDir {
 fn channel(folder: &Path, program: &str) -> OpenChannel {
     let run: Run = Arc::new(|run| {
         Box::pin(async move {
-            match Runner::default().run_gently(run, PATIENCE).await {
+            match Runner::default().run_with_grace(run, PATIENCE).await {
                 Ok(output) => ProgramOutput::Ended(output),
                 Err(error @ SuperviseError::TimedOut { .. }) => {
                     ProgramOutput::Lost(error.to_string())

@@ -1,11 +1,11 @@
-//! The last words of a program, as people read them. Programs that write their log as JSON put times, places in
-//! their source and whole stacks around the one thing that somebody has to know. Pure.
+//! Makes a readable excerpt from the end of a program's log. JSON lines are reduced to their message
+//! and error, without times, source locations and stack traces. Pure.
 
 use serde_json::{Map, Value};
 
-/// The last lines of a log, of at most so many bytes; of one that is longer by itself its end.
-pub(super) fn plain(log: &str, max_bytes: usize) -> String {
-    let lines: Vec<String> = log.trim().lines().map(said).collect();
+/// The last lines of a log, up to `max_bytes`. If the last line alone is longer, its end.
+pub(super) fn excerpt(log: &str, max_bytes: usize) -> String {
+    let lines: Vec<String> = log.trim().lines().map(summarize).collect();
     let mut length = 0;
     let fits = lines.iter().rev().take_while(|line| {
         length += line.len() + 1;
@@ -25,8 +25,8 @@ fn end(text: &str, max_bytes: usize) -> &str {
     &text[at..]
 }
 
-/// What a line says, and why. A stack begins on the second line of the reason.
-fn said(line: &str) -> String {
+/// A line's message and error. Only their first lines, because a stack trace may follow.
+fn summarize(line: &str) -> String {
     let Ok(fields) = serde_json::from_str::<Map<String, Value>>(line) else {
         return line.to_owned();
     };
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_of_json_is_what_it_says_without_its_stack() {
+    fn json_lines_are_reduced_to_message_and_error() {
         let thanos = r#"{"caller":"http.go:71","level":"info","msg":"listening","ts":"2026-11-21T12:00:00Z"}
 {"caller":"main.go:169","err":"listen tcp 127.0.0.1:10906: bind: address already in use\nserve HTTP\nmain.runStore\n\t/src/store.go:9","level":"error"}
 {"time":"2026-11-21T12:00:00Z","level":"ERROR","msg":"cannot start","err":"no space"}
@@ -54,16 +54,16 @@ mod tests {
 Killed
 "#;
         assert_eq!(
-            plain(thanos, 1000),
+            excerpt(thanos, 1000),
             "listening\nlisten tcp 127.0.0.1:10906: bind: address already in use\n\
              cannot start: no space\n{\"level\":\"error\"}\nKilled"
         );
     }
 
     #[test]
-    fn the_last_lines_count_and_of_a_long_one_the_end() {
-        assert_eq!(plain("one\ntwo\nthree\n", 10), "two\nthree");
-        assert_eq!(plain("one\nüüü\n", 3), "ü");
-        assert_eq!(plain("\n", 10), "");
+    fn keeps_the_last_lines_or_the_end_of_a_long_one() {
+        assert_eq!(excerpt("one\ntwo\nthree\n", 10), "two\nthree");
+        assert_eq!(excerpt("one\nüüü\n", 3), "ü");
+        assert_eq!(excerpt("\n", 10), "");
     }
 }

@@ -1,4 +1,4 @@
-//! Keeps the logs in the folder of logs short: those of all children, and whatever else a node
+//! Periodically rotates every log in the logs folder: the children's and the node's own.
 //! appends to there.
 
 use super::rotate::rotate_if_long;
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use tokio::time::{MissedTickBehavior, interval};
 
 /// Runs until release.
-pub(super) async fn keep_logs_short(shared: Arc<Shared>) {
+pub(super) async fn rotate_logs(shared: Arc<Shared>) {
     let mut tick = interval(shared.config.timing.rotate_every);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {

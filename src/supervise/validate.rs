@@ -1,4 +1,4 @@
-//! What is refused before anything is touched.
+//! Validates specs before any process is touched.
 
 use super::{SuperviseError, probe};
 use std::path::Path;
@@ -8,7 +8,7 @@ use watchkeep_model::process::ProcessSpec;
 pub(super) fn check(spec: &ProcessSpec) -> Result<(), SuperviseError> {
     let refuse =
         |reason: String| Err(SuperviseError::InvalidSpec { name: spec.name.clone(), reason });
-    if !is_word(&spec.name) {
+    if !is_valid_name(&spec.name) {
         return refuse("its name is not made of a-z, 0-9 and -".into());
     }
     let binds = spec.binds.iter().flat_map(|bind| [&bind.source, &bind.target]);
@@ -37,7 +37,7 @@ pub(super) fn check_owner(owner: &str) -> Result<(), SuperviseError> {
     Ok(())
 }
 
-fn is_word(name: &str) -> bool {
+fn is_valid_name(name: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     !name.is_empty() && name.len() <= 64 && name.bytes().all(allowed)
 }
