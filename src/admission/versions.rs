@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_bundle::{
     Accepted, BundleError, Item, catalog,
-    rollback::{self, BackError, Left, RollbackPlan},
+    rollback::{self, RollbackError, RollbackPlan, RolledBack},
 };
 use watchkeep_store::{
     Store, StoreError,
@@ -30,7 +30,7 @@ pub enum Goal {
 pub enum VersionError {
     /// The cluster does not have it.
     #[error(transparent)]
-    Back(#[from] BackError),
+    Back(#[from] RollbackError),
     /// It would lose what is on the disk.
     #[error(
         "{name} {to} cannot read the data that {newest} has written: the oldest version that can is \
@@ -61,7 +61,7 @@ pub enum VersionError {
 pub fn left(store: &Store) -> Result<BTreeSet<String>, StoreError> {
     let rows = store.rows(Space::Bundle, rollback::PREFIX.as_bytes(), ROWS)?.into_iter();
     let ours = rows.take_while(|(key, ..)| key.starts_with(rollback::PREFIX.as_bytes()));
-    let lefts = ours.filter_map(|(_, _, row)| serde_json::from_slice::<Left>(&row).ok());
+    let lefts = ours.filter_map(|(_, _, row)| serde_json::from_slice::<RolledBack>(&row).ok());
     Ok(lefts.map(|left| left.sha256).collect())
 }
 
@@ -118,7 +118,7 @@ fn way(
         Goal::Newest => rollback::newest(items, component).map(|item| item.version.as_str()),
         Goal::Version(version) => Some(version.as_str()),
     };
-    let way = rollback::way(items, left, component, to)?;
+    let way = rollback::plan(items, left, component, to)?;
     // Whatever is newest may have run.
     let newest =
         rollback::newest(items, component).map_or_else(String::new, |it| it.version.clone());

@@ -217,7 +217,7 @@ impl Upstream {
             all.active.retain(|earlier| !is_of(earlier, program));
             all.active.push(download);
         });
-        let recorded = announced.iter().filter(|row| library.believes(row));
+        let recorded = announced.iter().filter(|row| library.trusts(row));
         let request = DownloadRequest {
             entry,
             arch: program.1,

@@ -1,8 +1,8 @@
 //! Content-addressed files: `DATA/blobs/<sha256>`.
 //!
-//! A file under its final name is complete: it was written beside it, synced, compared and then
-//! renamed. What a crash leaves behind begins with a dot and is swept at the next start. Bytes
-//! are compared once more whenever a blob is used, since disks forget.
+//! A file under its final name is complete: it was written under a temporary name, synced, verified
+//! and then renamed. Temporary files begin with a dot and are swept at the next start. The sum is
+//! verified again on every use, because disks can corrupt data.
 
 use super::{
     error::{BundleError, Result, io_error},
@@ -53,7 +53,7 @@ impl Blobs {
         Ok(blobs)
     }
 
-    /// Waits until nobody else changes the folder. Blocking.
+    /// Takes the exclusive lock for changing the folder. Blocking.
     ///
     /// # Errors
     /// `Io`.
@@ -108,9 +108,8 @@ impl Blobs {
         Ok(staged)
     }
 
-    /// Opens a blob after comparing its sum; the returned file is the one that was compared,
-    /// at its beginning. A blob that was damaged on disk is removed, so that it can be fetched
-    /// again. Blocking.
+    /// Opens a blob, verifies its sum, and returns that same file, rewound. A damaged blob is removed,
+    /// so that it can be fetched again. Blocking.
     ///
     /// # Errors
     /// `NotFound`, `WrongSum`, `Io`.
@@ -133,7 +132,7 @@ impl Blobs {
         Ok(file)
     }
 
-    /// Removes every blob whose sum `keep` does not want; says which. The caller holds the lock.
+    /// Removes every blob whose sum fails `keep`, and returns their sums. The caller holds the lock.
     ///
     /// # Errors
     /// `Io`.

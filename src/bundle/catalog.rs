@@ -43,7 +43,7 @@ pub struct Entry {
     pub upstream: Upstream,
     /// Packages of Debian, where there are any.
     pub debian: Option<Debian>,
-    /// What a form for it begins with.
+    /// Defaults for its form in the UI.
     #[serde(default)]
     pub form: Form,
     /// Where a version writes what older ones cannot read.
@@ -64,7 +64,7 @@ pub struct DataFormat {
     pub read_from: String,
 }
 
-/// What people usually say of an exporter.
+/// An exporter's usual settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Form {
@@ -171,10 +171,7 @@ impl Entry {
     }
 }
 
-/// The first version of `component` that reads what `newest` has written; `None` = `wanted` does.
-///
-/// # Errors
-/// As [`entries`].
+/// The oldest version of `component` that can read data written by `newest`; `None` if `wanted` can.
 pub fn too_old_for_data(component: &str, newest: &str, wanted: &str) -> Result<Option<String>> {
     let entry = entries()?.into_iter().find(|entry| entry.name.as_str() == component);
     let mut formats = entry.map(|entry| entry.data).unwrap_or_default().into_iter();

@@ -1,6 +1,6 @@
-//! Signatures of files that are no bundles, such as a release's list of sums: beside the file, in `FILE.sig`,
-//! with the lines of a `manifest.sig`. They are made over a line with the file's sum. No manifest is such a
-//! line, so neither signature can be taken for the other.
+//! Detached signatures for files other than bundles, such as a release's list of sums. `FILE.sig` has
+//! the format of `manifest.sig`. What is signed is a line with the file's sum, which is never a valid
+//! manifest, so the two kinds of signature cannot be confused.
 
 use super::{
     error::{Result, io_error},
@@ -28,7 +28,7 @@ pub fn is_bundle(path: &Path) -> Result<bool> {
 /// Whether a file has signatures beside it.
 #[must_use]
 pub fn is_signed(path: &Path) -> bool {
-    beside(path).exists()
+    signature_path(path).exists()
 }
 
 /// Signs a file; signatures of other keys stay. Returns where they are. Blocking.
@@ -36,11 +36,12 @@ pub fn is_signed(path: &Path) -> bool {
 /// # Errors
 /// `Io`.
 pub fn sign(path: &Path, key: &SecretKey) -> Result<PathBuf> {
-    let (beside, line) = (beside(path), line(path)?);
-    let before = read(&beside)?.unwrap_or_default();
+    let (signature_path, line) = (signature_path(path), line(path)?);
+    let before = read(&signature_path)?.unwrap_or_default();
     let signed = key.sign(line.as_bytes(), &before);
-    atomic_file::write(&beside, signed.as_bytes(), 0o644).map_err(io_error("write", &beside))?;
-    Ok(beside)
+    atomic_file::write(&signature_path, signed.as_bytes(), 0o644)
+        .map_err(io_error("write", &signature_path))?;
+    Ok(signature_path)
 }
 
 /// The id of the trusted key that has signed a file, `None` for an unsigned one that may be taken. Blocking.
@@ -48,7 +49,7 @@ pub fn sign(path: &Path, key: &SecretKey) -> Result<PathBuf> {
 /// # Errors
 /// As [`sign::verify`], and `Io`.
 pub fn verify(path: &Path, trust: &Trust) -> Result<Option<String>> {
-    let (signatures, line) = (read(&beside(path))?, line(path)?);
+    let (signatures, line) = (read(&signature_path(path))?, line(path)?);
     sign::verify(&path.display().to_string(), line.as_bytes(), signatures.as_deref(), trust)
 }
 
@@ -58,7 +59,7 @@ fn line(path: &Path) -> Result<String> {
     Ok(format!("file sha256 {}\n", found.map_err(io_error("read", path))?.0))
 }
 
-fn beside(path: &Path) -> PathBuf {
+fn signature_path(path: &Path) -> PathBuf {
     PathBuf::from(format!("{}.sig", path.display()))
 }
 

@@ -59,7 +59,7 @@ pub fn own_program() -> io::Result<(u64, String)> {
 /// already. Blocking; syncs; `to` is replaced once it is complete.
 ///
 /// # Errors
-/// `Io`; `Malformed` when `bundle` is none.
+/// `Io`; `Malformed` if `bundle` is not a bundle.
 pub fn append(binary: &Path, bundle: &Path, to: &Path) -> Result<()> {
     Bundle::inspect(bundle)?.check_blobs()?;
     let mut program = File::open(binary).map_err(io_error("open", binary))?;

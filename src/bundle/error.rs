@@ -1,4 +1,4 @@
-//! The one error type of this seam.
+//! The crate's error type.
 
 use std::{
     io,
@@ -8,14 +8,12 @@ use std::{
 /// Why a bundle, blob or build was refused. Nothing was changed, except where a variant says so.
 #[derive(Debug, thiserror::Error)]
 pub enum BundleError {
-    /// The file system said no.
+    /// A file operation failed.
     #[error("cannot {action} {}", path.display())]
     Io {
         /// What was attempted, as a verb.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// The system's words.
         #[source]
         source: io::Error,
     },
@@ -35,7 +33,7 @@ pub enum BundleError {
         /// Which file.
         bundle: String,
     },
-    /// Signed, but by nobody we trust.
+    /// Signed only by keys that are not trusted.
     #[error(
         "bundle {bundle} is signed by {signers}, which is not trusted here; if you know that key, add it with `watchkeep bundle trust KEY`, or with --trust for one command"
     )]
@@ -63,14 +61,14 @@ pub enum BundleError {
         /// Lower-case hex.
         found: String,
     },
-    /// An archive that could do harm, or is none.
+    /// An archive that is unsafe to unpack, or invalid.
     #[error("archive {archive} refused: {reason}")]
     Archive {
         archive: String,
         /// What is wrong, with the member's name.
         reason: String,
     },
-    /// A key text or key file that is none.
+    /// An invalid key text or key file.
     #[error("{what} is not a key: {reason}")]
     Key {
         /// Where it came from; never the key itself.
@@ -84,7 +82,7 @@ pub enum BundleError {
         /// Component or blob.
         name: String,
     },
-    /// What a bundle brings would fill the disk.
+    /// Importing the bundle would fill the disk.
     #[error(
         "the bundle takes {needed} MB here and {free} MB are free in {}; make room, or remove old versions with `watchkeep bundle prune`",
         place.display()
@@ -97,7 +95,7 @@ pub enum BundleError {
         /// Which folder.
         place: PathBuf,
     },
-    /// The catalogue or a request to build does not fit.
+    /// The catalogue or the build request is invalid.
     #[error("cannot build: {0}")]
     Build(String),
     /// An external program that is needed to build is not there.

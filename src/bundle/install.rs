@@ -125,11 +125,8 @@ impl Store {
     }
 }
 
-/// Does everything an installation does with `archive`, in a folder that goes away again.
-///
-/// # Errors
-/// As [`Store::install`].
-pub(super) fn rehearse(archive: &Path, item: &Item, home: &Path) -> Result<()> {
+/// Unpacks and checks `archive` as an installation would, in a temporary folder.
+pub(super) fn test_install(archive: &Path, item: &Item, home: &Path) -> Result<()> {
     let mut blob = File::open(archive).map_err(io_error("open", archive))?;
     let outcome = unpack_tree(&mut blob, item, home);
     let _ = fs::remove_dir_all(home);
@@ -152,7 +149,7 @@ fn unpack_tree(blob: &mut File, item: &Item, home: &Path) -> Result<()> {
     check_tree(&tree, item)
 }
 
-/// A tree that is half removed must not look complete: it loses its name first.
+/// Renames the tree first, so that a half-removed one never looks complete.
 fn remove_tree(store: &Path, home: &Path) -> Result<()> {
     let name = home.file_name().unwrap_or_default().to_string_lossy();
     let doomed = store.join(format!("{UNPACKING}{}", name.trim_start_matches(UNPACKING)));
@@ -162,7 +159,7 @@ fn remove_tree(store: &Path, home: &Path) -> Result<()> {
     fs::remove_dir_all(&doomed).map_err(io_error("remove", &doomed))
 }
 
-/// The manifest's promises about the tree hold in the tree.
+/// Checks that the tree has the programs and folders that the manifest lists.
 fn check_tree(tree: &Path, item: &Item) -> Result<()> {
     let refuse = |reason: String| BundleError::Archive { archive: item.to_string(), reason };
     for (program, path) in &item.install.programs {

@@ -9,10 +9,10 @@
 //!                                             └─► install ─► DATA/components-store/<sha256>/tree
 //! ```
 //!
-//! Kept here: nothing is unpacked or run that a trusted key did not sign (but what the binary carries,
-//! a download with a known sum, or an unsigned bundle that was asked for), unpacking has no way out of its folder, and a crash leaves no half of
-//! anything. The app opens the [`Library`]; the command line builds and looks at bundles.
-//! Archives are unpacked in this folder only.
+//! Invariants: nothing is unpacked or run unless a trusted key signed it, the binary carries it, it
+//! was downloaded by a known sum, or unsigned bundles are allowed. Unpacking cannot escape its folder.
+//! A crash leaves nothing half done. The app opens the [`Library`]; the command line builds and
+//! inspects bundles. Only this crate unpacks archives.
 
 pub mod blobs;
 pub mod build;

@@ -14,12 +14,12 @@ const BANNER: &[u8] = b" release version ";
 #[derive(Debug, PartialEq, Eq)]
 enum Glibc {
     Absent,
-    /// There is a loader, so a build gets its chance.
+    /// There is a loader but no readable version, so the build is tried.
     Unknown,
     Version(String),
 }
 
-/// Why `item` cannot run on this machine, with the way out.
+/// Why `item` cannot run on this machine, with advice.
 pub(crate) fn obstacle(item: &Item) -> Option<String> {
     static HERE: LazyLock<Glibc> = LazyLock::new(|| find(Path::new("/")));
     let needed = item.install.traits.iter().find_map(|name| name.strip_prefix(TRAIT))?;

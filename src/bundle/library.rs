@@ -33,8 +33,8 @@ use std::{
 };
 use watchkeep_base::atomic_file;
 
-/// What a node notes, below its data directory, of the programs that run and of those it would
-/// start again. A version that one of them names is in use.
+/// Files in the data directory that list the programs which run or would be restarted. A version
+/// named in one of them is in use.
 const IN_USE: [&str; 3] = ["run/live.json", "run/children.json", "central/run/children.json"];
 
 /// Folder of a data directory with the programs that run, and with nothing else.
@@ -58,8 +58,8 @@ pub struct Library {
     blobs: Blobs,
     store: Store,
     trust: Trust,
-    /// Sums of the versions that are not to run while there is another.
-    left: Arc<BTreeSet<String>>,
+    /// Sums of the versions that were rolled back. They run only if there is no other version.
+    rolled_back: Arc<BTreeSet<String>>,
     in_use: [PathBuf; 3],
 }
 
@@ -81,7 +81,7 @@ impl Library {
         drop(lock);
         let in_use = IN_USE.map(|notes| data_dir.join(notes));
         let index = data_dir.join("blobs/items.json");
-        Ok(Self { index, blobs, store, trust, left: Arc::default(), in_use })
+        Ok(Self { index, blobs, store, trust, rolled_back: Arc::default(), in_use })
     }
 
     /// The same library under other keys.
@@ -90,27 +90,24 @@ impl Library {
         Self { trust, ..self.clone() }
     }
 
-    /// The same library, of which the versions with these sums were left.
+    /// The same library, with the versions that have these sums marked as rolled back.
     #[must_use]
-    pub fn without(&self, left: BTreeSet<String>) -> Self {
-        Self { left: Arc::new(left), ..self.clone() }
+    pub fn without(&self, rolled_back: BTreeSet<String>) -> Self {
+        Self { rolled_back: Arc::new(rolled_back), ..self.clone() }
     }
 
-    /// What may be used here and told to the cluster, sorted by name and version: rows under
-    /// trusted keys whose blobs are here.
+    /// The items that may be used here and announced to the cluster, sorted by name and version:
+    /// those with a trusted signer whose blobs are present.
     ///
     /// # Errors
     /// `Io`; `Malformed` for a damaged `items.json`.
     pub fn items(&self) -> Result<Vec<Accepted>> {
         let mut rows = self.kept()?;
-        rows.retain(|row| self.believes(row));
+        rows.retain(|row| self.trusts(row));
         Ok(rows)
     }
 
     /// Everything that is here, also under keys that are not trusted any more.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
     pub fn kept(&self) -> Result<Vec<Accepted>> {
         let mut rows = self.read_index()?;
         rows.retain(|row| self.blobs.has(&row.item.sha256, row.item.size));
@@ -119,19 +116,16 @@ impl Library {
 
     /// Whether an item came under a key that is trusted.
     #[must_use]
-    pub fn believes(&self, row: &Accepted) -> bool {
+    pub fn trusts(&self, row: &Accepted) -> bool {
         self.trust.accepts(row.signer.as_deref())
     }
 
-    /// Of the cluster's items those that this machine could use, or give to a host, and does not have.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
+    /// The cluster's items that this node lacks and could run itself or serve to a host.
     pub fn missing(&self, cluster: &[Accepted]) -> Result<Vec<Accepted>> {
         let here = self.items()?;
         let wanted = |row: &&Accepted| {
             (row.item.arch.runs_here() || row.item.kind == ItemKind::Exporter)
-                && self.believes(row)
+                && self.trusts(row)
                 && !here.iter().any(|have| have.item.sha256 == row.item.sha256)
         };
         Ok(cluster.iter().filter(wanted).cloned().collect())
@@ -152,7 +146,7 @@ impl Library {
         self.write_index(rows)
     }
 
-    /// A blob to send to a peer, compared just now, from its beginning.
+    /// Verifies and opens a blob, to send it to a peer.
     ///
     /// # Errors
     /// Those of [`Blobs::open_checked`].
@@ -161,17 +155,11 @@ impl Library {
     }
 
     /// Is there any version of a component for this machine?
-    ///
-    /// # Errors
-    /// As [`Library::items`].
     pub fn has(&self, name: &str) -> Result<bool> {
         Ok(self.newest(name)?.is_some())
     }
 
     /// The same for machines of any architecture.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
     pub fn has_for(&self, name: &str, arch: Arch) -> Result<bool> {
         if arch.runs_here() {
             return self.has(name);
@@ -182,9 +170,6 @@ impl Library {
     }
 
     /// Why the build of a component that is here cannot be used, where no other one can.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
     pub fn obstacle(&self, name: &str) -> Result<Option<String>> {
         if self.has(name)? {
             return Ok(None);
@@ -192,7 +177,7 @@ impl Library {
         let rows = self.kept()?.into_iter().rev();
         let mut rows =
             rows.filter(|row| row.item.name.as_str() == name && row.item.arch.runs_here());
-        Ok(rows.next().and_then(|row| match (self.believes(&row), &row.signer) {
+        Ok(rows.next().and_then(|row| match (self.trusts(&row), &row.signer) {
             (true, _) => libc::obstacle(&row.item),
             (false, Some(key)) => Some(format!(
                 "{name} is installed, but signed by {key}, which is not trusted: `watchkeep bundle trust KEY`"
@@ -205,9 +190,6 @@ impl Library {
     }
 
     /// The newest version of a component for this machine, if it is unpacked already.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
     pub fn installed(&self, name: &str) -> Result<Option<Installed>> {
         Ok(self.newest(name)?.and_then(|item| self.store.get(&item)))
     }
@@ -227,9 +209,6 @@ impl Library {
     }
 
     /// Writes everything that [`Library::items`] offers into an unsigned bundle.
-    ///
-    /// # Errors
-    /// As [`wkb::write`].
     pub fn export(&self, to: &Path) -> Result<Manifest> {
         let items: Vec<Item> = self.items()?.into_iter().map(|row| row.item).collect();
         let files =
@@ -248,7 +227,7 @@ impl Library {
     pub fn prune(&self, keep: usize) -> Result<Vec<String>> {
         let _lock = self.blobs.lock()?;
         let mut rows = self.read_index()?;
-        let in_use = self.notes_of_what_runs()?;
+        let in_use = self.read_in_use_files()?;
         rows.sort_by(|a, b| order(&b.item, &a.item));
         let mut counts = BTreeMap::new();
         let mut removed = Vec::new();
@@ -268,18 +247,15 @@ impl Library {
         Ok(removed)
     }
 
-    /// Every version that may run; of each component and architecture the one that is to run comes first. One
-    /// that was left is there only where there is no other.
-    ///
-    /// # Errors
-    /// As [`Library::items`].
+    /// Every version that may run, with the preferred one first for each component and architecture.
+    /// A rolled-back version is included only if there is no other.
     pub fn offered(&self) -> Result<Vec<Item>> {
         let mut all: Vec<Item> = self.items()?.into_iter().map(|row| row.item).collect();
         all.sort_by(|a, b| self.preference(b, a));
         let mut known = BTreeSet::new();
         all.retain(|item| {
             let is_first = known.insert((item.name.clone(), item.arch));
-            is_first || !self.left.contains(&item.sha256)
+            is_first || !self.rolled_back.contains(&item.sha256)
         });
         Ok(all)
     }
@@ -291,14 +267,14 @@ impl Library {
         Ok(ours.max_by(|a, b| self.preference(a, b)))
     }
 
-    /// One that was left is better than none.
+    /// Rolled-back versions rank last, but are better than none.
     fn preference(&self, a: &Item, b: &Item) -> Ordering {
-        let stays = |item: &Item| !self.left.contains(&item.sha256);
+        let stays = |item: &Item| !self.rolled_back.contains(&item.sha256);
         stays(a).cmp(&stays(b)).then_with(|| order(a, b))
     }
 
-    /// The text of the node's own notes: programs are named there by paths with their sums.
-    fn notes_of_what_runs(&self) -> Result<String> {
+    /// The content of the [`IN_USE`] files, whose program paths contain the sums.
+    fn read_in_use_files(&self) -> Result<String> {
         let mut notes = String::new();
         for path in &self.in_use {
             match fs::read_to_string(path) {

@@ -34,7 +34,7 @@ pub struct BundleOutcome {
     pub outcome: Result<ImportReport>,
 }
 
-/// Imports what is found and believed under `trust`, in order; an empty list means that there is
+/// Imports, in order, the bundles that are found and pass `trust`. An empty list means that there is
 /// no bundle on this machine. Blocking.
 ///
 /// # Errors
@@ -42,21 +42,21 @@ pub struct BundleOutcome {
 /// is not trusted is only reported, since that key may become trusted.
 pub fn import_all(
     library: &Library,
-    places: &Locations,
+    locations: &Locations,
     trust: &Trust,
 ) -> Result<Vec<BundleOutcome>> {
     let library = library.with_trust(trust.clone());
     let mut found = Vec::new();
-    let binary = places.binary.clone().unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
+    let binary = locations.binary.clone().unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
     if let Some(mut bundle) = embed::of(&binary)? {
         let outcome = Ok(library.import_bundle(&mut bundle, false)?);
         found.push(BundleOutcome { bundle: "inside the binary".to_owned(), outcome });
     }
-    for path in &places.named {
+    for path in &locations.named {
         let outcome = trusted_or_error(library.import(path, false))?;
         found.push(BundleOutcome { bundle: path.display().to_string(), outcome });
     }
-    for path in places.folders.iter().flat_map(|folder| bundles_in(folder)) {
+    for path in locations.folders.iter().flat_map(|folder| bundles_in(folder)) {
         let outcome = library.import(&path, false);
         found.push(BundleOutcome { bundle: path.display().to_string(), outcome });
     }
@@ -70,12 +70,12 @@ fn trusted_or_error(outcome: Result<ImportReport>) -> Result<Result<ImportReport
     }
 }
 
-/// The files that [`import_all`] would read besides the binary, with size and time: equal ones
-/// need no second look.
+/// The files that [`import_all`] would read besides the binary, with size and time, so that the
+/// caller can skip the import if nothing has changed.
 #[must_use]
-pub fn files(places: &Locations) -> Vec<(PathBuf, u64, SystemTime)> {
-    let named = places.named.iter().cloned();
-    let paths = named.chain(places.folders.iter().flat_map(|folder| bundles_in(folder)));
+pub fn files(locations: &Locations) -> Vec<(PathBuf, u64, SystemTime)> {
+    let named = locations.named.iter().cloned();
+    let paths = named.chain(locations.folders.iter().flat_map(|folder| bundles_in(folder)));
     paths
         .filter_map(|path| {
             let meta = fs::metadata(&path).ok()?;

@@ -1,7 +1,7 @@
-//! What a bundle says about itself: `manifest.json`, format 1.
+//! A bundle's `manifest.json`, format 1.
 //!
-//! The manifest is what is signed, and it names every blob by sha256, so nothing in a bundle is
-//! believed that does not follow from it. It holds no time: the same input gives the same bytes.
+//! The manifest is what is signed, and it names every blob by sha256, so the signature covers the
+//! whole bundle. It holds no timestamp, so the same input gives the same bytes.
 
 use super::{
     catalog::Form,
@@ -21,7 +21,7 @@ pub const NOT_PINNED: &str = "not_pinned";
 /// The list of what is in a bundle. Items are sorted by (name, version, arch) and unique in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// 1. A higher one is refused, a higher field of the same format is ignored.
+    /// Always 1. A higher format is refused; unknown fields are ignored.
     pub format: u32,
     /// May be empty.
     pub items: Vec<Item>,
@@ -60,7 +60,7 @@ pub enum Arch {
     Amd64,
     /// 64-bit ARM.
     Arm64,
-    /// Runs everywhere, or does not run.
+    /// Independent of the architecture, or not a program.
     Any,
 }
 
@@ -231,9 +231,6 @@ impl fmt::Display for Item {
 
 impl Manifest {
     /// A manifest of these items, sorted.
-    ///
-    /// # Errors
-    /// As [`Manifest::parse`].
     pub fn new(mut items: Vec<Item>) -> Result<Self> {
         items.sort_by(|a, b| key(a).cmp(&key(b)));
         let manifest = Self { format: 1, items };

@@ -1,8 +1,7 @@
-//! The way back to an older version of a component: the newer ones are left.
+//! Plans the rollback of a component to an older version.
 //!
-//! A version is left by a row of the store, so on all nodes. It blocks no way forward: whatever
-//! comes later runs as before, and a version that was left runs again when its row is taken away.
-//! Pure: the rows are read and written by others.
+//! A row in the store marks a version as rolled back, on all nodes. Versions imported later run as
+//! usual, and deleting the row makes the version run again. Pure: the caller reads and writes the rows.
 
 use super::{library::order, manifest::Item, version};
 use serde::{Deserialize, Serialize};
@@ -12,12 +11,12 @@ use std::{
 };
 use watchkeep_model::Name;
 
-/// Begins the keys of the rows, among those of announced items.
+/// Key prefix of these rows, which share their space with the announced items.
 pub const PREFIX: &str = "left/";
 
-/// One row. Binaries that do not know it take it for no item, and run the newest.
+/// The row of a rolled-back version. Older binaries ignore it and run the newest version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Left {
+pub struct RolledBack {
     /// Component. Level 2.
     pub name: Name,
     /// Its version, for people. Level 2.
@@ -26,32 +25,32 @@ pub struct Left {
     pub sha256: String,
 }
 
-/// Where the row of the version with this sum is.
+/// The row key for the version with this sum.
 #[must_use]
 pub fn key(sha256: &str) -> String {
     format!("{PREFIX}{sha256}")
 }
 
-/// What it takes to run another version.
+/// The changes needed to run another version.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RollbackPlan {
-    /// The version that is wanted now.
+    /// The current version.
     pub from: String,
-    /// The one that will be.
+    /// The target version.
     pub to: String,
-    /// To be left for that, besides what is.
-    pub leave: Vec<Left>,
-    /// Sums that were left and are wanted again.
+    /// Versions to mark as rolled back.
+    pub leave: Vec<RolledBack>,
+    /// Sums whose mark is to be removed.
     pub take: Vec<String>,
 }
 
-/// Why there is no way back.
+/// Why a rollback is not possible.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum BackError {
+pub enum RollbackError {
     /// No bundle brought it.
     #[error("component `{0}` in the cluster")]
     Unknown(String),
-    /// There is only one.
+    /// There is no older version.
     #[error("version of {name} before {version}")]
     NothingBefore {
         /// Component.
@@ -59,7 +58,7 @@ pub enum BackError {
         /// The oldest.
         version: String,
     },
-    /// Not that one.
+    /// The requested version is not in the cluster.
     #[error("{name} {version} in the cluster: it has {known}")]
     NoSuchVersion {
         /// Component.
@@ -77,33 +76,30 @@ pub fn newest<'a>(items: &'a [Item], name: &str) -> Option<&'a Item> {
     items.iter().filter(|item| item.name.as_str() == name).max_by(|a, b| order(a, b))
 }
 
-/// How to bring `name` to version `to`, or to the one before the one that is wanted now. `items`
-/// are those the cluster knows, `left` the sums of those that were left.
-///
-/// # Errors
-/// [`BackError`].
-pub fn way(
+/// Plans how to bring `name` to version `to`, or else to the version before the current one. `items`
+/// are all that the cluster knows, `rolled_back` the sums that are already marked.
+pub fn plan(
     items: &[Item],
-    left: &BTreeSet<String>,
+    rolled_back: &BTreeSet<String>,
     name: &str,
     to: Option<&str>,
-) -> Result<RollbackPlan, BackError> {
+) -> Result<RollbackPlan, RollbackError> {
     let mut ours: Vec<&Item> = items.iter().filter(|item| item.name.as_str() == name).collect();
     ours.sort_by(|a, b| order(b, a));
-    let now = ours.iter().find(|item| !left.contains(&item.sha256)).or(ours.first());
-    let Some(now) = now else { return Err(BackError::Unknown(name.to_owned())) };
+    let now = ours.iter().find(|item| !rolled_back.contains(&item.sha256)).or(ours.first());
+    let Some(now) = now else { return Err(RollbackError::Unknown(name.to_owned())) };
     let older = |item: &&&Item| version::compare(&item.version, &now.version) == Ordering::Less;
     let wanted = match to {
         Some(to) => ours.iter().find(|item| item.version == to).ok_or_else(|| {
             let mut known: Vec<&str> = ours.iter().map(|item| item.version.as_str()).collect();
             known.dedup();
-            BackError::NoSuchVersion {
+            RollbackError::NoSuchVersion {
                 name: name.to_owned(),
                 version: to.to_owned(),
                 known: known.join(", "),
             }
         })?,
-        None => ours.iter().find(older).ok_or_else(|| BackError::NothingBefore {
+        None => ours.iter().find(older).ok_or_else(|| RollbackError::NothingBefore {
             name: name.to_owned(),
             version: now.version.clone(),
         })?,
@@ -112,23 +108,25 @@ pub fn way(
         .iter()
         .copied()
         .partition(|item| version::compare(&item.version, &wanted.version) == Ordering::Greater);
-    let leave = newer.into_iter().filter(|item| !left.contains(&item.sha256)).map(|item| Left {
-        name: item.name.clone(),
-        version: item.version.clone(),
-        sha256: item.sha256.clone(),
+    let leave = newer.into_iter().filter(|item| !rolled_back.contains(&item.sha256)).map(|item| {
+        RolledBack {
+            name: item.name.clone(),
+            version: item.version.clone(),
+            sha256: item.sha256.clone(),
+        }
     });
     let again = rest.into_iter().filter(|item| item.version == wanted.version);
-    let take = again.map(|item| item.sha256.clone()).filter(|sum| left.contains(sum));
+    let take = again.map(|item| item.sha256.clone()).filter(|sum| rolled_back.contains(sum));
     Ok(RollbackPlan {
         from: now.version.clone(),
         to: wanted.version.clone(),
-        leave: once(leave),
+        leave: deduplicate(leave),
         take: take.collect::<BTreeSet<_>>().into_iter().collect(),
     })
 }
 
-/// An item may be announced in several words.
-fn once(left: impl Iterator<Item = Left>) -> Vec<Left> {
+/// Removes duplicates: the same blob may be announced by several items.
+fn deduplicate(left: impl Iterator<Item = RolledBack>) -> Vec<RolledBack> {
     left.map(|left| (left.sha256.clone(), left)).collect::<BTreeMap<_, _>>().into_values().collect()
 }
 
@@ -163,27 +161,27 @@ mod tests {
         left.iter().map(|version| format!("prometheus-{version}")).collect()
     }
 
-    /// In words: from, to, what is left for it, what is taken again.
-    fn way(left: &[&str], to: Option<&str>) -> String {
-        let way = super::way(&items(), &sums(left), "prometheus", to).unwrap();
-        let leave: Vec<String> = way.leave.into_iter().map(|left| left.version).collect();
-        format!("{} to {}, leaves {leave:?}, takes {:?}", way.from, way.to, way.take)
+    /// The plan, as text.
+    fn plan(left: &[&str], to: Option<&str>) -> String {
+        let plan = super::plan(&items(), &sums(left), "prometheus", to).unwrap();
+        let leave: Vec<String> = plan.leave.into_iter().map(|left| left.version).collect();
+        format!("{} to {}, leaves {leave:?}, takes {:?}", plan.from, plan.to, plan.take)
     }
 
     #[test]
-    fn back_is_one_version_at_a_time_or_to_the_one_that_is_named() {
-        assert_eq!(way(&[], None), r#"3.14.0 to 3.9.1, leaves ["3.14.0"], takes []"#);
-        assert_eq!(way(&["3.14.0"], None), r#"3.9.1 to 3.5.3, leaves ["3.9.1"], takes []"#);
-        let far = way(&[], Some("3.5.3"));
+    fn a_rollback_goes_back_one_version_or_to_the_named_one() {
+        assert_eq!(plan(&[], None), r#"3.14.0 to 3.9.1, leaves ["3.14.0"], takes []"#);
+        assert_eq!(plan(&["3.14.0"], None), r#"3.9.1 to 3.5.3, leaves ["3.9.1"], takes []"#);
+        let far = plan(&[], Some("3.5.3"));
         assert_eq!(far, r#"3.14.0 to 3.5.3, leaves ["3.14.0", "3.9.1"], takes []"#);
-        let again = way(&["3.14.0", "3.9.1"], Some("3.9.1"));
+        let again = plan(&["3.14.0", "3.9.1"], Some("3.9.1"));
         assert_eq!(again, r#"3.5.3 to 3.9.1, leaves [], takes ["prometheus-3.9.1"]"#);
     }
 
     #[test]
-    fn where_there_is_no_way_back_it_is_said_why() {
+    fn an_impossible_rollback_gives_the_reason() {
         let error = |left: &[&str], name: &str, to| {
-            super::way(&items(), &sums(left), name, to).unwrap_err().to_string()
+            super::plan(&items(), &sums(left), name, to).unwrap_err().to_string()
         };
         let nothing = error(&["3.14.0", "3.9.1"], "prometheus", None);
         assert!(nothing.contains("before 3.5.3"), "{nothing}");

@@ -14,7 +14,7 @@ const RELEASE_KEYS: &[&str] = &[];
 
 /// In place of a key id: an upstream archive that a node has downloaded by its sum.
 pub const CATALOGUE: &str = "catalogue";
-/// In place of a key id: an item that the binary of a node carried. Whoever chose that binary runs code here anyway.
+/// In place of a key id: an item embedded in a node's binary. That binary runs code here anyway.
 pub const EMBEDDED: &str = "embedded";
 
 /// Separates these signatures from every other use of the same key.
@@ -26,11 +26,11 @@ const SECRET: &str = "wksec1.";
 #[derive(Debug)]
 pub struct SecretKey(Secret<[u8; 32]>);
 
-/// A key that is believed. Text form `wkpub1.<64 hex digits>`; public.
+/// A key that verifies signatures. Text form `wkpub1.<64 hex digits>`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublicKey(VerifyingKey);
 
-/// Whom this node believes.
+/// Which bundles this node accepts.
 #[derive(Debug, Clone, Default)]
 pub struct Trust {
     /// Release keys and those added by an admin.
@@ -47,7 +47,7 @@ impl Trust {
         Self { keys: release.chain(more).collect(), allow_unsigned }
     }
 
-    /// Is an item believed that was accepted under this key id (`None` = unsigned)?
+    /// Whether an item with this signer is trusted (`None` = unsigned).
     #[must_use]
     pub fn accepts(&self, signer: Option<&str>) -> bool {
         match signer {
@@ -86,7 +86,6 @@ impl SecretKey {
         Secret::new(format!("{SECRET}{}\n", HEXLOWER.encode(self.0.expose())))
     }
 
-    /// The key that others need to believe this one.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         PublicKey(SigningKey::from_bytes(self.0.expose()).verifying_key())

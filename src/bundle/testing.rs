@@ -22,7 +22,7 @@ pub(super) struct Sample {
     pub(super) signed: PathBuf,
 }
 
-/// Believes this key and no unsigned bundle.
+/// Trusts this key, and no unsigned bundle.
 pub(super) fn trusting(key: &SecretKey) -> Trust {
     Trust { keys: vec![key.public()], allow_unsigned: false }
 }

@@ -60,9 +60,6 @@ impl Bundle {
     }
 
     /// Opens the bundle inside a binary, which needs no signature; `label` names it in errors.
-    ///
-    /// # Errors
-    /// As [`Bundle::inspect`].
     pub fn embedded(label: &str, section: Section) -> Result<Self> {
         let bundle = Self::load(label, section, None)?;
         Ok(Self { signer: Some(sign::EMBEDDED.to_owned()), ..bundle })
@@ -134,7 +131,7 @@ impl Bundle {
         Err(damaged(format!("{blob} really has the sum {found}")))
     }
 
-    /// A blob as people know it: by what it holds.
+    /// Names a blob by the items in it, for messages.
     fn named(&self, sha256: &str) -> String {
         let items = self.manifest.items.iter().filter(|item| item.sha256 == sha256);
         let items: Vec<String> = items.map(ToString::to_string).collect();

@@ -220,7 +220,7 @@ impl Intake {
         let programs = spawn_blocking(move || {
             library.has_room(&bundle, wish.allow_older)?;
             match wish.rehearsal {
-                true => library.rehearse(&mut bundle, wish.allow_older),
+                true => library.dry_run(&mut bundle, wish.allow_older),
                 false => library.import_bundle(&mut bundle, wish.allow_older),
             }
         });

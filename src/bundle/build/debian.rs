@@ -7,7 +7,7 @@
 //! Debian keys. Nothing is installed on the machine.
 
 use super::{
-    Bench, Built, apt, built, gpg,
+    BuildContext, Built, apt, built, gpg,
     index::{self, Package},
     release::Release,
     tools::DPKG_DEB,
@@ -43,9 +43,9 @@ pub struct DebianOptions {
     pub mirror: Option<String>,
     /// Key file; `None` = the one of that source, or Debian's usual one.
     pub keyring: Option<PathBuf>,
-    /// `None` = forky, and trixie where forky has not what is needed.
+    /// `None` = forky, or trixie if forky lacks a package.
     pub suite: Option<String>,
-    /// Take an index that is past its Valid-Until. It is said.
+    /// Accept an index that is past its Valid-Until, with a warning.
     pub allow_stale_index: bool,
     /// Where apt's sources are: `/etc/apt`.
     pub etc_apt: PathBuf,
@@ -59,7 +59,7 @@ struct Suite {
 }
 
 pub(super) async fn build(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entries: &[Entry],
     options: &DebianOptions,
 ) -> Result<Vec<Built>> {
@@ -69,26 +69,30 @@ pub(super) async fn build(
         .flat_map(|d| &d.packages)
         .map(String::as_str)
         .collect();
-    let suite = open_suite(bench, options, &wanted).await?;
+    let suite = open_suite(context, options, &wanted).await?;
     let mut items = Vec::new();
     for entry in entries {
         let Some(debian) = &entry.debian else { continue };
-        items.push(item(bench, entry, debian, &suite).await?);
+        items.push(item(context, entry, debian, &suite).await?);
     }
     Ok(items)
 }
 
 /// The first suite that has all packages.
-async fn open_suite(bench: &Bench<'_>, options: &DebianOptions, wanted: &[&str]) -> Result<Suite> {
+async fn open_suite(
+    context: &BuildContext<'_>,
+    options: &DebianOptions,
+    wanted: &[&str],
+) -> Result<Suite> {
     let (mirror, keyring) = mirror_and_keyring(options)?;
     let suites = options.suite.as_deref().map_or(SUITES.to_vec(), |suite| vec![suite]);
     let mut reason = None;
     for name in suites {
-        match try_suite(bench, options, &mirror, &keyring, name, wanted).await {
+        match try_suite(context, options, &mirror, &keyring, name, wanted).await {
             Ok(suite) => return Ok(suite),
             Err(error @ BundleError::Fetch { not_found: true, .. })
             | Err(error @ BundleError::NotFound { .. }) => {
-                (bench.say)(&format!("{name} cannot be used: {error}"));
+                (context.report)(&format!("{name} cannot be used: {error}"));
                 reason = Some(error);
             }
             Err(error) => return Err(error),
@@ -124,7 +128,7 @@ fn mirror_and_keyring(options: &DebianOptions) -> Result<(String, String)> {
 }
 
 async fn try_suite(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     options: &DebianOptions,
     mirror: &str,
     keyring: &str,
@@ -133,11 +137,11 @@ async fn try_suite(
 ) -> Result<Suite> {
     let dists = format!("{mirror}/dists/{name}");
     let in_release =
-        bench.downloads.small(&format!("{dists}/InRelease"), IN_RELEASE_MAX_BYTES).await?;
-    let text = gpg::signed_text(bench, &in_release, keyring).await?;
+        context.downloads.small(&format!("{dists}/InRelease"), IN_RELEASE_MAX_BYTES).await?;
+    let text = gpg::signed_text(context, &in_release, keyring).await?;
     let release = Release::parse(&text, name)?;
-    check_age(bench, options, name, release.valid_until)?;
-    let path = format!("main/binary-{}/Packages.gz", bench.arch);
+    check_age(context, options, name, release.valid_until)?;
+    let path = format!("main/binary-{}/Packages.gz", context.arch);
     let (sha256, size) = release
         .files
         .get(&path)
@@ -147,13 +151,13 @@ async fn try_suite(
         let dir = path.trim_end_matches("Packages.gz");
         urls.insert(0, format!("{dists}/{dir}by-hash/SHA256/{sha256}"));
     }
-    let progress = bench.progress_lines(&path);
-    let index = bench.downloads.pinned(&urls, sha256, Some(*size), &progress).await?;
+    let progress = context.progress_lines(&path);
+    let index = context.downloads.pinned(&urls, sha256, Some(*size), &progress).await?;
     let packages = index::pick(&index, wanted)?;
     if let Some(absent) = wanted.iter().find(|name| !packages.contains_key(**name)) {
         return Err(BundleError::NotFound { name: format!("package {absent} in {name}") });
     }
-    (bench.say)(&format!(
+    (context.report)(&format!(
         "using Debian {name} from {mirror}. It has no Grafana, Thanos, Garage, systemd or Windows exporter, and \
          its programs need a recent glibc; --from upstream has all, for any Linux"
     ));
@@ -161,14 +165,14 @@ async fn try_suite(
 }
 
 fn check_age(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     options: &DebianOptions,
     suite: &str,
     valid_until: Option<UnixMs>,
 ) -> Result<()> {
     let Some(end) = valid_until.filter(|end| end.0 < clock::now_unix_ms()) else { return Ok(()) };
     if options.allow_stale_index {
-        (bench.say)(&format!("warning: the index of {suite} was valid until {end} only"));
+        (context.report)(&format!("warning: the index of {suite} was valid until {end} only"));
         return Ok(());
     }
     Err(BundleError::Build(format!(
@@ -177,8 +181,13 @@ fn check_age(
     )))
 }
 
-async fn item(bench: &Bench<'_>, entry: &Entry, debian: &Debian, suite: &Suite) -> Result<Built> {
-    let tree = bench.work.path(entry.name.as_str());
+async fn item(
+    context: &BuildContext<'_>,
+    entry: &Entry,
+    debian: &Debian,
+    suite: &Suite,
+) -> Result<Built> {
+    let tree = context.work.path(entry.name.as_str());
     fs::create_dir_all(&tree).map_err(io_error("create", &tree))?;
     let mut packages = Vec::new();
     let mut install = Install {
@@ -197,7 +206,7 @@ async fn item(bench: &Bench<'_>, entry: &Entry, debian: &Debian, suite: &Suite) 
             .packages
             .get(name)
             .ok_or_else(|| BundleError::NotFound { name: format!("package {name}") })?;
-        extract(bench, suite, package, &tree).await?;
+        extract(context, suite, package, &tree).await?;
         glibc = glibc.into_iter().chain(package.glibc()).max_by(|a, b| version::compare(a, b));
         packages.push(DebianPackage {
             name: package.name.clone(),
@@ -206,22 +215,27 @@ async fn item(bench: &Bench<'_>, entry: &Entry, debian: &Debian, suite: &Suite) 
         });
     }
     install.traits.extend(glibc.map(|version| format!("{}{version}", libc::TRAIT)));
-    let archive = bench.work.path(&format!("{}.tar.gz", entry.name));
+    let archive = context.work.path(&format!("{}.tar.gz", entry.name));
     pack::tar_gz(&archive, &wanted_files(debian, &tree))?;
     let version = packages.first().map(|package| package.version.clone()).unwrap_or_default();
     let (suite, mirror) = (suite.name.clone(), suite.mirror.clone());
     let source = Source::Debian { suite, mirror, packages };
-    built(entry, &version, bench.arch, source, install, &archive)
+    built(entry, &version, context.arch, source, install, &archive)
 }
 
-async fn extract(bench: &Bench<'_>, suite: &Suite, package: &Package, tree: &Path) -> Result<()> {
-    (bench.say)(&format!("{} {}", package.name, package.version));
+async fn extract(
+    context: &BuildContext<'_>,
+    suite: &Suite,
+    package: &Package,
+    tree: &Path,
+) -> Result<()> {
+    (context.report)(&format!("{} {}", package.name, package.version));
     let url = format!("{}/{}", suite.mirror, package.filename);
-    let progress = bench.progress_lines(&package.name);
+    let progress = context.progress_lines(&package.name);
     let deb =
-        bench.downloads.pinned(&[url], &package.sha256, Some(package.size), &progress).await?;
+        context.downloads.pinned(&[url], &package.sha256, Some(package.size), &progress).await?;
     let args = ["--extract".to_owned(), deb.display().to_string(), tree.display().to_string()];
-    let output = DPKG_DEB.run(args.into(), &bench.work.path("")).await?;
+    let output = DPKG_DEB.run(args.into(), &context.work.path("")).await?;
     if output.code == Some(0) { Ok(()) } else { Err(DPKG_DEB.failed(&output.stderr)) }
 }
 

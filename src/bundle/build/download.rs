@@ -80,7 +80,7 @@ impl Downloads {
         Ok(Self { client, cache: cache.to_owned() })
     }
 
-    /// A file of at most `max_bytes`, whatever its sum: to be verified by what it says.
+    /// Downloads a file of at most `max_bytes` whose sum is not known. The caller must verify it.
     pub(super) async fn small(&self, url: &str, max_bytes: u64) -> Result<Vec<u8>> {
         let mut retries = Retries::new(url);
         loop {
@@ -289,7 +289,7 @@ fn successful(response: Response) -> Result<Response, Failure> {
 
 fn client(network: &Network) -> Result<Client, reqwest::Error> {
     let proxy = network.proxy.as_ref().map(|ServerUrl(url)| Proxy::all(url.clone())).transpose()?;
-    // A release's list of sums is only worth something if TLS covers all of its way.
+    // A list of sums is only trustworthy if every redirect stays on HTTPS.
     let no_downgrade = |attempt: redirect::Attempt<'_>| {
         let was_secure = attempt.previous().first().is_some_and(|url| url.scheme() == "https");
         if was_secure && attempt.url().scheme() != "https" {

@@ -1,7 +1,7 @@
 //! Signature of an `InRelease`, checked by `gpgv`, or by `sqv`, which apt uses instead since Debian 13.
 
 use super::{
-    Bench,
+    BuildContext,
     tools::{GPGV, SQV},
 };
 use crate::error::{BundleError, Result, io_error};
@@ -16,42 +16,42 @@ const ARMOUR: &str = "-----BEGIN PGP";
 /// # Errors
 /// `ToolMissing`, `Tool` when no key of the ring signed it or a signature is bad, `Io`.
 pub(super) async fn signed_text(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     in_release: &[u8],
     keyring: &str,
 ) -> Result<String> {
-    let (signed, text) = (bench.work.path("InRelease"), bench.work.path("Release"));
+    let (signed, text) = (context.work.path("InRelease"), context.work.path("Release"));
     let _ = fs::remove_file(&text);
     atomic_file::write(&signed, in_release, 0o600).map_err(io_error("write", &signed))?;
     let mut args = Vec::new();
     for (number, ring) in rings(keyring)?.into_iter().enumerate() {
-        let path = bench.work.path(&format!("keyring-{number}.gpg"));
+        let path = context.work.path(&format!("keyring-{number}.gpg"));
         atomic_file::write(&path, &ring, 0o600).map_err(io_error("write", &path))?;
         args.extend(["--keyring".to_owned(), path.display().to_string()]);
     }
     args.extend(["--output".to_owned(), text.display().to_string(), signed.display().to_string()]);
     if !GPGV.is_installed() && SQV.is_installed() {
         args.insert(0, "--cleartext".to_owned());
-        let output = SQV.run(args, &bench.work.path("")).await?;
+        let output = SQV.run(args, &context.work.path("")).await?;
         if output.code != Some(0) {
             return Err(SQV.failed(&format!("the index has no good signature: {}", output.stderr)));
         }
     } else {
         args.insert(0, "--status-fd=1".to_owned());
-        let output = GPGV.run(args, &bench.work.path("")).await?;
+        let output = GPGV.run(args, &context.work.path("")).await?;
         // The exit code is of no use: it is not 0 already when one of several signers is unknown.
         let failed = |reason| GPGV.failed(&format!("{reason}: {}", output.stderr));
-        judge(&output.stdout).map_err(failed)?;
+        check_status(&output.stdout).map_err(failed)?;
     }
     fs::read_to_string(&text).map_err(io_error("read", &text))
 }
 
-/// At least one good signature and no bad one. Words: doc/DETAILS of GnuPG.
-fn judge(status: &str) -> std::result::Result<(), &'static str> {
-    let said = |word: &str| status.lines().any(|line| line.split(' ').nth(1) == Some(word));
-    if said("BADSIG") {
+/// Requires at least one good signature and no bad one. The keywords are from GnuPG's doc/DETAILS.
+fn check_status(status: &str) -> std::result::Result<(), &'static str> {
+    let has = |word: &str| status.lines().any(|line| line.split(' ').nth(1) == Some(word));
+    if has("BADSIG") {
         Err("the index was changed after it was signed")
-    } else if said("GOODSIG") && said("VALIDSIG") {
+    } else if has("GOODSIG") && has("VALIDSIG") {
         Ok(())
     } else {
         Err("the index is not signed by a key of the keyring")
@@ -95,12 +95,12 @@ mod tests {
     #[test]
     fn one_good_signature_is_enough_and_one_bad_is_too_much() {
         let good = "[GNUPG:] GOODSIG A x\n[GNUPG:] VALIDSIG A\n";
-        assert!(judge(good).is_ok());
-        assert!(judge(&format!("[GNUPG:] NO_PUBKEY B\n{good}")).is_ok());
-        assert!(judge(&format!("{good}[GNUPG:] BADSIG B x\n")).is_err());
-        assert!(judge("[GNUPG:] EXPKEYSIG A x\n[GNUPG:] VALIDSIG A\n").is_err());
-        assert!(judge("[GNUPG:] NO_PUBKEY B\n").is_err());
-        assert!(judge("GOODSIG VALIDSIG\n").is_err());
+        assert!(check_status(good).is_ok());
+        assert!(check_status(&format!("[GNUPG:] NO_PUBKEY B\n{good}")).is_ok());
+        assert!(check_status(&format!("{good}[GNUPG:] BADSIG B x\n")).is_err());
+        assert!(check_status("[GNUPG:] EXPKEYSIG A x\n[GNUPG:] VALIDSIG A\n").is_err());
+        assert!(check_status("[GNUPG:] NO_PUBKEY B\n").is_err());
+        assert!(check_status("GOODSIG VALIDSIG\n").is_err());
     }
 
     #[test]

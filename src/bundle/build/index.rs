@@ -51,7 +51,7 @@ pub(super) fn pick(packages_gz: &Path, names: &[&str]) -> Result<BTreeMap<String
     for line in text.lines().chain([Ok(String::new())]) {
         let line = line.map_err(io_error("read", packages_gz))?;
         if !line.is_empty() {
-            note(&mut package, &line);
+            read_field(&mut package, &line);
             continue;
         }
         let package = std::mem::take(&mut package);
@@ -62,7 +62,7 @@ pub(super) fn pick(packages_gz: &Path, names: &[&str]) -> Result<BTreeMap<String
     Ok(found)
 }
 
-fn note(package: &mut Package, line: &str) {
+fn read_field(package: &mut Package, line: &str) {
     let Some((key, value)) = line.split_once(": ") else { return };
     match key {
         "Package" => value.clone_into(&mut package.name),

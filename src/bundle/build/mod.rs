@@ -1,7 +1,7 @@
 //! Makes bundles: from Debian packages, from upstream releases, or from what lies on a disk.
 //!
 //! ```text
-//! catalogue entries ─► debian | upstream | path ─► archives on disk ─► rehearsed ─► .wkb, unsigned
+//! catalogue entries ─► debian | upstream | path ─► archives on disk ─► test install ─► .wkb, unsigned
 //! ```
 //! Every archive is unpacked once with the very code that installs it, so that a bundle which
 //! was built can be installed. Signing is a step of its own, since the key may be elsewhere.
@@ -79,22 +79,22 @@ pub enum Origin {
     Path(PathBuf, BTreeMap<String, String>),
 }
 
-/// Tells the person who builds what is going on, one line a call.
-pub type Say<'a> = &'a (dyn Fn(&str) + Sync);
+/// Reports progress to the user, one line per call.
+pub type Report<'a> = &'a (dyn Fn(&str) + Sync);
 
 /// What the builders share.
-struct Bench<'a> {
+struct BuildContext<'a> {
     arch: Arch,
     downloads: Downloads,
     network: Network,
     work: WorkDir,
-    say: Say<'a>,
+    report: Report<'a>,
 }
 
-impl<'a> Bench<'a> {
-    fn new(arch: Arch, cache: &Path, network: Network, say: Say<'a>) -> Result<Self> {
+impl<'a> BuildContext<'a> {
+    fn new(arch: Arch, cache: &Path, network: Network, report: Report<'a>) -> Result<Self> {
         let downloads = Downloads::new(cache, &network)?;
-        Ok(Self { arch, downloads, network, work: WorkDir::new(cache)?, say })
+        Ok(Self { arch, downloads, network, work: WorkDir::new(cache)?, report })
     }
 
     /// Reports the progress of a long download in a line every few seconds.
@@ -104,7 +104,7 @@ impl<'a> Bench<'a> {
             let mut last_line = last_line.lock().unwrap_or_else(PoisonError::into_inner);
             if last_line.elapsed() >= Duration::from_secs(3) {
                 *last_line = Instant::now();
-                (self.say)(&format!("{label}: {}", progress_text(bytes, total)));
+                (self.report)(&format!("{label}: {}", progress_text(bytes, total)));
             }
         }
     }
@@ -128,20 +128,20 @@ struct Built {
 /// # Errors
 /// `Build` for a request that does not fit, `Fetch`, `WrongSum`, `Tool`, `ToolMissing`, `Archive`,
 /// `Io`. An older bundle at `out` is then untouched.
-pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
-    let bench = Bench::new(request.arch, &request.cache, request.network.clone(), say)?;
-    let mut packs = packs::build(&bench, &request.packs)?;
+pub async fn build(request: Request, report: Report<'_>) -> Result<Manifest> {
+    let context = BuildContext::new(request.arch, &request.cache, request.network.clone(), report)?;
+    let mut packs = packs::build(&context, &request.packs)?;
     let entries = chosen(catalog::entries_with(request.catalogue.as_deref())?, &packs, &request)?;
     packs.retain(|pack| {
         request.only.is_empty() || request.only.contains(&pack.item.name.to_string())
     });
     let mut built = match &request.origin {
-        Origin::Debian(options) => debian::build(&bench, &entries, options).await?,
-        Origin::Upstream(versions) => upstream::build(&bench, &entries, versions).await?,
+        Origin::Debian(options) => debian::build(&context, &entries, options).await?,
+        Origin::Upstream(versions) => upstream::build(&context, &entries, versions).await?,
         Origin::Path(dir, versions) => {
-            let own = watchkeep_binary::is_asked(&request)
+            let own = watchkeep_binary::is_requested(&request)
                 .then(|| watchkeep_binary::build(&request, dir, versions));
-            path::build(&bench, &entries, dir, versions, own.transpose()?)?
+            path::build(&context, &entries, dir, versions, own.transpose()?)?
         }
     };
     built.extend(packs);
@@ -152,7 +152,7 @@ pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
         )));
     }
     for one in built.iter().filter(|one| one.item.kind != ItemKind::Binary) {
-        install::rehearse(&one.archive, &one.item, &bench.work.path("rehearsal"))?;
+        install::test_install(&one.archive, &one.item, &context.work.path("rehearsal"))?;
     }
     let files = built.iter().map(|b| (b.item.sha256.clone(), b.archive.clone())).collect();
     let manifest = Manifest::new(built.into_iter().map(|one| one.item).collect())?;
@@ -186,9 +186,9 @@ pub async fn download(
     on_progress: OnProgress<'_>,
 ) -> Result<Item> {
     let DownloadRequest { entry, arch, recorded, cache, network } = request;
-    let bench = Bench::new(arch, &cache, network, &|_| {})?;
+    let context = BuildContext::new(arch, &cache, network, &|_| {})?;
     let Built { item, archive } =
-        upstream::item(&bench, &entry, None, &recorded, on_progress).await?;
+        upstream::item(&context, &entry, None, &recorded, on_progress).await?;
     let mut content = File::open(&archive).map_err(super::error::io_error("open", &archive))?;
     let limits = unpack::Limits::default();
     unpack::tar_gz(&item.to_string(), &mut content, item.size, item.install.strip, None, limits)?;
@@ -265,12 +265,17 @@ fn built(
 }
 
 /// A release's file as a blob: one that is the program itself is packed.
-fn as_archive(bench: &Bench<'_>, entry: &Entry, version: &str, file: PathBuf) -> Result<PathBuf> {
+fn as_archive(
+    context: &BuildContext<'_>,
+    entry: &Entry,
+    version: &str,
+    file: PathBuf,
+) -> Result<PathBuf> {
     if !entry.upstream.is_program {
         return Ok(file);
     }
     let program = |path: &String| (path.clone(), PackFile { from: file.clone(), executable: true });
-    let packed = bench.work.path(&format!("{}-{version}.tar.gz", entry.name));
+    let packed = context.work.path(&format!("{}-{version}.tar.gz", entry.name));
     pack::tar_gz(&packed, &entry.upstream.programs.values().map(program).collect())?;
     Ok(packed)
 }

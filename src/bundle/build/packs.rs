@@ -1,6 +1,6 @@
 //! Packs as items of a bundle.
 
-use super::{Bench, Built};
+use super::{BuildContext, Built};
 use crate::{
     error::{BundleError, Result, io_error},
     manifest::{Arch, Install, Item, ItemKind, Source},
@@ -20,9 +20,9 @@ pub struct PackSource {
     pub content: Value,
 }
 
-pub(super) fn build(bench: &Bench<'_>, packs: &[PackSource]) -> Result<Vec<Built>> {
+pub(super) fn build(context: &BuildContext<'_>, packs: &[PackSource]) -> Result<Vec<Built>> {
     let packs = packs.iter().enumerate();
-    packs.map(|(at, pack)| item(pack, bench.work.path(&format!("pack-{at}")))).collect()
+    packs.map(|(at, pack)| item(pack, context.work.path(&format!("pack-{at}")))).collect()
 }
 
 fn item(PackSource { path, content }: &PackSource, archive: PathBuf) -> Result<Built> {

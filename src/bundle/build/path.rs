@@ -6,7 +6,7 @@
 //!
 //! The last two do not say which version they are: it must be given, unless the entry lies in a folder.
 
-use super::{Bench, Built, as_archive, built, upstream_install};
+use super::{BuildContext, Built, as_archive, built, upstream_install};
 use crate::{
     catalog::Entry,
     error::{BundleError, Result, io_error},
@@ -22,7 +22,7 @@ use std::{
 };
 
 pub(super) fn build(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entries: &[Entry],
     dir: &Path,
     versions: &BTreeMap<String, String>,
@@ -33,24 +33,24 @@ pub(super) fn build(
     files.sort();
     let mut items = Vec::from_iter(own);
     for entry in entries {
-        let archives = archives(bench, entry, &files)?;
+        let archives = archives(context, entry, &files)?;
         let found_archive = !archives.is_empty();
         items.extend(archives);
         if !found_archive && let Some(files) = loose_files(entry, dir)? {
-            items.push(packed(bench, entry, &files, versions, dir)?);
+            items.push(packed(context, entry, &files, versions, dir)?);
         }
     }
-    items.iter().for_each(|built| (bench.say)(&built.item.to_string()));
+    items.iter().for_each(|built| (context.report)(&built.item.to_string()));
     Ok(items)
 }
 
-fn archives(bench: &Bench<'_>, entry: &Entry, files: &[PathBuf]) -> Result<Vec<Built>> {
+fn archives(context: &BuildContext<'_>, entry: &Entry, files: &[PathBuf]) -> Result<Vec<Built>> {
     let template = entry.upstream.url.rsplit('/').next().unwrap_or_default();
     let mut items = Vec::new();
     for path in files {
         let file = path.file_name().unwrap_or_default().to_string_lossy();
-        let Some(version) = version_in(template, &file, bench.arch) else { continue };
-        let pinned = entry.archive(Some(version), bench.arch).ok();
+        let Some(version) = version_in(template, &file, context.arch) else { continue };
+        let pinned = entry.archive(Some(version), context.arch).ok();
         if let Some(expected) = pinned.and_then(|(archive, ..)| archive.sha256.clone()) {
             let found = fs::File::open(path).and_then(|mut file| sum::of_reader(&mut file));
             let (found, _) = found.map_err(io_error("read", path))?;
@@ -60,8 +60,8 @@ fn archives(bench: &Bench<'_>, entry: &Entry, files: &[PathBuf]) -> Result<Vec<B
             }
         }
         let source = Source::Path { file: file.to_string() };
-        let archive = as_archive(bench, entry, version, path.clone())?;
-        items.push(built(entry, version, bench.arch, source, upstream_install(entry), &archive)?);
+        let archive = as_archive(context, entry, version, path.clone())?;
+        items.push(built(entry, version, context.arch, source, upstream_install(entry), &archive)?);
     }
     Ok(items)
 }
@@ -112,7 +112,7 @@ fn collect(dir: &Path, prefix: &str, into: &mut BTreeMap<String, PackFile>) -> R
 }
 
 fn packed(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entry: &Entry,
     files: &BTreeMap<String, PackFile>,
     versions: &BTreeMap<String, String>,
@@ -126,10 +126,10 @@ fn packed(
             name = entry.name
         ))
     })?;
-    let archive = bench.work.path(&format!("{}.tar.gz", entry.name));
+    let archive = context.work.path(&format!("{}.tar.gz", entry.name));
     pack::tar_gz(&archive, files)?;
     let mut install = upstream_install(entry);
     install.strip = 0;
     let file = dir.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    built(entry, version, bench.arch, Source::Path { file }, install, &archive)
+    built(entry, version, context.arch, Source::Path { file }, install, &archive)
 }

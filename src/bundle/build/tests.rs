@@ -53,7 +53,7 @@ impl Site {
         let file = site.files.lock().unwrap().get(path.rsplit('/').next().unwrap()).cloned();
         let rest = file.ok_or(StatusCode::NOT_FOUND)?.split_off(from);
         let (length, sent) = (rest.len(), rest.len().min(site.cut_after.unwrap_or(usize::MAX)));
-        // The error waits a turn, so that the bytes before it are flushed.
+        // Yield before the error, so that the bytes before it are flushed.
         let cut = stream::iter((sent < length).then_some(())).then(async |()| {
             tokio::task::yield_now().await;
             Err(std::io::Error::other("cut"))
@@ -96,14 +96,14 @@ fn entry(base: &str, archive: &str) -> Entry {
     catalog::parse("hello.toml", text.as_bytes()).unwrap()
 }
 
-struct Shop {
+struct Fixture {
     dir: tempfile::TempDir,
     site: Site,
     base: String,
     sha256: String,
 }
 
-impl Shop {
+impl Fixture {
     async fn open(broken: usize) -> Self {
         Self::of(Site { broken, ..Site::default() }).await
     }
@@ -121,8 +121,8 @@ impl Shop {
 
     async fn build(&self, archive: &str) -> Result<Vec<Built>> {
         let cache = self.dir.path().join("cache");
-        let bench = Bench::new(Arch::current(), &cache, Network::default(), &|_| {})?;
-        upstream::build(&bench, &[entry(&self.base, archive)], &BTreeMap::new()).await
+        let context = BuildContext::new(Arch::current(), &cache, Network::default(), &|_| {})?;
+        upstream::build(&context, &[entry(&self.base, archive)], &BTreeMap::new()).await
     }
 
     fn request(&self, entry: Entry) -> DownloadRequest {
@@ -142,74 +142,74 @@ impl Shop {
 }
 
 #[tokio::test]
-async fn a_pinned_archive_is_fetched_once_and_never_asked_about() {
-    let shop = Shop::open(0).await;
-    let pinned = format!("sha256 = \"{}\"", shop.sha256);
-    let built = shop.build(&pinned).await.unwrap();
-    assert_eq!(built[0].item.sha256, shop.sha256);
-    assert_eq!(shop.site.requests(), 1, "the release's own sums are not needed");
-    shop.build(&pinned).await.unwrap();
-    assert_eq!(shop.site.requests(), 1, "the second build comes from the cache");
+async fn a_pinned_archive_is_fetched_once_and_needs_no_list_of_sums() {
+    let fixture = Fixture::open(0).await;
+    let pinned = format!("sha256 = \"{}\"", fixture.sha256);
+    let built = fixture.build(&pinned).await.unwrap();
+    assert_eq!(built[0].item.sha256, fixture.sha256);
+    assert_eq!(fixture.site.requests(), 1, "the release's own sums are not needed");
+    fixture.build(&pinned).await.unwrap();
+    assert_eq!(fixture.site.requests(), 1, "the second build comes from the cache");
 }
 
 #[tokio::test]
 async fn an_unverified_archive_needs_the_releases_own_sum_to_agree() {
-    let shop = Shop::open(0).await;
-    assert!(shop.build("unverified = true").await.is_ok());
-    let agreeing = format!("unverified = true\nsha256 = \"{}\"", shop.sha256);
-    assert!(shop.build(&agreeing).await.is_ok());
+    let fixture = Fixture::open(0).await;
+    assert!(fixture.build("unverified = true").await.is_ok());
+    let agreeing = format!("unverified = true\nsha256 = \"{}\"", fixture.sha256);
+    assert!(fixture.build(&agreeing).await.is_ok());
     let other = format!("unverified = true\nsha256 = \"{}\"", "0".repeat(64));
-    let error = shop.build(&other).await.err().unwrap();
+    let error = fixture.build(&other).await.err().unwrap();
     assert!(matches!(error, BundleError::WrongSum { .. }), "{error}");
 }
 
 #[tokio::test]
 async fn a_wrong_archive_is_refused_and_not_kept() {
-    let shop = Shop::open(0).await;
+    let fixture = Fixture::open(0).await;
     let pinned = format!("sha256 = \"{}\"", "0".repeat(64));
-    let error = shop.build(&pinned).await.err().unwrap();
+    let error = fixture.build(&pinned).await.err().unwrap();
     assert!(matches!(error, BundleError::WrongSum { .. }), "{error}");
-    assert!(shop.cached().is_empty(), "{:?}", shop.cached());
+    assert!(fixture.cached().is_empty(), "{:?}", fixture.cached());
 }
 
 #[tokio::test]
-async fn a_site_that_stumbles_is_asked_again_and_one_without_the_file_is_not() {
-    let shop = Shop::open(1).await;
-    let pinned = format!("sha256 = \"{}\"", shop.sha256);
-    assert!(shop.build(&pinned).await.is_ok());
-    assert_eq!(shop.site.requests(), 2);
+async fn a_server_error_is_retried_and_a_missing_file_is_not() {
+    let fixture = Fixture::open(1).await;
+    let pinned = format!("sha256 = \"{}\"", fixture.sha256);
+    assert!(fixture.build(&pinned).await.is_ok());
+    assert_eq!(fixture.site.requests(), 2);
 
-    let shop = Shop::open(0).await;
-    shop.site.files.lock().unwrap().clear();
-    let error = shop.build(&pinned).await.err().unwrap();
+    let fixture = Fixture::open(0).await;
+    fixture.site.files.lock().unwrap().clear();
+    let error = fixture.build(&pinned).await.err().unwrap();
     assert!(matches!(error, BundleError::Fetch { not_found: true, .. }), "{error}");
-    assert_eq!(shop.site.requests(), 1);
+    assert_eq!(fixture.site.requests(), 1);
 }
 
 #[tokio::test]
 async fn a_download_that_breaks_continues_where_it_ended() {
-    let shop = Shop::of(Site { cut_after: Some(30), ..Site::default() }).await;
-    shop.build(&format!("sha256 = \"{}\"", shop.sha256)).await.unwrap();
-    let starts: Vec<usize> = shop.site.requests.lock().unwrap().iter().map(|it| it.1).collect();
+    let fixture = Fixture::of(Site { cut_after: Some(30), ..Site::default() }).await;
+    fixture.build(&format!("sha256 = \"{}\"", fixture.sha256)).await.unwrap();
+    let starts: Vec<usize> = fixture.site.requests.lock().unwrap().iter().map(|it| it.1).collect();
     assert_eq!(starts[..4], [0, 30, 60, 90], "more attempts than without progress");
-    assert_eq!(shop.cached(), [shop.sha256.as_str()]);
+    assert_eq!(fixture.cached(), [fixture.sha256.as_str()]);
 }
 
 #[tokio::test]
 async fn a_server_without_ranges_is_given_up_and_a_later_run_continues() {
-    let shop =
-        Shop::of(Site { cut_after: Some(30), ignores_ranges: true, ..Site::default() }).await;
-    let pinned = format!("sha256 = \"{}\"", shop.sha256);
-    assert!(matches!(shop.build(&pinned).await, Err(BundleError::Fetch { .. })));
-    let site = Site { files: Arc::clone(&shop.site.files), ..Site::default() };
-    let shop = Shop { base: site.start().await, site, ..shop };
-    shop.build(&pinned).await.unwrap();
-    assert_eq!(shop.site.requests.lock().unwrap()[0].1, 30);
+    let fixture =
+        Fixture::of(Site { cut_after: Some(30), ignores_ranges: true, ..Site::default() }).await;
+    let pinned = format!("sha256 = \"{}\"", fixture.sha256);
+    assert!(matches!(fixture.build(&pinned).await, Err(BundleError::Fetch { .. })));
+    let site = Site { files: Arc::clone(&fixture.site.files), ..Site::default() };
+    let fixture = Fixture { base: site.start().await, site, ..fixture };
+    fixture.build(&pinned).await.unwrap();
+    assert_eq!(fixture.site.requests.lock().unwrap()[0].1, 30);
 }
 
 #[tokio::test]
 async fn the_sum_of_an_entry_without_one_comes_from_upstream_and_never_from_the_mirror() {
-    let (upstream, mirror) = (Shop::open(0).await, Shop::open(0).await);
+    let (upstream, mirror) = (Fixture::open(0).await, Fixture::open(0).await);
     let library = mirror.library();
     let mut request = mirror.request(entry(&upstream.base, "unverified = true"));
     let with_login = mirror.base.replace("://", "://ann:horse@");
@@ -217,8 +217,8 @@ async fn the_sum_of_an_entry_without_one_comes_from_upstream_and_never_from_the_
     let item = download(&library, request.clone(), &|_, _| {}).await.unwrap();
     assert!(item.origin().starts_with(&upstream.base) && item.origin().ends_with("(not pinned)"));
     assert!(library.install("hello").unwrap().unwrap().programs["hello"].is_file());
-    let paths = |shop: &Shop| -> Vec<String> {
-        shop.site.requests.lock().unwrap().iter().map(|it| it.0.clone()).collect()
+    let paths = |fixture: &Fixture| -> Vec<String> {
+        fixture.site.requests.lock().unwrap().iter().map(|it| it.0.clone()).collect()
     };
     let host = upstream.base.trim_start_matches("http://");
     assert_eq!(paths(&upstream), ["sums"]);
@@ -238,15 +238,15 @@ async fn the_sum_of_an_entry_without_one_comes_from_upstream_and_never_from_the_
 
 #[tokio::test]
 async fn sums_are_not_read_over_plain_http_from_another_machine() {
-    let shop = Shop::open(0).await;
-    let request = shop.request(entry("http://releases.invalid", "unverified = true"));
-    let error = download(&shop.library(), request, &|_, _| {}).await.unwrap_err();
+    let fixture = Fixture::open(0).await;
+    let request = fixture.request(entry("http://releases.invalid", "unverified = true"));
+    let error = download(&fixture.library(), request, &|_, _| {}).await.unwrap_err();
     assert!(error.to_string().contains("only read over HTTPS"), "{error}");
 }
 
 #[tokio::test]
 async fn a_proxy_gets_the_request_for_upstream() {
-    let proxy = Shop::open(0).await;
+    let proxy = Fixture::open(0).await;
     let pinned = format!("sha256 = \"{}\"", proxy.sha256);
     let mut request = proxy.request(entry("http://releases.invalid", &pinned));
     request.network.proxy = Some(proxy.base.clone().try_into().unwrap());
@@ -256,13 +256,13 @@ async fn a_proxy_gets_the_request_for_upstream() {
 
 #[tokio::test]
 async fn a_release_that_is_the_program_itself_is_packed() {
-    let shop = Shop::open(0).await;
-    shop.site.put("hello", b"#!/bin/sh\n".to_vec());
+    let fixture = Fixture::open(0).await;
+    fixture.site.put("hello", b"#!/bin/sh\n".to_vec());
     let archive =
-        format!("sha256 = \"{}\"\nurl = \"{}/hello\"", sum::of_bytes(b"#!/bin/sh\n"), shop.base);
-    let mut entry = entry(&shop.base, &archive);
+        format!("sha256 = \"{}\"\nurl = \"{}/hello\"", sum::of_bytes(b"#!/bin/sh\n"), fixture.base);
+    let mut entry = entry(&fixture.base, &archive);
     (entry.upstream.is_program, entry.upstream.strip) = (true, 0);
-    download(&shop.library(), shop.request(entry), &|_, _| {}).await.unwrap();
-    let program = shop.library().install("hello").unwrap().unwrap().programs["hello"].clone();
+    download(&fixture.library(), fixture.request(entry), &|_, _| {}).await.unwrap();
+    let program = fixture.library().install("hello").unwrap().unwrap().programs["hello"].clone();
     assert_eq!(std::fs::read(program).unwrap(), b"#!/bin/sh\n");
 }

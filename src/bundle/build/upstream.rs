@@ -1,6 +1,6 @@
 //! Items from the projects' own releases, whose archives are taken as they are.
 
-use super::{Bench, Built, OnProgress, as_archive, built, upstream_install};
+use super::{BuildContext, Built, OnProgress, as_archive, built, upstream_install};
 use crate::{
     catalog::{Archive, Entry},
     error::{BundleError, Result},
@@ -13,9 +13,9 @@ use watchkeep_base::error_chain::ErrorChain;
 
 const SUMS_MAX_BYTES: u64 = 1 << 20;
 
-/// Downloads all that can be had before it reports those that cannot: the next run finds them in the cache.
+/// Downloads all it can before reporting failures, so that the next run finds those in the cache.
 pub(super) async fn build(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entries: &[Entry],
     versions: &BTreeMap<String, String>,
 ) -> Result<Vec<Built>> {
@@ -23,8 +23,8 @@ pub(super) async fn build(
     for entry in entries {
         let version = versions.get(entry.name.as_str()).map(String::as_str);
         let label = format!("{} {}", entry.name, version.unwrap_or(&entry.upstream.version));
-        (bench.say)(&label);
-        match item(bench, entry, version, &[], &bench.progress_lines(&label)).await {
+        (context.report)(&label);
+        match item(context, entry, version, &[], &context.progress_lines(&label)).await {
             Ok(item) => items.push(item),
             Err(error) => errors.push((label.clone(), error)),
         }
@@ -43,23 +43,23 @@ pub(super) async fn build(
 
 /// `recorded` are items that a cluster has run. The sum of one of them counts like that of the catalogue.
 pub(super) async fn item(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entry: &Entry,
     version: Option<&str>,
     recorded: &[Item],
     on_progress: OnProgress<'_>,
 ) -> Result<Built> {
-    let (archive, url, sums_url) = entry.archive(version, bench.arch)?;
+    let (archive, url, sums_url) = entry.archive(version, context.arch)?;
     let source = Source::Upstream { url: url.clone() };
     let recorded = recorded.iter().find(|item| item.source == source && !entry.upstream.is_program);
     let sha256 = match (&archive.sha256, recorded) {
         (Some(sha256), _) if !archive.unverified => sha256.clone(),
         (_, Some(item)) => item.sha256.clone(),
-        _ => sum_of_release(bench, entry, archive, &url, sums_url).await?,
+        _ => sum_of_release(context, entry, archive, &url, sums_url).await?,
     };
-    let urls = [bench.network.source_of(&url)];
-    let file = bench.downloads.pinned(&urls, &sha256, None, on_progress).await?;
-    let file = as_archive(bench, entry, &archive.version, file)?;
+    let urls = [context.network.source_of(&url)];
+    let file = context.downloads.pinned(&urls, &sha256, None, on_progress).await?;
+    let file = as_archive(context, entry, &archive.version, file)?;
     let mut install = upstream_install(entry);
     install.traits.extend(archive.sha256.is_none().then(|| NOT_PINNED.to_owned()));
     built(entry, &archive.version, archive.arch, source, install, &file)
@@ -67,34 +67,34 @@ pub(super) async fn item(
 
 /// Never from the mirror, which could then serve any file with a sum that fits it.
 async fn sum_of_release(
-    bench: &Bench<'_>,
+    context: &BuildContext<'_>,
     entry: &Entry,
     archive: &Archive,
     url: &str,
     sums_url: Option<String>,
 ) -> Result<String> {
-    let sums_url = sums_url.ok_or_else(|| by_hand(entry, &archive.version, url))?;
+    let sums_url = sums_url.ok_or_else(|| no_sum_error(entry, &archive.version, url))?;
     if !is_authenticated(&sums_url) {
         return Err(BundleError::Build(format!(
             "sums are only read over HTTPS, not from {sums_url}"
         )));
     }
-    let sums = bench.downloads.small(&sums_url, SUMS_MAX_BYTES).await.map_err(|error| {
+    let sums = context.downloads.small(&sums_url, SUMS_MAX_BYTES).await.map_err(|error| {
         BundleError::NoSum { name: entry.name.to_string(), source: Box::new(error) }
     })?;
     let file = url.rsplit('/').next().unwrap_or_default();
     released_sum(&String::from_utf8_lossy(&sums), file, &sums_url, archive.sha256.as_deref())
 }
 
-/// Nobody is on the way to a loopback address.
+/// HTTPS, or loopback, where nobody can intercept the connection.
 fn is_authenticated(url: &str) -> bool {
     let is_loopback = |host: &str| host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback());
     Url::parse(url)
         .is_ok_and(|url| url.scheme() == "https" || url.host_str().is_some_and(is_loopback))
 }
 
-/// For a release whose download nothing proves.
-fn by_hand(entry: &Entry, version: &str, url: &str) -> BundleError {
+/// The error for a release that has no sum to verify it with.
+fn no_sum_error(entry: &Entry, version: &str, url: &str) -> BundleError {
     let name = &entry.name;
     BundleError::Build(format!(
         "no sum of this {name} is known or published: download {url} yourself into a folder, and build with \

@@ -1,5 +1,5 @@
-//! Watchkeep itself as an item, for `watchkeep upgrade`: the plain binary, so that its sum is the one
-//! people see. Only where it is asked for by name: whoever builds a bundle often has it in that folder.
+//! Watchkeep itself as an item, for `watchkeep upgrade`. It is the plain binary, so that its sum is
+//! the published one. It is included only on request, because it often lies in the source folder anyway.
 
 use super::{Built, Request};
 use crate::{
@@ -13,8 +13,7 @@ use watchkeep_model::Name;
 /// The name of the item, and of the file.
 pub(super) const NAME: &str = "watchkeep";
 
-/// Whether it is asked for.
-pub(super) fn is_asked(request: &Request) -> bool {
+pub(super) fn is_requested(request: &Request) -> bool {
     request.only.iter().any(|name| name == NAME)
 }
 

@@ -15,7 +15,7 @@ impl WorkDir {
     pub(super) fn new(cache: &Path) -> Result<Self> {
         fs::create_dir_all(cache).map_err(io_error("create", cache))?;
         let path = cache.join(format!("work-{:016x}", watchkeep_base::random::next_u64()));
-        // The work of another user or build is never ours: this fails where it exists.
+        // Fails if it exists, so we never use a folder of another user or build.
         DirBuilder::new().mode(0o700).create(&path).map_err(io_error("create", &path))?;
         Ok(Self(path))
     }

@@ -1,4 +1,4 @@
-//! Taking what a bundle brings.
+//! Imports a bundle into the library.
 
 use super::{Accepted, Library, add_rows};
 use crate::{
@@ -11,10 +11,10 @@ use rustix::fs::statvfs;
 use serde::Serialize;
 use std::{cmp::Ordering, collections::BTreeMap, path::Path};
 
-/// An archive and what is unpacked of it take so many times its size.
-const UNPACKED: u64 = 5;
+/// An archive plus its unpacked tree takes this multiple of the archive's size.
+const SPACE_FACTOR: u64 = 5;
 /// Stays free for the store, which is on the same disk.
-const SPARE: u64 = 64 << 20;
+const RESERVE_BYTES: u64 = 64 << 20;
 
 /// What an import did; each list holds `name version arch`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -31,7 +31,7 @@ pub struct ImportReport {
 
 impl Library {
     /// Takes the items of a bundle file. Items older than what is here are left out unless
-    /// `allow_older`: an old signed bundle must not bring an old hole back.
+    /// `allow_older`, so that an old signed bundle cannot bring back a fixed vulnerability.
     ///
     /// # Errors
     /// Those of [`Bundle::open`], and of its blobs; then nothing was taken.
@@ -41,13 +41,10 @@ impl Library {
 
     /// As [`Library::import`], for a bundle that is open already. A binary of Watchkeep in it is left
     /// alone: `upgrade` takes those.
-    ///
-    /// # Errors
-    /// As [`Library::import`].
     pub fn import_bundle(&self, bundle: &mut Bundle, allow_older: bool) -> Result<ImportReport> {
         let _lock = self.blobs.lock()?;
         let mut rows = self.read_index()?;
-        let (report, wanted) = self.judge(&rows, bundle, allow_older);
+        let (report, wanted) = self.plan_import(&rows, bundle, allow_older);
         let mut staged = BTreeMap::new();
         for Accepted { item, .. } in &wanted {
             if !self.blobs.has(&item.sha256, item.size) && !staged.contains_key(&item.sha256) {
@@ -63,8 +60,8 @@ impl Library {
         Ok(report)
     }
 
-    /// Sees that there is room for what [`Library::import_bundle`] would take. It does not look itself: a node
-    /// starts with its bundle on a disk that is nearly full, too.
+    /// Checks that there is room for [`Library::import_bundle`]. The import does not check this itself,
+    /// so that a node can start with its bundle on a nearly full disk.
     ///
     /// # Errors
     /// `NoRoom`; `Io`.
@@ -74,15 +71,16 @@ impl Library {
         self.fits(bundle, allow_older, disk.f_bavail.saturating_mul(disk.f_frsize))
     }
 
-    /// The same with so many free bytes.
+    /// Like [`Library::has_room`], given the free bytes.
     fn fits(&self, bundle: &Bundle, allow_older: bool, free: u64) -> Result<()> {
-        let (_, wanted) = self.judge(&self.read_index()?, bundle, allow_older);
+        let (_, wanted) = self.plan_import(&self.read_index()?, bundle, allow_older);
         let new = wanted.iter().map(|row| &row.item);
         let new = new.filter(|item| !self.blobs.has(&item.sha256, item.size));
         // Several items may be of one archive.
         let sizes: BTreeMap<&str, u64> =
             new.map(|item| (item.sha256.as_str(), item.size)).collect();
-        let needed = sizes.values().sum::<u64>().saturating_mul(UNPACKED).saturating_add(SPARE);
+        let needed =
+            sizes.values().sum::<u64>().saturating_mul(SPACE_FACTOR).saturating_add(RESERVE_BYTES);
         if sizes.is_empty() || needed <= free {
             return Ok(());
         }
@@ -94,17 +92,14 @@ impl Library {
         })
     }
 
-    /// What [`Library::import_bundle`] would do, after all that it checks.
-    ///
-    /// # Errors
-    /// As [`Library::import`].
-    pub fn rehearse(&self, bundle: &mut Bundle, allow_older: bool) -> Result<ImportReport> {
+    /// Runs all checks of [`Library::import_bundle`] and reports what it would do.
+    pub fn dry_run(&self, bundle: &mut Bundle, allow_older: bool) -> Result<ImportReport> {
         bundle.check_blobs()?;
-        Ok(self.judge(&self.read_index()?, bundle, allow_older).0)
+        Ok(self.plan_import(&self.read_index()?, bundle, allow_older).0)
     }
 
     /// What becomes of each item of a bundle, and the rows of those that are new here.
-    fn judge(
+    fn plan_import(
         &self,
         rows: &[Accepted],
         bundle: &Bundle,
@@ -132,7 +127,7 @@ impl Library {
         rows.iter().any(|row| {
             row.item.name == item.name
                 && row.item.arch == item.arch
-                && self.believes(row)
+                && self.trusts(row)
                 && version::compare(&row.item.version, &item.version) == Ordering::Greater
         })
     }
@@ -149,8 +144,8 @@ mod tests {
         let data = tempfile::tempdir().unwrap();
         let library = Library::open(data.path(), trusting(&sample.key)).unwrap();
         let bundle = Bundle::inspect(&sample.signed).unwrap();
-        library.fits(&bundle, false, SPARE + (1 << 20)).unwrap();
-        let refused = library.fits(&bundle, false, SPARE).unwrap_err().to_string();
+        library.fits(&bundle, false, RESERVE_BYTES + (1 << 20)).unwrap();
+        let refused = library.fits(&bundle, false, RESERVE_BYTES).unwrap_err().to_string();
         assert!(refused.contains("68 MB here and 67 MB are free"), "{refused}");
         library.import(&sample.signed, false).unwrap();
         library.fits(&bundle, false, 0).unwrap();

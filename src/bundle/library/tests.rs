@@ -91,7 +91,7 @@ fn what_runs_is_never_pruned() {
     for version in ["1.11.0", "1.12.0"] {
         library.import(&sample.other_version(version), false).unwrap();
     }
-    // As the node notes it: the program's path, in one of its two files.
+    // As the node records it: the program's path, in one of these files.
     let program = old.programs["hello"].display();
     for notes in IN_USE {
         let notes = data.path().join(notes);
@@ -108,7 +108,7 @@ fn what_runs_is_never_pruned() {
 }
 
 #[test]
-fn a_version_that_was_left_runs_only_where_there_is_no_other() {
+fn a_rolled_back_version_runs_only_if_there_is_no_other() {
     let sample = Sample::new();
     let data = tempfile::tempdir().unwrap();
     let library = Library::open(data.path(), trusting(&sample.key)).unwrap();
@@ -132,13 +132,13 @@ fn rows_under_a_key_that_is_no_longer_trusted_are_not_offered() {
     let data = tempfile::tempdir().unwrap();
     let library = Library::open(data.path(), trusting(&sample.key)).unwrap();
     library.import(&sample.signed, false).unwrap();
-    let doubting = library.with_trust(Trust::default());
-    assert!(doubting.items().unwrap().is_empty());
-    assert_eq!(doubting.install("hello").unwrap(), None);
-    let obstacle = doubting.obstacle("hello").unwrap().unwrap();
+    let untrusting = library.with_trust(Trust::default());
+    assert!(untrusting.items().unwrap().is_empty());
+    assert_eq!(untrusting.install("hello").unwrap(), None);
+    let obstacle = untrusting.obstacle("hello").unwrap().unwrap();
     assert!(obstacle.contains("installed, but signed by"), "{obstacle}");
-    let kept = doubting.kept().unwrap();
-    assert!(kept.len() == 2 && !doubting.believes(&kept[0]) && library.believes(&kept[0]));
+    let kept = untrusting.kept().unwrap();
+    assert!(kept.len() == 2 && !untrusting.trusts(&kept[0]) && library.trusts(&kept[0]));
 }
 
 #[test]

@@ -111,7 +111,7 @@ pub(super) fn list(common: &Common, args: &ListArgs) -> Outcome {
     }
     let row = |kept: &Accepted| {
         let signer = kept.signer.as_deref().unwrap_or("nobody");
-        let doubt = if library.believes(kept) { "" } else { ", not trusted" };
+        let doubt = if library.trusts(kept) { "" } else { ", not trusted" };
         let mut row = super::row(&kept.item);
         row.push(format!("{signer}{doubt}"));
         row

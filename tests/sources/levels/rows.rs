@@ -23,7 +23,7 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("bundle-form", "bundle/catalog.rs", "Form"),
     ("bundle-install", "bundle/manifest.rs", "Install"),
     ("bundle-item", "bundle/manifest.rs", "Item"),
-    ("bundle-left", "bundle/rollback.rs", "Left"),
+    ("bundle-left", "bundle/rollback.rs", "RolledBack"),
     ("bundle-kind", "bundle/manifest.rs", "ItemKind"),
     ("bundle-package", "bundle/manifest.rs", "DebianPackage"),
     ("bundle-source", "bundle/manifest.rs", "Source"),
