@@ -219,14 +219,14 @@ mod tests {
         let launcher = format!("exit status 125; its last words: {}", selinux::FORBIDS_PROGRAM);
         let program = said(&launcher);
         for words in [
-            selinux::LOOK,
+            selinux::SHOW_DENIALS,
             "semanage fcontext -a -t bin_t '/var/lib/agent/programs(/.*)?'",
             "restorecon -R /var/lib/agent/programs",
         ] {
             assert!(program.contains(words), "{program}");
         }
         let read = said("exit status 1; its last words: open /etc/x: permission denied");
-        assert!(read.contains(selinux::LOOK) && !read.contains("semanage"), "{read}");
+        assert!(read.contains(selinux::SHOW_DENIALS) && !read.contains("semanage"), "{read}");
         assert_eq!(said("no such flag"), "no such flag");
     }
 }

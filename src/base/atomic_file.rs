@@ -38,9 +38,6 @@ pub fn write(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
 
 /// Like [`write`], but leaves the file alone when it already holds exactly `bytes`.
 /// Says whether anything was written.
-///
-/// # Errors
-/// As [`write`].
 pub fn write_if_changed(path: &Path, bytes: &[u8], mode: u32) -> io::Result<bool> {
     match fs::read(path) {
         Ok(old) if old == bytes => Ok(false),
@@ -48,12 +45,12 @@ pub fn write_if_changed(path: &Path, bytes: &[u8], mode: u32) -> io::Result<bool
     }
 }
 
-/// Lets `make` fill a file under another name (`.new`) and gives it its own then, so that a crash
-/// leaves it whole or missing. One that is there and not empty is left alone. Blocking.
+/// Creates a file atomically: `make` fills it under a temporary name (`.new`), and it is then renamed.
+/// An existing non-empty file is left alone. Blocking.
 ///
 /// # Errors
 /// Any I/O error, and those of `make`; there is no file then.
-pub fn make_whole(
+pub fn create_with(
     path: &Path,
     mode: u32,
     make: impl FnOnce(&Path) -> io::Result<()>,
@@ -94,10 +91,10 @@ mod tests {
         let fill = |text: &'static str| move |new: &Path| put(new, text);
         put(&dir.path().join("a.new"), "hal").unwrap();
         put(&path, "").unwrap();
-        let died = make_whole(&path, 0o600, |_| Err(io::Error::other("killed")));
+        let died = create_with(&path, 0o600, |_| Err(io::Error::other("killed")));
         assert!(died.is_err() && fs::read(&path).unwrap().is_empty());
-        make_whole(&path, 0o600, fill("whole")).unwrap();
-        make_whole(&path, 0o600, fill("other")).unwrap();
+        create_with(&path, 0o600, fill("whole")).unwrap();
+        create_with(&path, 0o600, fill("other")).unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "whole");
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         assert!(!dir.path().join("a.new").exists());

@@ -7,8 +7,8 @@ use http::HeaderValue;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
-/// The lowest that there is. A slow hash protects what people think of; nobody guesses a random
-/// password, and the server hashes it anew when it forgot.
+/// bcrypt's lowest cost. A slow hash protects passwords that people choose. Ours are random and cannot
+/// be guessed, and the server has to hash them again whenever its cache misses.
 const COST: u32 = 4;
 
 /// The value of `Authorization`, marked as sensitive: its `Debug` does not show it. `None` where
@@ -31,8 +31,8 @@ pub fn token(password: &Secret<String>) -> Option<HeaderValue> {
     Some(value)
 }
 
-/// bcrypt of a random password of at most 72 bytes, always the same for the same one: what is
-/// written with it does not change from start to start. `None` for a longer one.
+/// A deterministic bcrypt hash of a random password, so that files which contain it do not change from
+/// start to start. `None` if the password is longer than 72 bytes.
 #[must_use]
 pub fn hash(password: &Secret<String>) -> Option<String> {
     let mut digest = Sha256::new_with_prefix(b"salt of ");

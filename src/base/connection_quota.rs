@@ -1,5 +1,5 @@
-//! How many places (connections, handshakes) each source holds at the same time, so that none
-//! takes all of them. Who asks says how many there may be.
+//! Limits the concurrent connections or handshakes of each source address, so that one cannot take
+//! them all. The caller passes the limits.
 
 use std::{
     collections::HashMap,
@@ -7,7 +7,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// Counts places. Cheap to clone.
+/// Counts permits. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct ConnectionQuota(Arc<Mutex<Counts>>);
 
@@ -17,47 +17,47 @@ struct Counts {
     sources: HashMap<IpAddr, usize>,
 }
 
-/// One place; free again once dropped.
+/// Released when dropped.
 #[derive(Debug)]
 pub struct Permit {
-    held: Arc<Mutex<Counts>>,
+    counts: Arc<Mutex<Counts>>,
     source: IpAddr,
 }
 
 impl ConnectionQuota {
-    /// A place for somebody there; `None` when `all` are taken, or their source has `own`.
+    /// A permit for `from`; `None` if `max_total` are taken, or `max_per_source` by its source.
     #[must_use]
-    pub fn take(&self, from: IpAddr, all: usize, own: usize) -> Option<Permit> {
+    pub fn take(&self, from: IpAddr, max_total: usize, max_per_source: usize) -> Option<Permit> {
         let source = source(from);
-        let mut held = lock(&self.0);
-        let has = held.sources.get(&source).copied().unwrap_or_default();
-        if held.all >= all || has >= own {
+        let mut counts = lock(&self.0);
+        let count = counts.sources.get(&source).copied().unwrap_or_default();
+        if counts.all >= max_total || count >= max_per_source {
             return None;
         }
-        held.all += 1;
-        held.sources.insert(source, has + 1);
-        Some(Permit { held: Arc::clone(&self.0), source })
+        counts.all += 1;
+        counts.sources.insert(source, count + 1);
+        Some(Permit { counts: Arc::clone(&self.0), source })
     }
 }
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        let mut held = lock(&self.held);
-        held.all -= 1;
-        if let Some(has) = held.sources.get_mut(&self.source) {
-            *has -= 1;
-            if *has == 0 {
-                held.sources.remove(&self.source);
+        let mut counts = lock(&self.counts);
+        counts.all -= 1;
+        if let Some(count) = counts.sources.get_mut(&self.source) {
+            *count -= 1;
+            if *count == 0 {
+                counts.sources.remove(&self.source);
             }
         }
     }
 }
 
-fn lock(held: &Mutex<Counts>) -> MutexGuard<'_, Counts> {
-    held.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock(counts: &Mutex<Counts>) -> MutexGuard<'_, Counts> {
+    counts.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// What counts as one source: whoever has an IPv6 address has its whole /64.
+/// The source of an address. An IPv6 client controls its whole /64, so that counts as one.
 fn source(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(Ipv6Addr::LOCALHOST) => IpAddr::V4(Ipv4Addr::LOCALHOST),
@@ -70,28 +70,28 @@ fn source(address: IpAddr) -> IpAddr {
 mod tests {
     use super::*;
 
-    fn take(places: &ConnectionQuota, from: &str, times: usize) -> Vec<Permit> {
-        (0..times).filter_map(|_| places.take(from.parse().unwrap(), 4, 2)).collect()
+    fn take(quota: &ConnectionQuota, from: &str, times: usize) -> Vec<Permit> {
+        (0..times).filter_map(|_| quota.take(from.parse().unwrap(), 4, 2)).collect()
     }
 
     #[test]
     fn one_source_does_not_take_what_others_need_and_gives_back_what_it_had() {
-        let places = ConnectionQuota::default();
-        let first = take(&places, "10.0.0.1", 5);
+        let quota = ConnectionQuota::default();
+        let first = take(&quota, "10.0.0.1", 5);
         assert_eq!(first.len(), 2);
-        assert_eq!(take(&places, "::ffff:10.0.0.1", 1).len(), 0, "the same address");
-        assert_eq!(take(&places, "10.0.0.2", 1).len(), 1);
+        assert_eq!(take(&quota, "::ffff:10.0.0.1", 1).len(), 0, "the same address");
+        assert_eq!(take(&quota, "10.0.0.2", 1).len(), 1);
         drop(first);
-        assert!(lock(&places.0).sources.is_empty(), "nobody is remembered");
-        let _held = [take(&places, "10.0.0.1", 5), take(&places, "10.0.0.2", 5)];
-        assert_eq!(take(&places, "10.0.0.3", 1).len(), 0, "all are taken");
+        assert!(lock(&quota.0).sources.is_empty(), "nobody is remembered");
+        let _held = [take(&quota, "10.0.0.1", 5), take(&quota, "10.0.0.2", 5)];
+        assert_eq!(take(&quota, "10.0.0.3", 1).len(), 0, "all are taken");
     }
 
     #[test]
     fn a_network_of_ipv6_is_one_source() {
-        let places = ConnectionQuota::default();
-        let _held = take(&places, "2001:db8::1", 2);
-        assert_eq!(take(&places, "2001:db8::ffff:1", 1).len(), 0);
-        assert_eq!(take(&places, "2001:db8:0:1::1", 1).len(), 1);
+        let quota = ConnectionQuota::default();
+        let _held = take(&quota, "2001:db8::1", 2);
+        assert_eq!(take(&quota, "2001:db8::ffff:1", 1).len(), 0);
+        assert_eq!(take(&quota, "2001:db8:0:1::1", 1).len(), 1);
     }
 }

@@ -3,16 +3,16 @@
 use similar::TextDiff;
 use std::time::Duration;
 
-/// Unified diff of two texts; empty when they are equal. `names` stand above it. After `within`
-/// it settles for a coarser difference.
+/// Unified diff of two texts; empty when they are equal. `names` go in the header. After `timeout`
+/// it settles for a coarser diff.
 pub fn unified(
     (before, after): (&str, &str),
     names: Option<(&str, &str)>,
-    within: Option<Duration>,
+    timeout: Option<Duration>,
 ) -> String {
     let mut config = TextDiff::configure();
-    if let Some(within) = within {
-        config.timeout(within);
+    if let Some(timeout) = timeout {
+        config.timeout(timeout);
     }
     let diff = config.diff_lines(before, after);
     let mut unified = diff.unified_diff();
@@ -32,7 +32,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_last_line_break_is_said() {
+    fn a_missing_final_newline_is_marked() {
         let shown = unified(("a\nb\n", "a\nb"), Some(("a/x", "b/x")), None);
         let expected =
             "--- a/x\n+++ b/x\n@@ -1,2 +1,2 @@\n a\n-b\n+b\n\\ No newline at end of file\n";

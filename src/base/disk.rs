@@ -1,4 +1,4 @@
-//! A full disk in words: whoever meets one reads what to do, wherever it shows first.
+//! Recognizes a full disk in an error, and adds advice for the user.
 
 use std::{error::Error, io};
 
@@ -19,10 +19,10 @@ pub fn is_full(error: &(dyn Error + 'static)) -> bool {
     false
 }
 
-/// The same error, of the same kind, that says what to do where there is no room.
+/// Adds advice to the error if the disk is full. Keeps its kind.
 #[must_use]
 pub fn advised(error: io::Error) -> io::Error {
-    // Without an errno it is one of ours, advised already.
+    // An error without an errno is one of ours and already has the advice.
     if kind_is_full(error.kind()) && error.raw_os_error().is_some() {
         return io::Error::new(error.kind(), format!("{MAKE_ROOM} ({error})"));
     }

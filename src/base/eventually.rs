@@ -1,25 +1,25 @@
-//! Conditions with a deadline, for tests: none of them sleeps and hopes.
+//! Test helpers that wait for a condition with a deadline, instead of sleeping for a fixed time.
 
 use std::time::Duration;
 use tokio::time::{advance, pause, resume, sleep, timeout};
 
-/// Longer than anything takes, on whatever machine: two thousand tests may run beside each other on two cores.
+/// A timeout that no healthy test reaches, even with two thousand tests sharing two cores.
 pub const PATIENCE: Duration = Duration::from_secs(180);
-const LOOK: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Looks until `holds`; panics with `what` was waited for where that takes too long.
+/// Polls until `holds` returns true. On timeout, panics with `what`.
 pub async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
     let held = async {
         while !holds() {
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     };
     let held = timeout(PATIENCE, held).await;
     held.unwrap_or_else(|_| panic!("waited {PATIENCE:?} for {what}"));
 }
 
-/// Lets so much time pass at once, for all who wait by tokio's clock. Where something real is waited for before and
-/// after, no test has to be quick. Needs a runtime of one thread.
+/// Advances tokio's clock by `time` at once, and lets it run normally before and after. So a test can
+/// trigger a long timeout without racing real I/O. Needs a single-threaded runtime.
 pub async fn let_pass(time: Duration) {
     struct Paused;
     impl Drop for Paused {
@@ -32,7 +32,7 @@ pub async fn let_pass(time: Duration) {
     advance(time).await;
 }
 
-/// What comes of `work` when so much time passes at once, as soon as it has come so far that it `waits`.
+/// Runs `work`, and advances the clock by `time` as soon as `waits` has completed.
 pub async fn out_of_time<T>(
     time: Duration,
     waits: impl Future,

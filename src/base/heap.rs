@@ -1,9 +1,8 @@
-//! How the C library's allocator deals with what was freed.
+//! Tunes glibc's allocator to return freed memory to the system.
 //!
-//! Left alone, glibc learns from the first big block that is freed (a password hash: 19 MiB) to
-//! carve the next ones out of its heaps, which then never shrink, and opens an arena for every
-//! thread. Measured with three idle nodes after some sign-ins: 57 to 77 MB private memory so,
-//! 10 MB with the limits below.
+//! By default, once a big block is freed (a password hash: 19 MiB), glibc allocates later ones from its
+//! heaps, which never shrink. It also opens an arena for every thread. Three idle nodes after some
+//! sign-ins used 57 to 77 MB of private memory by default, and 10 MB with the limits below.
 
 /// Blocks from this size on are pages of their own and go back to the system when freed.
 const OWN_PAGES_BYTES: i32 = 256 << 10;
@@ -12,7 +11,7 @@ const KEEP_BYTES: i32 = 512 << 10;
 /// Few threads allocate at the same time; each further arena keeps its own leftovers.
 const ARENAS: i32 = 2;
 
-/// Sets the limits: the first thing in `main`. Elsewhere than with glibc there is nothing to set.
+/// Sets the limits. Call it first thing in `main`.
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 #[allow(unsafe_code, reason = "mallopt takes two integers and is called before any thread starts")]
 pub fn keep_small() {
@@ -27,7 +26,7 @@ pub fn keep_small() {
     }
 }
 
-/// Sets the limits. Elsewhere than with glibc there is nothing to set.
+/// Does nothing without glibc.
 #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
 pub fn keep_small() {}
 
@@ -40,6 +39,6 @@ pub fn give_back() {
     unsafe { libc::malloc_trim(KEEP_BYTES.unsigned_abs() as usize) };
 }
 
-/// Returns free pages inside the heaps to the system. Elsewhere than with glibc: nothing.
+/// Does nothing without glibc.
 #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
 pub fn give_back() {}

@@ -1,8 +1,8 @@
-//! Clients of HTTP servers. Invariant: all of ours are made here (a test keeps it so), and each works
-//! on a machine without certificate authorities, as fresh containers and small systems are: the
-//! public ones are in the binary and count where the machine has none of its own.
+//! Builds HTTP clients. Invariant: all of ours are built here, which a test enforces. They work on a
+//! machine without CA certificates, such as a fresh container, by falling back to the public roots
+//! compiled into the binary.
 //!
-//! What a client may connect to is its owner's affair; redirects and proxies are, too.
+//! The caller decides about allowed addresses, redirects and proxies.
 
 use super::own_certificate::DeclaredRoots;
 use reqwest::{Certificate, Client, ClientBuilder};
@@ -10,22 +10,15 @@ use rustls::{ClientConfig, RootCertStore, crypto::ring};
 use rustls_pki_types::{CertificateDer, pem::PemObject as _};
 use std::sync::Arc;
 
-/// A client as `set` says that believes the machine's certificate authorities, or the public ones
-/// where it has none.
-///
-/// # Errors
-/// What `set` wants cannot be had.
-pub fn build(set: impl Fn(ClientBuilder) -> ClientBuilder) -> Result<Client, reqwest::Error> {
-    build_believing(&[], set)
+/// A client configured by `configure`. It trusts the machine's CAs, or the public ones if it has none.
+pub fn build(configure: impl Fn(ClientBuilder) -> ClientBuilder) -> Result<Client, reqwest::Error> {
+    build_trusting(&[], configure)
 }
 
-/// As [`build`], for a client that believes these certificate authorities, too.
-///
-/// # Errors
-/// What `set` wants cannot be had.
-pub fn build_believing(
+/// Like [`build`], and also trusts these CAs.
+pub fn build_trusting(
     more: &[CertificateDer<'_>],
-    set: impl Fn(ClientBuilder) -> ClientBuilder,
+    configure: impl Fn(ClientBuilder) -> ClientBuilder,
 ) -> Result<Client, reqwest::Error> {
     // Set once per process; the application has done it before.
     let _ = ring::default_provider().install_default();
@@ -34,19 +27,19 @@ pub fn build_believing(
         let more = more.iter().map(|der| Certificate::from_der(der));
         known = known.tls_certs_merge(more.collect::<Result<Vec<_>, _>>()?);
     }
-    set(known).build().or_else(|_| {
+    configure(known).build().or_else(|_| {
         let mut roots = public_roots();
         roots.add_parsable_certificates(more.iter().map(|der| der.clone().into_owned()));
-        set(with_tls(config(roots))).build()
+        configure(with_tls(config(roots))).build()
     })
 }
 
-/// For plain HTTP on this machine: believes nobody, and reads no certificates.
+/// For plain HTTP on this machine. Trusts no CA and reads no certificates.
 pub fn local_builder() -> ClientBuilder {
     with_tls(config(RootCertStore::empty()))
 }
 
-/// Believes whom `tls` believes.
+/// A builder that uses this TLS configuration.
 pub fn with_tls(tls: ClientConfig) -> ClientBuilder {
     Client::builder().tls_backend_preconfigured(tls)
 }
@@ -68,16 +61,16 @@ pub fn has_no_authorities() -> bool {
     Client::builder().build().is_err()
 }
 
-/// Those in the binary.
+/// The public roots compiled into the binary.
 #[must_use]
 pub fn public_roots() -> RootCertStore {
     RootCertStore::from_iter(webpki_roots::TLS_SERVER_ROOTS.iter().cloned())
 }
 
-/// As [`config`], for servers that a PEM text stands for: by a CA in it, or by their own certificate.
+/// Like [`config`], trusting the certificates in `pem`: CAs, or a server's own certificate.
 ///
 /// # Errors
-/// Something in it is no certificate, or there is none; in words.
+/// A message, if `pem` holds an invalid certificate or none.
 pub fn config_for(pem: &str) -> Result<ClientConfig, String> {
     let (mut roots, mut certificates) = (RootCertStore::empty(), Vec::new());
     for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {

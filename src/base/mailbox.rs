@@ -1,15 +1,14 @@
 //! A sender or recipient of mail as people write it: `ops@example.org`, or `Name <ops@example.org>`
-//! (RFC 5322 §3.4). lettre judges the address; its own reader of names comes only with its builder of mails.
+//! (RFC 5322 §3.4). lettre validates the address. Its own parser for names comes only with its mail builder.
 
 use lettre::address::{Address, AddressError};
 use std::str::FromStr;
 
-/// One address, and what its owner is called.
+/// An address with an optional display name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mailbox {
     /// Without quotes. Never empty.
     pub name: Option<String>,
-    /// What a server is told.
     pub email: Address,
 }
 
@@ -28,7 +27,7 @@ impl FromStr for Mailbox {
     }
 }
 
-/// What would be a second address or a list must stand in quotes: else its mail would be lost in silence.
+/// Rejects unquoted characters that suggest a second address, whose mail would be silently lost.
 fn unquoted(phrase: &str) -> Result<String, AddressError> {
     let (mut name, mut is_quoted) = (String::new(), false);
     let mut rest = phrase.chars();

@@ -2,11 +2,11 @@
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// As the service units say.
+/// The same limit as in the service units.
 const MANY: u64 = 65_536;
 
-/// Allows as many as a large site needs: each host holds a connection, and a shell often gives a program a
-/// thousand. Where the system allows fewer, it stays with those.
+/// Raises the limit as far as a large site needs, or to the system's maximum. Each host holds a
+/// connection, and a shell's default is often 1024.
 pub fn allow_many() {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     let wanted = maximum.map_or(MANY, |maximum| maximum.min(MANY));

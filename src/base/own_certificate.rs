@@ -1,7 +1,7 @@
-//! A server's own certificate, trusted because it was given where a CA is asked for.
+//! Trusts a server's own certificate when it is configured in place of a CA.
 //!
-//! `openssl req -x509` marks what it makes as a CA, and webpki takes no CA for a server, whoever trusts
-//! it. Such a one is compared byte for byte; its time has been looked at by then, its name is here.
+//! `openssl req -x509` marks its certificates as CAs, and webpki never accepts a CA as a server
+//! certificate. So it is compared byte for byte. webpki has checked its dates; its name is checked here.
 
 use rustls::{
     CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
@@ -16,7 +16,7 @@ use rustls::{
 };
 use std::sync::Arc;
 
-/// Believes whom the declared certificates have signed, and those that they are of.
+/// Accepts certificates that the declared ones have signed, and the declared ones themselves.
 #[derive(Debug)]
 pub(super) struct DeclaredRoots {
     certificates: Vec<CertificateDer<'static>>,
@@ -44,19 +44,19 @@ impl ServerCertVerifier for DeclaredRoots {
         ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let judged = self.signed.verify_server_cert(
+        let result = self.signed.verify_server_cert(
             end_entity,
             intermediates,
             server_name,
             ocsp_response,
             now,
         );
-        let is_a_ca = matches!(judged, Err(Error::InvalidCertificate(CertificateError::Other(_))));
+        let is_a_ca = matches!(result, Err(Error::InvalidCertificate(CertificateError::Other(_))));
         if is_a_ca && self.certificates.contains(end_entity) {
             verify_server_name(&ParsedCertificate::try_from(end_entity)?, server_name)?;
             return Ok(ServerCertVerified::assertion());
         }
-        judged
+        result
     }
 
     fn verify_tls12_signature(

@@ -1,4 +1,4 @@
-//! Files that one other user reads, in a folder that lies where everybody may write. Blocking.
+//! Files that only one other user may read, in a folder below a world-writable one. Blocking.
 
 use super::{atomic_file, random};
 use std::{
@@ -8,10 +8,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// User and group who reads a file; `None` = ours.
+/// The user and group that may read a file; `None` = ours.
 pub type Reader = Option<(u32, u32)>;
 
-/// Writes a file unless it says that already. The folder is made where it is missing.
+/// Writes a file unless it already has this content. Creates the folder if needed.
 ///
 /// # Errors
 /// The folder is somebody else's, or cannot be written.
@@ -22,10 +22,7 @@ pub fn write(path: &Path, bytes: &[u8], reader: Reader) -> io::Result<()> {
     fs::rename(prepare(path, "new", bytes, reader)?, path)
 }
 
-/// Makes an empty file, never in the place of one that is filled at this very moment.
-///
-/// # Errors
-/// As [`write`].
+/// Creates an empty file if there is none, without replacing one that is written concurrently.
 pub fn ensure(path: &Path, reader: Reader) -> io::Result<()> {
     let prepared = prepare(path, &format!("{:x}", random::next_u64()), b"", reader)?;
     let made = fs::hard_link(&prepared, path);
@@ -36,7 +33,7 @@ pub fn ensure(path: &Path, reader: Reader) -> io::Result<()> {
     }
 }
 
-/// A file beside `path`. Its owner before its name: a program never meets one that it may not read.
+/// Writes a temporary file beside `path` and sets its owner, so that it is readable once it is renamed.
 fn prepare(path: &Path, end: &str, bytes: &[u8], reader: Reader) -> io::Result<PathBuf> {
     let (Some(dir), Some(name)) = (path.parent(), path.file_name()) else {
         return Err(ErrorKind::InvalidInput.into());
@@ -50,7 +47,7 @@ fn prepare(path: &Path, end: &str, bytes: &[u8], reader: Reader) -> io::Result<P
     Ok(prepared)
 }
 
-/// Anybody can write where the folder is: one that was put there for us would hand out what we write.
+/// Checks that we own the folder. Anyone could have created it to read what we write.
 fn own_folder(dir: &Path) -> io::Result<()> {
     match fs::create_dir(dir) {
         Ok(()) => fs::set_permissions(dir, fs::Permissions::from_mode(0o711))?,

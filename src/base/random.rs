@@ -1,7 +1,7 @@
-//! Randomness that decides no secret: waits, election times, names of temporary files.
+//! Randomness that is not for secrets: waits, election timeouts, names of temporary files.
 //!
-//! It is the system's, unless the thread is [`seeded`]: then a seed decides it, so that a
-//! simulation that runs on this one thread can be had again. Secrets take `getrandom` itself.
+//! It comes from the system, unless the thread is [`seeded`], which makes a single-threaded
+//! simulation repeatable. For secrets, use `getrandom` directly.
 
 use std::cell::Cell;
 #[cfg(any(test, feature = "test-util"))]

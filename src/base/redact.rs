@@ -39,8 +39,8 @@ impl<T: Zeroize> fmt::Display for Secret<T> {
     }
 }
 
-/// Somebody else's words without the secrets that they repeat; also where such a text was cut off
-/// within one. Secrets of fewer than four characters are left: they are found everywhere.
+/// Removes secrets from a text that another system sent, including one that is cut off at the end.
+/// Secrets shorter than four characters are left, because they would match everywhere.
 #[must_use]
 pub fn scrub(text: &str, secrets: &[&str]) -> String {
     const SHOWN: &str = "<secret>";
@@ -52,9 +52,11 @@ pub fn scrub(text: &str, secrets: &[&str]) -> String {
         text = text.replace(secret, SHOWN);
     }
     for secret in secrets {
-        let begun = secret.char_indices().map(|(at, _)| &secret[..at]).rev();
-        if let Some(begun) = begun.filter(|begun| begun.len() >= 4).find(|it| text.ends_with(it)) {
-            text.truncate(text.len() - begun.len());
+        let prefix = secret.char_indices().map(|(at, _)| &secret[..at]).rev();
+        if let Some(prefix) =
+            prefix.filter(|prefix| prefix.len() >= 4).find(|it| text.ends_with(it))
+        {
+            text.truncate(text.len() - prefix.len());
             text.push_str(SHOWN);
         }
     }
@@ -73,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_repeat_is_taken_out_also_where_it_is_cut_off() {
+    fn scrub_removes_whole_and_truncated_secrets() {
         let secrets = ["hunter2", "my hunter2 too", "ab"];
         let all = |text: &str| scrub(text, &secrets);
         assert_eq!(all("you said hunter2, hunter2!"), "you said <secret>, <secret>!");

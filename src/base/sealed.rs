@@ -23,11 +23,11 @@ const FORMAT: u32 = 1;
 const CHUNK: usize = 64 << 10;
 const TAG: usize = 16;
 const HEADER_MAX: u32 = 4096;
-/// What a foreign header may make us spend: 1 GiB, ten passes.
+/// The highest cost that we accept from a file's header: 1 GiB, ten passes.
 const M_KIB_MAX: u32 = 1 << 20;
 const T_MAX: u32 = 10;
 
-/// What deriving the key costs, to us once and to whoever guesses each time.
+/// The cost of deriving the key, which an attacker pays for every guess.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cost {
     /// Memory, KiB.
@@ -279,14 +279,14 @@ mod tests {
     }
 
     #[test]
-    fn no_bit_can_be_bent_and_nothing_cut_off_or_swapped() {
+    fn flipped_bits_truncation_and_swapped_chunks_are_detected() {
         let plain = vec![7; 2 * CHUNK + 10];
         let whole = sealed(&plain);
         let start = whole.len() - plain.len() - 3 * TAG;
         for at in [9, 14, start, start + CHUNK, whole.len() - 1] {
-            let mut bent = whole.clone();
-            bent[at] ^= 1;
-            assert!(open(&bent, "correct horse").is_err(), "byte {at}");
+            let mut flipped = whole.clone();
+            flipped[at] ^= 1;
+            assert!(open(&flipped, "correct horse").is_err(), "byte {at}");
         }
         for end in [start, start + CHUNK + TAG, start + 2 * (CHUNK + TAG), whole.len() - 1] {
             assert!(open(&whole[..end], "correct horse").is_err(), "cut at {end}");

@@ -1,47 +1,45 @@
-//! SELinux in words: where it forbids what the modes of files allow, people read that, what to look at and what to
-//! do. `root` is `/` but in tests.
+//! Advice for errors that SELinux may have caused. `root` is `/` except in tests.
 
 use std::{fs, path::Path};
 
-/// Holds 1 where things are forbidden, 0 where they are only noted; there is none where SELinux is off.
+/// Holds 1 in enforcing mode and 0 in permissive mode. Absent if SELinux is off.
 const ENFORCE: &str = "sys/fs/selinux/enforce";
 const DENIED: &str = "permission denied";
 
 /// Type of files that services may run.
 pub const PROGRAM: &str = "bin_t";
-/// Says what was forbidden in the last ten minutes.
-pub const LOOK: &str = "ausearch -m avc -ts recent";
-/// What is said of a program that may not be run for this reason.
+/// The command that lists the denials of the last ten minutes.
+pub const SHOW_DENIALS: &str = "ausearch -m avc -ts recent";
+/// The hint for a program that SELinux does not allow to run.
 pub const FORBIDS_PROGRAM: &str = "SELinux forbids it, see `ausearch -m avc -ts recent`";
 /// The same where its mode may forbid it, too.
 pub const MAY_FORBID_PROGRAM: &str = "is it executable, and reachable for that user? If so, \
     SELinux forbids it, see `ausearch -m avc -ts recent`";
 
-/// Whether SELinux is on, be it only to note things.
+/// Whether SELinux is on, in either mode.
 #[must_use]
 pub fn is_on(root: &Path) -> bool {
     root.join(ENFORCE).exists()
 }
 
-/// Whether SELinux forbids things.
 #[must_use]
 pub fn is_enforcing(root: &Path) -> bool {
     fs::read(root.join(ENFORCE)).is_ok_and(|enforces| enforces.starts_with(b"1"))
 }
 
-/// `error`, and where to look if SELinux may be behind it.
+/// Adds advice to `error` if SELinux may have caused it.
 #[must_use]
 pub fn advised(error: String, root: &Path) -> String {
     if !is_denial(&error) || error.contains("SELinux") || !is_enforcing(root) {
         return error;
     }
     format!(
-        "SELinux is on and may forbid this, `{LOOK} | audit2why` says whether it does and what \
+        "SELinux is on and may forbid this, `{SHOW_DENIALS} | audit2why` says whether it does and what \
          would allow it: {error}"
     )
 }
 
-/// Whether the system has refused something. Databases say the same of their own accounts.
+/// Whether the OS denied something. Databases use the same words, followed by "for" or "to".
 fn is_denial(error: &str) -> bool {
     let error = error.to_ascii_lowercase();
     let mut ends = error.match_indices(DENIED).map(|(at, _)| &error[at + DENIED.len()..]);
@@ -58,7 +56,7 @@ pub fn pattern(folder: &Path) -> String {
     format!("{}(/.*)?", escaped.collect::<String>())
 }
 
-/// Lets services run the programs in a folder, now and after its files were labelled anew.
+/// The commands that let services run the programs in a folder, also after a relabelling.
 #[must_use]
 pub fn labelling(folder: &Path) -> String {
     let (pattern, folder) = (pattern(folder), folder.display());
@@ -88,9 +86,9 @@ mod tests {
         {
             let root = machine(enforce);
             assert_eq!(is_on(root.path()), on, "{enforce:?}");
-            let said = advised(denied.into(), root.path());
-            assert_eq!(said.contains(LOOK), names, "{said}");
-            assert!(said.ends_with(denied), "{said}");
+            let advice = advised(denied.into(), root.path());
+            assert_eq!(advice.contains(SHOW_DENIALS), names, "{advice}");
+            assert!(advice.ends_with(denied), "{advice}");
         }
     }
 
@@ -106,7 +104,7 @@ mod tests {
             assert_eq!(advised(error.to_owned(), root.path()), error);
         }
         let both = "permission denied for table x; open /y: Permission denied (os error 13)";
-        assert!(advised(both.into(), root.path()).contains(LOOK));
+        assert!(advised(both.into(), root.path()).contains(SHOW_DENIALS));
     }
 
     #[test]
@@ -115,6 +113,8 @@ mod tests {
             labelling(Path::new("/srv/a.b/programs")),
             "semanage fcontext -a -t bin_t '/srv/a\\.b/programs(/.*)?' && restorecon -R /srv/a.b/programs"
         );
-        assert!(FORBIDS_PROGRAM.contains(LOOK) && MAY_FORBID_PROGRAM.contains(FORBIDS_PROGRAM));
+        assert!(
+            FORBIDS_PROGRAM.contains(SHOW_DENIALS) && MAY_FORBID_PROGRAM.contains(FORBIDS_PROGRAM)
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Texts as people save them: Notepad puts a mark before UTF-8, PowerShell's `>` writes UTF-16, and
-//! lines from Windows end with two signs. Whoever reads such a file gets the text alone, or the cause.
+//! Reads text files in the encodings that users save them in: Notepad adds a byte order mark,
+//! PowerShell's `>` writes UTF-16, and Windows ends lines with CRLF.
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use std::{fs, io, path::Path};
@@ -27,19 +27,19 @@ pub fn read_pem(path: &Path) -> io::Result<String> {
              a certificate, `openssl pkey -inform der` of a key",
         ));
     }
-    let mut bytes = narrow(bytes)?;
+    let mut bytes = to_utf8(bytes)?;
     let text = String::from_utf8_lossy(&bytes).into_owned();
     bytes.zeroize();
     Ok(text)
 }
 
-/// The text that UTF-8 or UTF-16 says, without a mark, its lines ending with `\n`. May be a secret:
-/// what is given back to the system is wiped, and errors quote nothing.
+/// Decodes UTF-8 or UTF-16, drops the byte order mark, and converts CRLF to `\n`. The text may be a
+/// secret, so freed buffers are wiped and errors quote nothing.
 ///
 /// # Errors
-/// `InvalidData`, with the line and the way out.
+/// `InvalidData`, with the line number and advice.
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
-    let mut text = String::from_utf8(narrow(bytes)?).map_err(|error| {
+    let mut text = String::from_utf8(to_utf8(bytes)?).map_err(|error| {
         let good = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         let line = good.iter().filter(|byte| **byte == b'\n').count() + 1;
         error.into_bytes().zeroize();
@@ -70,8 +70,8 @@ pub fn utf16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-/// UTF-16 as UTF-8, and all else as it is, but for the mark.
-fn narrow(mut bytes: Vec<u8>) -> io::Result<Vec<u8>> {
+/// Converts UTF-16 to UTF-8 and drops the byte order mark. Other bytes are unchanged.
+fn to_utf8(mut bytes: Vec<u8>) -> io::Result<Vec<u8>> {
     let marked = Encoding::for_bom(&bytes);
     let wide = match marked {
         Some((encoding, _)) => Some(encoding).filter(|it| *it != UTF_8),

@@ -1,4 +1,4 @@
-//! Wall-clock instants as plain numbers; read only at the rim, carried in by commands.
+//! Wall-clock instants as plain numbers. Pure code receives them and never reads the clock.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};

@@ -93,7 +93,7 @@ impl Service {
             proxy.map(|_| ProxiedService { host: host.to_owned(), port, guard: own, lookup });
         let proxy = proxy.map(|url| Proxy::all(url.clone())).transpose();
         let proxy = proxy.map_err(|error| ServiceError::Client(error.without_url()))?;
-        let client = http_client::build_believing(guard.proxy_settings.authorities(), |builder| {
+        let client = http_client::build_trusting(guard.proxy_settings.authorities(), |builder| {
             let builder = builder.no_proxy();
             let builder = match &proxy {
                 Some(proxy) => builder.proxy(proxy.clone()),

@@ -52,7 +52,7 @@ impl File {
         let refuse = |reason: String| StoreError::Open { path: path.to_owned(), reason };
         // redb creates its file in several steps. A kill in between leaves one that never opens.
         let make = |new: &Path| Builder::new().create(new).map(drop).map_err(io_error);
-        atomic_file::make_whole(path, 0o600, make)
+        atomic_file::create_with(path, 0o600, make)
             .and_then(|()| OpenOptions::new().write(true).open(path))
             .map_err(disk::advised)
             .map_err(|error| refuse(format!("{error}; make the data directory writable")))?;

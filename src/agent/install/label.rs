@@ -43,7 +43,7 @@ impl Machine {
     pub fn where_to_look(&self) -> String {
         let log = self.manager.map_or("its log", Manager::log);
         match selinux::is_enforcing(&self.root) {
-            true => format!("`{log}` and, since SELinux is on, `{}`", selinux::LOOK),
+            true => format!("`{log}` and, since SELinux is on, `{}`", selinux::SHOW_DENIALS),
             false => format!("`{log}`"),
         }
     }
@@ -100,6 +100,6 @@ mod tests {
         let enforce = root.path().join("sys/fs/selinux/enforce");
         fs::create_dir_all(enforce.parent().unwrap()).unwrap();
         atomic_file::write(&enforce, b"1", 0o644).unwrap();
-        assert!(look().contains(selinux::LOOK));
+        assert!(look().contains(selinux::SHOW_DENIALS));
     }
 }

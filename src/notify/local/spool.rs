@@ -66,7 +66,7 @@ fn storage(error: impl Display) -> StoreError {
 fn open_database(path: &Path) -> Result<Database, redb::Error> {
     // redb makes its file in several steps: killed amid them it leaves one that never opens.
     let make = |new: &Path| Database::create(new).map(drop).map_err(|error| into_io(error.into()));
-    atomic_file::make_whole(path, 0o600, make)?;
+    atomic_file::create_with(path, 0o600, make)?;
     let database = Database::builder().set_cache_size(CACHE_BYTES).create(path)?;
     let transaction = database.begin_write()?;
     transaction.open_table(ROWS)?;
