@@ -218,6 +218,7 @@ fn parts(text: &str, name: &str) -> Vec<Part> {
         text.lines().skip_while(|line| !is_head(line)).skip(1).take_while(|line| *line != "}");
     let (mut parts, mut variant, mut said) = (Vec::new(), String::new(), String::new());
     let mut is_kept = true;
+    let mut renamed = None;
     for line in body {
         let (depth, code) = (line.len() - line.trim_start().len(), unpublished(line.trim_start()));
         if code.starts_with("///") {
@@ -225,23 +226,29 @@ fn parts(text: &str, name: &str) -> Vec<Part> {
             continue;
         }
         is_kept &= code != "#[serde(skip)]";
+        if let Some((_, rest)) = code.split_once("rename = \"") {
+            renamed = rest.split('"').next();
+        }
         let end = code.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(code.len());
         let (word, rest) = code.split_at(end);
         let is_field = !word.is_empty() && rest.starts_with(": ");
         let is_variant = depth == 4 && !is_field && word.starts_with(char::is_uppercase);
+        // A field is listed under its serialised name.
+        let field = renamed.unwrap_or(word);
         let part = match depth {
             4 if is_variant => {
                 word.clone_into(&mut variant);
                 word.to_owned()
             }
-            4 if is_field => word.to_owned(),
-            8 if is_field && !variant.is_empty() => format!("{variant}.{word}"),
+            4 if is_field => field.to_owned(),
+            8 if is_field && !variant.is_empty() => format!("{variant}.{field}"),
             _ => continue,
         };
         if std::mem::replace(&mut is_kept, true) {
             parts.push(Part { name: part, since: level(&said), types: types(rest) });
         }
         said.clear();
+        renamed = None;
     }
     parts
 }
@@ -300,7 +307,8 @@ fn every_source_that_writes_rows_is_known() {
 #[test]
 fn parts_and_their_levels_are_read_as_they_are_written() {
     let text = "struct Rows {\n}\n/// X.\npub(crate) struct Row<T> {\n    /// A.\n    #[serde(default)]\n    \
-                pub(super) a: Option<Kept>,\n    /// B. Level 3.\n    b: T,\n    \
+                pub(super) a: Option<Kept>,\n    /// B. Level 3.\n    \
+                #[serde(rename = \"b\")]\n    other: T,\n    \
                 #[serde(skip)]\n    c: T,\n}\nenum E {\n    /// C.\n    C,\n    \
                 /// D. Level 4.\n    D {\n        /// E.\n        e: u8,\n    },\n}\n";
     let read = |name: &str| {
