@@ -88,7 +88,7 @@ install_portal_packages() {
 # Builds the portal when its sources changed.
 build_portal() {
   local stamp=assets/dist/.stamp hash
-  hash=$(sources_hash assets/ui assets/manual)
+  hash=$(sources_hash assets/ui assets/manual assets/screenshots)
   [ -f "$stamp" ] && [ "$(cat "$stamp")" = "$hash" ] && return 0
   say "building the portal"
   install_portal_packages

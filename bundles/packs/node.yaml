@@ -246,7 +246,7 @@ manual:
 
     The pack is added once, for all machines, as an ordinary rule group that you change under *Rules*. One machine or
     mount point gets another number with a [threshold](thresholds.md). The rules also cover machines without an agent
-    that run node_exporter: add these as [targets](monitor.md#add-targets). In a job that is not called `node` or
+    that run node_exporter: add these as [targets](targets.md#add-targets). In a job that is not called `node` or
     `node_exporter`, `HostDown` knows a machine once it has been scraped.
 
     A machine that is down is one alert. While `HostDown` is pending or firing, its exporters raise no
@@ -262,6 +262,6 @@ manual:
     watchkeep monitor node --set disk=5 --set memory=8
     ```
 
-    这个监控包只需添加一次，适用于所有主机；它是一个普通的规则组，可以在 *规则* 页面修改。如需为某台主机或某个挂载点使用其他数值，请设置[阈值](thresholds.md)。没有 agent 但运行着 node_exporter 的机器也适用：请把它们添加为[采集目标](monitor.md#添加采集目标)。如果任务名不是 `node` 或 `node_exporter`，机器至少被成功采集一次后，`HostDown` 才会覆盖它。
+    这个监控包只需添加一次，适用于所有主机；它是一个普通的规则组，可以在 *规则* 页面修改。如需为某台主机或某个挂载点使用其他数值，请设置[阈值](thresholds.md)。没有 agent 但运行着 node_exporter 的机器也适用：请把它们添加为[采集目标](targets.md#添加采集目标)。如果任务名不是 `node` 或 `node_exporter`，机器至少被成功采集一次后，`HostDown` 才会覆盖它。
 
     一台主机失联只产生一条告警。`HostDown` 处于等待或触发状态时，该主机上的 exporter 不会触发 `WatchkeepExporterDown`，抑制规则 `node-host-down` 也会拦下它的其他警告。两者都只在同一项目内生效：exporter 与主机属于不同项目时，仍会向它所属的项目告警。

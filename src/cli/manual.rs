@@ -32,8 +32,9 @@ macro_rules! pages {
 
 /// All of them, in the order of the README's table. The portal has the same list.
 pub(super) static PAGES: &[Page] = &pages!(
-    "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
-    "hosts" "packs" "backup" "upgrade" "channel" "measure"
+    "install" "cluster" "monitor" "kinds" "hosts" "targets" "discovery" "import" "rules"
+    "thresholds" "see" "notify" "channels" "oncall" "alerts" "messages" "delivery" "maintenance"
+    "reports" "changes" "access" "storage" "backup" "upgrade" "packs" "channel" "measure"
 );
 
 /// Flags of `manual`.
@@ -106,10 +107,15 @@ fn title(page: &str) -> String {
     page.lines().next().unwrap_or_default().trim_start_matches("# ").to_owned()
 }
 
+/// A terminal cannot show them. Each is a paragraph of its own.
+fn without_pictures(page: &str) -> String {
+    page.split_inclusive("\n\n").filter(|paragraph| !paragraph.starts_with("![")).collect()
+}
+
 /// The page of a topic, pack or code.
 fn text(topic: &str, language: Language) -> Result<String, Stop> {
     if let Some(page) = PAGES.iter().find(|page| page.topic == topic) {
-        return Ok(page.text(language).to_owned());
+        return Ok(without_pictures(page.text(language)));
     }
     if let Some(pack) = pack::built_in::get(topic) {
         return Ok(pack.manual.of(language).to_owned());

@@ -127,3 +127,9 @@ fn topics_and_codes_are_found_and_others_named() {
     assert!(refused.contains("install, cluster"), "{refused}");
     assert_eq!((language("zh_CN.UTF-8"), language("C")), (Language::Zh, Language::En));
 }
+
+#[test]
+fn pictures_are_left_out() {
+    assert_eq!(without_pictures("# See\n\n![A page](a.webp)\n\nText.\n"), "# See\n\nText.\n");
+    assert!(text("see", Language::En).is_ok_and(|text| !text.contains(".webp")));
+}

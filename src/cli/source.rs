@@ -21,7 +21,7 @@ const HEADINGS: [&str; 6] = ["source", "state", "targets", "last check", "last c
       its new list leaves out many targets, and they are really gone
 
 Sources are declared in the portal or with `watchkeep apply`; see
-`watchkeep manual monitor`.")]
+`watchkeep manual discovery`.")]
 pub(super) struct SourceArgs {
     #[command(subcommand)]
     command: SourceCommand,
@@ -62,7 +62,7 @@ pub(super) fn run(common: &Common, args: &SourceArgs) -> Outcome {
             let rows: Vec<Vec<String>> =
                 sources.as_array().into_iter().flatten().map(row).collect();
             if rows.is_empty() {
-                output::talk("there is no source yet; see `watchkeep manual monitor`");
+                output::talk("there is no source yet; see `watchkeep manual discovery`");
                 return Ok(Exit::Done);
             }
             output::line(&output::table(&HEADINGS, &rows))?;

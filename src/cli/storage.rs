@@ -123,7 +123,7 @@ fn shown(state: &Value) -> String {
         _ => String::new(),
     };
     if state["type"].is_null() {
-        return format!("no place is declared; see `watchkeep manual cluster`\n{local}");
+        return format!("no place is declared; see `watchkeep manual storage`\n{local}");
     }
     let part = |name: &str, note: &str, fields: &[&str]| match state[name].as_array() {
         Some(items) if !items.is_empty() => {

@@ -15,14 +15,26 @@ use std::{
 };
 
 /// In the order in which their samples are applied: later ones build on earlier ones.
-const PAGES: [&str; 13] = [
+const PAGES: [&str; 25] = [
     include_str!("../../README.md"),
     include_str!("../../assets/manual/install.md"),
     include_str!("../../assets/manual/cluster.md"),
     include_str!("../../assets/manual/monitor.md"),
+    include_str!("../../assets/manual/targets.md"),
+    include_str!("../../assets/manual/discovery.md"),
+    include_str!("../../assets/manual/import.md"),
+    include_str!("../../assets/manual/rules.md"),
+    include_str!("../../assets/manual/changes.md"),
+    include_str!("../../assets/manual/storage.md"),
     include_str!("../../assets/manual/thresholds.md"),
     include_str!("../../assets/manual/see.md"),
     include_str!("../../assets/manual/notify.md"),
+    include_str!("../../assets/manual/channels.md"),
+    include_str!("../../assets/manual/oncall.md"),
+    include_str!("../../assets/manual/alerts.md"),
+    include_str!("../../assets/manual/messages.md"),
+    include_str!("../../assets/manual/delivery.md"),
+    include_str!("../../assets/manual/reports.md"),
     include_str!("../../assets/manual/access.md"),
     include_str!("../../assets/manual/hosts.md"),
     include_str!("../../assets/manual/backup.md"),

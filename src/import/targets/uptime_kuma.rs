@@ -55,7 +55,7 @@ pub(super) fn read(backup: &Raw, declarer: &mut Declarer<'_>) {
     if !items(backup, "notificationList").is_empty() {
         file.note(
             0,
-            "its notifications are not imported: add channels (`watchkeep manual channel`)",
+            "its notifications are not imported: add channels (`watchkeep manual channels`)",
         );
     }
 }

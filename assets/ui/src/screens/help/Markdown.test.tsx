@@ -27,6 +27,12 @@ it("leaves HTML as text", () => {
   expect(page).toHaveTextContent("<script>alert(1)</script>");
 });
 
+it("shows the manual's screenshots, and no other image", () => {
+  const page = shown("![The list](../screenshots/monitors.webp) ![Other](https://x.example/a.webp)");
+  expect(page.querySelectorAll("img")).toHaveLength(1);
+  expect(screen.getByRole("img", { name: "The list" }).getAttribute("src")).toContain("monitors.webp");
+});
+
 it("opens links to other sites apart from the portal", () => {
   shown("[there](https://x.example/) and [nowhere](../../conf/watchkeep.toml)");
   expect(screen.getByRole("link", { name: "there" })).toHaveAttribute("target", "_blank");

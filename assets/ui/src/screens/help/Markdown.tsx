@@ -7,6 +7,12 @@ import { CopyButton } from "../../parts/Copy";
 import style from "./Help.module.css";
 import { anchorOf, plain, targetOf } from "./manual";
 
+const screenshots = import.meta.glob<string>("../../../../screenshots/*.webp", {
+  eager: true,
+  query: "?url",
+  import: "default",
+});
+
 export function Markdown({ tokens }: { tokens: readonly Token[] | undefined }) {
   // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one text never move
   return (tokens ?? []).map((token, at) => <Fragment key={at}>{drawn(token)}</Fragment>);
@@ -51,6 +57,12 @@ function drawn(token: Token): ReactNode {
       );
     case "link":
       return <PageLink href={token.href} text={<Markdown tokens={token.tokens} />} />;
+    case "image": {
+      // Only our own screenshots: a pack's page must not make the browser load anything.
+      const src = screenshots[token.href.replace(/^(\.\.\/)+/, "../../../../")];
+      // With its size known, the headings below do not move when it has loaded.
+      return src ? <img src={src} alt={token.text} width={1280} height={800} /> : token.raw;
+    }
     case "list":
       return <ItemList list={token as Tokens.List} />;
     case "table":

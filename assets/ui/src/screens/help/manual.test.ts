@@ -56,7 +56,7 @@ describe("the manual", () => {
   it("is searched by all words, headings first", () => {
     const found = search(english, "add machine");
     expect(found[0]?.section.title).toBe("Add a machine");
-    expect(search(chinese, "企业微信").map(({ page }) => page.topic)).toContain("notify");
+    expect(search(chinese, "企业微信").map(({ page }) => page.topic)).toContain("channels");
     expect(search(english, "add xylophone")).toEqual([]);
     expect(search(english, "  ")).toEqual([]);
   });
