@@ -119,9 +119,9 @@ async fn of_both(
         let (head, body) = answer.into_parts();
         let kind = head.headers.get(CONTENT_TYPE).filter(|_| head.status == StatusCode::OK)?;
         let format = Format::of(kind.as_bytes())?;
-        let (head, first, mut joined) = whole
-            .take()
-            .unwrap_or_else(|| (head, format, Joined::new(format, entry::taken_away().collect())));
+        let (head, first, mut joined) = whole.take().unwrap_or_else(|| {
+            (head, format, Joined::new(format, entry::stripped_labels().collect()))
+        });
         if first != format {
             return None;
         }

@@ -136,15 +136,15 @@ pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
     steps.extend(monitors::maintenance(known));
     steps.extend(inhibited(known)?);
     steps.extend(monitors::parent_down(known));
-    steps.extend(explained.told.iter().map(|told| way(known, told)));
+    steps.extend(explained.routes.iter().map(|told| way(known, told)));
     steps.extend(acknowledged(known, since));
     let sent = sent(known, of_receipts.as_ref());
     let has_cause = steps
         .iter()
         .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
-        || !explained.told.iter().any(MatchedRoute::active);
+        || !explained.routes.iter().any(MatchedRoute::active);
     if let (Some(since), false, [Step { what: "nothing_sent", .. }]) = (since, has_cause, &*sent) {
-        steps.push(cause(known, since, &explained.told));
+        steps.push(cause(known, since, &explained.routes));
     }
     let is_told = sent.iter().any(|step| matches!(step.what, "delivered" | "merged"));
     steps.extend(sent);

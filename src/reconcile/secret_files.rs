@@ -11,7 +11,7 @@ use std::{
 };
 use watchkeep_base::{clock::now_unix_ms, private_file, redact::Secret};
 use watchkeep_model::{Kind, UnixMs, observed::Fault};
-use watchkeep_render::{Around, Component, known};
+use watchkeep_render::{Component, SecretWrapper, known};
 use watchkeep_store::Store;
 
 /// Opens the value of a secret; errors are for people and never hold it.
@@ -43,8 +43,8 @@ impl SecretFiles {
                 Err(reason) => (Secret::default(), Some(reason)),
             };
             let value = match component.around.get(name) {
-                Some(Around { before, behind }) => {
-                    Secret::new([before.as_str(), value.expose().trim(), behind.as_str()].concat())
+                Some(SecretWrapper { before, after }) => {
+                    Secret::new([before.as_str(), value.expose().trim(), after.as_str()].concat())
                 }
                 None => value,
             };
@@ -215,7 +215,7 @@ mod tests {
         let files = SecretFiles::new(store.clone(), Arc::new(open));
         let dir = home.path().join("secrets");
         let mut wanted = prometheus(&dir, &["db"]);
-        let around = Around { before: "key = `".to_owned(), behind: "`\n".to_owned() };
+        let around = SecretWrapper { before: "key = `".to_owned(), after: "`\n".to_owned() };
         wanted.around.insert("db".to_owned(), around);
         assert_eq!(files.fill(&wanted, &[]), []);
         assert_eq!(fs::read_to_string(dir.join("db")).unwrap(), "key = `hush`\n");

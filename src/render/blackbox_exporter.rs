@@ -1,10 +1,10 @@
-//! `blackbox_exporter` of the node: a module for each kind of probe, and those that jobs and targets ask
-//! for by a name that says all there is to them.
+//! The node's `blackbox_exporter`. It has one module for each kind of probe, and further modules that are generated
+//! from the name by which a job or target requests them.
 //!
 //! | module | probes |
 //! | --- | --- |
 //! | `http_2xx`, `tcp_connect`, `icmp` | a page, a port, a machine |
-//! | `certificate` | a port with TLS, whatever is wrong with its certificate: it is about its end |
+//! | `certificate` | a port with TLS; the certificate is not verified, since only its expiry is of interest |
 //! | `dns:A:www.shop.example` | a name server, for this record |
 //! | `check:TARGET` | the websites of that target: see [`website_checks`] |
 
@@ -19,7 +19,7 @@ use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
 const CONFIG: &str = "blackbox.yml";
-/// Records that are asked for.
+/// DNS record types that a module can query.
 const RECORDS: [&str; 10] = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT", "CAA"];
 
 const NAME: &str = "blackbox_exporter";
@@ -31,7 +31,7 @@ const DECODES_TWICE: (u32, u32) = (0, 29);
 pub const ENCODED_ADDRESS: &str = "__encoded_address__";
 const TARGET: &str = "__param_target";
 
-/// One on every node where a bundle brought it.
+/// Runs on every node on which it is installed.
 pub(super) static BLACKBOX_EXPORTER: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
@@ -41,7 +41,7 @@ pub(super) static BLACKBOX_EXPORTER: ComponentKind = ComponentKind {
     ports: &[Port::on_loopback("blackbox_exporter", |ports| &mut ports.blackbox_exporter)],
     port: |ports, _| ports.blackbox_exporter,
     api: &[],
-    told: &[],
+    control: &[],
     made_of: &[],
     is_on: |context, _, _| context.facts.builds.contains_key(NAME),
     add,
@@ -77,7 +77,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
             CheckArgument::File { prefix: "--config.file=".to_owned(), path: CONFIG.to_owned() },
         ],
     ));
-    web_config::guard(context, frame, &mut component)?;
+    web_config::require_password(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, NAME));
     Ok(component)
 }
@@ -122,7 +122,7 @@ fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, 
         "icmp": {"prober": "icmp", "timeout": "5s", "icmp": {"preferred_ip_protocol": "ip4"}},
         "tcp_connect": {"prober": "tcp", "timeout": "5s"},
     });
-    for name in asked_for(state) {
+    for name in requested_modules(state) {
         if let Some(module) = module(&name) {
             modules[name] = module;
         }
@@ -134,7 +134,7 @@ fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, 
 }
 
 /// The modules that jobs and targets name.
-fn asked_for(state: &DeclaredState) -> BTreeSet<String> {
+fn requested_modules(state: &DeclaredState) -> BTreeSet<String> {
     let of_jobs =
         state.of(Kind::ScrapeJob).filter_map(|job| job.spec["params"]["module"].as_array());
     let of_jobs = of_jobs.flatten().filter_map(Value::as_str);
@@ -150,7 +150,7 @@ pub fn has_module(name: &str) -> bool {
     ["http_2xx", "icmp", "tcp_connect"].contains(&name) || module(name).is_some()
 }
 
-/// What a module does whose name says it.
+/// Generates the module for `certificate` or `dns:RECORD:NAME`.
 fn module(name: &str) -> Option<Value> {
     if name == "certificate" {
         let tcp = json!({"tls": true, "tls_config": {"insecure_skip_verify": true},
@@ -164,7 +164,7 @@ fn module(name: &str) -> Option<Value> {
     if !is_name || !RECORDS.contains(&record) {
         return None;
     }
-    // An answer without a record is none.
+    // A response without a record counts as a failure.
     let answer = json!({"fail_if_none_matches_regexp": [".*"]});
     let dns = json!({"query_name": query, "query_type": record, "validate_answer_rrs": answer,
         "preferred_ip_protocol": "ip4"});
@@ -177,7 +177,7 @@ mod tests {
     use crate::fixture;
 
     #[test]
-    fn a_module_is_there_once_somebody_asks_for_it() {
+    fn a_module_is_rendered_once_a_job_or_target_names_it() {
         let mut state = fixture::cluster(1);
         let modules = |state: &DeclaredState| {
             let text = config(state, Map::new()).unwrap();

@@ -18,7 +18,7 @@ use watchkeep_model::{
     process::RunOnce,
 };
 
-/// One folder with all of them.
+/// A folder with links to all these programs.
 pub fn programs() -> PathBuf {
     let folder = unpacked::folder().join("checkers");
     fs::create_dir_all(&folder).unwrap();
@@ -38,7 +38,7 @@ pub fn run(run: &RunOnce) -> Output {
     command.args(&run.args).current_dir(&run.cwd).env_clear().output().unwrap()
 }
 
-/// Lets the builds be those in a folder.
+/// Points the builds at the programs in a folder.
 pub fn use_programs(facts: &mut NodeFacts, programs: &Path) {
     for build in facts.builds.values_mut() {
         for (name, path) in &mut build.programs {

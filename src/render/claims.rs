@@ -1,10 +1,9 @@
-//! No target says that it is another project's.
+//! Keeps a target from claiming the labels of another project.
 //!
-//! Whose a series is, is said by its labels, and scopes and routes believe them. Prometheus lets the
-//! labels of the target win over those an exporter sends, unless the job honours the exporter's or
-//! relabels by itself. Such a job is scraped as one pool a project, each of which sets that
-//! project's labels last, as constants: within one pool nothing else could tell whose a target is,
-//! since everything relabelling reads may come from the exporter.
+//! Labels decide which project owns a series, and scopes and routes trust them. Prometheus prefers a target's labels
+//! to those that its exporter sends, unless the job has `honor_labels` or relabels them. Such a job is split into one
+//! scrape pool for each project, which sets that project's labels last, as constants. A shared pool could not do
+//! that, since everything that relabelling reads may come from the exporter.
 
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,10 +16,10 @@ use watchkeep_model::{
 };
 use watchkeep_scope::access::DIMENSIONS;
 
-/// Between job and project in the name of a pool; stands in no name.
-const AT: char = '@';
+/// Between job and project in the name of a pool. No object's name contains it.
+const SEPARATOR: char = '@';
 
-/// Which jobs are scraped as one pool a project, and which projects have targets there.
+/// The jobs that are split into one pool for each project, and the projects that have targets in them.
 pub(super) struct Claims<'a> {
     state: &'a DeclaredState,
     /// Job → project → dimensions that targets themselves declare.
@@ -48,7 +47,7 @@ impl<'a> Claims<'a> {
         Self { state, jobs }
     }
 
-    /// The pools of a job; empty = it is one.
+    /// The pools of a job; none if it is not split.
     pub(super) fn pools(&self, job: &str) -> impl Iterator<Item = Pool<'_>> {
         let projects = self.jobs.get_key_value(job).into_iter();
         projects.flat_map(move |(job, projects)| {
@@ -68,13 +67,13 @@ impl<'a> Claims<'a> {
 }
 
 fn name(job: &str, project: &str) -> String {
-    format!("{job}{AT}{project}")
+    format!("{job}{SEPARATOR}{project}")
 }
 
-/// The job that a pool of Prometheus is of.
+/// The job to which a scrape pool belongs.
 #[must_use]
 pub fn job_of_pool(pool: &str) -> &str {
-    pool.split_once(AT).map_or(pool, |(job, _)| job)
+    pool.split_once(SEPARATOR).map_or(pool, |(job, _)| job)
 }
 
 fn labels(state: &DeclaredState, project: &str) -> Labels {
@@ -92,29 +91,29 @@ pub(super) struct Pool<'a> {
 }
 
 impl Pool<'_> {
-    /// As Prometheus knows it.
+    /// Its `job_name` in Prometheus.
     pub(super) fn name(&self) -> String {
         name(self.job, self.project)
     }
 
     /// Sets the project's labels last, in targets and in samples.
-    pub(super) fn settle(&self, config: &mut Map<String, Value>) {
+    pub(super) fn enforce_labels(&self, config: &mut Map<String, Value>) {
         let job = json!({"target_label": "job", "replacement": constant(self.job)});
         let mut relabel = vec![job];
         relabel.append(&mut rules(config, "relabel_configs"));
-        relabel.extend(self.last());
+        relabel.extend(self.final_rules());
         config.insert("relabel_configs".to_owned(), relabel.into());
         let mut metric = rules(config, "metric_relabel_configs");
-        metric.extend(self.last());
+        metric.extend(self.final_rules());
         config.insert("metric_relabel_configs".to_owned(), metric.into());
     }
 
-    fn last(&self) -> Vec<Value> {
+    fn final_rules(&self) -> Vec<Value> {
         let set = self
             .labels
             .iter()
             .map(|(name, value)| json!({"target_label": name, "replacement": constant(value)}));
-        // A dimension that neither the project nor a declared target has is claimed, too.
+        // A dimension that neither the project nor a declared target sets can only come from the exporter.
         let claimed = DIMENSIONS
             .iter()
             .filter(|name| !self.labels.contains_key(**name) && !self.declared.contains(**name));
@@ -124,7 +123,7 @@ impl Pool<'_> {
     }
 }
 
-/// A replacement in which nothing is replaced.
+/// Escapes `$`, so that the replacement is taken literally.
 fn constant(text: &str) -> String {
     text.replace('$', "$$")
 }
@@ -132,7 +131,7 @@ fn constant(text: &str) -> String {
 fn rules(config: &mut Map<String, Value>, field: &str) -> Vec<Value> {
     match config.remove(field) {
         Some(Value::Array(rules)) => rules,
-        // Of another form: Prometheus' checker says so.
+        // Not a list: promtool will report that.
         Some(other) => vec![other],
         None => Vec::new(),
     }
@@ -162,7 +161,7 @@ fn rule_may_claim(rule: &Value) -> bool {
         "labelkeep" => DIMENSIONS.iter().any(|name| matched(name) != Some(true)),
         "labelmap" => true,
         _ => text("target_label").is_none_or(|name| {
-            // A name that is put together could be any.
+            // A name built from capture groups could be anything.
             name.contains('$') || DIMENSIONS.contains(&name)
         }),
     }
@@ -179,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_job_that_could_say_whose_its_targets_are_is_known() {
+    fn jobs_that_can_overwrite_dimension_labels_are_detected() {
         let rule = |rule: Value| json!({ "metric_relabel_configs": [rule] });
         for may in [
             json!({"honor_labels": true}),

@@ -1,4 +1,4 @@
-//! Expressions as what promtool needs to say whether this node's Prometheus reads them.
+//! Wraps expressions in a rule file, so that promtool can check that this node's Prometheus accepts them.
 
 use super::{
     CheckArgument, Context, File, NodeFacts, Placement, RenderError, ScratchCheck, process::Frame,
@@ -10,10 +10,7 @@ use watchkeep_model::{NodeId, cluster::DeclaredState};
 
 const RULES: &str = "expressions.yml";
 
-/// What judges `expressions`, all or none. `None` = this node has no promtool.
-///
-/// # Errors
-/// [`RenderError`].
+/// One check of all `expressions` together. `None` if this node has no promtool.
 pub fn expressions<'e>(
     state: &DeclaredState,
     node: NodeId,

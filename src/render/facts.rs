@@ -7,8 +7,7 @@ use std::{
 };
 use watchkeep_model::process::{Bind, RunAs};
 
-/// The machine of one node. Everything in it should be the same after a restart: a difference
-/// restarts programs.
+/// Facts about one node's machine. They should be the same after a restart, since a difference restarts programs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeFacts {
     /// Absolute; each component has `NAME/{config,data}` in it, Prometheus also `NAME/targets`.
@@ -16,15 +15,15 @@ pub struct NodeFacts {
     /// Installed builds by component name (`prometheus`, `alertmanager`, `node_exporter`,
     /// `blackbox_exporter`, `thanos`).
     pub builds: BTreeMap<String, Build>,
-    /// Why a build that is on the machine is not among them, by its name.
+    /// By build name: why a build that is on the machine cannot be used.
     pub obstacles: BTreeMap<String, String>,
-    /// Builds of which nothing runs here, since the site has its own.
+    /// Builds that are switched off here, since the site runs its own.
     pub off: BTreeSet<String>,
     /// URLs of the site's own Alertmanagers, where none of ours runs.
     pub alertmanagers: Vec<String>,
-    /// Components that run on one node at a time, and whose lease this one has.
+    /// Singleton components whose lease this node holds.
     pub leads: BTreeSet<String>,
-    /// The Prometheus, as components, of which everything that they have is in the object store, too.
+    /// Component names of the Prometheus instances whose blocks are all in the object store.
     pub uploaded: BTreeSet<String>,
     /// Ids of the parents whose alert reaches nobody by this machine's clock. They inhibit no other project.
     pub muted_parents: BTreeSet<String>,
@@ -36,7 +35,7 @@ pub struct NodeFacts {
     pub local_token_file: PathBuf,
     /// Absolute; where programs find the values of secrets that they need.
     pub secrets_dir: PathBuf,
-    /// What the programs of this node ask of whoever speaks to them.
+    /// The login that this node's programs require of their clients.
     pub login: Login,
     /// Address that cluster-facing ports of components bind to (`--listen`).
     pub listen: IpAddr,
@@ -49,18 +48,18 @@ pub struct NodeFacts {
 }
 
 impl NodeFacts {
-    /// Adds builds; those of which nothing is to run here are left out.
+    /// Adds builds, except those that are switched off.
     pub fn take(&mut self, builds: BTreeMap<String, Build>) {
         self.builds.extend(builds.into_iter().filter(|(name, _)| !self.off.contains(name)));
     }
 
-    /// File that says until when this node has the lease of a component.
+    /// The file that holds the expiry of this node's lease for a component.
     #[must_use]
     pub fn lease_of(&self, component: &str) -> PathBuf {
         self.components_dir.join(format!("{component}.lease"))
     }
 
-    /// Where a component finds the values of secrets that it alone reads, or reads in a form of its own.
+    /// The folder for secrets that only this component reads, or that it needs in a format of its own.
     #[must_use]
     pub fn secrets_of(&self, component: &str) -> PathBuf {
         self.secrets_dir.with_extension(component)
@@ -80,12 +79,12 @@ pub struct Build {
     pub traits: BTreeSet<String>,
 }
 
-/// The node's own password for its programs, without the password.
+/// Refers to the node's password for its programs, without holding it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Login {
     /// Absolute; readable by the components' user.
     pub password_file: PathBuf,
-    /// bcrypt of it.
+    /// The password's bcrypt hash.
     pub hash: String,
 }
 

@@ -53,7 +53,7 @@ pub fn facts() -> NodeFacts {
     }
 }
 
-/// The same where a bundle brought Grafana, and this node has its lease.
+/// [`facts`] with Grafana installed, and its lease held by this node.
 pub fn with_grafana() -> NodeFacts {
     let mut facts = facts();
     let program = PathBuf::from("/opt/builds/grafana/bin/grafana");
@@ -64,7 +64,7 @@ pub fn with_grafana() -> NodeFacts {
     facts
 }
 
-/// The same where a bundle brought Thanos.
+/// [`facts`] with Thanos installed.
 pub fn with_thanos() -> NodeFacts {
     let mut facts = facts();
     let programs = BTreeMap::from([("thanos".to_owned(), PathBuf::from("/opt/builds/thanos"))]);
@@ -73,7 +73,7 @@ pub fn with_thanos() -> NodeFacts {
     facts
 }
 
-/// The same where it brought Garage, too.
+/// [`facts`] with Thanos and Garage installed.
 pub fn with_garage() -> NodeFacts {
     let mut facts = with_thanos();
     let programs = BTreeMap::from([("garage".to_owned(), PathBuf::from("/opt/builds/garage"))]);
@@ -82,7 +82,7 @@ pub fn with_garage() -> NodeFacts {
     facts
 }
 
-/// The same as [`with_thanos`] where this node has the lease of Compact.
+/// [`with_thanos`], with the lease of Compact held by this node.
 pub fn leading_compact() -> NodeFacts {
     let mut facts = with_thanos();
     facts.leads.insert("thanos_compact".into());

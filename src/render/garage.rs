@@ -1,11 +1,11 @@
-//! Garage: everything that is special about it. It keeps what Thanos uploads on the disks of the nodes
-//! themselves, each object on three of them, for a site without an object store.
+//! Garage, an object store for sites that have none. It keeps Thanos' blocks on the nodes' own disks, each object on
+//! three of them.
 //!
 //! ```text
 //! sidecars, Store, Compact ─ S3 on loopback ─► Garage of this node ─ 3901 ─► Garages of the others
 //! ```
-//! Which nodes hold what, and the bucket, is no configuration of theirs: [`watchkeep_garage`] brings them
-//! into shape while they run.
+//! The layout (which nodes hold what) and the bucket are not in the configuration file: [`watchkeep_garage`] sets them
+//! up through the admin API.
 
 use super::{
     Component, Context, File, RenderError, Rendered,
@@ -26,18 +26,18 @@ pub const NAME: &str = "garage";
 /// The bucket of Thanos.
 pub const BUCKET: &str = "watchkeep";
 
-/// Its clients have to name one.
+/// S3 clients have to name a region.
 pub const REGION: &str = "garage";
 
-/// File beside the components' folders by which the Garages of a cluster know each other.
+/// The file with the secret that the Garages of a cluster share. It lies beside the components' folders.
 pub const RPC_SECRET_FILE: &str = "garage.rpc";
 
-/// File there with the key of the bucket, as clients of S3 read it.
+/// The file with the bucket's access key, in the format of S3 clients. It lies in the same place.
 pub const KEY_FILE: &str = "garage.s3";
 
 const CONFIG: &str = "garage.toml";
 
-/// What nodes ask of it, to bring it into shape and to say how it does.
+/// The admin requests with which nodes set it up and read its health.
 const ADMINISTRATION: &[ControlRequest] = &[
     by_nodes("GET", "/metrics"),
     by_nodes("GET", "/v2/GetNodeInfo"),
@@ -60,10 +60,10 @@ const ADMINISTRATION: &[ControlRequest] = &[
 ];
 
 const fn by_nodes(method: &'static str, path: &'static str) -> ControlRequest {
-    ControlRequest { method, path, by_nodes_alone: true }
+    ControlRequest { method, path, nodes_only: true }
 }
 
-/// On every node, where the settings keep series there and a bundle brought it.
+/// Runs on every node, if it is installed and the settings choose storage on the nodes.
 pub(super) static GARAGE: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
@@ -77,13 +77,13 @@ pub(super) static GARAGE: ComponentKind = ComponentKind {
     ],
     port: |ports, _| ports.garage_admin,
     api: &[],
-    told: ADMINISTRATION,
+    control: ADMINISTRATION,
     made_of: &[],
     is_on: |context, _, _| declared(context).is_some() && context.facts.builds.contains_key(NAME),
     add,
 };
 
-/// The place in these settings, where it is the nodes' own disks.
+/// The storage settings, if they choose the nodes' own disks.
 #[must_use]
 pub fn place(storage: Option<&StorageSettings>) -> Option<&SitePlace> {
     match &storage?.place {
@@ -98,7 +98,7 @@ pub fn s3_of(member: &Member) -> SocketAddr {
     SocketAddr::new(member.loopback, member.ports.garage_s3)
 }
 
-/// Where the others reach a node's.
+/// Where the other Garages reach this member's.
 #[must_use]
 pub fn rpc_of(member: &Member) -> SocketAddr {
     SocketAddr::new(member.address, member.ports.garage_rpc)
@@ -123,10 +123,10 @@ fn component(context: &Context<'_>, frame: &Frame<'_>, place: &SitePlace) -> Com
         ready_url: String::new(),
         start_timeout: Duration::from_mins(5),
         stop_grace: Duration::from_secs(15),
-        // Before those that keep something there.
+        // Before the programs that store in it.
         order: 35,
     });
-    // It says no as long as too few of the others are there, and restarting it would not bring them.
+    // It reports an error while too few peers are up, and a restart would not help. So any response counts.
     component.process.ready = Probe::Answers { url: format!("http://{admin}/health") };
     let quiet =
         [("NO_COLOR", "1"), ("RUST_LOG", "info,garage_api_common=warn,garage_api_admin=warn")];
@@ -137,8 +137,8 @@ fn component(context: &Context<'_>, frame: &Frame<'_>, place: &SitePlace) -> Com
     component
 }
 
-/// Strings of JSON are strings of TOML. A store with another number of copies is another store: Garage
-/// cannot change it.
+/// Values are written as JSON strings, which are valid TOML. Garage cannot change the number of copies, so each number
+/// has its own folders.
 fn config(context: &Context<'_>, data_dir: &Path, admin: &str, copies: u8) -> String {
     let (member, facts) = (context.member, context.facts);
     let file = |name: &str| json!(facts.components_dir.join(name));
@@ -149,14 +149,14 @@ fn config(context: &Context<'_>, data_dir: &Path, admin: &str, copies: u8) -> St
         format!("metadata_dir = {}", data("metadata")),
         format!("data_dir = {}", data("blocks")),
         "db_engine = \"lmdb\"".to_owned(),
-        // Prometheus deletes what was taken here.
+        // Prometheus deletes blocks once they are uploaded, so they must be on disk.
         "metadata_fsync = true".to_owned(),
         "data_fsync = true".to_owned(),
         "block_ram_buffer_max = \"128MiB\"".to_owned(),
         format!("rpc_bind_addr = {}", json!(socket(facts.listen, member.ports.garage_rpc))),
         format!("rpc_public_addr = {}", json!(rpc_of(member).to_string())),
         format!("rpc_secret_file = {}", file(RPC_SECRET_FILE)),
-        // The group of the programs may read them, which Garage takes for everybody.
+        // The files are readable by the programs' group, which Garage treats as world-readable.
         "allow_world_readable_secrets = true".to_owned(),
         "\n[s3_api]".to_owned(),
         format!("api_bind_addr = {}", json!(s3_of(member).to_string())),
@@ -181,7 +181,7 @@ mod tests {
     use serde_json::Value;
     use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 
-    fn kept(copies: u8) -> DeclaredState {
+    fn with_site_storage(copies: u8) -> DeclaredState {
         let mut state = cluster(3);
         let place = json!({"type": "site", "size_gib": 20, "copies": copies});
         put(&mut state, Kind::Settings, "default", json!({"storage": {"place": place}}));
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn each_node_has_one_that_only_its_own_programs_and_the_other_garages_reach() {
-        let (state, facts) = (kept(3), with_garage());
+        let (state, facts) = (with_site_storage(3), with_garage());
         let (config, text) = config_of(&state, &facts);
         let member = &state.members[&NodeId(2)];
         assert_eq!(config["replication_factor"].as_integer(), Some(3));
@@ -206,13 +206,14 @@ mod tests {
             assert_eq!(config[part]["api_bind_addr"].as_str(), Some(&*address));
         }
         assert!(!text.contains(&facts.login.hash), "{text}");
-        let (single, _) = config_of(&kept(1), &facts);
+        let (single, _) = config_of(&with_site_storage(1), &facts);
         assert_ne!(single["metadata_dir"], config["metadata_dir"], "never one of another kind");
     }
 
     #[test]
-    fn thanos_finds_it_on_its_own_node_and_a_key_in_a_file() {
-        let components = render(&kept(3), NodeId(1), &with_garage()).unwrap().components;
+    fn thanos_uses_the_local_garage_with_a_key_from_a_file() {
+        let components =
+            render(&with_site_storage(3), NodeId(1), &with_garage()).unwrap().components;
         let store = &components["thanos_store"];
         let config = str::from_utf8(&store.files["objstore.yml"].bytes).unwrap();
         let config: Value = serde_saphyr::from_str(config).unwrap();
@@ -226,7 +227,7 @@ mod tests {
 
     #[test]
     fn a_bundle_without_it_is_named() {
-        let rendered = render(&kept(3), NodeId(1), &with_thanos()).unwrap();
+        let rendered = render(&with_site_storage(3), NodeId(1), &with_thanos()).unwrap();
         assert!(rendered.missing.iter().any(|it| it.name == NAME), "{:?}", rendered.missing);
         assert!(!rendered.components.contains_key(NAME));
     }

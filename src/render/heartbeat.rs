@@ -1,8 +1,8 @@
-//! The way of the alert that always fires ([`heartbeat`]): a rule in each Prometheus, and a route with
-//! a receiver in each Alertmanager.
+//! The alert that always fires ([`heartbeat`]): a rule in each Prometheus, and a route with a receiver in each
+//! Alertmanager.
 //!
-//! Each Alertmanager has to show that it speaks, so each has a receiver of its own name: those of one name and one
-//! route share what they have sent.
+//! Each Alertmanager has to prove that it sends, so each has a receiver with a name of its own. With the same name and
+//! route, they would share one notification log and only one would send.
 
 use super::{
     ALERTMANAGER, Context, File, RenderError,
@@ -16,7 +16,7 @@ use watchkeep_model::{
     matcher::{Matcher, Op},
 };
 
-/// How often an Alertmanager looks whether there is something to send.
+/// How often an Alertmanager flushes the heartbeat's group.
 const FLUSH: &str = "10s";
 
 /// The rule file of this node's Prometheus or Thanos Rule that is called `component`; `None` while there are nodes
@@ -34,10 +34,10 @@ pub(super) fn rule_file(
     // With a selector the query reaches the shards, and fails like those of the other rules when one is missing.
     let probe = if component == thanos::RULE { " unless watchkeep_no_such_series" } else { "" };
     let half = |half: &str, when: &str| -> Value {
-        let turn = format!("vector(time() * 1000 % {})", 2 * interval);
+        let phase = format!("vector(time() * 1000 % {})", 2 * interval);
         json!({
             "alert": ALERT,
-            "expr": format!("vector(time()) and {turn} {when} {interval}{probe}"),
+            "expr": format!("vector(time()) and {phase} {when} {interval}{probe}"),
             "labels": {SOURCE: source, "half": half},
             "annotations": {AT: "{{ $value }}"},
         })
@@ -58,24 +58,24 @@ pub(super) fn receiver(context: &Context<'_>) -> String {
     format!("{RECEIVER}_{}", context.member.id)
 }
 
-/// The branch that takes it before any other.
+/// The route for the heartbeat. It comes before all others.
 pub(super) fn branch(context: &Context<'_>) -> Branch {
-    let said = |text: &str| Some(text.to_owned());
+    let some = |text: &str| Some(text.to_owned());
     Branch {
         receiver: Some(receiver(context)),
         matchers: vec![Matcher::new("alertname", Op::Equal, ALERT).to_string()],
         timing: Timing {
             group_by: Some(vec!["alertname".to_owned()]),
-            group_wait: said("0s"),
-            group_interval: said(FLUSH),
-            repeat_interval: said(FLUSH),
+            group_wait: some("0s"),
+            group_interval: some(FLUSH),
+            repeat_interval: some(FLUSH),
         },
         ..Branch::default()
     }
 }
 
-/// What keeps an inhibition away from it: one that it is the source of would never end.
-pub(super) fn spared() -> String {
+/// Excludes the heartbeat from an inhibition: one with the heartbeat as its source would never end.
+pub(super) fn exclusion_matcher() -> String {
     Matcher::new("alertname", Op::NotEqual, ALERT).to_string()
 }
 
@@ -108,15 +108,15 @@ mod tests {
     }
 
     #[test]
-    fn each_evaluation_has_another_half_also_where_they_are_quick_or_rare() {
-        for (declared, interval, turn) in
+    fn evaluations_alternate_between_the_halves_at_any_interval() {
+        for (declared, interval, period) in
             [("15s", "15000ms", "30000"), ("2s", "2000ms", "4000"), ("1m", "15000ms", "30000")]
         {
             let settings = json!({"prometheus": {"evaluation_interval": declared}});
             let rules = text("prometheus", "rules/_heartbeat.yml", settings);
             assert!(rules.contains(&format!("interval: {interval}")), "{rules}");
-            assert!(rules.contains(&format!("% {turn}) < ")), "{rules}");
-            assert!(rules.contains(&format!("% {turn}) >= ")), "{rules}");
+            assert!(rules.contains(&format!("% {period}) < ")), "{rules}");
+            assert!(rules.contains(&format!("% {period}) >= ")), "{rules}");
         }
     }
 
@@ -153,7 +153,7 @@ mod tests {
             timeout: std::time::Duration::from_secs(10),
             stdin: Vec::new(),
         });
-        let words = [output.stdout, output.stderr].concat();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&words));
+        let printed = [output.stdout, output.stderr].concat();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&printed));
     }
 }

@@ -1,6 +1,5 @@
-//! What the rest of the product has to know of a component: the build that it is made of, its ports, on
-//! which nodes it is scraped, what others may ask of it. Each component says so itself, beside how it is
-//! rendered, and stands in [`ALL`]; nowhere else are all of them named.
+//! Static descriptions of the components: build, ports, where each is scraped, and which requests it may get. Each
+//! component declares its own beside its rendering. [`ALL`] is the only list of them.
 
 use super::{
     Context, Missing, RenderError, Rendered,
@@ -25,30 +24,29 @@ use watchkeep_scope::paths::{self, Path};
 
 /// A component, whether it runs anywhere or not.
 pub struct ComponentKind {
-    /// What a node calls it: one name, or one for each shard, that of the first one first.
+    /// Its component name, or one name for each shard, in the order of the shards.
     pub names: &'static [&'static str],
-    /// The build that it is made of, as bundles name it.
+    /// The name of its build in bundles.
     pub build: &'static str,
-    /// No cluster does without it. The others run where somebody brings them.
+    /// Every cluster needs it. Other components run only if they are installed.
     pub is_needed: bool,
-    /// It runs on one node at a time: on that which has its lease.
+    /// It runs on one node at a time: the holder of its lease.
     pub is_singleton: bool,
-    /// It is told by us who asks. The others take the node's password.
+    /// We pass the caller's identity to it. Other components only get the node's password.
     pub knows_callers: bool,
     /// The ports that it takes on every node.
     pub ports: &'static [Port],
-    /// Where the one of a shard listens on the loopback address of a node with these ports.
+    /// Its loopback port for a shard.
     pub port: fn(&Ports, Shard) -> u16,
-    /// What people may ask of it through us, and so may nodes and their programs.
+    /// The paths that users may call through us. Nodes and their programs may call them, too.
     pub api: &'static [Path],
-    /// What it is told by nodes and their programs.
-    pub told: &'static [ControlRequest],
-    /// Kinds of objects that its files are made of, each of which can be left out when it turns bad.
+    /// The further requests that only nodes and their programs may send.
+    pub control: &'static [ControlRequest],
+    /// The kinds of objects that its files are rendered from. A bad object of these kinds can be left out.
     pub made_of: &'static [Kind],
-    /// Whether a node has the one of a shard. It is scraped there, also while the node is gone: what is
-    /// down should be seen as down.
+    /// Whether a member runs it for a shard. It is scraped there even while the member is gone, so that it shows as down.
     pub(super) is_on: fn(&Context<'_>, &Member, Shard) -> bool,
-    /// Renders what of it belongs on the node. Those before it in [`ALL`] are rendered already.
+    /// Renders this node's instances. The components before it in [`ALL`] are rendered already.
     pub(super) add: fn(&Context<'_>, &mut Rendered) -> Result<(), RenderError>,
 }
 
@@ -56,25 +54,25 @@ pub struct ComponentKind {
 pub struct Port {
     /// As in the conf file.
     pub name: &'static str,
-    /// Its number among those of a node.
+    /// Its field in a node's ports.
     pub of: fn(&mut Ports) -> &mut u16,
     /// Other machines reach it; else it is on loopback.
     pub is_outward: bool,
-    /// So many in a row, of which this is the first.
+    /// The number of consecutive ports, starting with this one.
     pub row: u16,
 }
 
-/// Something that a component is told.
+/// A request that nodes or their programs may send to a component, and users may not.
 pub struct ControlRequest {
     /// `POST`, …
     pub method: &'static str,
     /// As in [`Path`].
     pub path: &'static str,
-    /// By nodes alone, not by their programs.
-    pub by_nodes_alone: bool,
+    /// Only nodes may send it, not their programs.
+    pub nodes_only: bool,
 }
 
-/// All components, those first that are worth having first. What is made of one build stands together.
+/// All components, the most important first. Those of one build are adjacent.
 pub static ALL: [&ComponentKind; 12] = [
     &PROMETHEUS,
     &PROMETHEUS_QUERY,
@@ -90,7 +88,7 @@ pub static ALL: [&ComponentKind; 12] = [
     &GARAGE,
 ];
 
-/// The component that a node calls so.
+/// Looks a component up by any of its names.
 #[must_use]
 pub fn known(name: &str) -> Option<&'static ComponentKind> {
     ALL.into_iter().find(|known| known.names.contains(&name))
@@ -104,7 +102,7 @@ pub fn builds() -> Vec<&'static str> {
     builds
 }
 
-/// Whether anything is declared that a component is there for.
+/// Whether the declared state gives a component anything to do.
 #[must_use]
 pub fn is_wanted(component: &str, state: &DeclaredState) -> bool {
     match component {
@@ -114,30 +112,31 @@ pub fn is_wanted(component: &str, state: &DeclaredState) -> bool {
     }
 }
 
-/// Whether nodes and their programs may call `path`, as it is written, of a component. Never `/-/`,
-/// admin or write.
+/// Whether nodes and their programs may call `path` of a component. The path is not normalised. `/-/`, the admin API
+/// and remote write are never open.
 #[must_use]
 pub fn is_open(component: &str, method: &Method, path: &str) -> bool {
     known(component).is_some_and(|known| {
-        known.is_asked(method, path) || known.is_told(method, path, |told| !told.by_nodes_alone)
+        known.allows_api(method, path)
+            || known.allows_control(method, path, |request| !request.nodes_only)
     })
 }
 
-/// Whether nodes may call it besides, and nobody else.
+/// Whether it is a control request, including those that only nodes may send.
 #[must_use]
 pub fn is_open_to_nodes(component: &str, method: &Method, path: &str) -> bool {
-    known(component).is_some_and(|known| known.is_told(method, path, |_| true))
+    known(component).is_some_and(|known| known.allows_control(method, path, |_| true))
 }
 
 impl ComponentKind {
-    /// What a node calls it, or the first one of several.
+    /// Its name; that of the first shard if it has several.
     #[must_use]
     pub fn name(&self) -> &'static str {
         self.names.first().copied().unwrap_or_default()
     }
 
-    /// What is declared for it and does nothing where it is switched off.
-    pub(super) fn left_alone(&self, state: &DeclaredState) -> Option<Missing> {
+    /// For a component that is switched off: reports the kinds of declared objects that have no effect.
+    pub(super) fn unused_declarations(&self, state: &DeclaredState) -> Option<Missing> {
         let declared = self.made_of.iter().filter(|kind| state.of(**kind).next().is_some());
         let declared: Vec<&str> = declared.map(|kind| kind.singular()).collect();
         let reason = format!(
@@ -149,42 +148,49 @@ impl ComponentKind {
             .then(|| Missing { name: self.name().to_owned(), reason })
     }
 
-    /// Each that a node may run, by its shard.
+    /// Its name for each possible shard.
     pub fn each(&self) -> impl Iterator<Item = (Shard, &'static str)> + use<> {
         Shard::any().zip(self.names.iter().copied())
     }
 
-    /// Whether a member has the one of a shard, and we run it at all.
+    /// Whether a member runs it for a shard, and it is not switched off.
     pub(super) fn is_scraped(&self, context: &Context<'_>, member: &Member, shard: Shard) -> bool {
         !context.is_off(self) && (self.is_on)(context, member, shard)
     }
 
-    /// It takes the node's password as a token. The others take it with a user's name.
+    /// Whether it takes the node's password as a bearer token, and not by basic authentication.
     #[must_use]
     pub fn takes_token(&self) -> bool {
         self.build == garage::NAME
     }
 
-    fn is_asked(&self, method: &Method, path: &str) -> bool {
+    fn allows_api(&self, method: &Method, path: &str) -> bool {
         paths::find(self.api, path)
             .is_some_and(|entry| method == Method::GET || (entry.form && method == Method::POST))
     }
 
-    fn is_told(&self, method: &Method, path: &str, by: impl Fn(&ControlRequest) -> bool) -> bool {
-        let is_it = |told: &ControlRequest| {
-            method.as_str() == told.method && by(told) && paths::is_one_of(told.path, path)
+    fn allows_control(
+        &self,
+        method: &Method,
+        path: &str,
+        accepts: impl Fn(&ControlRequest) -> bool,
+    ) -> bool {
+        let matches = |request: &ControlRequest| {
+            method.as_str() == request.method
+                && accepts(request)
+                && paths::is_one_of(request.path, path)
         };
-        self.told.iter().any(is_it)
+        self.control.iter().any(matches)
     }
 }
 
 impl Port {
-    /// One that only programs of the same machine reach.
+    /// A port that only programs on the same machine reach.
     pub(super) const fn on_loopback(name: &'static str, of: fn(&mut Ports) -> &mut u16) -> Self {
         Self { name, of, is_outward: false, row: 1 }
     }
 
-    /// One that other machines reach.
+    /// A port that other machines reach.
     pub(super) const fn outward(name: &'static str, of: fn(&mut Ports) -> &mut u16) -> Self {
         Self { name, of, is_outward: true, row: 1 }
     }
@@ -214,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_made_of_one_build_stands_together() {
+    fn components_of_one_build_are_adjacent() {
         let builds = builds();
         assert_eq!(builds.iter().collect::<BTreeSet<_>>().len(), builds.len(), "{builds:?}");
     }
@@ -271,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn silences_are_posted_and_ended_by_nodes_alone() {
+    fn only_nodes_may_post_and_end_silences() {
         for (method, path) in
             [(Method::POST, "/api/v2/silences"), (Method::DELETE, "/api/v2/silence/0a-1b")]
         {
@@ -283,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn whole_series_are_read_by_nodes_alone() {
+    fn only_nodes_may_use_remote_read() {
         let read = "/api/v1/read";
         assert!(is_open_to_nodes("prometheus_1", &Method::POST, read));
         assert!(!is_open("prometheus_1", &Method::POST, read));

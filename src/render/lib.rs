@@ -63,7 +63,7 @@ pub use placement::{Placement, Replica};
 pub use prometheus::{PROMETHEUS, entry};
 pub use region_rules::TOTALS as REGION_TOTALS;
 pub use rendered::{
-    Around, Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered,
+    Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered, SecretWrapper,
 };
 pub use rule_tests::{ScratchCheck, rule_test};
 pub use share::is_moving;
@@ -84,12 +84,12 @@ pub const OWN_JOB: &str = watchkeep_model::monitor::OWN_JOB;
 /// The scrape job of hosts with an agent. No declared one can have this name.
 const HOSTS_JOB: &str = "watchkeep:hosts";
 
-/// That of what is a project's there. Apart, so that what is nobody's cannot say that it is
-/// somebody's.
+/// The scrape job for what belongs to a project on those hosts. It is separate, so that the job above can drop the
+/// label `project`, which an exporter without a project must not claim.
 const EXPORTERS_JOB: &str = "watchkeep:exporters";
 
-/// That of exporters which run on the nodes. Each Prometheus asks those of its own node: they are gone when it
-/// is, and its partner has its own.
+/// The scrape job of exporters that run on the nodes. Each Prometheus scrapes only those of its own node: they fail
+/// together with it, and its partner has its own.
 const CENTRAL_JOB: &str = "watchkeep:central";
 
 /// Kinds that rendering never reads: a change of theirs alone leaves every file as it is.
@@ -109,8 +109,8 @@ pub const NOT_READ: &[Kind] = &[
     Kind::Token,
 ];
 
-/// Whether rendering `new` gives the same as rendering `old`, as far as can be told at once: what
-/// it reads is shared by both. `false` says nothing.
+/// A quick test that `new` renders like `old`: both share everything that rendering reads. `false` does not mean that
+/// the results differ.
 #[must_use]
 pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
     let read = Kind::ALL.iter().filter(|kind| !NOT_READ.contains(kind));
@@ -163,7 +163,7 @@ pub fn render(
     for known in known::ALL {
         match context.is_off(known) {
             false => (known.add)(&context, &mut rendered)?,
-            true => rendered.missing.extend(known.left_alone(state)),
+            true => rendered.missing.extend(known.unused_declarations(state)),
         }
     }
     Ok(rendered)
@@ -187,7 +187,7 @@ struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Whether the site has its own.
+    /// Whether a component is switched off, because the site runs its own.
     fn is_off(&self, known: &ComponentKind) -> bool {
         self.facts.off.contains(known.build)
     }

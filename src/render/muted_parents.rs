@@ -16,8 +16,8 @@ use watchkeep_model::{
     spec::{Silence, SilenceMatcher},
 };
 
-/// Their ids. An alert reaches nobody in a maintenance, under a silence, in muted hours, without a route, or while such
-/// an alert of its own project inhibits it.
+/// Returns their ids. An alert reaches nobody in a maintenance, under a silence, in muted hours, without a route, or
+/// while such an alert of its own project inhibits it.
 #[must_use]
 pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
     if state.of(Kind::Dependency).all(|it| it.spec["project"].is_string()) {

@@ -51,7 +51,7 @@ pub fn arguments(listen: &str, sources: Sources) -> Vec<String> {
     arguments
 }
 
-/// One on every node where a bundle brought it.
+/// Runs on every node on which it is installed.
 pub(super) static NODE_EXPORTER: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
@@ -61,7 +61,7 @@ pub(super) static NODE_EXPORTER: ComponentKind = ComponentKind {
     ports: &[Port::on_loopback("node_exporter", |ports| &mut ports.node_exporter)],
     port: |ports, _| ports.node_exporter,
     api: &[],
-    told: &[],
+    control: &[],
     made_of: &[],
     is_on: |context, _, _| context.facts.builds.contains_key(NAME),
     add,
@@ -85,6 +85,6 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         stop_grace: Duration::from_secs(5),
         order: 10,
     });
-    web_config::guard(context, frame, &mut component)?;
+    web_config::require_password(context, frame, &mut component)?;
     Ok(component)
 }

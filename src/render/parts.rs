@@ -5,7 +5,7 @@ use serde_json::Value;
 use std::sync::Arc;
 use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState};
 
-/// What was made of each object of one kind, in the order of their names.
+/// The rendered part of each object of one kind, sorted by name.
 pub(crate) struct Parts<T>(Vec<Arc<Part<T>>>);
 
 struct Part<T> {

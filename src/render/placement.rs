@@ -1,14 +1,13 @@
-//! Which node runs what. A function of the member list and the number of shards alone, so that every
-//! node comes to the same answer without asking.
+//! Which node runs which Prometheus. It depends only on the member list and the number of shards, so every node
+//! computes the same result without communication.
 //!
-//! Each replica of each shard has a *home*: of the members that have the fewest replicas yet the one
-//! that joined first, and among founders the one with the highest hash of (shard, replica, node id), over all
-//! members, gone ones too. A replica that moves leaves its series behind, so a new member must not attract
-//! one by its hash.
+//! Each replica of each shard has a *home*, chosen among all members, gone ones too. It is the member with the fewest
+//! replicas so far; then the one that joined first; then, among founders, the one with the highest hash of (shard,
+//! replica, node id). A replica that moves leaves its series behind, so a new member must not attract one by its hash.
 //!
-//! Only while its home is gone is a replica placed elsewhere, by the same rule over those who are left; so the loss of
-//! one node never moves or renames another replica, and the return of a node brings back exactly what
-//! it had. Shards are placed one after the other: another one more moves none of those before it.
+//! A replica runs elsewhere only while its home is gone, chosen by the same rule among the remaining members. So the
+//! loss of one node never moves or renames another replica, and a node that returns gets back exactly what it had.
+//! Shards are placed in order, so adding one moves none of the earlier ones.
 
 use sha2::{Digest, Sha256};
 use std::{cmp::Reverse, collections::BTreeMap};
@@ -37,7 +36,7 @@ impl Replica {
 /// Who runs which component.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
-    /// Prometheus: at most one replica of a shard a node, two of each where two nodes are there.
+    /// A node has at most one replica of a shard. A shard has two replicas if there are two nodes or more.
     pub prometheus: Placed,
 }
 
@@ -60,21 +59,21 @@ impl Placement {
         self.prometheus.iter().filter(move |(_, at)| **at == node).map(|(which, _)| *which)
     }
 
-    /// Whether `node` has one of a shard.
+    /// Whether `node` runs a replica of a shard.
     #[must_use]
     pub fn has(&self, node: NodeId, shard: Shard) -> bool {
         self.on(node).any(|(of, _)| of == shard)
     }
 
-    /// How many Prometheus a shard has; none that is no more.
+    /// The number of replicas of a shard; 0 if the shard no longer exists.
     #[must_use]
     pub fn n_replicas(&self, shard: Shard) -> usize {
         self.prometheus.keys().filter(|(of, _)| *of == shard).count()
     }
 }
 
-/// For how many Prometheus a node must have room: those that come together when one node is lost. It
-/// does not change with that loss, since whatever is made of it would restart the others.
+/// The most Prometheus instances that one node runs after another node is lost. Memory and disk limits are derived from
+/// it, so it must not change with that loss: that would restart the remaining instances.
 #[must_use]
 pub fn most_on_one(state: &DeclaredState) -> u64 {
     let n_shards = u64::from(Shard::count(state));

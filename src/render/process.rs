@@ -32,7 +32,7 @@ pub(super) struct Process {
 }
 
 impl<'a> Frame<'a> {
-    /// `Err` = the component cannot run here.
+    /// Fails if the build, or one of its `programs`, is not installed.
     pub(super) fn of(
         context: &'a Context<'a>,
         name: &'static str,
@@ -41,7 +41,7 @@ impl<'a> Frame<'a> {
         Self::sharing(context, name, name, programs)
     }
 
-    /// The same for one of several components that are made of one `build`.
+    /// Like [`Self::of`], for a component whose build has another name.
     pub(super) fn sharing(
         context: &'a Context<'a>,
         build: &str,
@@ -131,7 +131,7 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// `programs` of [`Self::of`] named it, so it is there.
+    /// [`Self::of`] has checked that the program exists.
     fn program(&self, program: &str) -> PathBuf {
         self.build.programs.get(program).cloned().unwrap_or_default()
     }

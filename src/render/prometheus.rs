@@ -39,15 +39,15 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
     ],
     port: |ports, shard| shard.ports(ports).prometheus,
     api: api::ALL,
-    told: &[
-        // What has most series is for nodes, which say it of all projects together.
-        ControlRequest { method: "GET", path: "/api/v1/status/tsdb", by_nodes_alone: true },
+    control: &[
+        // The metrics with the most series, across all projects.
+        ControlRequest { method: "GET", path: "/api/v1/status/tsdb", nodes_only: true },
         // The retention that is in effect, and the start of the head, for an import of blocks.
-        ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true },
-        // The way of `entry` to series of other nodes: they choose who answers.
-        ControlRequest { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
+        ControlRequest { method: "GET", path: "/metrics", nodes_only: true },
+        // Remote read for `entry`. The node chooses the replica that responds.
+        ControlRequest { method: "POST", path: "/api/v1/read", nodes_only: true },
         // Pushed series, after a node has confined them to their project.
-        ControlRequest { method: "POST", path: "/api/v1/write", by_nodes_alone: true },
+        ControlRequest { method: "POST", path: "/api/v1/write", nodes_only: true },
     ],
     made_of: &[
         Kind::RuleGroup,
@@ -60,7 +60,7 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
     add,
 };
 
-/// Which of them all it is.
+/// Identifies one Prometheus of the cluster.
 type Which = (Shard, Replica);
 
 fn add(context: &Context<'_>, rendered: &mut Rendered) -> Result<(), RenderError> {
@@ -106,7 +106,7 @@ fn component(
     component.secrets_dir = Some(context.facts.secrets_dir.clone());
     component.secrets = secrets::used(context.state);
     component.checks.extend([check(frame), web_config::check(frame)]);
-    web_config::guard(context, frame, &mut component)?;
+    web_config::require_password(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "prometheus"));
     let url = format!("http://{listen}");
     component.state = Some(if which.0.scrapes(context.state) {
@@ -138,7 +138,7 @@ fn min_uptime(context: &Context<'_>) -> Duration {
     Duration::from_millis(interval.filter(|_| is_changing).unwrap_or(0)) * 10
 }
 
-/// promtool parses each rule file for itself, which is nearly all it has to do.
+/// promtool parses each rule file separately, and that takes nearly all of its time.
 pub(super) fn check(frame: &Frame<'_>) -> Check {
     let check = frame.check(
         "promtool check config",

@@ -1,11 +1,11 @@
-//! What every cluster records of itself for a centre to copy: few series, whatever is monitored here. See
-//! `federate` of the kind `region`, which takes them where nothing else is said.
+//! Recording rules for the totals that a centre federates from this cluster. They are few, however much is monitored.
+//! They are the default of `federate` in the kind `region`.
 //!
-//! Where targets are spread over several shards none of them can, and `health::replica` works out the same
-//! whenever a centre asks.
+//! With several shards, no Prometheus sees all targets. `health::replica` then computes the same totals for each request
+//! of a centre.
 //!
-//! Rejected: an ordinary rule group, as the alerts have that come with the product. It adds up what several
-//! shards have, and so would keep every cluster from having more than one.
+//! Rejected: an ordinary rule group, as for the built-in alerts. It aggregates across targets, and so would keep every
+//! cluster from having more than one shard.
 
 use super::{Context, File, RenderError, rules, yaml};
 use serde_json::{Value, json};
@@ -14,7 +14,7 @@ use watchkeep_model::{Kind, shard::Spread};
 /// Clusters of a lower level know no centre.
 const LEVEL: u32 = Kind::Region.since_level();
 
-/// Each by project: name and expression.
+/// Name and expression of each total. All are by project.
 pub const TOTALS: [(&str, &str); 6] = [
     ("region:targets:count", "count by (project) (up)"),
     ("region:targets_up:count", "sum by (project) (up)"),
@@ -32,7 +32,7 @@ pub const TOTALS: [(&str, &str); 6] = [
          / sum by (project) (node_memory_MemTotal_bytes)",
     ),
     (
-        // Of the fullest one.
+        // The fullest file system.
         "region:disk_used:ratio",
         r#"1 - min by (project) (node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|overlay|squashfs|iso9660"} / node_filesystem_size_bytes)"#,
     ),

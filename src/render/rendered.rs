@@ -1,6 +1,5 @@
-//! What rendering gives: plain data, comparable, in a stable order.
+//! The result of rendering: plain data, comparable, in a stable order.
 
-use sha2::{Digest, Sha256};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
@@ -54,30 +53,30 @@ pub struct Component {
     pub secrets_dir: Option<PathBuf>,
     /// Names of secrets.
     pub secrets: BTreeSet<String>,
-    /// The project for which each of them is used. The others are used for everybody.
+    /// The project for which a secret is used. Secrets that are not listed are used for all projects.
     pub secret_projects: BTreeMap<String, String>,
-    /// What stands around the value in the files of some of them.
-    pub around: BTreeMap<String, Around>,
+    /// For some secrets, the text that surrounds the value in its file.
+    pub around: BTreeMap<String, SecretWrapper>,
     /// Absolute; a folder that it shares with others, made where missing and never touched again.
     pub shared_dir: Option<PathBuf>,
-    /// How it runs. Its generation carries what only a restart brings into force.
+    /// How it runs. A change of its generation restarts the program.
     pub process: ProcessSpec,
     /// All must pass on the candidate tree before it is put in place.
     pub checks: Vec<Check>,
     /// How changed files are taken up; `None` = it has none or must be restarted.
     pub reload: Option<Reload>,
-    /// What it has to learn again after a restart; `None` = nothing.
+    /// The state that it has to rebuild after a restart; `None` if it has none.
     pub state: Option<ProgramState>,
 }
 
-/// What a program knows in its memory alone, and where to ask whether it knows it.
+/// State that a program keeps only in memory, and the URL at which to check that it has caught up.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ProgramState {
-    /// Prometheus: what its targets say, and which alerts follow from that.
+    /// Prometheus: the latest scrapes, and the alerts that follow from them.
     Prometheus {
         /// `http://address:port`
         url: String,
-        /// It does not stand in for its partner any sooner after a start.
+        /// For this long after a start, it does not count as a substitute for its partner.
         min_uptime: std::time::Duration,
     },
     /// Thanos Rule, or the Prometheus of a shard that no longer scrapes: its alerts.
@@ -94,11 +93,9 @@ pub enum ProgramState {
 
 /// What a program expects around the value of a secret in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Around {
-    /// Before it.
+pub struct SecretWrapper {
     pub before: String,
-    /// Behind it.
-    pub behind: String,
+    pub after: String,
 }
 
 /// Content of one file.
@@ -108,8 +105,7 @@ pub struct File {
     pub bytes: Arc<[u8]>,
     /// Permission bits.
     pub mode: u32,
-    /// The one object it was made from, when there is one: whose author a complaint about this
-    /// file concerns.
+    /// The object that it was rendered from, if there is exactly one. Errors in the file are attributed to it.
     pub declared_by: Option<Key>,
 }
 
@@ -125,10 +121,10 @@ pub struct Check {
     pub binds: Vec<Bind>,
     /// As in the component's process.
     pub run_as: Option<RunAs>,
-    /// The one file of the tree that it looks at; `None` = it may look at all.
+    /// The only file that it checks; `None` if it may read all.
     pub only: Option<&'static str>,
-    /// A folder of the tree whose files it finds by a pattern, and judges one by one. Those that have passed are left
-    /// out of later checks.
+    /// A folder whose files it finds by a pattern and checks independently. Files that have passed are left out of
+    /// later checks.
     pub alone: Option<&'static str>,
 }
 
@@ -165,24 +161,6 @@ impl File {
     #[must_use]
     pub fn new(text: impl Into<Vec<u8>>, declared_by: Option<Key>) -> Self {
         Self { bytes: text.into().into(), mode: 0o644, declared_by }
-    }
-}
-
-impl Component {
-    /// SHA-256 (hex) over paths, modes and contents of all files, live ones too.
-    #[must_use]
-    pub fn files_hash(&self) -> String {
-        let mut hasher = Sha256::new();
-        for (scope, files) in [(b"c", &self.files), (b"l", &self.live_files)] {
-            for (path, file) in files {
-                hasher.update(scope);
-                for part in [path.as_bytes(), &file.mode.to_be_bytes(), &file.bytes] {
-                    hasher.update((part.len() as u64).to_be_bytes());
-                    hasher.update(part);
-                }
-            }
-        }
-        data_encoding::HEXLOWER.encode(&hasher.finalize())
     }
 }
 

@@ -1,5 +1,4 @@
-//! A `rule-test` as what promtool needs to run it: the rule files it names as Prometheus gets
-//! them, and the test file.
+//! Renders a `rule-test` for promtool: the test file, and the rule files that it names, as Prometheus gets them.
 
 use super::{
     Check, CheckArgument, Context, File, NodeFacts, Placement, RenderError, process::Frame, rules,
@@ -13,12 +12,11 @@ use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::RuleTest};
 /// Name of the test file in the tree of a [`ScratchCheck`].
 pub const TEST_FILE: &str = "test.yml";
 
-/// Files that are only there to be judged: written, checked, and gone.
+/// Temporary files that are written only to be checked.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScratchCheck {
     /// Relative path → content.
     pub files: BTreeMap<String, File>,
-    /// Judges them.
     pub check: Check,
 }
 
@@ -30,11 +28,8 @@ struct TestFile<'a> {
     tests: &'a [Map<String, Value>],
 }
 
-/// What runs `test` against the rule groups of `state`; groups that do not exist are left out.
-/// `None` = this node has no promtool.
-///
-/// # Errors
-/// [`RenderError`].
+/// The check that runs `test` against the rule groups of `state`. Groups that do not exist are left out. `None` if this
+/// node has no promtool.
 pub fn rule_test(
     state: &DeclaredState,
     node: NodeId,

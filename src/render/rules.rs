@@ -52,7 +52,7 @@ struct Group<'a> {
 pub(super) enum Which<'a> {
     /// Those that run, with the thresholds applied.
     Enabled(&'a Thresholds),
-    /// Disabled ones, too, and all as they are written: what a test of rules tests.
+    /// All rules, disabled ones too, and without thresholds. For rule tests.
     All,
 }
 
@@ -73,7 +73,7 @@ struct RuleFiles {
 #[derive(PartialEq)]
 struct Inputs {
     version: (u32, u32),
-    /// Where it is no external label.
+    /// The cluster's name, if `cluster` is not an external label.
     cluster: Option<String>,
     is_sharded: bool,
 }
@@ -87,7 +87,7 @@ pub(super) fn files(
     let version = build.map(Build::minor_version).unwrap_or_default();
     let inputs = || Inputs {
         version,
-        cluster: thanos::are_told_apart(context).then(|| state.meta.name.clone()),
+        cluster: thanos::has_own_labels(context).then(|| state.meta.name.clone()),
         is_sharded: Spread::of(state).scraping() > 1,
     };
     let render = |outdated: Option<&RuleFiles>| {
@@ -134,9 +134,9 @@ pub(super) fn file(
         thresholds.apply(context.state, &mut group);
     }
     for rule in &mut group.rules {
-        // Our own word: Prometheus does not know it.
+        // Our own field, which Prometheus does not know.
         rule.disabled = false;
-        if !is_test && thanos::are_told_apart(context) {
+        if !is_test && thanos::has_own_labels(context) {
             for text in rule.labels.values_mut().chain(rule.annotations.values_mut()) {
                 *text = thanos::with_cluster(text, &context.state.meta.name);
             }

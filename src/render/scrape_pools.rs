@@ -20,9 +20,6 @@ pub struct ScrapePool {
 }
 
 /// The pools of all declared jobs, as one shard would scrape them.
-///
-/// # Errors
-/// [`RenderError`].
 pub fn scrape_pools(
     state: &DeclaredState,
     node: NodeId,

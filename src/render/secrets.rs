@@ -1,5 +1,5 @@
-//! Passwords and tokens that Prometheus shows to targets and to storage elsewhere. Objects name secrets, and
-//! Prometheus files: what is written into those is known to whoever can open secrets, never to rendering.
+//! The passwords and tokens that Prometheus sends to targets and remote storages. Objects name secrets, and Prometheus'
+//! configuration names files. Rendering never sees the values: the reconciler writes them into those files.
 
 use crate::File;
 use serde_json::{Map, Value, json};
@@ -7,7 +7,7 @@ use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::{Kind, cluster::DeclaredState, reference::references};
 
-/// Where a login has the name of its secret, and the field of Prometheus for its file.
+/// For each kind of login: its field, our field with the secret's name, and Prometheus' field with the file.
 const LOGINS: [(&str, &str, &str); 3] = [
     ("basic_auth", "password_secret", "password_file"),
     ("authorization", "credentials_secret", "credentials_file"),
@@ -16,8 +16,8 @@ const LOGINS: [(&str, &str, &str); 3] = [
 
 /// The secrets that scrape jobs and remote storages use.
 pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
-    let shown = state.of(Kind::ScrapeJob).chain(state.of(Kind::RemoteStorage));
-    let used = shown.flat_map(|it| references(it.kind, &it.spec));
+    let with_logins = state.of(Kind::ScrapeJob).chain(state.of(Kind::RemoteStorage));
+    let used = with_logins.flat_map(|it| references(it.kind, &it.spec));
     used.filter(|reference| reference.kind == Kind::Secret).map(|secret| secret.name).collect()
 }
 
@@ -37,8 +37,8 @@ fn client_certificate(tls: &Map<String, Value>) -> Option<(String, &str)> {
     Some((format!("certificates/{hash}.pem"), pem))
 }
 
-/// Lets a job or a storage name the files in `dir` where it is declared with secrets.
-pub(super) fn point(job: &mut Map<String, Value>, dir: &Path) {
+/// Replaces the names of secrets in a job or storage by the paths of their files in `dir`.
+pub(super) fn use_secret_files(job: &mut Map<String, Value>, dir: &Path) {
     if let Some(Value::Object(tls)) = job.get_mut("tls_config")
         && let Some((path, _)) = client_certificate(tls)
     {

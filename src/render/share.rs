@@ -1,6 +1,5 @@
-//! A shard's share of the targets: by the hash of their addresses, so that a target is scraped by one
-//! shard whatever job it is in, and every shard knows its own without asking. A target may name its
-//! shard instead.
+//! Divides the targets among the shards by the hash of their addresses. So a target is on the same shard in every job,
+//! and each shard can select its own without communication. A target may also be pinned to a shard.
 //!
 //! While the number of shards changes, what moves is scraped by the new shard and by the old one:
 //!
@@ -9,25 +8,24 @@
 //!                 ┤ node@@staying ─────────────── ┤ node ──►
 //! new shard         node ─────────────────────────────────►
 //! ```
-//! Prometheus marks the series of a target that leaves a pool as ended, and an entry that reads both
-//! shards would show that mark as a hole. When a whole pool ends it marks none, so no target ever leaves
-//! one: pools of other names take over.
+//! Prometheus writes staleness markers for a target that leaves a pool, and a query over both shards would show them as
+//! a gap. It writes none when a whole pool ends. So no target ever leaves a pool: pools with other names take over.
 //!
-//! Our own programs are no part of it: each shard scrapes them all. They are few, and rules about the
-//! cluster as a whole hold on every shard.
+//! Our own programs are not divided: each shard scrapes them all. They are few, and so rules about the whole cluster
+//! work on every shard.
 
 use super::Context;
 use serde_json::{Map, Value, json};
 use watchkeep_model::shard::{Shard, Spread};
 
-/// Both are gone once relabelling is done, as all names are that begin like this.
+/// Temporary labels. Prometheus drops those that begin with `__` after relabelling.
 const HASH: &str = "__tmp_watchkeep_shard";
 const HASH_BEFORE: &str = "__tmp_watchkeep_shard_before";
-/// In targets that name their shard.
-pub(super) const NAMED: &str = "__watchkeep_shard";
+/// The label of a target that is pinned to a shard.
+pub(super) const PINNED: &str = "__watchkeep_shard";
 /// Ends the name of a pool with targets that move. No project has an empty name.
 const MOVING: &str = "@@moving";
-/// The same for those that stay meanwhile.
+/// Ends the name of the pool with the targets that stay meanwhile.
 const STAYING: &str = "@@staying";
 
 /// Whether a pool of Prometheus has targets that another shard scrapes as well.
@@ -40,20 +38,19 @@ pub fn is_moving(pool: &str) -> bool {
 pub(super) struct Share {
     shard: Shard,
     spread: Spread,
-    /// Some targets name their shard.
-    is_named: bool,
+    has_pinned_targets: bool,
 }
 
 impl Share {
     pub(super) fn of(context: &Context<'_>, shard: Shard) -> Self {
         let spread = Spread::of(context.state);
-        let is_named = spread.scraping() > 1
+        let has_pinned_targets = spread.scraping() > 1
             && crate::target_index::TargetIndex::of(context.state).names_shards;
-        Self { shard, spread, is_named }
+        Self { shard, spread, has_pinned_targets }
     }
 
-    /// What is scraped of a job. Relabelling comes before the job's own, which may send all targets to
-    /// one address, that of a prober.
+    /// This shard's scrape pools for a job. Our relabelling comes before the job's own, which may replace all addresses
+    /// by that of a prober.
     pub(super) fn part_of(&self, job: Map<String, Value>) -> Vec<Value> {
         let (number, wanted) = (self.shard.number(), self.spread.wanted);
         let mut parts = Vec::new();
@@ -73,7 +70,7 @@ impl Share {
         parts
     }
 
-    /// Keeps what was this shard's and is another's.
+    /// The rules that keep the targets which move from this shard to another.
     fn moving(&self, before: u16) -> Vec<Value> {
         let mut rules = vec![job_without(MOVING)];
         rules.extend(self.number_of(HASH_BEFORE, before));
@@ -90,11 +87,11 @@ impl Share {
         }
         let hashed = json!({"action": "hashmod", "modulus": n_shards,
             "source_labels": ["__address__"], "target_label": label});
-        let named = || {
-            json!({"source_labels": [NAMED], "regex": format!("([0-{}])", n_shards - 1),
+        let pinned = || {
+            json!({"source_labels": [PINNED], "regex": format!("([0-{}])", n_shards - 1),
                 "target_label": label, "replacement": "$1"})
         };
-        [hashed].into_iter().chain(self.is_named.then(named)).collect()
+        [hashed].into_iter().chain(self.has_pinned_targets.then(pinned)).collect()
     }
 
     fn is_mine(&self, action: &str, label: &str) -> Value {
@@ -109,7 +106,7 @@ fn renamed(mut job: Map<String, Value>, ending: &str) -> Map<String, Value> {
     job
 }
 
-/// Series have the name of the job without it.
+/// The rule that strips `ending` from the label `job`.
 fn job_without(ending: &str) -> Value {
     json!({"source_labels": ["job"], "regex": format!("(.+){ending}"),
         "target_label": "job", "replacement": "$1"})
@@ -122,7 +119,7 @@ fn relabelled(mut rules: Vec<Value>, mut job: Map<String, Value>) -> Value {
     }
     match job.remove("relabel_configs") {
         Some(Value::Array(declared)) => rules.extend(declared),
-        // Of another form: Prometheus' checker says so.
+        // Not a list: promtool will report that.
         Some(other) => rules.push(other),
         None => {}
     }
@@ -168,11 +165,10 @@ mod tests {
         pools
     }
 
-    /// Whether relabelling leaves a target whose hash is `hash`. What is asked of it here is what the
-    /// rules above use.
+    /// Whether relabelling keeps a target whose hash is `hash`. It simulates only the actions that this module uses.
     fn keeps(rules: &[Value], hash: u64, pinned: Option<u64>) -> bool {
         let mut labels = BTreeMap::from([("__address__".to_owned(), hash.to_string())]);
-        labels.extend(pinned.map(|shard| (super::NAMED.to_owned(), shard.to_string())));
+        labels.extend(pinned.map(|shard| (super::PINNED.to_owned(), shard.to_string())));
         for rule in rules {
             let source = rule["source_labels"][0].as_str().unwrap();
             let value = labels.get(source).cloned().unwrap_or_default();
@@ -226,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shard_that_was_given_up_scrapes_and_judges_nothing_and_is_still_there() {
+    fn a_retired_shard_keeps_running_without_targets_or_rules() {
         let mut state = two_shards();
         shards(&mut state, 1, 1, 2);
         let (mut idle, placed) = (BTreeSet::new(), Placement::of(&state).prometheus);

@@ -114,13 +114,13 @@ fn own(context: &Context<'_>) -> Vec<Entry> {
 fn hosts(context: &Context<'_>) -> Result<Vec<Entry>, RenderError> {
     let entry = |resource| {
         let labels = host::dimensions(resource, context.state);
-        behind_port(resource, HOST_EXPORTER, HOST_EXPORTER, labels)
+        host_entry(resource, HOST_EXPORTER, HOST_EXPORTER, labels)
     };
     context.state.of(Kind::Host).map(entry).collect()
 }
 
-/// The declared exporters, one entry for each host that is to run one: one that does not is seen as down. And
-/// one for each machine that it asks.
+/// The declared exporters: one entry for each host that should run one, so that a missing exporter shows as down, and
+/// one for each remote machine that it queries.
 fn exporters(
     context: &Context<'_>,
     projects: &mut Projects<'_>,
@@ -134,36 +134,36 @@ fn exporters(
             exporter.labels.clone().into_iter().chain(dimensions).collect()
         };
         for host in context.state.of(Kind::Host).filter(|host| choice.takes(host)) {
-            // What has no project of its own is its machine's; what it asks is elsewhere.
+            // An exporter without a project inherits its host's. The remote machines that it queries do not.
             let inherited = || host::dimensions(host, context.state);
             let mut labels = with(of_project.clone().unwrap_or_else(inherited));
             labels.insert("exporter".to_owned(), name.to_owned());
-            entries.push(behind_port(host, name, &exporter.program, labels)?);
-            for address in exporter.asks.iter().flat_map(|asked| &asked.targets) {
+            entries.push(host_entry(host, name, &exporter.program, labels)?);
+            for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
                 let labels = with(of_project.clone().unwrap_or_default());
-                entries.push(asked(host, (name, &exporter), address, labels)?);
+                entries.push(remote_target(host, (name, &exporter), address, labels)?);
             }
         }
     }
     Ok(entries)
 }
 
-/// What the exporter `name` on a host says of another machine.
-fn asked(
+/// The entry for a remote machine that the exporter `name` on a host queries.
+fn remote_target(
     host: &Resource,
     (name, exporter): (&str, &Exporter),
     address: &str,
     labels: Labels,
 ) -> Result<Entry, RenderError> {
-    let mut entry = behind_port(host, &RemoteTargets::place(name), &exporter.program, labels)?;
-    entry.labels.extend(about(name, exporter, address));
+    let mut entry = host_entry(host, &RemoteTargets::place(name), &exporter.program, labels)?;
+    entry.labels.extend(remote_labels(name, exporter, address));
     entry.labels.insert("host".to_owned(), host.name.to_string());
     Ok(entry)
 }
 
-/// The labels by which an exporter is asked about another machine.
-fn about(name: &str, exporter: &Exporter, address: &str) -> Labels {
-    let params = exporter.asks.iter().flat_map(|asked| &asked.params);
+/// The labels that make an exporter query a remote machine.
+fn remote_labels(name: &str, exporter: &Exporter, address: &str) -> Labels {
+    let params = exporter.asks.iter().flat_map(|remote| &remote.params);
     let params = params.map(|(param, value)| (format!("__param_{param}"), value.clone()));
     let own = [
         ("__param_target".to_owned(), address.to_owned()),
@@ -173,7 +173,7 @@ fn about(name: &str, exporter: &Exporter, address: &str) -> Labels {
     params.chain(own).collect()
 }
 
-/// The exporters of this very node: every one has the same, under the same labels.
+/// The exporters on this node. Every node runs the same ones, with the same labels.
 fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Entry>, RenderError> {
     let own = socket(context.member.address, context.member.ports.scrape);
     let mut entries = Vec::new();
@@ -195,8 +195,8 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         };
         let itself = ["exporter", "instance"].map(|label| (label.to_owned(), name.to_owned()));
         add(name, itself.into());
-        for address in exporter.asks.iter().flat_map(|asked| &asked.targets) {
-            add(&RemoteTargets::place(name), about(name, &exporter, address));
+        for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
+            add(&RemoteTargets::place(name), remote_labels(name, &exporter, address));
         }
     }
     Ok(entries)
@@ -214,8 +214,8 @@ fn jobs(context: &Context<'_>, pool: &str) -> Vec<Entry> {
     context.state.of(Kind::Job).filter(|it| job::pool(&it.spec) == pool).map(entry).collect()
 }
 
-/// What the agent of a host has under `name`.
-fn behind_port(
+/// The entry for the exporter `name`, behind the scrape port of a host's agent.
+fn host_entry(
     resource: &Resource,
     name: &str,
     job: &str,
@@ -224,7 +224,7 @@ fn behind_port(
     let host: Host = spec(resource)?;
     let address = match host.address.parse() {
         Ok(address) => socket(address, host.port),
-        // Admission lets none through.
+        // Not reached: admission accepts only IP addresses.
         Err(_) => format!("{}:{}", host.address, host.port),
     };
     // Shards go by the address, which many hosts share behind NAT. The job replaces it afterwards.
@@ -240,8 +240,8 @@ fn behind_port(
     Ok(Entry { targets: vec![address], labels })
 }
 
-/// One of them. A program of a further shard goes by the `name` of that of the first, so that rules
-/// and graphs about it are about all, and has a label with the number of its shard.
+/// The entry for one of our components. The programs of all shards have the same `name`, so that rules and graphs cover
+/// them all. Those of further shards also get a label with the shard's number.
 fn entry(member: &Member, name: &str, (component, shard): (&str, Shard)) -> Entry {
     let mut labels = Labels::from([
         ("__metrics_path__".to_owned(), format!("/components/{component}/metrics")),

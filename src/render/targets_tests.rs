@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 use watchkeep_model::{Kind, NodeId};
 
 #[test]
-fn each_host_is_asked_for_what_it_is_to_run() {
+fn each_host_is_scraped_for_the_exporters_it_should_run() {
     let mut state = fixture::cluster(1);
     let project = json!({"environment": "production"});
     fixture::put(&mut state, Kind::Project, "shop", project);
@@ -39,7 +39,7 @@ fn each_host_is_asked_for_what_it_is_to_run() {
     let owned = [json!({"targets": ["10.0.1.1:8422"], "labels": labels})];
     assert_eq!(entries("watchkeep:exporters.json"), owned);
 
-    // What is nobody's cannot say that it is a project's.
+    // An exporter without a project must not claim one.
     let config = &prometheus.files["prometheus.yml"].bytes;
     let config: Value = serde_saphyr::from_slice(config).unwrap();
     let jobs = config["scrape_configs"].as_array().unwrap().iter();
@@ -50,7 +50,7 @@ fn each_host_is_asked_for_what_it_is_to_run() {
 }
 
 #[test]
-fn each_prometheus_asks_the_exporters_of_its_own_node() {
+fn each_prometheus_scrapes_the_exporters_of_its_own_node() {
     let mut state = fixture::cluster(2);
     fixture::put(&mut state, Kind::Project, "shop", json!({"environment": "production"}));
     let mysql = json!({"program": "mysqld_exporter", "central": true, "project": "shop"});
@@ -82,7 +82,7 @@ fn each_prometheus_asks_the_exporters_of_its_own_node() {
 }
 
 #[test]
-fn what_runs_on_a_host_is_whose_the_host_is() {
+fn an_exporter_without_a_project_inherits_that_of_its_host() {
     let mut state = fixture::cluster(1);
     fixture::put(&mut state, Kind::Project, "shop", json!({"environment": "production"}));
     for (name, labels) in [
@@ -105,25 +105,25 @@ fn what_runs_on_a_host_is_whose_the_host_is() {
     fixture::put(&mut state, Kind::Exporter, "own", exporter(json!({"project": "bank"})));
     let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
     let files = &rendered.components["prometheus"].live_files;
-    let whose = |file: &str| -> Vec<String> {
+    let dimensions = |file: &str| -> Vec<String> {
         let entries: Vec<Value> = serde_json::from_slice(&files[file].bytes).unwrap();
         let text = |labels: &Value, name: &str| labels[name].as_str().unwrap_or("-").to_owned();
         let names = ["instance", "exporter", "project", "environment", "module", "role"];
         let line = |it: &Value| names.map(|name| text(&it["labels"], name)).join(" ");
         entries.iter().map(line).collect()
     };
-    assert_eq!(whose("watchkeep:hosts.json"), ["db-2 - - - cart -", "db-2 all - - cart -"]);
+    assert_eq!(dimensions("watchkeep:hosts.json"), ["db-2 - - - cart -", "db-2 all - - cart -"]);
     let owned = [
         "db-1 - shop production cart -",
         "db-1 all shop production cart -",
         "db-1 own bank - - -",
         "db-2 own bank - - -",
     ];
-    assert_eq!(whose("watchkeep:exporters.json"), owned);
+    assert_eq!(dimensions("watchkeep:exporters.json"), owned);
 }
 
 #[test]
-fn a_machine_that_an_exporter_asks_is_a_target_of_its_own() {
+fn a_machine_that_an_exporter_queries_is_a_target_of_its_own() {
     let mut state = fixture::cluster(1);
     let host = json!({"agent": "0".repeat(32), "address": "10.0.1.1"});
     fixture::put(&mut state, Kind::Host, "ops-1", host);
@@ -139,12 +139,12 @@ fn a_machine_that_an_exporter_asks_is_a_target_of_its_own() {
     };
     assert_eq!(of("switches")["labels"]["instance"], "ops-1");
     assert_eq!(of("switches")["labels"]["exporter"], "switches");
-    let asked = json!({"targets": ["10.0.1.1:8422"], "labels": {
+    let remote = json!({"targets": ["10.0.1.1:8422"], "labels": {
         "__metrics_path__": "/exporters/switches:asked/metrics", "__param_module": "if_mib",
         "__param_target": "10.0.9.1", "host": "ops-1", "instance": "10.0.9.1",
         "job": "snmp_exporter", "via": "switches",
     }});
-    assert_eq!(*of("switches:asked"), asked);
+    assert_eq!(*of("switches:asked"), remote);
 }
 
 #[test]

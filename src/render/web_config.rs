@@ -1,6 +1,5 @@
-//! What the programs ask of whoever speaks to them: the node's own password. Without it anything
-//! that can make a program of this machine send a request (a scraped target, a probe, a redirect)
-//! would be let in by the others.
+//! Makes each program require the node's password. Otherwise anything that can make one program send a request (a
+//! scraped target, a probe, a redirect) could reach the others on this machine.
 
 use super::{Check, CheckArgument, Component, Context, File, RenderError, process::Frame, yaml};
 use crate::website_checks::{MODULE_LABEL, MODULE_PREFIX};
@@ -9,17 +8,17 @@ use watchkeep_model::process::{LOGIN_USER, Probe};
 
 const FILE: &str = "web.yml";
 
-/// Has a component ask for the password, and its probe show it.
-pub(super) fn guard(
+/// Makes a component require the password, and its readiness probe send it.
+pub(super) fn require_password(
     context: &Context<'_>,
     frame: &Frame<'_>,
     component: &mut Component,
 ) -> Result<(), RenderError> {
-    guard_by("--web.config.file", context, frame, component)
+    require_password_with_flag("--web.config.file", context, frame, component)
 }
 
 /// The same for a program that has another flag for it.
-pub(super) fn guard_by(
+pub(super) fn require_password_with_flag(
     flag: &str,
     context: &Context<'_>,
     frame: &Frame<'_>,
@@ -37,7 +36,7 @@ pub(super) fn guard_by(
     Ok(())
 }
 
-/// A broken file makes every request an error. promtool judges it for all: they get the same.
+/// A broken file makes every request fail. All programs get the same file, so promtool checks it for all.
 pub(super) fn check(frame: &Frame<'_>) -> Check {
     let arguments = vec![
         CheckArgument::Text("check".to_owned()),
@@ -53,10 +52,10 @@ pub(super) fn login(context: &Context<'_>) -> Value {
     json!({"password_file": context.facts.login.password_file, "username": LOGIN_USER})
 }
 
-/// In the place of an address in a scrape job: the node's own prober. Nodes may have it at different ones.
+/// The placeholder in a scrape job for the address of the node's prober, which may differ from node to node.
 pub const PROBER: &str = "blackbox_exporter";
 
-/// Puts the address of the node's own prober where a job says that it is to be asked.
+/// Replaces [`PROBER`] in a job by the address of this node's prober.
 pub(super) fn point_at_prober(job: &mut Map<String, Value>, address: &str) {
     let rules = job.get_mut("relabel_configs").and_then(Value::as_array_mut);
     for rule in rules.into_iter().flatten() {
@@ -66,9 +65,9 @@ pub(super) fn point_at_prober(job: &mut Map<String, Value>, address: &str) {
     }
 }
 
-/// Lets a job in whose targets are all probed by one exporter of this node, at `address`. The
-/// password goes nowhere else: the job sends every request there, whatever its targets say.
-pub(super) fn let_prober_in(context: &Context<'_>, address: &str, job: &mut Map<String, Value>) {
+/// Gives the node's password to a job that sends every request to this node's exporter at `address`, whatever labels its
+/// targets have. So the password can go nowhere else.
+pub(super) fn add_prober_login(context: &Context<'_>, address: &str, job: &mut Map<String, Value>) {
     const OTHER_LOGINS: [&str; 4] = ["basic_auth", "authorization", "oauth2", "sigv4"];
     let plain = job.get("scheme").is_none_or(|scheme| scheme == "http");
     let modules = job.get("params").and_then(|params| params["module"].as_array());
@@ -87,10 +86,10 @@ pub(super) fn let_prober_in(context: &Context<'_>, address: &str, job: &mut Map<
         // A redirect could take the password along.
         job.insert("follow_redirects".to_owned(), json!(false));
         // The module of a website check may hold a login.
-        let guard = json!({"action": "drop", "regex": format!("{MODULE_PREFIX}.*"),
+        let drop_checks = json!({"action": "drop", "regex": format!("{MODULE_PREFIX}.*"),
             "source_labels": [MODULE_LABEL]});
         if let Some(Value::Array(rules)) = job.get_mut("relabel_configs") {
-            rules.push(guard);
+            rules.push(drop_checks);
         }
     }
 }
@@ -148,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_job_that_asks_the_nodes_own_prober_alone_is_let_in() {
+    fn a_job_that_uses_only_the_nodes_prober_gets_the_password() {
         for own in [own_prober(), "blackbox_exporter".to_owned()] {
             let job = rendered(probing(&own));
             assert_eq!(job["relabel_configs"][2]["replacement"], own_prober());

@@ -117,7 +117,7 @@ pub(super) fn modules(context: &Context<'_>, component: &mut Component) -> Map<S
     let mut modules = Map::new();
     for Website { object, target, mut check } in all(context.state) {
         let name = object.name.as_str();
-        // Admission refuses this, but two writes that were judged apart may meet.
+        // Admission refuses this, but two writes that were each valid alone can add up to it.
         if owner::misused(Kind::Target, name, &object.spec, context.state).is_empty() {
             let used = references(Kind::Target, &object.spec).into_iter();
             for secret in used.filter(|it| it.kind == Kind::Secret) {
@@ -162,7 +162,7 @@ fn http(check: &HttpCheck, secrets_dir: &Path) -> Map<String, Value> {
     });
     let Value::Object(mut fields) = fields else { return Map::new() };
     fields.retain(|_, value| !value.is_null());
-    secrets::point(&mut fields, secrets_dir);
+    secrets::use_secret_files(&mut fields, secrets_dir);
     fields
 }
 

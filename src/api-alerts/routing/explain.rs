@@ -229,7 +229,7 @@ fn explained(
     Explained {
         at: at.to_string(),
         labels,
-        told: explanation.told.iter().map(|told| way(state, told, at)).collect(),
+        told: explanation.routes.iter().map(|told| way(state, told, at)).collect(),
         inhibitions: explanation.inhibitions.iter().map(held_back).collect(),
         silences: explanation.silences.iter().map(ToString::to_string).collect(),
         nobody: explanation.nobody(),

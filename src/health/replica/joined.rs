@@ -129,7 +129,7 @@ fn alerts(mut part: Value) -> Value {
 fn drop_external_labels(group: &mut Value) {
     let rules = group.get_mut("rules").and_then(Value::as_array_mut).into_iter().flatten();
     for labels in rules.filter_map(|rule| rule.get_mut("labels")?.as_object_mut()) {
-        labels.retain(|name, _| watchkeep_render::entry::taken_away().all(|it| it != name));
+        labels.retain(|name, _| watchkeep_render::entry::stripped_labels().all(|it| it != name));
     }
 }
 

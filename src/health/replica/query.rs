@@ -47,7 +47,7 @@ pub(super) fn warn_of_storage(
     response: Response<Bytes>,
 ) -> Response<Bytes> {
     let lacks_storage = response.status().is_success()
-        && thanos::question(request.uri().path()).is_some()
+        && thanos::query_path(request.uri().path()).is_some()
         && thanos::has_storage(state);
     if !lacks_storage {
         return response;
@@ -144,7 +144,7 @@ fn with_warnings(body: Bytes, more: &[String]) -> Bytes {
 /// Prometheus knows all it is asked nevertheless.
 fn is_for_query(request: &Request<Bytes>, n_shards: u16) -> bool {
     let limited = |pairs: &[u8]| pairs.split(|b| *b == b'&').any(|it| it.starts_with(b"limit="));
-    thanos::question(request.uri().path()).is_some_and(|question| {
+    thanos::query_path(request.uri().path()).is_some_and(|question| {
         let sent = [request.uri().query().unwrap_or_default().as_bytes(), &request.body()[..]];
         n_shards > 1
             || !question.path.starts_with("/api/v1/query")

@@ -17,7 +17,7 @@ use watchkeep_channel::{
     message::{Item, MAX_ITEMS, NotificationKind},
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_render::routing::{Matching, tells};
+use watchkeep_render::routing::{Matching, notifies_at};
 
 /// An end waits for the muted hours of its route to pass, if they do within this many minutes.
 const LONGEST_MUTE: u64 = 7 * 24 * 60;
@@ -114,5 +114,5 @@ pub(super) fn deliveries(
 /// Time intervals begin and end on full minutes.
 fn first_unmuted(state: &DeclaredState, active: &[String], mute: &[String], now: UnixMs) -> UnixMs {
     let minutes = (0..=LONGEST_MUTE).map(|n| now.max(UnixMs((now.0 / 60_000 + n) * 60_000)));
-    minutes.into_iter().find(|at| tells(state, active, mute, *at)).unwrap_or(now)
+    minutes.into_iter().find(|at| notifies_at(state, active, mute, *at)).unwrap_or(now)
 }

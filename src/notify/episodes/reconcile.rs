@@ -34,7 +34,7 @@ use watchkeep_observe::rules::{
     round::{Round, Status},
     snapshot::Coverage,
 };
-use watchkeep_render::routing::{self, Matching, tells};
+use watchkeep_render::routing::{self, Matching, notifies_at};
 use watchkeep_store::{
     StoreError,
     command::{Change, Space},
@@ -274,10 +274,9 @@ fn due_receivers(
     let labels = &episode.alert.labels;
     let due = episode.told.iter().filter(|(receiver, notified)| {
         let routes = routes_to(matching, receiver, labels);
-        routes
-            .iter()
-            .any(|(it, _)| tells(state, &it.active_time_intervals, &it.mute_time_intervals, now))
-            && is_repeat_due(state, matching, receiver, labels, now.since(notified.firing))
+        routes.iter().any(|(it, _)| {
+            notifies_at(state, &it.active_time_intervals, &it.mute_time_intervals, now)
+        }) && is_repeat_due(state, matching, receiver, labels, now.since(notified.firing))
     });
     due.map(|(receiver, _)| receiver.clone()).collect()
 }

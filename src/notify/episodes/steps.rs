@@ -38,7 +38,7 @@ use watchkeep_model::{
     maintenance::OpenWindows,
 };
 use watchkeep_observe::rules::round::Status;
-use watchkeep_render::routing::{Matching, tells};
+use watchkeep_render::routing::{Matching, notifies_at};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
@@ -199,7 +199,7 @@ async fn take(
     let state = cluster.state();
     if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
         let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<UnixMs, Vec<Item>>::new());
-        let is_muted = !tells(&state, &row.active, &row.mute, now);
+        let is_muted = !notifies_at(&state, &row.active, &row.mute, now);
         let maintenance = OpenWindows::at(&state, now);
         let is_suppressed =
             |labels: &Labels| is_muted || timing::is_suppressed(&state, &maintenance, labels, now);

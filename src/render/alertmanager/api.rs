@@ -1,4 +1,4 @@
-//! What may be asked of an Alertmanager, and what it is told.
+//! The paths of Alertmanager's API that may be called through us.
 
 use crate::known::ControlRequest;
 use watchkeep_scope::paths::{
@@ -16,11 +16,11 @@ pub(super) const ALL: &[Path] = &[
     Path::cut(ONE_SILENCE, &[], ResponseFilter::Silence),
 ];
 
-/// Alerts come from each Prometheus; silences from the node that sees to what is declared.
-pub(super) const TOLD: &[ControlRequest] = &[
-    ControlRequest { method: "POST", path: "/api/v2/alerts", by_nodes_alone: false },
-    ControlRequest { method: "POST", path: "/api/v2/silences", by_nodes_alone: true },
-    ControlRequest { method: "DELETE", path: ONE_SILENCE, by_nodes_alone: true },
+/// Each Prometheus posts alerts. Only nodes post silences, to apply the declared ones.
+pub(super) const CONTROL: &[ControlRequest] = &[
+    ControlRequest { method: "POST", path: "/api/v2/alerts", nodes_only: false },
+    ControlRequest { method: "POST", path: "/api/v2/silences", nodes_only: true },
+    ControlRequest { method: "DELETE", path: ONE_SILENCE, nodes_only: true },
 ];
 
 const ONE_SILENCE: &str = "/api/v2/silence/{id}";

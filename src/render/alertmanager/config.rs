@@ -79,12 +79,11 @@ pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
     yaml::file(CONFIG, &config)
 }
 
-/// Takes every alert, by a matcher that differs from node to node. Matchers are part of the key under which
-/// Alertmanagers tell each other what they have sent, so each one goes by what it has sent itself.
+/// A branch that takes every alert, with a matcher that differs from node to node. Matchers are part of the key under
+/// which Alertmanagers gossip what they have sent, so each one goes only by its own notification log.
 ///
-/// With one key for all, an Alertmanager that has missed the beginning of an alert says that nothing of the group
-/// fires any more, and the others then keep silent about the end of that alert. The notifier merges what it hears
-/// three times.
+/// With one key for all, an Alertmanager that missed the start of an alert would report that nothing in the group fires
+/// any more, and the others would then not send that alert's end. The notifier merges the three copies that it gets.
 fn own_branch(
     context: &Context<'_>,
     receiver: Option<String>,
@@ -100,11 +99,11 @@ fn own_branch(
 }
 
 pub(crate) fn branch(branch: &routing::Branch) -> Branch<'_> {
-    below(branch, &Timing::default())
+    with_inherited_timing(branch, &Timing::default())
 }
 
-fn below<'a>(branch: &'a routing::Branch, above: &Timing) -> Branch<'a> {
-    let (own, timing) = (&branch.timing, branch.timing.or(above));
+fn with_inherited_timing<'a>(branch: &'a routing::Branch, inherited: &Timing) -> Branch<'a> {
+    let (own, timing) = (&branch.timing, branch.timing.or(inherited));
     let has_intervals = own.group_interval.is_some() || own.repeat_interval.is_some();
     Branch {
         receiver: branch.receiver.as_deref().unwrap_or(NOBODY),
@@ -116,12 +115,12 @@ fn below<'a>(branch: &'a routing::Branch, above: &Timing) -> Branch<'a> {
         repeat_interval: has_intervals.then(|| repeat_interval(&timing)).flatten(),
         active_time_intervals: &branch.active_time_intervals,
         mute_time_intervals: &branch.mute_time_intervals,
-        routes: branch.children.iter().map(|child| below(child, &timing)).collect(),
+        routes: branch.children.iter().map(|child| with_inherited_timing(child, &timing)).collect(),
     }
 }
 
-/// Alertmanager repeats a group as often as it flushes it, and so keeps saying who may be notified now. The notifier
-/// decides for each alert whether that is news, or a repeat that is due.
+/// Alertmanager repeats a group at every flush, so the notifier always knows who may be notified now. The notifier
+/// decides for each alert whether it is new, or due for a repeat.
 fn repeat_interval(timing: &Timing) -> Option<String> {
     let intervals = [&timing.repeat_interval, &timing.group_interval].into_iter().flatten();
     intervals.min_by_key(|text| watchkeep_model::duration::duration_ms(text)).cloned()
@@ -132,8 +131,8 @@ fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError>
         let declared: Inhibition = spec(resource)?;
         let equal = routing::equal(&declared);
         let Inhibition { mut source_matchers, mut target_matchers, .. } = declared;
-        source_matchers.push(heartbeat::spared());
-        target_matchers.push(heartbeat::spared());
+        source_matchers.push(heartbeat::exclusion_matcher());
+        target_matchers.push(heartbeat::exclusion_matcher());
         Ok(InhibitRule { source_matchers, target_matchers, equal })
     });
     let of_dependencies = dependencies::inhibitions(context.state, &context.facts.muted_parents)
@@ -157,7 +156,7 @@ fn time_intervals(context: &Context<'_>) -> Result<Vec<Value>, RenderError> {
     intervals.collect()
 }
 
-/// All alerts of a group, resolved ones too: what is sent on is the notifier's business.
+/// Sends all alerts of a group, resolved ones too: the notifier decides what to pass on.
 fn webhook(context: &Context<'_>, receiver: &str) -> Value {
     let address = socket(context.member.loopback, context.member.ports.local);
     json!({

@@ -30,7 +30,7 @@ pub static ALERTMANAGER: ComponentKind = ComponentKind {
     ],
     port: |ports, _| ports.alertmanager,
     api: api::ALL,
-    told: api::TOLD,
+    control: api::CONTROL,
     made_of: &[Kind::Route, Kind::Policy, Kind::TimeInterval, Kind::Inhibition, Kind::Dependency],
     is_on: |_, _, _| true,
     add,
@@ -64,7 +64,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
             CheckArgument::File { prefix: String::new(), path: CONFIG.to_owned() },
         ],
     ));
-    web_config::guard(context, frame, &mut component)?;
+    web_config::require_password(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "alertmanager"));
     component.state = Some(ProgramState::Alertmanager { url: format!("http://{listen}") });
     if clustered(context) {
@@ -113,15 +113,14 @@ fn cluster_arguments(context: &Context<'_>, frame: &Frame<'_>) -> Vec<String> {
         frame.config_flag("--cluster.tls-config", CLUSTER_TLS),
     ];
     if frame.build.minor_version() >= (0, 30) {
-        // Who sends first goes by the order of these names: stable names, stable order.
+        // The order of these names decides which one sends first, so they must be stable.
         arguments.push(format!("--cluster.peer-name=wk-{}", own.id));
     }
     arguments
 }
 
-/// Whom it dials when it starts. One that runs learns of the others by gossip: whoever joins dials
-/// all that are there, so a new list restarts nobody. Members that are gone stay listed: it costs
-/// nothing.
+/// The peers that it dials at its start. A running one learns of new peers by gossip, since a new one dials all
+/// others; so a changed list needs no restart. Members that are gone stay listed, which does no harm.
 fn peers(context: &Context<'_>) -> Vec<String> {
     let others = context.state.members.values().filter(|member| member.id != context.member.id);
     others

@@ -1,25 +1,25 @@
-//! Whether each shard can evaluate a rule over its own targets, and all of them together come to what one
-//! Prometheus with all targets would.
+//! Decides whether a rule gives the same results on separate shards as on one Prometheus with all targets.
 //!
-//! All series of a target are on one shard. So they are as long as nothing is made of the series of
-//! several targets: everything that tells targets apart keeps the label `instance`. The cluster's own
-//! programs are scraped by every shard: what asks for these alone may do as it likes.
+//! All series of a target are on one shard. So it does unless it combines series of several targets: every aggregation
+//! and join must keep the label `instance`. The cluster's own programs are scraped by every shard, so an expression
+//! that reads only their series is always safe.
 
 use promql_parser::parser::{AggregateExpr, BinaryExpr, Call, Expr, LabelModifier};
 use watchkeep_model::promql;
 
-/// What tells one target from another.
+/// The label that identifies a target.
 const TARGET: &str = "instance";
-/// Functions about series that are not there, or about the only one.
-const OF_ALL: [&str; 3] = ["absent", "absent_over_time", "scalar"];
+/// Functions whose result depends on all series: they test for absence, or for exactly one series.
+const GLOBAL_FUNCTIONS: [&str; 3] = ["absent", "absent_over_time", "scalar"];
 
-/// What in an expression needs the targets of all shards; `None` = nothing, or nobody can read it.
+/// Describes the part of an expression that needs the targets of all shards. `None` if there is none, or if the
+/// expression cannot be parsed.
 #[must_use]
 pub fn needs_all(expression: &str) -> Option<String> {
     of(&promql::read(expression).ok()?)
 }
 
-/// Walks the expression; its depth is bounded by whoever read it.
+/// Recurses over the expression. The parser has limited its depth.
 pub(super) fn of(expr: &Expr) -> Option<String> {
     if promql::all_have(expr, "job", crate::OWN_JOB) {
         return None;
@@ -31,7 +31,7 @@ pub(super) fn of(expr: &Expr) -> Option<String> {
             }
             of(expr).or_else(|| param.as_deref().and_then(of))
         }
-        Expr::Call(Call { func, .. }) if OF_ALL.contains(&func.name) => {
+        Expr::Call(Call { func, .. }) if GLOBAL_FUNCTIONS.contains(&func.name) => {
             Some(format!("`{}()`", func.name))
         }
         Expr::Call(Call { args, .. }) => args.args.iter().find_map(|argument| of(argument)),
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_said_of_each_target_needs_no_other() {
+    fn per_target_expressions_need_no_other_shard() {
         for alone in [
             "up == 0",
             "rate(errors[5m]) / rate(requests[5m]) > 0.1",
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_made_of_several_targets_is_named() {
+    fn the_part_that_combines_targets_is_named() {
         for (across, part) in [
             ("sum(x) > 1", "`sum` over several targets"),
             ("topk(3, x)", "`topk` over several targets"),

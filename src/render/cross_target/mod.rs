@@ -71,7 +71,7 @@ impl Groups {
     }
 }
 
-/// Whether Thanos Rule has anything to evaluate, and is missed if it does not run.
+/// Whether Thanos Rule has any group to evaluate, and so has to run.
 #[must_use]
 pub fn has_evaluator(state: &DeclaredState) -> bool {
     !Groups::evaluated(state).0.is_empty()

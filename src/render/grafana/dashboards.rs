@@ -13,15 +13,15 @@ use watchkeep_dashboard::{
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Language};
 
-/// Where a Grafana of a machine with these facts looks for them.
+/// The folder from which Grafana loads dashboards.
 #[must_use]
 pub fn dashboards_dir(facts: &NodeFacts) -> PathBuf {
     facts.components_dir.join(NAME).join("dashboards")
 }
 
-/// All of them: `PROJECT/UID.json`, and at the top what belongs to no project. Grafana calls folders as they
-/// are called here, and takes nothing more from any file once two dashboards of a folder have the same
-/// title. Those of the product speak `language`, which is everybody's there.
+/// All dashboard files: `PROJECT/UID.json`, or `UID.json` without a project. Grafana names its folders after these
+/// directories. It stops loading all files once two dashboards in a folder have the same title, so titles are made
+/// unique. Built-in dashboards are in `language`, the same for all users.
 #[must_use]
 pub fn dashboards(state: &DeclaredState, language: Language) -> BTreeMap<String, File> {
     let mut titles = BTreeSet::new();
@@ -38,24 +38,24 @@ pub fn dashboards(state: &DeclaredState, language: Language) -> BTreeMap<String,
         let text = |field: &str| model.get(field).and_then(Value::as_str).unwrap_or_default();
         let project = text("project");
         let title = Some(text("title")).filter(|title| !title.is_empty()).unwrap_or(name.as_str());
-        let title = unique(&mut titles, project, title, name.as_str());
+        let title = unique_title(&mut titles, project, title, name.as_str());
         let path = match project {
             "" => format!("{uid}.json"),
             project => format!("{project}/{uid}.json"),
         };
-        files.insert(path, File::new(written(model, project, uid, title), None));
+        files.insert(path, File::new(grafana_json(model, project, uid, title), None));
     }
     for (uid, it) in built_in {
         let Value::Object(model) = it.model(language) else { continue };
         let title = model.get("title").and_then(Value::as_str).unwrap_or(it.name);
-        let title = unique(&mut titles, "", title, it.name);
-        files.insert(format!("{uid}.json"), File::new(written(&model, "", uid, title), None));
+        let title = unique_title(&mut titles, "", title, it.name);
+        files.insert(format!("{uid}.json"), File::new(grafana_json(&model, "", uid, title), None));
     }
     files
 }
 
 /// A title that no other dashboard of a folder has.
-fn unique(
+fn unique_title(
     titles: &mut BTreeSet<(String, String)>,
     project: &str,
     title: &str,
@@ -69,8 +69,8 @@ fn unique(
     title
 }
 
-/// As Grafana reads it: what is Watchkeep's own stays here.
-fn written(model: &Map<String, Value>, project: &str, uid: String, title: String) -> String {
+/// The model for Grafana: without our own fields, and with a link to the portal.
+fn grafana_json(model: &Map<String, Value>, project: &str, uid: String, title: String) -> String {
     let mut model = model.clone();
     model.retain(|field, _| !["id", "project", "version"].contains(&field.as_str()));
     model.insert("title".to_owned(), title.into());
@@ -79,10 +79,10 @@ fn written(model: &Map<String, Value>, project: &str, uid: String, title: String
     Value::Object(model).to_string()
 }
 
-/// What our link is called there.
+/// The title of that link.
 const LINK: &str = "Watchkeep";
 
-/// From a dashboard to what fires in its project.
+/// Links the dashboard to the alerts of its project.
 fn add_link(model: &mut Map<String, Value>, project: &str) {
     let query = match project {
         "" => String::new(),
@@ -106,13 +106,13 @@ fn add_link(model: &mut Map<String, Value>, project: &str) {
     }
 }
 
-/// Takes it out of what was saved there: it is no part of what is declared. Links of people's own stay, also those
-/// to other pages of the portal.
+/// Removes our link from a dashboard that was saved in Grafana, since it is not part of the declared object. Links that
+/// users added stay, also those to other pages of the portal.
 pub fn take_link(model: &mut Map<String, Value>) {
     let Some(links) = model.get_mut("links").and_then(Value::as_array_mut) else { return };
     let is_ours = |link: &Value| {
         let text = |field: &str| link.get(field).and_then(Value::as_str).unwrap_or_default();
-        // Of the project that it was in before it was saved.
+        // The query is ignored: it names the project that the dashboard was in before it was saved.
         let page = text("url").split('?').next().and_then(|url| url.strip_prefix(PORTAL));
         text("title") == LINK && page == Some("/alerts")
     };

@@ -1,12 +1,12 @@
-//! Grafana: everything that is special about it. It runs where a bundle brought it, on one node at a time,
-//! and listens on loopback alone; people come through Watchkeep, which says who they are.
+//! Grafana. If it is installed, it runs on one node at a time and listens only on loopback. Users reach it through
+//! Watchkeep, which authenticates them.
 //!
 //! ```text
-//! 8430 of any node ─ who is it, what may they ─► Grafana ─ as that person ─► 8423 /query ─► Prometheus
+//! 8430 of any node ─ sign-in and role check ───► Grafana ─ as that person ─► 8423 /query ─► Prometheus
 //!                     └ a dashboard is saved: `dashboard` object ─► files ─┘
 //! ```
-//! Its database holds nothing that counts: dashboards are declared objects, stars and preferences are copied
-//! as they are changed, and a node that takes over begins with an empty one.
+//! Its database is disposable: dashboards are declared objects, stars and preferences are copied whenever they change,
+//! and a node that takes over starts with an empty one.
 
 pub mod dashboards;
 mod provisioning;
@@ -28,44 +28,43 @@ use std::{
 /// Its name, as a component and as a build.
 pub const NAME: &str = "grafana";
 
-/// Where its database is on a machine whose components have this folder.
+/// The path of its database.
 #[must_use]
 pub fn database(components_dir: &Path) -> PathBuf {
     components_dir.join(NAME).join("data/grafana.db")
 }
 
-/// What Prometheus is called there, as in every dashboard.
+/// The uid of the Prometheus data source, which every dashboard uses.
 pub const SOURCE: &str = "prometheus";
 
-/// What below it leads from Grafana to the portal: `/watchkeep/alerts`.
+/// The path prefix under which Grafana's port redirects to the portal: `/watchkeep/alerts`.
 pub const PORTAL: &str = "/watchkeep";
 
-/// File beside the components' folders with the key that it seals passwords with.
+/// The file with the key that Grafana encrypts passwords with. It lies beside the components' folders.
 pub const KEY_FILE: &str = "grafana.key";
 
-/// File with the name of the header that says who somebody is. Whoever knows that name is believed, so it is
-/// as secret as a password: other programs of the machine can be made to send requests, too.
+/// The file with the name of the header that identifies the user. Grafana trusts any request with that header, so its
+/// name is as secret as a password: other programs on the machine can be made to send requests, too.
 pub const USER_HEADER_FILE: &str = "grafana.header";
 
-/// What they are called besides.
+/// The user's display name.
 pub const TITLE_HEADER: &str = "x-wk-title";
 
-/// Their role: `Viewer`, `Editor` or `Admin`.
+/// The user's role: `Viewer`, `Editor` or `Admin`.
 pub const ROLE_HEADER: &str = "x-wk-role";
 
-/// The cookie that Grafana hands on with each query: for whom it asks.
+/// The cookie that Grafana forwards with each query. It identifies the user.
 pub const PERSON_COOKIE: &str = "wk_person";
 
-/// All of it is for nodes, who know who asks.
+/// The whole API is open to nodes only, since they authenticate the user.
 const ALL: &[ControlRequest] =
     &[any("GET"), any("HEAD"), any("POST"), any("PUT"), any("PATCH"), any("DELETE")];
 
 const fn any(method: &'static str) -> ControlRequest {
-    ControlRequest { method, path: "/{any}", by_nodes_alone: true }
+    ControlRequest { method, path: "/{any}", nodes_only: true }
 }
 
-/// On the node that has its lease. Its metrics are not scraped: what is declared does not say where it
-/// runs.
+/// Runs on the node that holds its lease. It is not scraped, since the declared state does not say which node that is.
 pub(super) static GRAFANA: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
@@ -78,7 +77,7 @@ pub(super) static GRAFANA: ComponentKind = ComponentKind {
     ],
     port: |ports, _| ports.grafana_local,
     api: &[],
-    told: ALL,
+    control: ALL,
     made_of: &[],
     is_on: |_, _, _| false,
     add,
@@ -98,10 +97,10 @@ fn add(context: &Context<'_>, rendered: &mut Rendered) -> Result<(), RenderError
                 format!("--homepath={}", home_path(frame).display()),
                 frame.config_flag("--config", settings::FILE),
             ],
-            // Since version 13 a dozen sources of data are programs of their own, and start with it.
+            // Since version 13, a dozen data sources are separate processes that start with it.
             memory_limit_bytes: (context.facts.memory_bytes / 8).max(1536 * MIB),
             ready_url: format!("http://{}/api/health", listen(context)),
-            // An empty database takes some hundred steps to make, on a slow disk.
+            // Creating the database takes hundreds of migrations, perhaps on a slow disk.
             start_timeout: Duration::from_mins(5),
             stop_grace: Duration::from_secs(10),
             order: 60,

@@ -1,4 +1,4 @@
-//! What Grafana finds at its start: one source of data, and where dashboards are.
+//! Grafana's provisioning files: one data source, and the folder of the dashboards.
 
 use super::{PERSON_COOKIE, SOURCE, dashboards_dir};
 use crate::{Context, process::socket};
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 pub(super) const SOURCES: &str = "provisioning/datasources/watchkeep.yaml";
 pub(super) const DASHBOARDS: &str = "provisioning/dashboards/watchkeep.yaml";
 
-/// Watchkeep's own query entry. The cookie says for whom Grafana asks, and nothing else does.
+/// The data source is Watchkeep's own query endpoint. Only the cookie identifies the user.
 pub(super) fn sources(context: &Context<'_>) -> Value {
     let own = context.member;
     json!({
@@ -34,7 +34,7 @@ pub(super) fn sources(context: &Context<'_>) -> Value {
     })
 }
 
-/// A folder for each project. What is saved there is a declared object before it is a file.
+/// One folder for each project. A dashboard that is saved in Grafana becomes a declared object first, and then a file.
 pub(super) fn dashboards(context: &Context<'_>) -> Value {
     json!({
         "apiVersion": 1,

@@ -1,5 +1,5 @@
-//! `grafana.ini`. Nothing here lets Grafana, or a browser that shows it, ask anybody outside of the site; who
-//! somebody is, it takes from us alone.
+//! `grafana.ini`. Neither Grafana nor a browser that shows it contacts anything outside the site, and only Watchkeep
+//! authenticates users.
 
 use super::{KEY_FILE, ROLE_HEADER, TITLE_HEADER, USER_HEADER_FILE};
 use crate::Context;
@@ -7,15 +7,15 @@ use std::{fmt::Write as _, path::Path};
 
 pub(super) const FILE: &str = "grafana.ini";
 
-/// Scripts as Grafana needs them, and nothing from elsewhere: no maps, no news, no pictures.
-const FROM_HERE: &str = "default-src 'self'; base-uri 'self'; object-src 'none'; form-action 'self'; \
+/// Allows the scripts that Grafana needs, and nothing from other origins: no maps, news or images.
+const CONTENT_SECURITY_POLICY: &str = "default-src 'self'; base-uri 'self'; object-src 'none'; form-action 'self'; \
                          script-src 'self' 'unsafe-eval' 'unsafe-inline' 'strict-dynamic' $NONCE; \
                          style-src 'self' 'unsafe-inline' blob:; img-src 'self' data: blob:; \
                          worker-src 'self' blob:";
 
-/// Sources of data that may be programs of their own. They go on when Grafana is killed, and the supervisor finds
-/// them by their environment, of which Grafana gives them nothing unless it is told to.
-const PROGRAMS: [&str; 18] = [
+/// Data sources that may run as separate processes. They survive when Grafana is killed. The supervisor finds them by
+/// their environment, which Grafana passes on only to the plugins that are listed.
+const DATA_SOURCE_PLUGINS: [&str; 18] = [
     "cloudwatch",
     "elasticsearch",
     "grafana-azure-monitor-datasource",
@@ -37,7 +37,6 @@ const PROGRAMS: [&str; 18] = [
 ];
 
 type Keys = Vec<(&'static str, String)>;
-/// Its name, and what is in it.
 type Section = (&'static str, Keys);
 
 pub(super) fn text(context: &Context<'_>, config_dir: &Path, data_dir: &Path) -> String {
@@ -52,7 +51,7 @@ pub(super) fn text(context: &Context<'_>, config_dir: &Path, data_dir: &Path) ->
     text
 }
 
-/// These begin a comment within a value, or end it.
+/// Quotes a value with characters that would start a comment or end the value.
 fn quoted(value: &str) -> String {
     if value.contains(['#', ';', '`', '"']) {
         format!("\"\"\"{value}\"\"\"")
@@ -61,10 +60,10 @@ fn quoted(value: &str) -> String {
     }
 }
 
-/// In an order that stays: a file that changes restarts Grafana.
+/// The order is stable, since a changed file restarts Grafana.
 fn sections(context: &Context<'_>, config_dir: &Path, data_dir: &Path) -> Vec<Section> {
-    let mut sections = places(context, config_dir, data_dir);
-    sections.extend(outside());
+    let mut sections = paths_and_server(context, config_dir, data_dir);
+    sections.extend(external_services());
     sections.extend(access(context));
     sections.extend(features());
     sections
@@ -74,8 +73,7 @@ fn off(keys: &[&'static str]) -> Keys {
     keys.iter().map(|key| (*key, "false".to_owned())).collect()
 }
 
-/// Where its files are, and where it listens.
-fn places(context: &Context<'_>, config_dir: &Path, data_dir: &Path) -> Vec<Section> {
+fn paths_and_server(context: &Context<'_>, config_dir: &Path, data_dir: &Path) -> Vec<Section> {
     let own = context.member;
     let path = |path: &Path| path.display().to_string();
     vec![
@@ -102,8 +100,8 @@ fn places(context: &Context<'_>, config_dir: &Path, data_dir: &Path) -> Vec<Sect
     ]
 }
 
-/// What asks others, or sends people there.
-fn outside() -> Vec<Section> {
+/// Switches off what contacts, or links to, external services.
+fn external_services() -> Vec<Section> {
     vec![
         (
             "analytics",
@@ -119,7 +117,7 @@ fn outside() -> Vec<Section> {
     ]
 }
 
-/// Who gets in: whom our gate names, and nobody else.
+/// Only users whom our proxy names get in.
 fn access(context: &Context<'_>) -> Vec<Section> {
     let components = &context.facts.components_dir;
     let file = |name: &str| format!("$__file{{{}}}", components.join(name).display());
@@ -131,7 +129,7 @@ fn access(context: &Context<'_>) -> Vec<Section> {
                 ("secret_key", file(KEY_FILE)),
                 ("disable_gravatar", "true".to_owned()),
                 ("content_security_policy", "true".to_owned()),
-                ("content_security_policy_template", FROM_HERE.to_owned()),
+                ("content_security_policy_template", CONTENT_SECURITY_POLICY.to_owned()),
             ],
         ),
         ("snapshots", off(&["enabled", "external_enabled"])),
@@ -161,14 +159,14 @@ fn access(context: &Context<'_>) -> Vec<Section> {
     ]
 }
 
-/// What it does, and what Watchkeep does instead.
+/// Switches off what Watchkeep does itself, or does not need.
 fn features() -> Vec<Section> {
     vec![
         // Prometheus itself gives up on a query after two minutes.
         ("dataproxy", vec![("timeout", "130".to_owned())]),
         // Alerts are Watchkeep's.
         ("unified_alerting", off(&["enabled"])),
-        // Each page would hold a connection for what nobody sends.
+        // Each page would hold a connection open, and nothing is ever sent on it.
         ("live", vec![("max_connections", "0".to_owned())]),
         (
             "plugins",
@@ -177,7 +175,7 @@ fn features() -> Vec<Section> {
                 ("preinstall_auto_update", "false".to_owned()),
                 ("public_key_retrieval_disabled", "true".to_owned()),
                 ("plugin_admin_enabled", "false".to_owned()),
-                ("forward_host_env_vars", PROGRAMS.join(",")),
+                ("forward_host_env_vars", DATA_SOURCE_PLUGINS.join(",")),
             ],
         ),
         ("metrics", off(&["enabled"])),
@@ -188,14 +186,14 @@ fn features() -> Vec<Section> {
             off(&[
                 // Dashboards are kept in the classic model.
                 "dashboardNewLayouts",
-                // Says what is new, to each person again wherever the database is new.
+                // It would be shown to every user again after each move to another node.
                 "splashScreen",
             ]),
         ),
     ]
 }
 
-/// As people reach it: on the host that the settings name, else on this node.
+/// The URL at which users reach it: on the host of `public_url`, or else on this node.
 fn root_url(context: &Context<'_>) -> String {
     let named = context.settings.public_url.as_deref().and_then(host);
     let own = || host(&context.member.url);

@@ -1,5 +1,4 @@
-//! What Grafana is given. That it is in a form which Grafana takes is for the program in `tests/it/grafana`
-//! to say.
+//! Grafana's rendered files. `tests/it/grafana` checks that Grafana accepts them.
 
 use super::*;
 use crate::{
@@ -19,7 +18,7 @@ fn text(component: &Component, file: &str) -> String {
 }
 
 #[test]
-fn it_runs_where_its_lease_is_and_nowhere_else() {
+fn it_runs_only_on_the_lease_holder() {
     let grafana = rendered(&cluster(3));
     assert_eq!(grafana.process.args[1], "--homepath=/opt/builds/grafana");
     let mut others = with_grafana();
@@ -31,7 +30,7 @@ fn it_runs_where_its_lease_is_and_nowhere_else() {
 }
 
 #[test]
-fn it_listens_on_loopback_and_believes_nobody_who_does_not_know_the_header() {
+fn it_listens_on_loopback_and_trusts_only_the_secret_header() {
     let settings = text(&rendered(&cluster(3)), settings::FILE);
     for line in [
         "http_addr = 127.0.0.1",
@@ -46,7 +45,7 @@ fn it_listens_on_loopback_and_believes_nobody_who_does_not_know_the_header() {
 }
 
 #[test]
-fn it_asks_nobody_outside_of_the_site() {
+fn it_contacts_no_external_service() {
     let settings = text(&rendered(&cluster(3)), settings::FILE);
     let section = |name: &str| {
         let (_, rest) = settings.split_once(&format!("\n[{name}]\n")).unwrap();
@@ -89,7 +88,7 @@ fn its_address_is_the_one_that_people_use() {
 }
 
 #[test]
-fn its_one_source_is_our_query_entry_as_the_person_who_asks() {
+fn its_data_source_is_our_query_endpoint_with_the_users_cookie() {
     let sources = text(&rendered(&cluster(1)), provisioning::SOURCES);
     let sources: Value = serde_saphyr::from_str(&sources).unwrap();
     let source = &sources["datasources"][0];
@@ -126,7 +125,7 @@ fn dashboards_are_files_in_folders_of_their_projects() {
 }
 
 #[test]
-fn dashboards_of_the_product_are_there_until_somebody_has_saved_another_one_in_their_place() {
+fn a_saved_dashboard_replaces_the_built_in_one_with_its_uid() {
     let mut state = cluster(1);
     let title = |state: &DeclaredState, language| {
         let file = dashboards(state, language).remove("watchkeep-machines.json").unwrap();

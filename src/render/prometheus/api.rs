@@ -1,4 +1,4 @@
-//! What may be asked of a Prometheus.
+//! The paths of Prometheus' API that may be called through us.
 
 use watchkeep_scope::paths::{
     Parameter,

@@ -61,7 +61,7 @@ pub(super) fn file(
             storage,
             rule_files: [rules::PATTERN],
             alerting: Alerting {
-                alert_relabel_configs: if thanos::are_told_apart(context) {
+                alert_relabel_configs: if thanos::has_own_labels(context) {
                     thanos::alert_relabeling(context)
                 } else {
                     vec![json!({"action": "labeldrop", "regex": "replica"})]
@@ -76,7 +76,7 @@ pub(super) fn file(
 }
 
 fn external_labels(context: &Context<'_>, which: Which) -> BTreeMap<&'static str, String> {
-    if thanos::are_told_apart(context) {
+    if thanos::has_own_labels(context) {
         return thanos::external_labels(context, which);
     }
     BTreeMap::from([
@@ -90,7 +90,12 @@ fn external_labels(context: &Context<'_>, which: Which) -> BTreeMap<&'static str
 /// does not cut it off; the others through the loopback port.
 pub(crate) fn alertmanagers(context: &Context<'_>) -> Vec<Value> {
     if context.is_off(&ALERTMANAGER) {
-        return context.facts.alertmanagers.iter().filter_map(|url| of_the_site(url)).collect();
+        return context
+            .facts
+            .alertmanagers
+            .iter()
+            .filter_map(|url| external_alertmanager(url))
+            .collect();
     }
     let own = context.member;
     let mut alertmanagers = vec![json!({
@@ -114,8 +119,8 @@ pub(crate) fn alertmanagers(context: &Context<'_>) -> Vec<Value> {
     alertmanagers
 }
 
-/// One that the site has brought.
-fn of_the_site(url: &str) -> Option<Value> {
+/// The entry for an Alertmanager that the site runs itself.
+fn external_alertmanager(url: &str) -> Option<Value> {
     let url: http::Uri = url.parse().ok()?;
     Some(json!({
         "scheme": url.scheme_str()?,

@@ -1,12 +1,12 @@
-//! The way in to several shards where no bundle brought Thanos: one more Prometheus on every node, which
-//! scrapes, records and judges nothing and reads the series of all shards by `remote_read`.
+//! The query entry for several shards without Thanos: one more Prometheus on every node. It has no targets and no
+//! rules, and reads the series of all shards by `remote_read`.
 //!
 //! ```text
 //! 8420 /prometheus/ ─► this one ─┬► 8423 /shards/0/read ─► one Prometheus of shard 0
 //!                                └► 8423 /shards/1/read ─► one Prometheus of shard 1
 //! ```
-//! Which one of a pair answers is chosen on the way there, anew for each question (`health::read`): nothing
-//! here changes when one is lost.
+//! The node chooses the replica of a pair anew for each request (`health::read`), so nothing here changes when one is
+//! lost.
 
 use super::{api, check, config::FILE};
 use crate::{
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use std::time::Duration;
 use watchkeep_model::shard::Shard;
 
-/// What it is called, as a component.
+/// Its component name.
 pub const NAME: &str = "prometheus_query";
 
 /// Feature level from which on every member runs it.
@@ -36,7 +36,7 @@ pub(crate) static PROMETHEUS_QUERY: ComponentKind = ComponentKind {
     port: |ports, _| ports.prometheus_query,
     // It has no labels, rules and targets of its own, and `remote_read` gives series alone.
     api: &[api::QUERY, api::QUERY_RANGE],
-    told: &[],
+    control: &[],
     made_of: &[],
     is_on: |context, _, _| runs(context),
     add,
@@ -48,12 +48,12 @@ pub fn read_path(shard: Shard) -> String {
     format!("/shards/{}/read", shard.number())
 }
 
-/// Labels by which the others differ: it asks for series without them, and takes them away from what it reads.
-pub fn taken_away() -> impl Iterator<Item = &'static str> {
-    thanos::of_all().into_keys()
+/// The external labels of the shards. It queries for series without them, and strips them from the results.
+pub fn stripped_labels() -> impl Iterator<Item = &'static str> {
+    thanos::empty_labels().into_keys()
 }
 
-/// Whether a question is one for it.
+/// Whether it serves this API path.
 #[must_use]
 pub fn answers(path: &str) -> bool {
     PROMETHEUS_QUERY.api.iter().any(|known| known.path == path)
@@ -93,28 +93,28 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     let config = yaml::file(FILE, &config(context))?;
     component.files.insert(FILE.to_owned(), File::new(config, None));
     component.checks.extend([check(frame), web_config::check(frame)]);
-    web_config::guard(context, frame, &mut component)?;
+    web_config::require_password(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "prometheus"));
     Ok(component)
 }
 
 fn config(context: &Context<'_>) -> Value {
     let own = context.member;
-    let way = socket(own.loopback, own.ports.local);
+    let address = socket(own.loopback, own.ports.local);
     let read = |shard: Shard| {
         json!({
             "authorization": {"credentials_file": context.facts.local_token_file},
             "name": format!("shard-{}", shard.number()),
-            // Else it would pass over what is newer than its own series, and it has none.
+            // Otherwise it would skip remote data that is newer than its own, and it has none.
             "read_recent": true,
-            "url": format!("http://{way}{}", read_path(shard)),
+            "url": format!("http://{address}{}", read_path(shard)),
         })
     };
     json!({
         "global": {
             // The step of subqueries that name none.
             "evaluation_interval": context.settings.prometheus.evaluation_interval,
-            "external_labels": thanos::of_all(),
+            "external_labels": thanos::empty_labels(),
         },
         "remote_read": Shard::all(context.state).map(read).collect::<Vec<_>>(),
     })
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_there_for_several_shards_without_thanos_alone() {
+    fn it_runs_only_with_several_shards_and_no_thanos() {
         for (state, facts) in [(two_shards(), with_thanos()), (cluster(3), facts())] {
             let rendered = render(&state, NodeId(1), &facts).unwrap();
             assert!(!rendered.components.contains_key(NAME));
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn it_takes_away_every_label_that_tells_the_others_apart() {
+    fn it_strips_all_external_labels_of_the_shards() {
         let state = two_shards();
         let rendered = |node| render(&state, node, &facts()).unwrap().components;
         let taken = read(&rendered(NodeId(1))[NAME])["global"]["external_labels"].clone();
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_asked_for_series_and_nothing_else() {
+    fn it_serves_only_queries() {
         assert!(answers("/api/v1/query") && answers("/api/v1/query_range"));
         assert!(!answers("/api/v1/labels") && !answers("/federate"));
     }

@@ -1,11 +1,11 @@
-//! Series of other clusters: one job for each, through the loopback port, which knows the way there. The
-//! first shard has them all; a region is one target, whatever it has.
+//! Federation from other clusters: one job for each region, scraped through the node's loopback port, which proxies the
+//! request. A region is a single target, and the first shard scrapes all of them.
 
 use crate::{Context, OWN_JOB, RenderError, process::socket, spec};
 use serde_json::{Value, json};
 use watchkeep_model::{Kind, shard::Shard, spec::Region};
 
-/// Aggregated series need no more.
+/// Often enough for aggregated series.
 const INTERVAL: &str = "30s";
 
 pub(super) fn jobs(context: &Context<'_>, shard: Shard) -> Result<Vec<Value>, RenderError> {
@@ -30,9 +30,9 @@ fn job(context: &Context<'_>, name: &str, region: &Region) -> Value {
             "labels": {"instance": name, "region": name},
         }],
         "metric_relabel_configs": [
-            // Its replicas take turns at answering: their series are one.
+            // Either of the region's replicas may respond, and both must give the same series.
             {"action": "labeldrop", "regex": "replica|watchkeep_.+"},
-            // What is asked of this cluster's own programs is not to be answered for those of others.
+            // Queries about this cluster's own programs must not match those of a region.
             {"action": "replace", "source_labels": ["job"], "regex": OWN_JOB, "target_label": "job",
                 "replacement": format!("{OWN_JOB}:region:{name}")},
         ],

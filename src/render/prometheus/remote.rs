@@ -1,5 +1,5 @@
-//! Storage elsewhere, as Prometheus is told of it. Both replicas send the same series; the labels
-//! `cluster` and `replica` say whose they are, so that the storage can keep one of two.
+//! `remote_write` and `remote_read` in Prometheus' configuration. Both replicas send the same series. The labels
+//! `cluster` and `replica` identify the sender, so that the storage can deduplicate.
 
 use crate::{Context, RenderError, secrets, spec, thanos, yaml};
 use serde_json::{Map, Value, json};
@@ -28,22 +28,21 @@ pub(super) fn remote(context: &Context<'_>) -> Result<Remote, RenderError> {
     Ok(remote)
 }
 
-/// What waits to be sent to a storage that does not answer holds up the end of Prometheus, and taking that
-/// storage out, for so long.
+/// Limits how long unsent samples for an unreachable storage delay Prometheus' shutdown, or that storage's removal.
 pub(super) fn flush_deadline(context: &Context<'_>) -> Option<String> {
     context.state.of(Kind::RemoteStorage).next()?;
     Some("--storage.remote.flush-deadline=5s".to_owned())
 }
 
 fn write(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Value {
-    let mut config = call(context, name, &it.url, it);
+    let mut config = common_fields(context, name, &it.url, it);
     if it.protocol == 2 {
         config.insert("protobuf_message".to_owned(), json!("io.prometheus.write.v2.Request"));
     }
     config.insert("send_native_histograms".to_owned(), json!(true));
     let mut rules =
-        if thanos::are_told_apart(context) { thanos::sent_relabeling(context) } else { Vec::new() };
-    rules.extend(it.matchers.iter().map(|text| selecting(text)));
+        if thanos::has_own_labels(context) { thanos::sent_relabeling(context) } else { Vec::new() };
+    rules.extend(it.matchers.iter().map(|text| relabel_rule(text)));
     let own = it.write_relabel_configs.iter();
     rules.extend(own.map(|rule| yaml::sorted(&Value::Object(rule.clone()))));
     if !rules.is_empty() {
@@ -53,11 +52,11 @@ fn write(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Value {
     Value::Object(config)
 }
 
-/// With Thanos or several shards the labels that tell replicas apart are others here than there, so that
-/// nothing would be found.
+/// `None` with Thanos or several shards: our external labels then differ from those that the storage got, so a read
+/// would find nothing.
 fn read(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Option<Value> {
-    let read = it.read.as_ref().filter(|_| !thanos::are_told_apart(context))?;
-    let mut config = call(context, name, &read.url, it);
+    let read = it.read.as_ref().filter(|_| !thanos::has_own_labels(context))?;
+    let mut config = common_fields(context, name, &read.url, it);
     if read.read_recent {
         config.insert("read_recent".to_owned(), json!(true));
     }
@@ -68,7 +67,12 @@ fn read(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Option<Value> 
 }
 
 /// What sending and reading have in common.
-fn call(context: &Context<'_>, name: &str, url: &str, it: &RemoteStorage) -> Map<String, Value> {
+fn common_fields(
+    context: &Context<'_>,
+    name: &str,
+    url: &str,
+    it: &RemoteStorage,
+) -> Map<String, Value> {
     let mut config = Map::new();
     let mut set = |field: &str, value: Value| config.insert(field.to_owned(), value);
     set("name", json!(name));
@@ -88,13 +92,13 @@ fn call(context: &Context<'_>, name: &str, url: &str, it: &RemoteStorage) -> Map
     if let Some(tls) = &it.tls_config {
         set("tls_config", json!(tls));
     }
-    secrets::point(&mut config, &context.facts.secrets_dir);
+    secrets::use_secret_files(&mut config, &context.facts.secrets_dir);
     config
 }
 
-/// Keeps the series for which a matcher holds. Admission takes none that cannot be read: rather nothing is
-/// sent than everything.
-fn selecting(text: &str) -> Value {
+/// Keeps the series that a matcher selects. Admission refuses invalid matchers; if one gets here anyway, nothing is
+/// sent rather than everything.
+fn relabel_rule(text: &str) -> Value {
     let Ok(Matcher { name, op, value }) = Matcher::parse(text) else {
         return json!({"action": "drop"});
     };
@@ -106,7 +110,7 @@ fn selecting(text: &str) -> Value {
     json!({"source_labels": [name], "regex": pattern, "action": action})
 }
 
-/// Prometheus gives up samples that a storage takes no more of for now, unless it is told to keep them.
+/// By default, Prometheus drops samples that a storage refuses with 429.
 fn queue(declared: RemoteQueue) -> Value {
     json!(RemoteQueue {
         max_shards: declared.max_shards.or(Some(RemoteQueue::MAX_SHARDS)),
@@ -125,8 +129,8 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::{Kind, NodeId};
 
-    /// What Prometheus is told of a storage with these fields.
-    fn told(more: Value, facts: &NodeFacts) -> Value {
+    /// Prometheus' configuration with a storage that has these fields.
+    fn rendered_config(more: Value, facts: &NodeFacts) -> Value {
         let mut spec = json!({"url": "https://mimir.example/api/v1/push"});
         spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let mut state = cluster(1);
@@ -139,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn matchers_say_what_is_sent() {
+    fn matchers_select_what_is_sent() {
         let matchers = json!([r#"__name__=~"job:.*""#, r#"project="a.b""#, r#"env!="test""#]);
         let own = json!([{"action": "labeldrop", "regex": "pod"}]);
         let fields = json!({"matchers": matchers, "write_relabel_configs": own});
@@ -149,12 +153,16 @@ mod tests {
             {"source_labels": ["env"], "regex": "test", "action": "drop"},
             {"action": "labeldrop", "regex": "pod"},
         ]);
-        assert_eq!(told(fields, &facts())["remote_write"][0]["write_relabel_configs"], rules);
+        assert_eq!(
+            rendered_config(fields, &facts())["remote_write"][0]["write_relabel_configs"],
+            rules
+        );
     }
 
     #[test]
-    fn nothing_is_given_up_that_the_storage_takes_later() {
-        let limits = |more| told(more, &facts())["remote_write"][0]["queue_config"].clone();
+    fn throttled_samples_are_retried_by_default() {
+        let limits =
+            |more| rendered_config(more, &facts())["remote_write"][0]["queue_config"].clone();
         assert_eq!(limits(json!({})), json!({"max_shards": 20, "retry_on_http_429": true}));
         let given = json!({"capacity": 500, "retry_on_http_429": false});
         let expected = json!({"capacity": 500, "max_shards": 20, "retry_on_http_429": false});
@@ -164,8 +172,8 @@ mod tests {
     #[test]
     fn with_thanos_the_storage_gets_the_same_labels_and_is_not_read() {
         let read = json!({"read": {"url": "https://mimir.example/prometheus/api/v1/read"}});
-        assert_eq!(told(read.clone(), &facts())["remote_read"][0]["name"], "mimir");
-        let config = told(read, &with_thanos());
+        assert_eq!(rendered_config(read.clone(), &facts())["remote_read"][0]["name"], "mimir");
+        let config = rendered_config(read, &with_thanos());
         assert_eq!(config.get("remote_read"), None);
         let rules = &config["remote_write"][0]["write_relabel_configs"];
         let set: Vec<&Value> = (0..2).map(|n| &rules[n]["target_label"]).collect();

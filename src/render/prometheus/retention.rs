@@ -5,19 +5,19 @@ use watchkeep_model::shard::Shard;
 
 const GIB: u64 = 1 << 30;
 
-/// Shorter where all that it has is in an object store, too.
+/// The retention time. It is shorter once all blocks are in an object store.
 pub(super) fn time<'c>(context: &'c Context<'_>, shard: Shard) -> &'c str {
     let all = &context.settings.prometheus.retention_time;
     thanos::local_retention(context, shard).unwrap_or(all)
 }
 
-/// Whether the configuration says it, or else flags. The keys exist since 3.8, but until 3.11.0 the
+/// Whether retention is set in the configuration file, and not by flags. The keys exist since 3.8, but before 3.11.0 the
 /// time was read a million times too long.
 pub(super) fn is_in_file(version: (u32, u32)) -> bool {
     version >= (3, 11)
 }
 
-/// Three fifths of the disk, for all Prometheus of a node: they give way before the store does.
+/// All Prometheus instances of a node share three fifths of the disk, so that the store always has room.
 pub(super) fn size(context: &Context<'_>) -> String {
     let bytes = context.facts.disk_bytes / 5 * 3 / most_on_one(context.state);
     if bytes >= 10 * GIB {

@@ -1,5 +1,4 @@
-//! Whom Prometheus scrapes: the cluster's own programs, hosts, exporters of the node, declared jobs, other
-//! clusters.
+//! Prometheus' scrape jobs: the cluster's own programs, hosts, the node's exporters, declared jobs and regions.
 
 use super::regions;
 use crate::{
@@ -70,23 +69,23 @@ pub(crate) fn declared(
     for resource in context.state.of(Kind::ScrapeJob) {
         let ScrapeJob(mut declared) = spec(resource)?;
         let name = resource.name.as_str();
-        secrets::point(&mut declared, &context.facts.secrets_dir);
+        secrets::use_secret_files(&mut declared, &context.facts.secrets_dir);
         web_config::point_at_prober(&mut declared, &prober);
         let Value::Object(declared) = yaml::sorted(&Value::Object(declared)) else { continue };
-        let mut is_one = true;
+        let mut is_unsplit = true;
         for pool in claims.pools(name) {
-            is_one = false;
+            is_unsplit = false;
             let mut config = head(&pool.name(), live_dir);
             config.extend(declared.clone());
-            pool.settle(&mut config);
-            web_config::let_prober_in(context, &prober, &mut config);
+            pool.enforce_labels(&mut config);
+            web_config::add_prober_login(context, &prober, &mut config);
             blackbox_exporter::send_encoded(context, &prober, &mut config);
             configs.push(config);
         }
-        if is_one {
+        if is_unsplit {
             let mut config = head(name, live_dir);
             config.extend(declared);
-            web_config::let_prober_in(context, &prober, &mut config);
+            web_config::add_prober_login(context, &prober, &mut config);
             blackbox_exporter::send_encoded(context, &prober, &mut config);
             configs.push(config);
         }
@@ -128,7 +127,7 @@ fn central(context: &Context<'_>, live_dir: &Path) -> Option<Value> {
     let unowned: Vec<String> = unowned.map(|it| it.name.as_str().replace('.', "\\.")).collect();
     let mut job = own_job(context, CENTRAL_JOB, live_dir);
     if !unowned.is_empty() {
-        // What is nobody's cannot say that it is a project's. One that asks others goes by another label.
+        // An exporter without a project must not claim one. For the machines that it queries, its name is in `via`.
         let none = |label: &str| {
             json!({"source_labels": [label], "regex": unowned.join("|"), "target_label": "project",
                 "replacement": ""})
@@ -153,8 +152,8 @@ fn host_job(context: &Context<'_>, name: &str, live_dir: &Path) -> Map<String, V
     job
 }
 
-/// What is behind scrape ports: our own components on nodes, exporters on hosts. A port shows its
-/// machine's own certificate, which is good for the address that is dialled.
+/// A job that scrapes through scrape ports: our own components on nodes, exporters on hosts. A port presents its
+/// machine's own certificate, which is valid for the address that is dialled.
 fn own_job(context: &Context<'_>, name: &str, live_dir: &Path) -> Map<String, Value> {
     let tls = &context.facts.component_tls;
     let mut job = head(name, live_dir);

@@ -17,7 +17,7 @@ use watchkeep_scope::Owner;
 /// [`RenderError::Spec`]: a stored object does not have the shape of its kind.
 pub fn tree(state: &DeclaredState) -> Result<Branch, RenderError> {
     let settings = settings(state)?.alertmanager;
-    let is_usable = |name: &String| may_tell(state, &Owner::Shared, name);
+    let is_usable = |name: &String| may_notify(state, &Owner::Shared, name);
     let builder = Builder { state, default: settings.default_receiver.filter(is_usable) };
     let mut children = builder.routes_and_policies()?;
     children.extend(builder.teams()?);
@@ -35,8 +35,8 @@ pub fn tree(state: &DeclaredState) -> Result<Branch, RenderError> {
     })
 }
 
-/// Whether there is such a receiver, and what belongs to `owner` may tell it.
-fn may_tell(state: &DeclaredState, owner: &Owner, receiver: &str) -> bool {
+/// Whether the receiver exists, and objects of `owner` may use it.
+fn may_notify(state: &DeclaredState, owner: &Owner, receiver: &str) -> bool {
     state.get(Kind::Receiver, receiver).is_some() && owner.may_use(state, Kind::Receiver, receiver)
 }
 
@@ -51,7 +51,7 @@ impl Builder<'_> {
         for resource in self.state.of(Kind::Route) {
             let route: Route = spec(resource)?;
             let owner = self.owner(resource);
-            if may_tell(self.state, &owner, &route.receiver) {
+            if may_notify(self.state, &owner, &route.receiver) {
                 let place = (route.order, resource.name.clone(), resource.kind);
                 branches.push((place, self.route(resource, &owner, route)));
             }
@@ -83,20 +83,19 @@ impl Builder<'_> {
                 group_interval: route.group_interval,
                 repeat_interval: route.repeat_interval,
             },
-            active_time_intervals: self.known(owner, &route.active_time_intervals),
-            mute_time_intervals: self.known(owner, &route.mute_time_intervals),
+            active_time_intervals: self.usable_intervals(owner, &route.active_time_intervals),
+            mute_time_intervals: self.usable_intervals(owner, &route.mute_time_intervals),
             children: Vec::new(),
         }
     }
 
-    /// Its times hold for all of it: Alertmanager knows no inheritance of time intervals, so every
-    /// line is given them.
+    /// A policy's time intervals apply to all its lines. Alertmanager does not inherit them, so each line gets a copy.
     fn policy(&self, resource: &Resource, owner: &Owner, policy: Policy) -> Branch {
-        let active = self.known(owner, &policy.active_time_intervals);
-        let mute = self.known(owner, &policy.mute_time_intervals);
+        let active = self.usable_intervals(owner, &policy.active_time_intervals);
+        let mute = self.usable_intervals(owner, &policy.mute_time_intervals);
         let scope = self.scope(&policy).map(|matcher| matcher.to_string());
         let lines = policy.lines.into_iter().enumerate();
-        let lines = lines.filter(|(_, line)| may_tell(self.state, owner, &line.receiver));
+        let lines = lines.filter(|(_, line)| may_notify(self.state, owner, &line.receiver));
         let children = lines
             .map(|(number, line)| {
                 let mut branch = self.line(&resource.name, owner, number, line);
@@ -111,7 +110,7 @@ impl Builder<'_> {
                 branch
             })
             .collect();
-        let own = Some(policy.receiver).filter(|name| may_tell(self.state, owner, name));
+        let own = Some(policy.receiver).filter(|name| may_notify(self.state, owner, name));
         Branch {
             source: Source::Policy { name: resource.name.clone(), title: policy.title },
             receiver: own.or_else(|| self.default.clone()),
@@ -151,14 +150,14 @@ impl Builder<'_> {
                 group_interval: line.group_interval,
                 repeat_interval: line.repeat_interval,
             },
-            active_time_intervals: self.known(owner, &line.active_time_intervals),
-            mute_time_intervals: self.known(owner, &line.mute_time_intervals),
+            active_time_intervals: self.usable_intervals(owner, &line.active_time_intervals),
+            mute_time_intervals: self.usable_intervals(owner, &line.mute_time_intervals),
             children: Vec::new(),
         }
     }
 
-    /// Projects and departments are alternatives, which one branch can only say over one label:
-    /// where both are named, a department stands for the projects it has.
+    /// An alert may match either a project or a department, but a branch can only express alternatives of one label. So
+    /// if a policy names both, each department is replaced by its projects.
     fn scope(&self, policy: &Policy) -> Option<Matcher> {
         let departments: Vec<&str> = policy.departments.iter().map(String::as_str).collect();
         match (policy.projects.is_empty(), departments.is_empty()) {
@@ -183,7 +182,7 @@ impl Builder<'_> {
             let team = project.team.and_then(|name| self.state.get(Kind::Team, &name));
             let Some(team) = team else { continue };
             let Team { title, receiver, .. } = spec(team)?;
-            let is_usable = |name: &String| may_tell(self.state, &Owner::Shared, name);
+            let is_usable = |name: &String| may_notify(self.state, &Owner::Shared, name);
             let Some(receiver) = receiver.filter(is_usable) else { continue };
             let (name, project) = (team.name.clone(), resource.name.clone());
             branches.push(Branch {
@@ -197,7 +196,7 @@ impl Builder<'_> {
     }
 
     /// Those of `names` that exist and may be used.
-    fn known(&self, owner: &Owner, names: &[String]) -> Vec<String> {
+    fn usable_intervals(&self, owner: &Owner, names: &[String]) -> Vec<String> {
         let kind = Kind::TimeInterval;
         let is_usable = |name: &&String| {
             self.state.get(kind, name).is_some() && owner.may_use(self.state, kind, name)

@@ -1,5 +1,5 @@
-//! Who would be told of an alert, and what would hold it back: the tree, time intervals,
-//! inhibitions and silences asked together about one label set and one instant.
+//! Explains who would be notified of an alert, and what would hold it back. It evaluates the route tree, time
+//! intervals, inhibitions and silences for one label set at one instant.
 
 use super::{Branch, Matching, Timing, equal, matchers_in_words};
 use watchkeep_model::{
@@ -14,18 +14,18 @@ use watchkeep_model::{
 /// One branch that takes the alert.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MatchedRoute<'a> {
-    /// From the root, which is first, to the branch that tells.
+    /// From the root to the branch that notifies.
     pub path: Vec<&'a Branch>,
-    /// As it results from all of the path.
+    /// With the inherited values filled in.
     pub timing: Timing,
     /// Time intervals that mute it at that instant.
     pub muted_by: Vec<String>,
-    /// The time intervals within which it tells, when that instant lies in none of them.
+    /// Its active time intervals, if that instant lies in none of them.
     pub outside: Vec<String>,
 }
 
 impl MatchedRoute<'_> {
-    /// The branch that tells.
+    /// The branch that notifies.
     ///
     /// # Panics
     /// Never: a path has its root.
@@ -34,7 +34,7 @@ impl MatchedRoute<'_> {
         self.path.last().expect("a path begins with the root")
     }
 
-    /// Whether it tells at that instant.
+    /// Whether it notifies at that instant.
     #[must_use]
     pub fn active(&self) -> bool {
         self.branch().receiver.is_some() && self.muted_by.is_empty() && self.outside.is_empty()
@@ -51,11 +51,11 @@ impl MatchedRoute<'_> {
         };
         let mut words = below_root.chain([end]).collect::<Vec<_>>().join(" → ");
         for step in &self.branch().steps {
-            let told = match step.names() {
+            let recipient = match step.names() {
                 (Kind::Rotation, name) => format!("whoever is on call in {name}"),
                 (_, name) => format!("receiver {name}"),
             };
-            words.push_str(&format!(", after {} {told}", step.after));
+            words.push_str(&format!(", after {} {recipient}", step.after));
         }
         if !self.branch().steps.is_empty() {
             words.push_str(" unless somebody takes it");
@@ -76,15 +76,15 @@ pub struct HeldBack {
     pub name: Name,
     /// For people; may be empty.
     pub title: String,
-    /// When it does.
+    /// Describes when it applies.
     pub words: String,
 }
 
-/// Everything there is to say about one alert.
+/// How one alert is routed, and what holds it back.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Explanation<'a> {
     /// At least one: the root takes what nothing else takes.
-    pub told: Vec<MatchedRoute<'a>>,
+    pub routes: Vec<MatchedRoute<'a>>,
     /// Inhibitions whose target the alert is.
     pub inhibitions: Vec<HeldBack>,
     /// Silences that hold it back at that instant.
@@ -92,29 +92,29 @@ pub struct Explanation<'a> {
 }
 
 impl Explanation<'_> {
-    /// Whether nobody would be told at that instant.
+    /// Whether nobody would be notified at that instant.
     #[must_use]
     pub fn nobody(&self) -> bool {
-        !self.silences.is_empty() || !self.told.iter().any(MatchedRoute::active)
+        !self.silences.is_empty() || !self.routes.iter().any(MatchedRoute::active)
     }
 
-    /// All ways in words.
+    /// Describes all routes in English.
     #[must_use]
     pub fn words(&self) -> String {
-        let ways: Vec<String> = self.told.iter().map(MatchedRoute::words).collect();
-        let ways = ways.join("; ");
+        let descriptions: Vec<String> = self.routes.iter().map(MatchedRoute::words).collect();
+        let descriptions = descriptions.join("; ");
         let silences: Vec<&str> = self.silences.iter().map(Name::as_str).collect();
         match silences.as_slice() {
-            [] => ways,
-            names => format!("silenced by {}; else {ways}", names.join(", ")),
+            [] => descriptions,
+            names => format!("silenced by {}; else {descriptions}", names.join(", ")),
         }
     }
 }
 
-/// Asks `tree`, which is that of `state`, about an alert with `labels` at `at`.
+/// Routes an alert with `labels` at `at` through `tree`, which must have been built from `state`.
 ///
 /// # Errors
-/// A matcher that is none; never for what admission has let through.
+/// An invalid matcher. Admission refuses those.
 pub fn explain<'a>(
     state: &DeclaredState,
     tree: &'a Branch,
@@ -123,13 +123,13 @@ pub fn explain<'a>(
 ) -> Result<Explanation<'a>, MatcherError> {
     let paths = Matching::of(tree)?.paths(labels);
     Ok(Explanation {
-        told: paths.into_iter().map(|path| told(state, path, at)).collect(),
+        routes: paths.into_iter().map(|path| matched_route(state, path, at)).collect(),
         inhibitions: inhibitions(state, labels)?,
         silences: silences(state, labels, at)?,
     })
 }
 
-fn told<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
+fn matched_route<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
     let timing = path.iter().fold(Timing::default(), |above, branch| branch.timing.or(&above));
     let (mut muted_by, mut outside) = (Vec::new(), Vec::new());
     if let Some(branch) = path.last() {
@@ -142,9 +142,9 @@ fn told<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> Matched
     MatchedRoute { path, timing, muted_by, outside }
 }
 
-/// Whether a branch with these time intervals tells at `at`.
+/// Whether a branch with these time intervals notifies at `at`.
 #[must_use]
-pub fn tells(state: &DeclaredState, active: &[String], mute: &[String], at: UnixMs) -> bool {
+pub fn notifies_at(state: &DeclaredState, active: &[String], mute: &[String], at: UnixMs) -> bool {
     let holds = |name: &String| holds(state, name, at);
     !mute.iter().any(holds) && (active.is_empty() || active.iter().any(holds))
 }
@@ -152,11 +152,11 @@ pub fn tells(state: &DeclaredState, active: &[String], mute: &[String], at: Unix
 /// Whether a declared silence holds back an alert with these labels at `at`.
 #[must_use]
 pub fn is_silenced(state: &DeclaredState, labels: &Labels, at: UnixMs) -> bool {
-    // A matcher that is none holds nothing back; admission lets none through.
+    // An invalid matcher silences nothing. Admission refuses those.
     silences(state, labels, at).is_ok_and(|names| !names.is_empty())
 }
 
-/// One of the intervals of a `time-interval` must hold.
+/// Whether `at` lies in any interval of the `time-interval` with this name.
 fn holds(state: &DeclaredState, name: &str, at: UnixMs) -> bool {
     let declared = state.get(Kind::TimeInterval, name);
     let declared = declared.and_then(|resource| resource.spec_as::<TimeInterval>().ok());

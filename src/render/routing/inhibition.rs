@@ -1,5 +1,4 @@
-//! Whose alerts an inhibition lets hold back whose: one answer for `alertmanager.yml` and for
-//! whoever is told about it.
+//! Confines inhibitions to one project. Both `alertmanager.yml` and the explanations of routing use this.
 
 use watchkeep_model::{
     matcher::{Matcher, Op},
@@ -7,11 +6,10 @@ use watchkeep_model::{
     spec::Inhibition,
 };
 
-/// Says whose an alert is.
 const PROJECT: &str = "project";
 
-/// Labels that must be equal in both alerts: those declared, and `project` unless the source says
-/// whose alerts hold others back.
+/// The labels that must be equal in source and target: the declared ones, and `project` unless the source matchers
+/// name projects.
 #[must_use]
 pub fn equal(inhibition: &Inhibition) -> Vec<String> {
     let mut equal = inhibition.equal.clone();
@@ -21,8 +19,8 @@ pub fn equal(inhibition: &Inhibition) -> Vec<String> {
     equal
 }
 
-/// Whether the matchers say whose alerts they are about. Where they do not, an alert of any project
-/// would hold back those of all: whoever may write a rule there could mute everybody.
+/// Whether the matchers name specific projects. Otherwise an alert of any project could inhibit those of all others,
+/// and anybody who may write a rule in one project could mute the whole site.
 fn names_projects(matchers: &[String]) -> bool {
     let names = |matcher: Matcher| match matcher.op {
         _ if matcher.name != PROJECT => false,
@@ -39,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_matchers_that_name_them_say_of_which_projects_alerts_hold_others_back() {
+    fn only_matchers_with_explicit_names_count_as_naming_projects() {
         let names = |matcher: &str| names_projects(&["a=\"b\"".to_owned(), matcher.to_owned()]);
         assert!(names("project=\"base\"") && names("project=~\"base|net\""));
         for wide in [

@@ -6,7 +6,7 @@ use watchkeep_model::{
     matcher::{Matcher, MatcherError, Test},
 };
 
-/// A tree that is ready to be asked about many label sets.
+/// A route tree with compiled matchers, for matching many label sets.
 #[derive(Debug)]
 pub struct Matching<'a> {
     branch: &'a Branch,
@@ -19,7 +19,7 @@ impl<'a> Matching<'a> {
     /// Reads the matchers of `branch` and all below it.
     ///
     /// # Errors
-    /// A matcher that is none; never for a tree of objects that admission has let through.
+    /// An invalid matcher. Admission refuses those.
     pub fn of(branch: &'a Branch) -> Result<Self, MatcherError> {
         let test = |text: &String| {
             let matcher = Matcher::parse(text)?;
@@ -32,8 +32,8 @@ impl<'a> Matching<'a> {
         })
     }
 
-    /// The ways from here to each branch that takes an alert with these labels, in the order in
-    /// which Alertmanager finds them. Empty only if this branch does not take it either.
+    /// The path from here to each branch that takes an alert with these labels, in the order in which Alertmanager
+    /// finds them. Empty only if this branch does not match.
     #[must_use]
     pub fn paths(&self, labels: &Labels) -> Vec<Vec<&'a Branch>> {
         self.paths_given(labels, &[])
@@ -75,8 +75,8 @@ impl<'a> Matching<'a> {
         self.tests.iter().all(|(name, _)| !is_unknown(name))
     }
 
-    /// [`Self::paths`] for an alert of which also the matchers `given` hold, written as in the tree:
-    /// there are patterns of which nobody can say a value that fits.
+    /// Like [`Self::paths`], but the matchers in `given` are assumed to hold. They are compared as text, since a
+    /// matching value cannot be derived from every pattern.
     pub(super) fn paths_given(&self, labels: &Labels, given: &[&str]) -> Vec<Vec<&'a Branch>> {
         let mut tests = self.branch.matchers.iter().zip(&self.tests);
         if !tests.all(|(text, (_, test))| test.holds(labels) || given.contains(&text.as_str())) {

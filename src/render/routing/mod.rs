@@ -1,5 +1,5 @@
-//! The route tree, made from settings, routes, policies and teams: the same for
-//! `alertmanager.yml`, for showing it and for answering who would be told. Pure.
+//! The route tree, built from settings, routes, policies and teams. `alertmanager.yml`, the portal and the explanations
+//! of who would be notified all use this one tree. Pure.
 //!
 //! ```text
 //! default receiver ─┬─ routes and policies, by order and name
@@ -7,9 +7,9 @@
 //!                   └─ one branch a project whose team has a receiver
 //! ```
 //!
-//! What points at an object that is gone is left out: a route and the deletion of its receiver can
-//! be accepted at the same moment by two nodes, and Alertmanager would refuse the whole file. So is
-//! what points at an object that is another project's by now: nobody's alerts go there by accident.
+//! A reference to a deleted object is left out: two nodes can accept a route and the deletion of its receiver at the
+//! same moment, and Alertmanager would refuse the whole file. A reference to an object that has moved to another project
+//! is left out, too, so that no alerts go there by accident.
 
 mod build;
 pub mod explain;
@@ -22,7 +22,7 @@ mod words;
 mod tests;
 
 pub use build::tree;
-pub use explain::{Explanation, HeldBack, MatchedRoute, explain, is_silenced, tells};
+pub use explain::{Explanation, HeldBack, MatchedRoute, explain, is_silenced, notifies_at};
 pub use inhibition::equal;
 pub use matching::Matching;
 pub use shift::{Notified, Shift, shifts};
@@ -37,27 +37,27 @@ pub const NOBODY: &str = "_nobody";
 /// One branch of the tree with what is below it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Branch {
-    /// What was declared so that it is there.
+    /// The declared object that it comes from.
     pub source: Source,
-    /// Who is told of what no child takes; none = nobody.
+    /// Gets the alerts that no child takes; `None` = nobody.
     pub receiver: Option<String>,
-    /// Who is told after that, while nobody takes it.
+    /// Who is notified next, while nobody acknowledges the alert.
     pub steps: Vec<PolicyStep>,
     /// As written to Alertmanager; all must hold.
     pub matchers: Vec<String>,
-    /// The next branch is asked, too, after this one has taken an alert.
+    /// Matching goes on with the next branch after this one has taken an alert.
     pub continue_: bool,
-    /// What is declared here; the rest comes from above.
+    /// What this branch declares; the rest is inherited.
     pub timing: Timing,
-    /// Names; tells only within one of them. Not inherited.
+    /// It notifies only within one of these. Not inherited.
     pub active_time_intervals: Vec<String>,
-    /// Names; does not tell within any of them. Not inherited.
+    /// It does not notify within any of these. Not inherited.
     pub mute_time_intervals: Vec<String>,
-    /// Asked in this order, before the branch itself.
+    /// Matched in this order, before the branch itself.
     pub children: Vec<Self>,
 }
 
-/// How alerts are grouped and repeated; none = as above.
+/// How alerts are grouped and repeated; `None` = inherited.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Timing {
     /// Labels that make a group.
@@ -71,7 +71,7 @@ pub struct Timing {
 }
 
 impl Timing {
-    /// These, and what is not set here from `above`.
+    /// Fills what is not set from the parent's timing.
     #[must_use]
     pub fn or(&self, above: &Self) -> Self {
         let or = |own: &Option<String>, above: &Option<String>| own.clone().or(above.clone());

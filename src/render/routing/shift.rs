@@ -1,9 +1,7 @@
-//! Whom a change of the declared state takes alerts from and gives them to: who is notified before
-//! it, and who after it.
+//! Compares who is notified before and after a change of the declared state.
 //!
-//! Asked are alerts as each project may have them, with its dimensions and a severity. Where a
-//! branch that is not in both trees wants more of an alert (`alertname="DiskFull"`), also those for
-//! which that holds.
+//! It routes sample alerts through both trees: one for each project, with its dimensions, and each severity. If a
+//! changed branch has further matchers (`alertname="DiskFull"`), it also routes samples that satisfy those.
 
 use super::{Branch, Matching, tree};
 use crate::RenderError;
@@ -17,8 +15,8 @@ use watchkeep_model::{
 };
 use watchkeep_scope::access::DIMENSIONS;
 
-/// Kinds that say who is notified.
-const ASKED: [Kind; 9] = [
+/// The kinds that affect who is notified.
+const ROUTING_KINDS: [Kind; 9] = [
     Kind::Settings,
     Kind::Route,
     Kind::Policy,
@@ -29,19 +27,19 @@ const ASKED: [Kind; 9] = [
     Kind::Rotation,
     Kind::TimeInterval,
 ];
-/// Severities that people have, the worst first; those that matchers name come after them.
+/// The usual severities, the worst first. Others that matchers name come after them.
 const SEVERITIES: [&str; 3] = ["critical", "warning", "info"];
-/// So many sets of further matchers are asked about.
-const MOST_FURTHER: usize = 8;
+/// The most sets of further matchers that are tried.
+const MAX_EXTRA_SETS: usize = 8;
 
-/// Alerts of which others are notified than before.
+/// A set of alerts whose receivers change.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shift {
     /// Names, sorted; an empty one stands for alerts of no project.
     pub projects: Vec<String>,
     /// The worst first.
     pub severities: Vec<String>,
-    /// What else such an alert must be like, as written to Alertmanager; empty = nothing.
+    /// Further matchers that the alerts satisfy, in Alertmanager's syntax.
     pub matchers: Vec<String>,
     /// Empty = nobody.
     pub before: Vec<Notified>,
@@ -55,31 +53,31 @@ pub struct Notified {
     pub receiver: String,
     /// For people; its name where it has none.
     pub title: String,
-    /// What people call its channels, and its rotation.
+    /// The titles of its channels and of its rotation.
     pub channels: Vec<String>,
-    /// Who is notified after it while nobody takes the alert: after how long, and its title.
+    /// The escalation steps: the delay, and the title of who is notified.
     pub steps: Vec<(String, String)>,
-    /// Names of the time intervals within which alone it is notified; empty = always.
+    /// It is notified only within these time intervals; empty = always.
     pub within: Vec<String>,
-    /// Names of the time intervals within which it is not.
+    /// It is not notified within these.
     pub except: Vec<String>,
 }
 
-/// What differs between two states, by the order of severities and projects. Blocking where there
-/// are thousands of projects and routes.
+/// The differences between two states, sorted by severity and project. With thousands of projects and routes this
+/// takes long, so call it from a blocking task.
 ///
 /// # Errors
 /// [`RenderError::Spec`]: a stored object does not have the shape of its kind.
 pub fn shifts(before: &DeclaredState, after: &DeclaredState) -> Result<Vec<Shift>, RenderError> {
-    if before.shares(after, &ASKED) {
+    if before.shares(after, &ROUTING_KINDS) {
         return Ok(Vec::new());
     }
     let (old, new) = (tree(before)?, tree(after)?);
-    // Never for what admission has let through: then nothing can be said.
-    Ok(compared(&Side::of(before, &old), &Side::of(after, &new)).unwrap_or_default())
+    // It fails only on invalid matchers, which admission refuses.
+    Ok(compare(&Side::of(before, &old), &Side::of(after, &new)).unwrap_or_default())
 }
 
-/// A matcher as it stands in a tree, and read.
+/// A matcher's text in the tree, and its parsed form.
 type ParsedMatcher = (String, Matcher);
 
 /// A state with its tree.
@@ -88,7 +86,7 @@ struct Side<'a> {
     tree: &'a Branch,
 }
 
-fn compared(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherError> {
+fn compare(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherError> {
     let (old, new) = (Matching::of(before.tree)?, Matching::of(after.tree)?);
     let severities = severities([before.tree, after.tree])?;
     let further = further(before.tree, after.tree)?;
@@ -96,14 +94,14 @@ fn compared(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherEr
     let mut found: Vec<Shift> = Vec::new();
     for project in [""].into_iter().chain(projects) {
         for severity in &severities {
-            let ask = |side: &Side<'_>, matching: &Matching<'_>, further: &[ParsedMatcher]| {
+            let route = |side: &Side<'_>, matching: &Matching<'_>, further: &[ParsedMatcher]| {
                 let mut labels = side.state.project_labels(project);
                 labels.insert("severity".to_owned(), severity.clone());
                 side.notified(matching, labels, further)
             };
-            let usual = [ask(before, &old, &[]), ask(after, &new, &[])];
+            let usual = [route(before, &old, &[]), route(after, &new, &[])];
             for further in &further {
-                let [was, is] = [ask(before, &old, further), ask(after, &new, further)];
+                let [was, is] = [route(before, &old, further), route(after, &new, further)];
                 if was != is && [&was, &is] != [&usual[0], &usual[1]] {
                     let matchers = further.iter().map(|(text, _)| text.clone()).collect();
                     add(&mut found, project, severity, matchers, [was, is]);
@@ -117,7 +115,7 @@ fn compared(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherEr
     Ok(merged(found, &severities))
 }
 
-/// Severities of one project for which the same changes stand together.
+/// Adds a shift, or adds the severity to an equal shift of the same project.
 fn add(
     found: &mut Vec<Shift>,
     project: &str,
@@ -141,7 +139,7 @@ fn add(
     }
 }
 
-/// Projects for which the same changes stand together, too.
+/// Merges shifts that differ only in their project.
 fn merged(found: Vec<Shift>, severities: &[String]) -> Vec<Shift> {
     let mut merged: Vec<Shift> = Vec::new();
     for mut shift in found {
@@ -167,17 +165,17 @@ impl<'a> Side<'a> {
         Self { state, tree }
     }
 
-    /// Who is notified of an alert with these labels of which `further` holds, too; each once.
+    /// Who is notified of an alert that has these labels and satisfies `extra_matchers`, without duplicates.
     fn notified(
         &self,
         matching: &Matching<'_>,
         mut labels: Labels,
-        further: &[ParsedMatcher],
+        extra_matchers: &[ParsedMatcher],
     ) -> Vec<Notified> {
-        for (_, matcher) in further {
+        for (_, matcher) in extra_matchers {
             labels.extend(value_of(matcher).map(|value| (matcher.name.clone(), value)));
         }
-        let given: Vec<&str> = further.iter().map(|(text, _)| text.as_str()).collect();
+        let given: Vec<&str> = extra_matchers.iter().map(|(text, _)| text.as_str()).collect();
         let mut notified: Vec<Notified> = Vec::new();
         for path in matching.paths_given(&labels, &given) {
             let Some(branch) = path.last() else { continue };
@@ -220,7 +218,7 @@ impl<'a> Side<'a> {
     }
 }
 
-/// A value for which a matcher holds, where it says one.
+/// A value that satisfies a matcher, if it names one.
 fn value_of(matcher: &Matcher) -> Option<String> {
     match matcher.op {
         Op::Equal => Some(matcher.value.clone()),
@@ -251,8 +249,7 @@ fn severities(trees: [&Branch; 2]) -> Result<Vec<String>, MatcherError> {
     Ok(SEVERITIES.iter().map(|it| (*it).to_owned()).chain(others).collect())
 }
 
-/// What branches that are not in both trees want of an alert beside severity and dimensions; each
-/// set once.
+/// The distinct sets of matchers, beside severity and dimensions, of the branches that differ between the trees.
 fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<ParsedMatcher>>, MatcherError> {
     let head = old.children.iter().zip(&new.children).take_while(|(old, new)| old == new).count();
     let (old, new) = (&old.children[head..], &new.children[head..]);
@@ -260,13 +257,13 @@ fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<ParsedMatcher>>, Matche
     let (old, new) = (&old[..old.len() - tail], &new[..new.len() - tail]);
     let mut found: Vec<Vec<ParsedMatcher>> = Vec::new();
     for branch in old.iter().chain(new) {
-        let own = wanted(branch)?;
+        let own = required_matchers(branch)?;
         let mut sets = vec![own.clone()];
         for line in &branch.children {
-            sets.push(own.iter().cloned().chain(wanted(line)?).collect());
+            sets.push(own.iter().cloned().chain(required_matchers(line)?).collect());
         }
         for set in sets {
-            if !set.is_empty() && !found.contains(&set) && found.len() < MOST_FURTHER {
+            if !set.is_empty() && !found.contains(&set) && found.len() < MAX_EXTRA_SETS {
                 found.push(set);
             }
         }
@@ -275,16 +272,16 @@ fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<ParsedMatcher>>, Matche
 }
 
 /// Matchers of a branch that hold for no alert without their label.
-fn wanted(branch: &Branch) -> Result<Vec<ParsedMatcher>, MatcherError> {
-    let mut wanted = Vec::new();
+fn required_matchers(branch: &Branch) -> Result<Vec<ParsedMatcher>, MatcherError> {
+    let mut required_matchers = Vec::new();
     for text in &branch.matchers {
         let matcher = Matcher::parse(text)?;
-        let is_asked = matcher.name == "severity" || DIMENSIONS.contains(&matcher.name.as_str());
-        if !is_asked && !matcher.test()?.holds(&Labels::new()) {
-            wanted.push((text.clone(), matcher));
+        let is_covered = matcher.name == "severity" || DIMENSIONS.contains(&matcher.name.as_str());
+        if !is_covered && !matcher.test()?.holds(&Labels::new()) {
+            required_matchers.push((text.clone(), matcher));
         }
     }
-    Ok(wanted)
+    Ok(required_matchers)
 }
 
 #[cfg(test)]

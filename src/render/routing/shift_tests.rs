@@ -45,7 +45,7 @@ fn words(shift: &Shift) -> String {
 }
 
 #[track_caller]
-fn changes(changed: &[(Kind, &str, Value)], expected: &[&str]) {
+fn assert_shifts(changed: &[(Kind, &str, Value)], expected: &[&str]) {
     let before = site();
     let mut after = before.clone();
     for (kind, name, spec) in changed {
@@ -56,13 +56,16 @@ fn changes(changed: &[(Kind, &str, Value)], expected: &[&str]) {
 }
 
 #[test]
-fn a_policy_says_whom_it_takes_alerts_from() {
+fn a_new_policy_shows_the_old_and_new_receivers() {
     let policy = json!({"projects": ["payments"], "receiver": "on-call",
             "lines": [{"severities": ["critical"], "receiver": "retail"}]});
-    changes(&[(Kind::Policy, "payments", policy)], &["payments critical: On call → Team Retail"]);
+    assert_shifts(
+        &[(Kind::Policy, "payments", policy)],
+        &["payments critical: On call → Team Retail"],
+    );
     let hours = json!({"projects": ["payments", "till"], "receiver": "retail",
             "active_time_intervals": ["office"]});
-    changes(
+    assert_shifts(
         &[(Kind::Policy, "hours", hours)],
         &[
             "payments critical+warning+info: On call → Team Retail in office",
@@ -72,11 +75,11 @@ fn a_policy_says_whom_it_takes_alerts_from() {
 }
 
 #[test]
-fn who_is_told_when_nobody_takes_an_alert_is_said_too() {
+fn escalation_steps_are_compared_too() {
     let steps = json!([{"after": "10m", "receiver": "retail"}]);
     let policy = json!({"projects": ["payments"], "receiver": "on-call",
             "lines": [{"severities": ["critical"], "receiver": "on-call", "steps": steps}]});
-    changes(
+    assert_shifts(
         &[(Kind::Policy, "payments", policy)],
         &["payments critical: On call → On call, 10m: Team Retail"],
     );
@@ -98,13 +101,13 @@ fn a_policy_that_never_gets_an_alert_changes_nothing() {
 }
 
 #[test]
-fn routes_say_for_which_alerts_alone_they_are() {
+fn a_shift_names_the_further_matchers_of_its_route() {
     let route = |matchers: &[&str]| json!({"receiver": "retail", "matchers": matchers});
-    changes(
+    assert_shifts(
         &[(Kind::Route, "disks", route(&["alertname=\"DiskFull\"", "environment=\"production\""]))],
         &["payments critical+warning+info [alertname=\"DiskFull\"]: On call → Team Retail"],
     );
-    changes(
+    assert_shifts(
         &[(Kind::Route, "databases", route(&["instance=~\"db-.*\"", "severity=\"page\""]))],
         &["+payments page [instance=~\"db-.*\"]: On call → Team Retail"],
     );
@@ -121,11 +124,11 @@ fn other_channels_and_other_teams_count_too() {
     assert_eq!(found[0].projects, ["", "payments"]);
     assert_eq!(found[0].before[0].channels, ["chat"]);
     assert_eq!(found[0].after[0].channels, ["chat", "Mail"]);
-    changes(
+    assert_shifts(
         &[(Kind::Project, "payments", json!({"team": "retail"}))],
         &["payments critical+warning+info: On call → Team Retail"],
     );
-    changes(
+    assert_shifts(
         &[(Kind::Settings, "default", json!({}))],
         &["+payments critical+warning+info: On call → nobody"],
     );

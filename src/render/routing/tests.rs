@@ -1,4 +1,4 @@
-//! The generated tree of a small site, and who is told by it.
+//! The route tree of a small site, and whom it notifies.
 
 use super::*;
 use crate::fixture;
@@ -16,16 +16,16 @@ fn site() -> DeclaredState {
     state
 }
 
-/// Words of every way, at an instant in office hours (a Tuesday, 10:00 in Berlin).
-fn ways(state: &DeclaredState, pairs: &[(&str, &str)]) -> Vec<String> {
-    ways_at(state, pairs, "2026-11-24T09:00:00Z")
+/// Describes every matched route, at an instant in office hours (a Tuesday, 10:00 in Berlin).
+fn routes_of(state: &DeclaredState, pairs: &[(&str, &str)]) -> Vec<String> {
+    routes_at(state, pairs, "2026-11-24T09:00:00Z")
 }
 
-fn ways_at(state: &DeclaredState, pairs: &[(&str, &str)], at: &str) -> Vec<String> {
+fn routes_at(state: &DeclaredState, pairs: &[(&str, &str)], at: &str) -> Vec<String> {
     let tree = tree(state).unwrap();
     let at = UnixMs::parse(at).unwrap();
     let explanation = explain(state, &tree, &labels(pairs), at).unwrap();
-    explanation.told.iter().map(MatchedRoute::words).collect()
+    explanation.routes.iter().map(MatchedRoute::words).collect()
 }
 
 #[test]
@@ -42,25 +42,25 @@ fn routes_and_policies_come_by_order_then_teams_then_the_default() {
 }
 
 #[test]
-fn the_first_that_takes_an_alert_tells_and_a_line_before_its_policy() {
+fn the_first_match_notifies_and_a_line_precedes_its_policy() {
     let state = site();
     let critical = [("project", "web"), ("severity", "critical")];
     assert_eq!(
-        ways(&state, &critical),
+        routes_of(&state, &critical),
         ["route critical → receiver on-call", "route web → receiver web-team"],
         "critical continues"
     );
-    let db = |severity| ways(&state, &[("department", "retail"), ("severity", severity)]);
+    let db = |severity| routes_of(&state, &[("department", "retail"), ("severity", severity)]);
     assert_eq!(
         db("warning"),
         ["policy Databases → line severity is warning or info → receiver web-team"]
     );
     assert_eq!(db("none"), ["policy Databases → receiver on-call"]);
     assert_eq!(
-        ways(&state, &[("project", "infra")]),
+        routes_of(&state, &[("project", "infra")]),
         ["team Machines (project infra) → receiver machines"]
     );
-    assert_eq!(ways(&state, &[]), ["default receiver everybody"]);
+    assert_eq!(routes_of(&state, &[]), ["default receiver everybody"]);
 }
 
 #[test]
@@ -92,21 +92,21 @@ fn times_of_a_policy_hold_for_its_lines() {
     assert_eq!(of(0), ("always".into(), "holidays".into()));
     assert_eq!(of(1), ("office".into(), "always,holidays".into()));
     let night = "2026-11-24T20:00:00Z";
-    let told = |severity| ways_at(&state, &[("severity", severity)], night).remove(0);
-    assert!(told("critical").ends_with("receiver on-call"), "{}", told("critical"));
+    let route = |severity| routes_at(&state, &[("severity", severity)], night).remove(0);
+    assert!(route("critical").ends_with("receiver on-call"), "{}", route("critical"));
     assert!(
-        told("warning").ends_with("(muted: always) (only within office)"),
+        route("warning").ends_with("(muted: always) (only within office)"),
         "{}",
-        told("warning")
+        route("warning")
     );
-    assert!(told("info").ends_with("receiver on-call (only within office)"), "{}", told("info"));
+    assert!(route("info").ends_with("receiver on-call (only within office)"), "{}", route("info"));
 }
 
 #[test]
 fn what_holds_an_alert_back_is_named() {
     let state = site();
     let root = tree(&state).unwrap();
-    let ask = |pairs: &[(&str, &str)], at: &str| {
+    let explain_at = |pairs: &[(&str, &str)], at: &str| {
         let at = UnixMs::parse(at).unwrap();
         let found = explain(&state, &root, &labels(pairs), at).unwrap();
         let inhibitions: Vec<String> =
@@ -115,15 +115,15 @@ fn what_holds_an_alert_back_is_named() {
         (inhibitions.join(";"), silences.join(";"), found.nobody())
     };
     let warning = [("severity", "warning"), ("project", "web")];
-    let (inhibitions, silences, nobody) = ask(&warning, "2026-11-24T09:00:00Z");
+    let (inhibitions, silences, nobody) = explain_at(&warning, "2026-11-24T09:00:00Z");
     assert_eq!(
         inhibitions,
         "suppressed while an alert fires where severity is critical; with the same instance, project"
     );
     assert_eq!((silences.as_str(), nobody), ("upgrade", true));
     let ends = "2026-11-24T10:00:00Z";
-    assert!(!ask(&warning, ends).2, "a silence's end is not part of it");
-    assert_eq!(ask(&[("severity", "critical")], ends).0, "");
+    assert!(!explain_at(&warning, ends).2, "a silence's end is not part of it");
+    assert_eq!(explain_at(&[("severity", "critical")], ends).0, "");
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn an_inhibition_is_explained_with_the_project_that_rendering_adds() {
 }
 
 #[test]
-fn nobody_is_told_without_a_receiver_or_outside_hours() {
+fn nobody_is_notified_without_a_receiver() {
     let mut state = site();
     fixture::put(&mut state, Kind::Settings, "default", json!({}));
     let tree_ = tree(&state).unwrap();
@@ -156,12 +156,12 @@ fn nobody_is_told_without_a_receiver_or_outside_hours() {
 }
 
 #[test]
-fn groups_and_repeats_come_from_above_where_a_branch_says_nothing() {
+fn timing_is_inherited_where_a_branch_sets_none() {
     let state = site();
     let root = tree(&state).unwrap();
     let at = UnixMs::parse("2026-11-24T09:00:00Z").unwrap();
     let timing = |pairs: &[(&str, &str)]| {
-        explain(&state, &root, &labels(pairs), at).unwrap().told.remove(0).timing
+        explain(&state, &root, &labels(pairs), at).unwrap().routes.remove(0).timing
     };
     let line = timing(&[("department", "retail"), ("severity", "warning")]);
     assert_eq!(line.group_by.unwrap(), ["instance"], "the policy's");
@@ -170,7 +170,7 @@ fn groups_and_repeats_come_from_above_where_a_branch_says_nothing() {
 }
 
 #[test]
-fn what_points_at_nothing_is_left_out() {
+fn dangling_references_are_left_out() {
     let mut state = site();
     let receivers = state.resources.get_mut(&Kind::Receiver).unwrap();
     for gone in ["on-call", "machines"] {
@@ -187,7 +187,7 @@ fn what_points_at_nothing_is_left_out() {
 }
 
 #[test]
-fn matchers_are_said_in_words() {
+fn matchers_are_described_in_english() {
     for (matcher, words) in [
         (r#"severity="critical""#, "severity is critical"),
         (r#"severity=~"critical|page""#, "severity is critical or page"),
@@ -207,8 +207,8 @@ fn matchers_are_said_in_words() {
 }
 
 mod of_one_project {
-    //! Whoever looks after one project decides who is told of it, and of nothing else: whatever
-    //! routes and policies they add, in whatever order, alerts of others go the ways they went.
+    //! A project's operator decides who is notified of its alerts, and of no others. Whatever routes and policies they
+    //! add, in whatever order, the alerts of other projects are routed as before.
 
     use super::*;
     use proptest::prelude::*;
@@ -233,13 +233,13 @@ mod of_one_project {
         })
     }
 
-    fn told(state: &DeclaredState, alert: &Labels) -> Vec<String> {
+    fn paths_of(state: &DeclaredState, alert: &Labels) -> Vec<String> {
         let tree = tree(state).unwrap();
         let paths = Matching::of(&tree).unwrap().paths(alert);
         paths.iter().map(|path| format!("{path:?}")).collect()
     }
 
-    /// The same ways, whatever else hangs in the tree beside them.
+    /// The last branch of each path, which does not depend on the rest of the tree.
     fn ends(state: &DeclaredState, alert: &Labels) -> Vec<(Source, Option<String>)> {
         let tree = tree(state).unwrap();
         let paths = Matching::of(&tree).unwrap().paths(alert);
@@ -275,10 +275,10 @@ mod of_one_project {
             for alert in &alerts {
                 prop_assert_eq!(ends(&before, alert), ends(&after, alert), "{:?}", alert);
             }
-            // What they add does tell of their own, so the test can fail.
+            // The added routes do take the project's own alerts, so the test can fail.
             let own = labels(&[("alertname", "A"), ("project", "web"), ("severity", "none")]);
             let plain = added.iter().any(|(matchers, order, ..)| matchers.is_empty() && *order < 0);
-            prop_assert!(!plain || told(&after, &own).iter().any(|path| path.contains("mine")));
+            prop_assert!(!plain || paths_of(&after, &own).iter().any(|path| path.contains("mine")));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Matchers and branches in English, for people; the portal has the parts to say it otherwise.
+//! Describes matchers and branches in English. The portal gets the parts, and builds its own translations.
 
 use super::{Branch, Source};
 use watchkeep_model::{
@@ -33,8 +33,7 @@ fn joined(list: &[String], word: &str) -> String {
     shown.collect::<Vec<_>>().join(word)
 }
 
-/// What an alert must be like, all of it: `severity is critical, environment is not test`.
-/// `every alert` where there is nothing.
+/// Describes all matchers: `severity is critical, environment is not test`, or `every alert` if there are none.
 #[must_use]
 pub fn matchers_in_words(matchers: &[String]) -> String {
     if matchers.is_empty() {
@@ -44,7 +43,7 @@ pub fn matchers_in_words(matchers: &[String]) -> String {
 }
 
 impl Branch {
-    /// Title for people; where there is none the name, for a line what it takes.
+    /// Its title. Without one it is the name, or for a line its matchers.
     #[must_use]
     pub fn title(&self) -> String {
         match &self.source {

@@ -46,7 +46,7 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
             }
         }
         let outdated = outdated.filter(|it| has_same_prober(it)).map(|it| &it.targets);
-        // What has to do with a check depends on other objects.
+        // The lines of a target that has a check, or shares an address with one, depend on other objects.
         let is_valid = |target: &Resource, it: &Lines| {
             !(it.has_check || it.is_checked_elsewhere || is_checked(target, &checked))
         };
@@ -77,7 +77,7 @@ fn of_target(
         targets.retain(|it| !checked.get(it).is_some_and(|all| all.iter().any(is_same)));
     }
     labels.extend(projects.labels(&project).clone());
-    labels.extend(shard.map(|shard| (share::NAMED.to_owned(), shard.to_string())));
+    labels.extend(shard.map(|shard| (share::PINNED.to_owned(), shard.to_string())));
     let bytes = lines(&job, &entries(context, targets, labels))?;
     Ok(Lines {
         job,

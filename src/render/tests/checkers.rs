@@ -34,8 +34,8 @@ pub(super) fn install(component: &Component) {
     }
 }
 
-/// Prometheus of another version is judged as far as the flags and keys of this one go.
-fn judged_by_this_build(component: &Component, upstream: bool) -> bool {
+/// The installed promtool does not know the flags and keys of a newer Prometheus.
+fn can_be_checked(component: &Component, upstream: bool) -> bool {
     !(upstream && component.name == "prometheus")
 }
 
@@ -55,7 +55,7 @@ fn real_checkers_accept_what_is_rendered() {
             let rendered = render(&case.state, *node, &facts).unwrap();
             for component in rendered.components.values() {
                 install(component);
-                if !judged_by_this_build(component, case.name.ends_with("upstream")) {
+                if !can_be_checked(component, case.name.ends_with("upstream")) {
                     continue;
                 }
                 for check in &component.checks {
@@ -70,7 +70,7 @@ fn real_checkers_accept_what_is_rendered() {
 }
 
 #[test]
-fn real_checkers_refuse_what_only_they_can_judge() {
+fn real_checkers_refuse_an_unknown_scrape_option() {
     let programs = programs();
     let mut state = crate::fixture::cluster(1);
     let spec = serde_json::json!({"no_such_option": true});

@@ -23,15 +23,15 @@ struct Case {
     facts: NodeFacts,
 }
 
-/// What the golden files show and the real checkers judge.
+/// The cases for the golden files and for the real checkers.
 fn cases() -> Vec<Case> {
     let mut shop = fixture::cluster(3);
     fixture::shop(&mut shop);
-    let mut told = fixture::cluster(1);
-    fixture::shop(&mut told);
-    fixture::on_call(&mut told);
-    let mut lonely = fixture::cluster(1);
-    fixture::shop(&mut lonely);
+    let mut on_call = fixture::cluster(1);
+    fixture::shop(&mut on_call);
+    fixture::on_call(&mut on_call);
+    let mut single = fixture::cluster(1);
+    fixture::shop(&mut single);
     let mut sending = fixture::cluster(1);
     fixture::remote_storages(&mut sending);
     let mut stored = fixture::cluster(1);
@@ -43,8 +43,8 @@ fn cases() -> Vec<Case> {
     vec![
         Case { name: "empty-single", state: fixture::cluster(1), facts: fixture::facts() },
         Case { name: "shop-ha", state: shop, facts: fixture::facts() },
-        Case { name: "who-is-told", state: told, facts: fixture::facts() },
-        Case { name: "shop-single-upstream", state: lonely, facts: upstream },
+        Case { name: "who-is-told", state: on_call, facts: fixture::facts() },
+        Case { name: "shop-single-upstream", state: single, facts: upstream },
         Case { name: "remote-storage", state: sending, facts: fixture::facts() },
         Case { name: "thanos", state: fixture::cluster(1), facts: fixture::with_thanos() },
         Case { name: "two-shards", state: fixture::two_shards(), facts: fixture::with_thanos() },

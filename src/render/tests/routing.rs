@@ -1,7 +1,7 @@
 //! Our route matching against that of the real amtool: the same branches in the same order.
 //!
-//! amtool answers for one label set a call, so one call asks many trees: they hang side by side
-//! below one root and each goes on to the next.
+//! amtool takes one label set for each call. So each call tests many trees: they are siblings below one root, and each
+//! has `continue`.
 
 use crate::{
     alertmanager::config,
@@ -136,9 +136,9 @@ fn amtool_finds_the_same_receivers_in_the_rendered_file() {
                         .into();
                 let explained = routing::explain(&state, &tree, &labels, UnixMs(0)).unwrap();
                 let ours: Vec<String> = explained
-                    .told
+                    .routes
                     .iter()
-                    .map(|told| told.branch().receiver.clone().unwrap_or_default())
+                    .map(|route| route.branch().receiver.clone().unwrap_or_default())
                     .collect();
                 assert_eq!(ours, amtool(&programs.join("amtool"), &file, &labels), "{labels:?}");
                 seen.extend(ours);

@@ -1,4 +1,4 @@
-//! Calls and what is passed on of them.
+//! How requests to Prometheus and Alertmanager are confined to a scope.
 
 use crate::{ALERTMANAGER, PROMETHEUS};
 use watchkeep_scope::{Projects, Refusal, paths::ResponseFilter};
@@ -34,7 +34,7 @@ fn refused(path: &str, query: &str, form: Option<&str>) -> String {
 }
 
 #[test]
-fn a_query_becomes_a_form_with_what_is_known() {
+fn a_query_becomes_a_form_with_only_the_known_parameters() {
     let (target, form) =
         passed("/api/v1/query", "query=up&time=5&debug=1&Query=x&query%00=b", None);
     assert_eq!(target, "/api/v1/query");
@@ -96,7 +96,7 @@ fn alertmanager_is_asked_for_the_scope_and_for_nothing_else() {
 }
 
 #[test]
-fn what_can_be_read_in_two_ways_is_refused() {
+fn ambiguous_requests_are_refused() {
     let query = |query, form| refused("/api/v1/query", query, form);
     assert_eq!(query("query=a&query=b", None), "query: is given more than once");
     assert_eq!(query("query=a", Some("query=b")), "query: is given more than once");

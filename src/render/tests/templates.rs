@@ -26,6 +26,6 @@ fn promtool_accepts_every_rule_template() {
     check.args = vec!["check".into(), "rules".into(), file];
     let output = run(&check);
     assert!(output.status.success(), "{output:?}");
-    let said = String::from_utf8_lossy(&output.stdout);
-    assert!(said.contains(&format!("{} rules found", templates().len())), "{said}");
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    assert!(stdout.contains(&format!("{} rules found", templates().len())), "{stdout}");
 }

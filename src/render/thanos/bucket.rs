@@ -1,10 +1,10 @@
-//! The object store: where the programs find it, and who they are there.
+//! The object store's address and credentials, for the Thanos programs.
 //!
-//! Their key is in no configuration. S3's clients read it from a file, anew for each request, so a value
-//! that is set counts at once and restarts nothing.
+//! The secret key is in no configuration. S3 clients read it from a file for each request, so a new value takes effect
+//! at once, without a restart.
 
 use super::labels;
-use crate::{Around, Component, Context, File, RenderError, garage, process::Frame, yaml};
+use crate::{Component, Context, File, RenderError, SecretWrapper, garage, process::Frame, yaml};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::path::Path;
@@ -12,14 +12,14 @@ use watchkeep_model::spec::{S3Encryption, S3Place, StoragePlace, StorageSettings
 
 const FILE: &str = "objstore.yml";
 const CA: &str = "objstore-ca.pem";
-const CHOICE: &str = "blocks.yml";
+const SELECTOR: &str = "blocks.yml";
 
-/// Says to S3's clients where their key is.
+/// The variable that names the credentials file for S3 clients.
 const KEY_FILE: &str = "AWS_SHARED_CREDENTIALS_FILE";
-/// Where they look for one when there is none. Else they would ask the metadata service of a cloud.
+/// A dead address for the fallback to a credentials service. Otherwise they would query a cloud's metadata service.
 const KEY_SERVICE: (&str, &str) = ("AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:0/");
 
-/// What is declared of it, where this node has what it takes.
+/// The storage settings, if this node has the builds that they need.
 pub(super) fn of<'c>(context: &'c Context<'_>) -> Option<&'c StorageSettings> {
     let has_all = |storage: &&StorageSettings| {
         let needs_garage = garage::place(Some(storage)).is_some();
@@ -28,7 +28,7 @@ pub(super) fn of<'c>(context: &'c Context<'_>) -> Option<&'c StorageSettings> {
     context.settings.storage.as_ref().filter(has_all)
 }
 
-/// Tells a component of it.
+/// Configures a component to use the object store.
 pub(super) fn connect(
     context: &Context<'_>,
     frame: &Frame<'_>,
@@ -47,7 +47,7 @@ pub(super) fn connect(
             log_in(context, place, component);
         }
         StoragePlace::Site(_) => {
-            show_key(&context.facts.components_dir.join(garage::KEY_FILE), component);
+            set_key_file(&context.facts.components_dir.join(garage::KEY_FILE), component);
         }
     }
     Ok(())
@@ -89,40 +89,39 @@ fn config(context: &Context<'_>, place: &StoragePlace, ca: &Path) -> Value {
 
 fn log_in(context: &Context<'_>, place: &S3Place, component: &mut Component) {
     let dir = context.facts.secrets_of(&component.name);
-    show_key(&dir.join(&place.secret_key), component);
-    let around = Around {
+    set_key_file(&dir.join(&place.secret_key), component);
+    let around = SecretWrapper {
         before: format!(
             "[default]\naws_access_key_id = `{}`\naws_secret_access_key = `",
             place.access_key
         ),
-        behind: "`\n".to_owned(),
+        after: "`\n".to_owned(),
     };
     component.around.insert(place.secret_key.clone(), around);
     component.secrets.insert(place.secret_key.clone());
     component.secrets_dir = Some(dir);
 }
 
-/// Says which file holds the key.
-fn show_key(file: &Path, component: &mut Component) {
+fn set_key_file(file: &Path, component: &mut Component) {
     let (service, nowhere) = KEY_SERVICE;
     let env = [(KEY_FILE, file.display().to_string()), (service, nowhere.to_owned())];
     component.process.env.extend(env.map(|(name, value)| (name.to_owned(), value)));
 }
 
-/// Lets a component see the blocks alone whose origin is like that: others may use the same place.
-pub(super) fn choose(
+/// Limits a component to the blocks whose origin matches, since others may use the same bucket.
+pub(super) fn select_blocks(
     frame: &Frame<'_>,
     origin: &str,
     component: &mut Component,
 ) -> Result<(), RenderError> {
     let choice = json!([{"action": "keep", "regex": origin, "source_labels": [labels::ORIGIN]}]);
-    component.files.insert(CHOICE.to_owned(), File::new(yaml::file(CHOICE, &choice)?, None));
-    component.process.args.push(frame.config_flag("--selector.relabel-config-file", CHOICE));
+    component.files.insert(SELECTOR.to_owned(), File::new(yaml::file(SELECTOR, &choice)?, None));
+    component.process.args.push(frame.config_flag("--selector.relabel-config-file", SELECTOR));
     Ok(())
 }
 
-/// File beside the blocks of a Prometheus with those that its sidecar has uploaded. Each place has one of
-/// its own, so that another one gets all that is still here.
+/// The name of the file in which a sidecar lists the blocks that it has uploaded. It depends on the storage, so that a
+/// new storage gets all blocks that are still on the disk.
 #[must_use]
 pub fn list_of_uploaded(storage: &StorageSettings) -> String {
     let place = match &storage.place {
@@ -149,7 +148,7 @@ mod tests {
     };
     use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 
-    fn kept() -> DeclaredState {
+    fn with_storage() -> DeclaredState {
         let mut state = cluster(3);
         put(&mut state, Kind::Settings, "default", with_bucket());
         state
@@ -164,8 +163,8 @@ mod tests {
     }
 
     #[test]
-    fn every_program_finds_the_bucket_and_none_is_told_the_key() {
-        let components = rendered(&kept(), &leading_compact()).components;
+    fn every_program_gets_the_bucket_and_reads_the_key_from_a_file() {
+        let components = rendered(&with_storage(), &leading_compact()).components;
         let programs = [Shard::FIRST.sidecar(), STORE, COMPACT].map(|name| &components[name]);
         for program in programs {
             let config: Value = serde_saphyr::from_str(&text(program, FILE)).unwrap();
@@ -180,12 +179,12 @@ mod tests {
 
             let key = program.secrets_dir.as_ref().unwrap().join("store-key");
             assert_eq!(program.process.env[KEY_FILE], key.display().to_string());
-            let Around { before, behind } = &program.around["store-key"];
-            let file = format!("{before}SECRET{behind}");
+            let SecretWrapper { before, after } = &program.around["store-key"];
+            let file = format!("{before}SECRET{after}");
             assert!(file.contains("aws_access_key_id = `AKIA0`\n"), "{file}");
             assert!(file.ends_with("aws_secret_access_key = `SECRET`\n"), "{file}");
-            let said = format!("{config} {:?}", program.process.args);
-            assert!(!said.contains("AKIA0") && !said.contains("store-key"), "{said}");
+            let visible = format!("{config} {:?}", program.process.args);
+            assert!(!visible.contains("AKIA0") && !visible.contains("store-key"), "{visible}");
         }
         let own: std::collections::BTreeSet<_> =
             programs.iter().map(|it| &it.secrets_dir).collect();
@@ -193,14 +192,19 @@ mod tests {
     }
 
     #[test]
-    fn one_node_compacts_what_is_this_clusters_own() {
-        let state = kept();
+    fn one_node_compacts_only_this_clusters_blocks() {
+        let state = with_storage();
         let components = rendered(&state, &leading_compact()).components;
         let compact = &components[COMPACT];
-        assert!(text(compact, CHOICE).contains("0011223344556677/.+"), "{}", text(compact, CHOICE));
-        let is_said = |arg: &str| compact.process.args.iter().any(|it| it == arg);
         assert!(
-            is_said("--retention.resolution-raw=30d") && is_said("--retention.resolution-5m=180d")
+            text(compact, SELECTOR).contains("0011223344556677/.+"),
+            "{}",
+            text(compact, SELECTOR)
+        );
+        let has_argument = |arg: &str| compact.process.args.iter().any(|it| it == arg);
+        assert!(
+            has_argument("--retention.resolution-raw=30d")
+                && has_argument("--retention.resolution-5m=180d")
         );
         assert!(!compact.process.args.iter().any(|it| it.contains("resolution-1h")), "for ever");
         assert!(compact.process.env.contains_key(watchkeep_model::process::LEASE));
@@ -224,9 +228,12 @@ mod tests {
                 let labels = config["global"]["external_labels"].clone();
                 assert_eq!(labels["watchkeep_origin"], format!("0011223344556677/{node}"));
                 assert!(origins.insert(labels.to_string()), "{labels}");
-                let asked = &components[QUERY].process.args;
+                let query_args = &components[QUERY].process.args;
                 for label in labels.as_object().unwrap().keys() {
-                    assert!(asked.contains(&format!("--query.replica-label={label}")), "{asked:?}");
+                    assert!(
+                        query_args.contains(&format!("--query.replica-label={label}")),
+                        "{query_args:?}"
+                    );
                 }
             }
             let endpoints = &components[QUERY].live_files["endpoints.yml"].bytes;
@@ -237,31 +244,32 @@ mod tests {
 
     #[test]
     fn prometheus_keeps_less_only_where_all_of_it_was_uploaded() {
-        let state = kept();
+        let state = with_storage();
         let node = *Placement::of(&state).prometheus.values().next().unwrap();
-        let said = |facts: &NodeFacts| {
+        let arguments = |facts: &NodeFacts| {
             let mut components = render(&state, node, facts).unwrap().components;
             components.remove("prometheus").unwrap().process.args
         };
         let time = |time: &str| format!("--storage.tsdb.retention.time={time}");
         let mut facts = with_thanos();
-        let before = said(&facts);
+        let before = arguments(&facts);
         assert!(before.contains(&time("15d")), "{before:?}");
         assert!(before.contains(&"--storage.tsdb.max-block-duration=2h".to_owned()), "{before:?}");
         facts.uploaded.insert("prometheus".into());
-        assert!(said(&facts).contains(&time("2d")));
+        assert!(arguments(&facts).contains(&time("2d")));
     }
 
     #[test]
-    fn without_thanos_nothing_changes_and_it_is_said_why() {
-        let (kept, missing) = (rendered(&kept(), &facts()), rendered(&cluster(3), &facts()));
+    fn without_thanos_nothing_changes_and_it_is_reported_missing() {
+        let (kept, missing) =
+            (rendered(&with_storage(), &facts()), rendered(&cluster(3), &facts()));
         assert_eq!(kept.components, missing.components);
         assert_eq!(kept.missing.iter().map(|it| &*it.name).collect::<Vec<_>>(), [STORE]);
         assert!(missing.missing.is_empty());
     }
 
     #[test]
-    fn another_place_gets_all_that_is_still_here() {
+    fn another_storage_gets_its_own_list_of_uploads() {
         let list = |storage: Value| list_of_uploaded(&serde_json::from_value(storage).unwrap());
         let (mut bucket, first) =
             (with_bucket()["storage"].clone(), list(with_bucket()["storage"].clone()));

@@ -1,11 +1,10 @@
-//! Compact: makes few large blocks of many small ones in the object store, samples of five minutes and of
-//! an hour of them, and deletes what is old.
+//! Thanos Compact merges small blocks in the object store, downsamples them to five minutes and one hour, and deletes
+//! old ones.
 //!
-//! Two of them at once leave blocks of which neither is right. So it runs on the node that has its lease,
-//! ends with that, and takes this cluster's blocks alone: also one that was restored from a backup only
-//! reads what the cluster before it has kept.
+//! Two at once would corrupt blocks. So it runs only on the holder of its lease, stops when the lease ends, and touches
+//! only this cluster's blocks. A cluster that was restored from a backup only reads those of its predecessor.
 
-use super::{BUILD, COMPACT, SHOWN, bucket};
+use super::{BUILD, COMPACT, METRICS_ONLY, bucket};
 use crate::{
     Component, Context, RenderError, Rendered,
     known::{ComponentKind, Port},
@@ -18,8 +17,8 @@ use watchkeep_model::{
     spec::{StorageRetention, StorageSettings},
 };
 
-/// On the node that has its lease, where a place is declared. It is scraped on all nodes, since what is
-/// declared does not say where it runs; the others have nothing to say.
+/// Runs on the holder of its lease, if a storage is declared. It is scraped on all nodes, since the declared state does
+/// not say where it runs; the other nodes return no metrics.
 pub(crate) static THANOS_COMPACT: ComponentKind = ComponentKind {
     names: &[COMPACT],
     build: BUILD,
@@ -29,7 +28,7 @@ pub(crate) static THANOS_COMPACT: ComponentKind = ComponentKind {
     ports: &[Port::on_loopback("thanos_compact", |ports| &mut ports.thanos_compact)],
     port: |ports, _| ports.thanos_compact,
     api: &[],
-    told: SHOWN,
+    control: METRICS_ONLY,
     made_of: &[],
     is_on: |context, _, _| bucket::of(context).is_some(),
     add,
@@ -77,7 +76,7 @@ fn component(
     component.process.env.insert(LEASE.to_owned(), lease);
     bucket::connect(context, frame, storage, &mut component)?;
     let own = format!("{}/.+", context.state.meta.cluster_id);
-    bucket::choose(frame, &own, &mut component)?;
-    web_config::guard_by("--http.config", context, frame, &mut component)?;
+    bucket::select_blocks(frame, &own, &mut component)?;
+    web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     Ok(component)
 }

@@ -1,15 +1,13 @@
-//! How the Prometheus are told apart where somebody reads several of them as one: Query, or where there is
-//! none and there are several shards, the Prometheus in its place.
+//! The external labels that distinguish the Prometheus instances when several are read as one: by Thanos Query, or by
+//! the Prometheus that stands in for it with several shards.
 //!
-//! A sidecar puts the external labels over those of a series. `cluster` and `replica` are names that
-//! exporters use, too: their series would become one, and be found under the wrong cluster. So the
-//! external labels have names that nobody else has, and whoever reads takes them away again: that of the
-//! replica, and where there are several shards that of the shard, since a target that changed its shard
-//! is still one. Alerts get `cluster` by relabelling instead; they look as they do without Thanos.
+//! A sidecar overwrites a series' labels with the external ones. Exporters use the names `cluster` and `replica`, too:
+//! their series would merge, and appear under the wrong cluster. So the external labels have names of our own, and the
+//! reader strips them again. It strips the shard as well as the replica, since a target that moved to another shard is
+//! still the same target. Alerts get `cluster` by relabelling instead, and look the same as without Thanos.
 //!
-//! In an object store the blocks of each Prometheus on each node need a name of their own, their origin: a
-//! replica that moves to another node records the same time there once more, and of two blocks of one
-//! time with the same labels Compact takes neither.
+//! In an object store, the blocks of each Prometheus on each node need a label of their own, the origin. A replica that
+//! moves to another node records the same time there again, and Compact refuses two blocks with the same time and labels.
 
 use super::bucket;
 use crate::{Context, Replica};
@@ -21,28 +19,28 @@ const REPLICA: &str = "watchkeep_replica";
 /// Cluster and node, as `CLUSTER/NODE`.
 pub const ORIGIN: &str = "watchkeep_origin";
 
-const ASKED: &str = "$externalLabels.cluster";
+const CLUSTER_VARIABLE: &str = "$externalLabels.cluster";
 
 /// Whether the Prometheus have these labels.
-pub(crate) fn are_told_apart(context: &Context<'_>) -> bool {
+pub(crate) fn has_own_labels(context: &Context<'_>) -> bool {
     super::runs(context) || Shard::count(context.state) > 1
 }
 
-/// External labels with which a Prometheus finds the series of all others by `remote_read`: it asks for
-/// series that have none of these themselves, and takes away what the others add.
-pub(crate) fn of_all() -> BTreeMap<&'static str, &'static str> {
+/// The external labels with which a Prometheus reads all others by `remote_read`. With empty values it selects the
+/// series that do not have these labels themselves, and strips those that the others add.
+pub(crate) fn empty_labels() -> BTreeMap<&'static str, &'static str> {
     [ORIGIN, REPLICA, SHARD].into_iter().map(|name| (name, "")).collect()
 }
 
-/// Names of the labels that Query takes for those of replicas.
+/// The labels that Query treats as replica labels.
 pub(super) fn names(context: &Context<'_>) -> Vec<&'static str> {
-    let is_kept = bucket::of(context).is_some();
-    // What is kept may be from when there were several. And Query has to know the label before there
-    // are, or it would show every target twice until it has restarted.
+    let has_storage = bucket::of(context).is_some();
+    // Stored blocks may be from a time with several shards. And Query has to know the label before a second shard
+    // starts, or it would show every target twice until its restart.
     let is_known = context.state.meta.settled.is_some();
-    let sharded = Shard::count(context.state) > 1 || is_kept || is_known;
+    let sharded = Shard::count(context.state) > 1 || has_storage || is_known;
     let names = [REPLICA].into_iter().chain(sharded.then_some(SHARD));
-    names.chain(is_kept.then_some(ORIGIN)).collect()
+    names.chain(has_storage.then_some(ORIGIN)).collect()
 }
 
 pub(crate) fn external_labels(
@@ -67,7 +65,7 @@ pub(super) fn of_rule(context: &Context<'_>, replica: Replica) -> BTreeMap<&'sta
     labels
 }
 
-/// External labels are put on alerts where they have none of that name: so here.
+/// Sets `cluster` on alerts that have none, as an external label would, and drops our own external labels.
 pub(crate) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
     vec![
         cluster(context),
@@ -75,8 +73,8 @@ pub(crate) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
     ]
 }
 
-/// The same for series that go to storage elsewhere: it gets the labels that it would get without Thanos.
-/// That of the shard stays: two shards may record series that are else the same.
+/// Gives series for a remote storage the labels that they would have without Thanos. The shard's label stays, since two
+/// shards may record series that are otherwise the same.
 pub(crate) fn sent_relabeling(context: &Context<'_>) -> Vec<Value> {
     vec![
         cluster(context),
@@ -92,16 +90,16 @@ fn cluster(context: &Context<'_>) -> Value {
         "replacement": name})
 }
 
-/// The text of an alert with the cluster's name where it asks for that external label.
+/// Replaces `$externalLabels.cluster` in an alert's template by the cluster's name.
 pub(crate) fn with_cluster(template: &str, cluster: &str) -> String {
     // JSON's strings are Go's.
     let name = Value::from(cluster).to_string();
     let mut text = String::with_capacity(template.len());
     let mut rest = template;
-    while let Some((before, after)) = rest.split_once(ASKED) {
+    while let Some((before, after)) = rest.split_once(CLUSTER_VARIABLE) {
         text.push_str(before);
         let goes_on = after.starts_with(|c: char| c.is_alphanumeric() || c == '_');
-        text.push_str(if goes_on { ASKED } else { &name });
+        text.push_str(if goes_on { CLUSTER_VARIABLE } else { &name });
         rest = after;
     }
     text + rest

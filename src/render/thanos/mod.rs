@@ -1,21 +1,20 @@
-//! Thanos: everything that is special about it. A sidecar beside each Prometheus lets the other
-//! nodes read its series; Query on every node answers from all of them as if they were one, so that a
-//! graph has no hole where a replica was down, and one entry sees all shards.
+//! Thanos. A sidecar beside each Prometheus lets the other nodes read its series. Query, on every node, merges them, so
+//! that a graph has no gap where a replica was down, and one endpoint sees all shards.
 //!
 //! ```text
 //! 8420 /prometheus/ ─► Query of this node ─┬─ gRPC, mTLS ─► sidecar ─► Prometheus a
 //!                                          └─ gRPC, mTLS ─► sidecar ─► Prometheus b
 //! ```
-//! With an object store in the settings the sidecars upload what Prometheus records. Store answers Query
-//! from there, and Compact keeps order there:
+//! With an object store in the settings, the sidecars upload Prometheus' blocks. Store serves them to Query, and Compact
+//! merges and expires them:
 //!
 //! ```text
 //! Query of this node ─► Store of this node ─┐
 //!             sidecars of all Prometheus ─┬─┴─► object store ◄── Compact, on one node at a time
 //!                                         └ blocks of two hours
 //! ```
-//! It runs where a bundle brought it. Without it another Prometheus sees all shards, and nothing here but the
-//! labels of several shards changes what is rendered.
+//! It runs only if it is installed. Without it, another Prometheus reads all shards, and only the labels of several
+//! shards in this module affect rendering.
 
 mod bucket;
 pub(super) mod compact;
@@ -28,7 +27,7 @@ pub(super) mod store;
 pub use bucket::list_of_uploaded;
 pub use labels::ORIGIN;
 pub(super) use labels::{
-    alert_relabeling, are_told_apart, external_labels, of_all, sent_relabeling, with_cluster,
+    alert_relabeling, empty_labels, external_labels, has_own_labels, sent_relabeling, with_cluster,
 };
 
 use super::{Context, Placement, cross_target, known::ControlRequest, settings};
@@ -41,23 +40,22 @@ use watchkeep_scope::paths::{self, Path};
 
 /// The build that all of them are made of.
 pub const BUILD: &str = "thanos";
-/// On every node. Sidecars are beside each Prometheus, and called
-/// [so](watchkeep_model::shard::Shard::sidecar).
+/// On every node. For the names of the sidecars, see [`watchkeep_model::shard::Shard::sidecar`].
 pub const QUERY: &str = "thanos_query";
-/// On every node that has something to keep.
+/// On every node, if a storage is declared.
 pub const STORE: &str = "thanos_store";
 /// On one node at a time.
 pub const COMPACT: &str = "thanos_compact";
 /// Beside both replicas of the first shard, where rules look across targets.
 pub const RULE: &str = watchkeep_model::shard::RULE;
 
-/// Their metrics are for nodes, which say how far the object store is.
-const SHOWN: &[ControlRequest] =
-    &[ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true }];
+/// Nodes read their metrics, to report the state of the object store.
+const METRICS_ONLY: &[ControlRequest] =
+    &[ControlRequest { method: "GET", path: "/metrics", nodes_only: true }];
 
-/// The question that a path of Prometheus is, where Query answers it.
+/// The description of a path of Prometheus' API, if Query serves it.
 #[must_use]
-pub fn question(path: &str) -> Option<&'static Path> {
+pub fn query_path(path: &str) -> Option<&'static Path> {
     paths::find(query::THANOS_QUERY.api, path)
 }
 
@@ -94,7 +92,7 @@ fn sources_with(state: &DeclaredState, has_rule: bool) -> Vec<Source<'_>> {
     sources
 }
 
-/// Where the Store of a node answers the Query there.
+/// Where a node's Store listens for that node's Query.
 #[must_use]
 pub fn store_of(member: &Member) -> SocketAddr {
     SocketAddr::new(member.loopback, member.ports.thanos_store_grpc)
@@ -106,7 +104,7 @@ pub fn has_storage(state: &DeclaredState) -> bool {
     settings(state).is_ok_and(|settings| settings.storage.is_some())
 }
 
-/// For how long a Prometheus keeps what is in the object store, too; `None` = as if there were none.
+/// The shorter retention of a Prometheus whose blocks are all uploaded. `None` = the usual retention applies.
 pub(super) fn local_retention<'c>(context: &'c Context<'_>, shard: Shard) -> Option<&'c str> {
     let storage =
         bucket::of(context).filter(|_| context.facts.uploaded.contains(shard.prometheus()))?;
@@ -118,7 +116,7 @@ pub(super) fn uploads(context: &Context<'_>) -> bool {
     bucket::of(context).is_some()
 }
 
-/// Whether this node has what it takes.
+/// Whether Thanos is installed on this node.
 pub(super) fn runs(context: &Context<'_>) -> bool {
     context.facts.builds.contains_key(BUILD)
 }
@@ -145,7 +143,7 @@ mod tests {
     use watchkeep_model::NodeId;
 
     #[test]
-    fn every_node_asks_both_replicas_where_a_bundle_brought_thanos() {
+    fn with_thanos_every_node_queries_both_replicas() {
         let state = cluster(3);
         for node in state.members.keys() {
             let rendered = render(&state, *node, &with_thanos()).unwrap().components;
@@ -168,9 +166,9 @@ mod tests {
     }
 
     #[test]
-    fn every_prometheus_of_several_shards_is_asked_under_labels_of_its_own() {
+    fn every_prometheus_of_several_shards_has_its_own_labels_and_endpoint() {
         let state = two_shards();
-        let (mut labels, mut asked) = (BTreeSet::new(), BTreeSet::new());
+        let (mut labels, mut addresses) = (BTreeSet::new(), BTreeSet::new());
         for (node, member) in &state.members {
             let rendered = render(&state, *node, &with_thanos()).unwrap().components;
             for (shard, replica) in Placement::of(&state).on(*node) {
@@ -183,24 +181,24 @@ mod tests {
                 let arguments = &rendered[shard.sidecar()].process.args;
                 let port = shard.ports(&member.ports).grpc;
                 assert!(arguments.contains(&format!("--grpc-address=0.0.0.0:{port}")));
-                asked.insert(format!("{}:{port}", member.address));
+                addresses.insert(format!("{}:{port}", member.address));
             }
         }
-        assert_eq!((labels.len(), asked.len()), (4, 4));
+        assert_eq!((labels.len(), addresses.len()), (4, 4));
         let rendered = render(&state, NodeId(1), &with_thanos()).unwrap().components;
         let endpoints = str::from_utf8(&rendered[QUERY].live_files["endpoints.yml"].bytes).unwrap();
-        assert!(asked.iter().all(|address| endpoints.contains(address)), "{endpoints}");
+        assert!(addresses.iter().all(|address| endpoints.contains(address)), "{endpoints}");
         let of_replicas = "--query.replica-label=watchkeep_shard".to_owned();
         assert!(rendered[QUERY].process.args.contains(&of_replicas));
     }
 
     #[test]
-    fn query_is_asked_about_series_and_nothing_else() {
+    fn query_serves_only_queries_and_label_values() {
         for path in ["/api/v1/query_range", "/api/v1/label/job/values"] {
-            assert!(question(path).is_some(), "{path}");
+            assert!(query_path(path).is_some(), "{path}");
         }
         for path in ["/api/v1/rules", "/api/v1/series", "/federate", "/api/v1/stores", "/-/ready"] {
-            assert!(question(path).is_none(), "{path}");
+            assert!(query_path(path).is_none(), "{path}");
         }
         let of_prometheus = crate::PROMETHEUS.api;
         assert!(query::THANOS_QUERY.api.iter().all(|path| of_prometheus.contains(path)));

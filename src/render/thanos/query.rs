@@ -1,4 +1,4 @@
-//! Query: asks the sidecars of all replicas, and the object store, and makes one answer of theirs.
+//! Thanos Query reads from the sidecars of all replicas and from the object store, and merges the results.
 
 use super::{BUILD, QUERY, labels, runs, server_tls, sources_with, store_of, uploads};
 use crate::{
@@ -12,10 +12,10 @@ use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_scope::paths::Path;
 
-/// Whom it asks. It looks at the file by itself: a change of members restarts nothing.
+/// The list of its sources. It rereads the file by itself, so a change of members needs no restart.
 const ENDPOINTS: &str = "endpoints.yml";
 
-/// On every node where a bundle brought it.
+/// Runs on every node on which Thanos is installed.
 pub(crate) static THANOS_QUERY: ComponentKind = ComponentKind {
     names: &[QUERY],
     build: BUILD,
@@ -24,17 +24,16 @@ pub(crate) static THANOS_QUERY: ComponentKind = ComponentKind {
     knows_callers: false,
     ports: &[Port::on_loopback("thanos_query", |ports| &mut ports.thanos_query)],
     port: |ports, _| ports.thanos_query,
-    api: ANSWERED,
-    told: &[],
+    api: API,
+    control: &[],
     made_of: &[],
     is_on: |context, _, _| runs(context),
     add,
 };
 
-/// What it answers better than one Prometheus. Of the rest that can be asked there rules, alerts, targets
-/// and the like are each Prometheus' own to tell; for `series` Query keeps quiet about replicas that it
-/// cannot ask, and among `labels` it names the one of ours.
-const ANSWERED: &[Path] = &[api::QUERY, api::QUERY_RANGE, api::LABEL_VALUES];
+/// The paths that it serves better than a single Prometheus. Rules, alerts, targets and the like belong to each
+/// Prometheus. For `series`, Query does not warn of unreachable replicas, and its `labels` would include our own.
+const API: &[Path] = &[api::QUERY, api::QUERY_RANGE, api::LABEL_VALUES];
 
 fn add(context: &Context<'_>, rendered: &mut Rendered) -> Result<(), RenderError> {
     if !runs(context) {
@@ -57,7 +56,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     let replica_labels = labels::names(context).into_iter();
     args.extend(replica_labels.map(|name| format!("--query.replica-label={name}")));
     if uploads(context) {
-        // Of what is old the store may have smaller samples alone.
+        // The store may have only downsampled data for old times.
         args.push("--query.auto-downsampling".to_owned());
     }
     args.extend([
@@ -68,7 +67,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         "--web.disable-cors".to_owned(),
         format!("--http-address={listen}"),
         "--http-grace-period=5s".to_owned(),
-        // Nobody asks it by gRPC, and it cannot do without a port: any, for the cluster's own alone.
+        // Its gRPC port is unused, but cannot be switched off. So it gets any free port, with client certificates.
         format!("--grpc-address={}", socket(member.loopback, 0)),
         "--grpc-grace-period=1s".to_owned(),
         "--log.format=json".to_owned(),
@@ -86,12 +85,12 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     let endpoints = yaml::file(ENDPOINTS, &endpoints(context))?;
     component.live_files = BTreeMap::from([(ENDPOINTS.to_owned(), File::new(endpoints, None))]);
     component.live_dir = Some(live_dir);
-    web_config::guard_by("--http.config", context, frame, &mut component)?;
+    web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     Ok(component)
 }
 
-/// The sidecars of all replicas, and the Store of this node. Strict: one that does not answer is named in
-/// the answer instead of being forgotten after a while.
+/// The sidecars of all replicas, and this node's Store. They are strict, so that an unreachable one is named in
+/// responses and not forgotten after a while.
 fn endpoints(context: &Context<'_>) -> Value {
     let tls = &context.facts.component_tls;
     let store = uploads(context).then(|| store_of(context.member));

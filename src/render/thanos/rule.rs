@@ -32,7 +32,7 @@ pub(crate) static THANOS_RULE: ComponentKind = ComponentKind {
     ],
     port: |ports, _| ports.thanos_rule,
     api: &[api::RULES, api::ALERTS],
-    told: &[],
+    control: &[],
     made_of: &[Kind::RuleGroup, Kind::Threshold],
     is_on: |context, member, _| context.placement.has(member.id, Shard::FIRST) && runs(context),
     add,
@@ -71,7 +71,7 @@ fn component(
     if cross_target::has_evaluator(context.state) {
         component.files.extend(heartbeat::rule_file(context, RULE)?);
     }
-    // The groups return to Prometheus with one shard, so promtool judges them.
+    // The groups return to Prometheus with one shard, so promtool checks them.
     if let Ok(checker) = Frame::sharing(context, PROMETHEUS.build, RULE, &["promtool"]) {
         let list = json!({"rule_files": [rules::PATTERN]});
         let list = File::new(yaml::file(prometheus::CONFIG, &list)?, None);
@@ -83,7 +83,7 @@ fn component(
         component.process.args.push(format!("--shipper.meta-file-name={list}"));
         bucket::connect(context, frame, storage, &mut component)?;
     }
-    web_config::guard_by("--http.config", context, frame, &mut component)?;
+    web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, RULE));
     component.state = Some(ProgramState::Rules { url: format!("http://{listen}") });
     Ok(component)

@@ -1,7 +1,7 @@
 //! The sidecar: reads the series of the Prometheus beside it for Query, wherever that runs, and uploads
 //! its blocks to the object store, where there is one.
 
-use super::{BUILD, SHOWN, bucket, runs, server_tls};
+use super::{BUILD, METRICS_ONLY, bucket, runs, server_tls};
 use crate::{
     Component, Context, File, RenderError, Rendered,
     known::{ComponentKind, Port},
@@ -15,7 +15,7 @@ use watchkeep_model::shard::{self, Shard};
 /// How it logs in at its Prometheus.
 const CLIENT: &str = "prometheus-client.yml";
 
-/// One beside each Prometheus, where a bundle brought it.
+/// Runs beside each Prometheus, if Thanos is installed.
 pub(crate) static THANOS_SIDECAR: ComponentKind = ComponentKind {
     names: &shard::SIDECARS,
     build: BUILD,
@@ -28,7 +28,7 @@ pub(crate) static THANOS_SIDECAR: ComponentKind = ComponentKind {
     ],
     port: |ports, shard| shard.ports(ports).sidecar,
     api: &[],
-    told: SHOWN,
+    control: METRICS_ONLY,
     made_of: &[],
     is_on: |context, member, shard| runs(context) && context.placement.has(member.id, shard),
     add,
@@ -55,7 +55,7 @@ fn component(
         "sidecar".to_owned(),
         format!("--prometheus.url=http://{}", socket(member.loopback, ports.prometheus)),
         frame.config_flag("--prometheus.http-client-file", CLIENT),
-        // It is ready while Prometheus answers this.
+        // It is ready as long as Prometheus responds to this request.
         "--prometheus.get_config_interval=5s".to_owned(),
         "--prometheus.get_config_timeout=5s".to_owned(),
         format!("--http-address={listen}"),
@@ -85,6 +85,6 @@ fn component(
         ]);
         bucket::connect(context, frame, storage, &mut component)?;
     }
-    web_config::guard_by("--http.config", context, frame, &mut component)?;
+    web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     Ok(component)
 }

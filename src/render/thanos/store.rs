@@ -1,5 +1,5 @@
-//! Store: answers the Query of its own node from the object store. With one on each node nobody waits for
-//! another node, and a question reads every block once.
+//! Thanos Store serves the object store to its own node's Query. With one on each node, no query waits for another node,
+//! and each reads a block only once.
 
 use super::{BUILD, STORE, bucket, runs, server_tls};
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
 };
 use std::time::Duration;
 
-/// On every node, where a place is declared and a bundle brought it.
+/// Runs on every node, if Thanos is installed and a storage is declared.
 pub(crate) static THANOS_STORE: ComponentKind = ComponentKind {
     names: &[STORE],
     build: BUILD,
@@ -23,9 +23,9 @@ pub(crate) static THANOS_STORE: ComponentKind = ComponentKind {
     ],
     port: |ports, _| ports.thanos_store,
     api: &[],
-    told: &[
-        ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true },
-        ControlRequest { method: "GET", path: "/api/v1/blocks", by_nodes_alone: true },
+    control: &[
+        ControlRequest { method: "GET", path: "/metrics", nodes_only: true },
+        ControlRequest { method: "GET", path: "/api/v1/blocks", nodes_only: true },
     ],
     made_of: &[],
     is_on: |context, _, _| bucket::of(context).is_some(),
@@ -53,12 +53,12 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         frame.data_flag("--data-dir"),
         format!("--index-cache-size={}MB", memory_limit_bytes / 4 / MIB),
         format!("--chunk-pool-size={}MB", memory_limit_bytes / 4 / MIB),
-        // Prometheus has what is newer, however short it keeps it.
+        // Prometheus has the newer data, however short its retention.
         "--max-time=-6h".to_owned(),
         "--sync-block-duration=5m".to_owned(),
-        // Most questions are about few of many blocks.
+        // Most queries touch only a few of many blocks.
         "--store.enable-index-header-lazy-reader".to_owned(),
-        // Its pages come with the list of blocks. Nobody changes any there.
+        // The list of blocks comes with web pages, which must not change any block.
         "--disable-admin-operations".to_owned(),
         format!("--http-address={listen}"),
         "--http-grace-period=5s".to_owned(),
@@ -81,7 +81,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         bucket::connect(context, frame, storage, &mut component)?;
     }
     // A cluster that was restored from a backup shows what the one before has kept.
-    bucket::choose(frame, ".+", &mut component)?;
-    web_config::guard_by("--http.config", context, frame, &mut component)?;
+    bucket::select_blocks(frame, ".+", &mut component)?;
+    web_config::require_password_with_flag("--http.config", context, frame, &mut component)?;
     Ok(component)
 }

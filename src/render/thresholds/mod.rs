@@ -30,7 +30,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::projects::LABEL as PROJECT;
 
-/// Which alerts something is about.
+/// The alerts to which a threshold or delay applies.
 #[derive(Debug, Clone)]
 struct Selection {
     project: Option<String>,
@@ -66,10 +66,7 @@ impl Override {
         Some(Self { name: name.to_owned(), spec, selection })
     }
 
-    /// Says whether it can be applied to a rule.
-    ///
-    /// # Errors
-    /// Why not.
+    /// Checks that it can be applied to a rule.
     pub fn fits(&self, rule: &AlertRule) -> Result<(), Mismatch> {
         self.selectors(rule).map(drop)
     }
