@@ -229,7 +229,7 @@ fn declared(
     language: Language,
 ) -> Result<(Name, Declaration), Problem> {
     let secrets = form.secrets.into_iter().map(|(field, value)| (field, Secret::new(value)));
-    let answers = pack.answers(form.values, secrets.collect()).map_err(invalid_fields)?;
+    let answers = pack.form_values(form.values, secrets.collect()).map_err(invalid_fields)?;
     let title = form.title.trim();
     let named = match form.name.filter(|name| !name.is_empty()) {
         Some(name) => name,

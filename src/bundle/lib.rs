@@ -1,5 +1,7 @@
-//! Where components come from: the catalogue, bundles (`.wkb`), content-addressed blobs, and the
-//! trees unpacked from them.
+//! Bundles (`.wkb`), the signed archives of the programs that Watchkeep runs: Prometheus, exporters and others. (Not to be
+//! confused with `pack`, the definitions of what can be monitored, or `package`, Watchkeep's own deb, rpm and tarball.)
+//!
+//! This crate has the catalogue, the archives, their content-addressed blobs, and the trees unpacked from those.
 //!
 //! ```text
 //!  build (debian · upstream · path) ─► .wkb ─► sign ─► embed

@@ -191,7 +191,7 @@ fn declare(
         values.extend(given.map(|given| (field.name.clone(), given)));
     }
     // Some belong to a project, and this host has none.
-    let Ok(answers) = pack.answers(values, BTreeMap::new()) else { return Ok(None) };
+    let Ok(answers) = pack.form_values(values, BTreeMap::new()) else { return Ok(None) };
     let service: Name = pack.usual_name(&answers).parse()?;
     let made = pack.declare(&service, answers, language)?;
     let shared = made.shared.into_iter();

@@ -1,4 +1,4 @@
-//! A pack's alerts apart from its form: which monitors they are for, and what a cluster lacks of them.
+//! A pack's alerts, independent of its form: which monitors they are for, and which of them a cluster lacks.
 
 use super::{PACK, Pack, Packs};
 use serde_json::Value;
@@ -46,7 +46,7 @@ impl Packs {
         by_job.into_values().flatten().map(|pack| (pack.name.as_str(), pack)).collect()
     }
 
-    /// By name, the packs that `state` has a monitor of.
+    /// By name, the packs of which `state` has a monitor.
     #[must_use]
     pub fn with_monitors(&self, state: &DeclaredState) -> BTreeMap<&str, &Arc<Pack>> {
         let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
@@ -71,7 +71,7 @@ impl Pack {
     pub fn alerts(&self, language: Language) -> Result<Vec<Declared>, NameError> {
         let mut objects = self.shared(language)?;
         if self.own.iter().all(|it| it.kind == Kind::RuleGroup)
-            && let Ok(defaults) = self.answers(BTreeMap::new(), BTreeMap::new())
+            && let Ok(defaults) = self.form_values(BTreeMap::new(), BTreeMap::new())
         {
             objects.extend(self.declare(&self.name, defaults, language)?.own);
         }
@@ -79,7 +79,7 @@ impl Pack {
         Ok(objects)
     }
 
-    /// What has to be written for its alerts to run. Of a group that exists, only the rules that report an outage are
+    /// The objects to write so that its alerts run. In a group that exists, only the rules that report an outage are
     /// restored: the critical ones, and the pack's `monitor.alert`.
     ///
     /// # Errors

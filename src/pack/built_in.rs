@@ -9,7 +9,7 @@ macro_rules! files {
     };
 }
 
-/// In the order in which they are shown.
+/// In display order.
 static FILES: &[(&str, &str)] = &files!(
     "node" "windows" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres"
     "redis" "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "kafka" "java" "process"
@@ -25,7 +25,7 @@ pub(crate) fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
 pub fn all() -> &'static [Arc<Pack>] {
     static PACKS: LazyLock<Vec<Arc<Pack>>> = LazyLock::new(|| {
         let read = |(name, text): (&str, &str)| {
-            // A test reads each of them.
+            // Cannot fail: a test parses each file.
             let pack = serde_saphyr::from_str(text).map(Arc::new);
             pack.inspect_err(|error| tracing::error!(%error, "bundles/packs/{name}.yaml")).ok()
         };

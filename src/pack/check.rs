@@ -1,4 +1,4 @@
-//! What is wrong with a pack as a whole. Whether the objects that it declares are valid is for admission to say.
+//! Validates a pack as a whole. Admission validates the objects that it declares.
 
 use super::{
     FieldError, FieldKind, FormValues, InputValue, Pack, Packs, Template, Unit, declare::NAME,
@@ -13,7 +13,8 @@ use watchkeep_model::{
     monitor::MACHINE_JOBS,
 };
 
-/// Whoever fills in a form declares these with their own rights, so a pack must not bring accounts or settings.
+/// The kinds that a pack may declare. They are written with the rights of the user who fills in the form, so a pack
+/// must not bring accounts or settings.
 const KINDS: [Kind; 8] = [
     Kind::Exporter,
     Kind::Target,
@@ -25,11 +26,11 @@ const KINDS: [Kind; 8] = [
     Kind::Job,
 ];
 
-/// By path in the file.
+/// Pairs of a path in the file and a message.
 type Problems = Vec<(String, String)>;
 
 impl Pack {
-    /// Each with its path in the file. `others` are the packs of the cluster.
+    /// Everything that is wrong with it. `others` are the cluster's packs.
     #[must_use]
     pub fn problems(&self, others: &Packs) -> Problems {
         let mut problems = Vec::new();
@@ -44,8 +45,8 @@ impl Pack {
         problems
     }
 
-    /// The form as somebody might fill it in: all of it, or only what is required. Advanced fields may exclude each
-    /// other, and stay empty.
+    /// The form filled in with sample values: all fields, or only the required ones. Advanced fields may exclude each
+    /// other, so they stay empty.
     ///
     /// # Errors
     /// A default or an example that its field refuses.
@@ -67,14 +68,15 @@ impl Pack {
             let text = given.map_or(usual, String::as_str).to_owned();
             values.insert(field.name.clone(), InputValue::One(text));
         }
-        self.answers(values, secrets)
+        self.form_values(values, secrets)
     }
 
-    /// Where in the file the object of this kind and name comes from; `${name}` is `service`.
+    /// The path in the file of the template that declares this object for `service`.
     #[must_use]
     pub fn path_of(&self, kind: Kind, name: &str, service: &str) -> Option<String> {
-        let is_it = |it: &Template| it.kind == kind && it.name.replace("${name}", service) == name;
-        self.templates().find(|(_, template)| is_it(template)).map(|(path, _)| path)
+        let matches =
+            |it: &Template| it.kind == kind && it.name.replace("${name}", service) == name;
+        self.templates().find(|(_, template)| matches(template)).map(|(path, _)| path)
     }
 
     fn templates(&self) -> impl Iterator<Item = (String, &Template)> {
@@ -147,7 +149,7 @@ impl Pack {
         }
     }
 
-    /// The names go into queries.
+    /// Names of metrics and labels must be valid, since they are put into queries.
     fn check_monitor(&self, problems: &mut Problems) {
         let monitor = &self.monitor;
         let rule = self.rules().find(|rule| rule["alert"] == *monitor.alert);
@@ -191,7 +193,7 @@ impl Pack {
         self.templates().filter_map(|(_, it)| it.spec["rules"].as_array()).flatten()
     }
 
-    /// A monitor's pack is known by its job.
+    /// No two packs may have the same job, since a monitor's pack is found by it.
     fn check_job(&self, others: &Packs, problems: &mut Problems) {
         let Some(job) = self.job() else { return };
         let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | ':');

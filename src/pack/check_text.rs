@@ -14,10 +14,10 @@ const DAY_SECONDS: f64 = 86_400.0;
 pub struct CheckText {
     /// `{}` stands for the rule's number with its unit.
     pub text: Text,
-    /// Of the number in the rule.
+    /// The unit of the rule's number.
     #[serde(default)]
     pub unit: Unit,
-    /// The sentence has the rest to 100%: the rule compares what is free, and people think of what is used.
+    /// The sentence shows 100% minus the number: the rule compares what is free, but people think of what is used.
     #[serde(default)]
     pub inverted: bool,
     /// The label that names a part of a monitor, such as `mountpoint`.

@@ -1,4 +1,4 @@
-//! What runs on hosts and nothing monitors yet, though a pack could.
+//! Finds services on hosts that a pack could monitor, and that are not monitored yet.
 
 use super::{DetectedService, Packs, found};
 use std::{
@@ -12,7 +12,7 @@ use watchkeep_model::{
     spec::{Exporter, Host},
 };
 
-/// What is monitored. Read when somebody asks.
+/// What the cluster monitors, computed lazily.
 pub struct Coverage {
     state: Arc<DeclaredState>,
     packs: Arc<Packs>,
@@ -23,13 +23,12 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// As of this state.
     #[must_use]
     pub fn of(state: Arc<DeclaredState>, packs: Arc<Packs>) -> Self {
         Self { state, packs, exporters: OnceLock::new(), targets: OnceLock::new() }
     }
 
-    /// What of `listening` on a host is missing here.
+    /// The services among `listening` on a host that are not monitored.
     #[must_use]
     pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<DetectedService> {
         let address = host.spec_as::<Host>().ok().and_then(|spec| spec.address.parse().ok());
@@ -46,9 +45,11 @@ impl Coverage {
     fn has(&self, host: &Resource, found: &DetectedService) -> bool {
         if let Some(program) = found.pack.program() {
             let mut exporters = self.exporters().iter();
-            return exporters.any(|(of, choice)| of == program && choice.takes(host));
+            return exporters.any(|(exporter_program, choice)| {
+                exporter_program == program && choice.takes(host)
+            });
         }
-        // By its address or by its name.
+        // A target may name the host by its address or by its name.
         let of_host = |address: &String| {
             let port = address.rsplit_once(':').map_or("", |(_, port)| port);
             let named = format!("{}:{port}", host.name);

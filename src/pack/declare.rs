@@ -1,4 +1,4 @@
-//! A form that is filled in → the objects that monitor what it is about.
+//! Turns a filled-in form into the objects that monitor a service.
 
 use super::{
     FormValues, MONITOR_KINDS, Pack, Template,
@@ -10,14 +10,14 @@ use watchkeep_model::{
     Kind, Name, label::Labels, language::Language, monitor, name::NameError, resource::Declared,
 };
 
-/// Label of all objects that a pack declared: its name.
+/// The label with the pack's name, on all objects that a pack has declared.
 pub const PACK: &str = "pack";
-/// Label of those that monitor one thing: what it is called.
+/// The label with the service's name, on the objects of one service.
 pub const SERVICE: &str = "service";
 /// The field that is the name of the service.
 pub(super) const NAME: &str = "name";
-/// Longest name that is made of an address.
-const LONGEST: usize = 60;
+/// The most characters that a name takes from an address.
+const MAX_NAME_PART: usize = 60;
 
 /// What is declared for one service.
 #[derive(Debug)]
@@ -51,54 +51,56 @@ pub(super) fn set_title(object: &mut Declared, title: &str) {
 }
 
 impl Pack {
-    /// What a service is called that nobody gave a name: after the pack and the place that it is at.
+    /// The default name of a service: the pack's name, and the host or address.
     #[must_use]
-    pub fn usual_name(&self, answers: &FormValues) -> String {
-        let place = answers.place(self).map(plain).filter(|place| !place.is_empty());
+    pub fn usual_name(&self, form_values: &FormValues) -> String {
+        let place = form_values.place(self).map(name_part).filter(|place| !place.is_empty());
         let naming = self.fields.iter().find(|field| field.names_service);
-        let what = naming
-            .and_then(|field| answers.text(&field.name))
-            .map_or_else(|| self.name.to_string(), plain);
-        place.map_or_else(|| what.clone(), |place| format!("{what}-{place}"))
+        let prefix = naming
+            .and_then(|field| form_values.text(&field.name))
+            .map_or_else(|| self.name.to_string(), name_part);
+        place.map_or_else(|| prefix.clone(), |place| format!("{prefix}-{place}"))
     }
 
     /// An id for a service that people call `title`: its Latin letters and digits, or else the usual name.
     #[must_use]
-    pub fn derived_name(&self, title: &str, answers: &FormValues) -> String {
+    pub fn derived_name(&self, title: &str, form_values: &FormValues) -> String {
         let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|it| !it.is_empty());
-        let name = plain(&words.collect::<Vec<_>>().join("-"));
-        if name.is_empty() { self.usual_name(answers) } else { name }
+        let name = name_part(&words.collect::<Vec<_>>().join("-"));
+        if name.is_empty() { self.usual_name(form_values) } else { name }
     }
 
     /// The objects for a service of this name. Texts for people are in one language.
     ///
     /// # Errors
-    /// An object would have a name that is none.
+    /// An object would have an invalid name.
     pub fn declare(
         &self,
         service: &Name,
-        mut answers: FormValues,
+        mut form_values: FormValues,
         language: Language,
     ) -> Result<Declaration, NameError> {
-        answers.set(NAME, service.as_str());
+        form_values.set(NAME, service.as_str());
         let shared = self.shared(language)?;
-        let mut made = Declaration { own: Vec::new(), shared, values: Vec::new() };
+        let mut declaration = Declaration { own: Vec::new(), shared, values: Vec::new() };
         for template in &self.own {
             let Some(declared) =
-                template.declare(&answers, self.labels(Some(service)), language)?
+                template.declare(&form_values, self.labels(Some(service)), language)?
             else {
                 continue;
             };
-            let value = template.value.as_ref().and_then(|value| fill_secret(value, &answers));
+            let value = template.value.as_ref().and_then(|value| fill_secret(value, &form_values));
             let value = value.map(|value| match value {
                 Value::String(text) => text,
-                // JSON is YAML, whatever a password has in it.
+                // JSON is valid YAML, and escapes any character of a password.
                 other => other.to_string(),
             });
-            made.values.extend(value.map(|value| (declared.name.clone(), Secret::new(value))));
-            made.own.push(declared);
+            declaration
+                .values
+                .extend(value.map(|value| (declared.name.clone(), Secret::new(value))));
+            declaration.own.push(declared);
         }
-        Ok(made)
+        Ok(declaration)
     }
 
     /// The objects that its services share.
@@ -117,17 +119,17 @@ impl Pack {
 }
 
 impl Template {
-    /// `None` = it is not needed.
+    /// `None` if the form leaves its condition, or a part of its name, empty.
     fn declare(
         &self,
-        answers: &FormValues,
+        form_values: &FormValues,
         labels: Labels,
         language: Language,
     ) -> Result<Option<Declared>, NameError> {
-        let is_needed = self.when.as_deref().is_none_or(|field| answers.has(field));
-        let name = fill_text(&self.name, answers).filter(|_| is_needed);
+        let is_needed = self.when.as_deref().is_none_or(|field| form_values.has(field));
+        let name = fill_text(&self.name, form_values).filter(|_| is_needed);
         let Some(name) = name else { return Ok(None) };
-        let spec = fill(&language.spoken(&self.spec), answers);
+        let spec = fill(&language.spoken(&self.spec), form_values);
         let mut spec = spec.unwrap_or_else(|| Value::Object(Map::new()));
         if self.kind == Kind::Exporter {
             write_switches(&mut spec);
@@ -136,8 +138,8 @@ impl Template {
     }
 }
 
-/// A flag of the form becomes `true`, and a mapping with only a `when` becomes `{}`. An exporter's switch is an empty
-/// text, which no field can give: what has an empty field in it is left out.
+/// Turns `true` (a flag of the form) and `{}` (a mapping with only a `when`) into an empty text, which is how an exporter's
+/// switch is written. A field cannot give an empty text itself, since a value with an empty field is left out.
 fn write_switches(exporter: &mut Value) {
     let parameters = exporter.get_mut("parameters").and_then(Value::as_object_mut);
     for value in parameters.into_iter().flat_map(Map::values_mut) {
@@ -148,11 +150,11 @@ fn write_switches(exporter: &mut Value) {
 }
 
 /// A host or an address as a part of a name.
-fn plain(place: &str) -> String {
+fn name_part(place: &str) -> String {
     let place = place.split_once("://").map_or(place, |(_, rest)| rest).to_lowercase();
     let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
     let place: String =
-        place.chars().map(|c| if fits(c) { c } else { '-' }).take(LONGEST).collect();
+        place.chars().map(|c| if fits(c) { c } else { '-' }).take(MAX_NAME_PART).collect();
     place.trim_matches(|c: char| !c.is_ascii_alphanumeric()).to_owned()
 }
 
@@ -166,9 +168,11 @@ mod tests {
         let parameters = |values: Value, password: &str| {
             let pack = crate::built_in::get("kafka").unwrap();
             let secrets = [("password".to_owned(), Secret::new(password.to_owned()))].into();
-            let answers = pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap();
-            let made = pack.declare(&"mq".parse().unwrap(), answers, Language::En).unwrap();
-            let parameters = &made.own.last().unwrap().spec["parameters"];
+            let form_values =
+                pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap();
+            let declaration =
+                pack.declare(&"mq".parse().unwrap(), form_values, Language::En).unwrap();
+            let parameters = &declaration.own.last().unwrap().spec["parameters"];
             ["sasl.enabled", "tls.enabled"].map(|it| parameters.get(it).cloned())
         };
         let (on, hosts) = (Some(Value::from("")), "mq-1");
@@ -185,7 +189,7 @@ mod tests {
             ("[2001:db8::1]:443", "2001-db8--1--443"),
             ("***", ""),
         ] {
-            assert_eq!(plain(place), name);
+            assert_eq!(name_part(place), name);
             assert!(name.is_empty() || format!("http-{name}").parse::<Name>().is_ok());
         }
     }

@@ -22,7 +22,7 @@ pub struct FormChange {
     pub secrets: BTreeMap<String, Secret<String>>,
 }
 
-/// What has to be written.
+/// The writes that an edit results in.
 #[derive(Debug, Default)]
 pub struct Edit {
     pub puts: Vec<Declared>,
@@ -58,37 +58,39 @@ impl Pack {
 
         let mut values = stored.values;
         values.extend(change.values);
-        // A password goes with its user name.
+        // Clearing a user name also clears its password.
         let is_cleared = |name: &String| values.get(name).is_some_and(InputValue::is_empty);
         let needs = |name: &String| self.field(name)?.needs.as_ref();
         unchanged_secrets.retain(|_, fields| !fields.iter().filter_map(needs).any(is_cleared));
-        let (mut answers, mut wrong) = self.read_form(values, change.secrets);
+        let (mut form_values, mut errors) = self.read_form(values, change.secrets);
         for field in unchanged_secrets.values().flatten() {
-            wrong.retain(|it| it.field != *field);
-            answers.recover_secret(field);
+            errors.retain(|it| it.field != *field);
+            form_values.recover_secret(field);
         }
-        if !wrong.is_empty() {
-            return Err(wrong);
+        if !errors.is_empty() {
+            return Err(errors);
         }
 
-        let declare = |answers| {
+        let declare = |form_values| {
             let invalid =
                 |error| vec![FieldError { field: "name".to_owned(), message: format!("{error}") }];
-            self.declare(service, answers, language).map_err(invalid)
+            self.declare(service, form_values, language).map_err(invalid)
         };
         let old = declare(self.recovered(self, service.as_str(), objects))?.own;
-        let mut new = declare(answers)?;
+        let mut new = declare(form_values)?;
         new.values.retain(|(name, _)| !unchanged_secrets.contains_key(name));
         let mut edit = Edit { values: new.values, ..Edit::default() };
-        let is =
+        let has_key =
             |declared: &Declared, key: &Key| declared.kind == key.kind && declared.name == key.name;
         let gone = objects.iter().map(|it| it.key());
         edit.deletes = gone
-            .filter(|key| old.iter().any(|it| is(it, key)) && !new.own.iter().any(|it| is(it, key)))
+            .filter(|key| {
+                old.iter().any(|it| has_key(it, key)) && !new.own.iter().any(|it| has_key(it, key))
+            })
             .collect();
         for mut declared in new.own {
-            if let Some(current) = objects.iter().find(|it| is(&declared, &it.key())) {
-                let old = old.iter().find(|it| is(it, &current.key())).map(|it| &it.spec);
+            if let Some(current) = objects.iter().find(|it| has_key(&declared, &it.key())) {
+                let old = old.iter().find(|it| has_key(it, &current.key())).map(|it| &it.spec);
                 declared.spec = merged(old, current, &declared.spec, &mut edit.kept);
                 declared.labels.clone_from(&current.labels);
             }
@@ -142,9 +144,9 @@ mod tests {
     }
 
     impl Service {
-        fn new(pack: &'static Pack, answers: crate::FormValues) -> Self {
+        fn new(pack: &'static Pack, form_values: crate::FormValues) -> Self {
             let mut state = fixture::empty();
-            let made = pack.declare(&"it".parse().unwrap(), answers, Language::En).unwrap();
+            let made = pack.declare(&"it".parse().unwrap(), form_values, Language::En).unwrap();
             made.own.iter().for_each(|it| state.suppose(it));
             Self { pack, state }
         }
@@ -153,7 +155,7 @@ mod tests {
             let pack = built_in::get(pack).unwrap();
             Self::new(
                 pack,
-                pack.answers(serde_json::from_value(values).unwrap(), secrets(given)).unwrap(),
+                pack.form_values(serde_json::from_value(values).unwrap(), secrets(given)).unwrap(),
             )
         }
 

@@ -1,35 +1,35 @@
-//! Puts answers into the texts of a template. What has a field in it that was left empty goes, and so does
-//! what has nothing left in it: an optional field needs no condition.
+//! Fills the form's values into a template. A value that refers to an empty field is dropped, and so is a list or
+//! mapping that becomes empty by that. So an optional field needs no condition.
 
 use super::FormValues;
 use serde_json::{Map, Value};
 
-/// A field of a mapping that is none: the mapping is there only where the named field is filled in.
+/// A reserved key: the mapping is kept only if the field that it names is filled in.
 pub(super) const WHEN: &str = "when";
-/// Beside [`WHEN`]: what stands in the mapping's place where that field is empty.
+/// Beside [`WHEN`]: the value that replaces the mapping if that field is empty.
 const OTHERWISE: &str = "otherwise";
 
 /// Fills in a template; `None` = nothing of it is left.
-pub(super) fn fill(template: &Value, answers: &FormValues) -> Option<Value> {
-    Filling { answers, shows_secrets: false }.value(template)
+pub(super) fn fill(template: &Value, form_values: &FormValues) -> Option<Value> {
+    Filler { form_values, shows_secrets: false }.value(template)
 }
 
 /// As [`fill`], for the value of a secret: it may hold passwords.
-pub(super) fn fill_secret(template: &Value, answers: &FormValues) -> Option<Value> {
-    Filling { answers, shows_secrets: true }.value(template)
+pub(super) fn fill_secret(template: &Value, form_values: &FormValues) -> Option<Value> {
+    Filler { form_values, shows_secrets: true }.value(template)
 }
 
 /// Fills in one line; `None` = a field that it needs is empty.
-pub(super) fn fill_text(template: &str, answers: &FormValues) -> Option<String> {
-    Filling { answers, shows_secrets: false }.line(template)
+pub(super) fn fill_text(template: &str, form_values: &FormValues) -> Option<String> {
+    Filler { form_values, shows_secrets: false }.line(template)
 }
 
-struct Filling<'a> {
-    answers: &'a FormValues,
+struct Filler<'a> {
+    form_values: &'a FormValues,
     shows_secrets: bool,
 }
 
-impl Filling<'_> {
+impl Filler<'_> {
     fn value(&self, template: &Value) -> Option<Value> {
         match template {
             Value::String(text) => self.text(text),
@@ -39,7 +39,7 @@ impl Filling<'_> {
             }
             Value::Object(fields) => {
                 let when = fields.get(WHEN).and_then(Value::as_str);
-                if when.is_some_and(|field| !self.answers.has(field)) {
+                if when.is_some_and(|field| !self.form_values.has(field)) {
                     return self.value(fields.get(OTHERWISE)?);
                 }
                 let is_content = |name: &str| name != WHEN && (when.is_none() || name != OTHERWISE);
@@ -56,13 +56,13 @@ impl Filling<'_> {
         }
     }
 
-    /// A field alone stands for what it has, also a list.
+    /// A text that is only one placeholder becomes the field's value, which may be a list.
     fn text(&self, text: &str) -> Option<Value> {
         let alone = text.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
-        if let Some(value) = alone.and_then(|field| self.answers.other(field)) {
+        if let Some(value) = alone.and_then(|field| self.form_values.other(field)) {
             return Some(value.clone());
         }
-        match alone.and_then(|field| self.answers.list(field)) {
+        match alone.and_then(|field| self.form_values.list(field)) {
             Some(texts) => Some(texts.into()),
             None => self.line(text).map(Value::String),
         }
@@ -81,8 +81,8 @@ impl Filling<'_> {
     }
 
     fn one(&self, field: &str) -> Option<&str> {
-        let secret = self.answers.secret(field).filter(|_| self.shows_secrets);
-        self.answers.text(field).or_else(|| secret.map(|secret| secret.expose().as_str()))
+        let secret = self.form_values.secret(field).filter(|_| self.shows_secrets);
+        self.form_values.text(field).or_else(|| secret.map(|secret| secret.expose().as_str()))
     }
 }
 
@@ -92,7 +92,7 @@ mod tests {
     use serde_json::json;
     use std::collections::BTreeMap;
 
-    fn answers() -> FormValues {
+    fn form_values() -> FormValues {
         let pack = json!({
             "name": "x", "title": {"en": "", "zh": ""}, "about": {"en": "", "zh": ""},
             "manual": {"en": "", "zh": ""}, "monitor": {"type": "service", "alert": "XDown"},
@@ -109,11 +109,11 @@ mod tests {
             "password".to_owned(),
             watchkeep_base::redact::Secret::new("a\"b".to_owned()),
         )]);
-        pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap()
+        pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap()
     }
 
     #[test]
-    fn what_needs_an_empty_field_goes_with_all_that_it_leaves_empty() {
+    fn values_with_an_empty_field_are_dropped_and_so_are_emptied_containers() {
         let template = json!({
             "hosts": "${hosts}",
             "flags": {"user": "${user}@db", "as": "${empty}", "both": "${user}${empty}"},
@@ -126,16 +126,16 @@ mod tests {
             "hosts": ["a", "b"], "flags": {"user": "ann@db"}, "secrets": [{"name": "p"}],
             "kept": {}, "n": 1,
         });
-        assert_eq!(fill(&template, &answers()), Some(filled));
-        assert_eq!(fill(&json!({"x": ["${empty}"]}), &answers()), None);
-        assert_eq!(fill(&json!("${user} and ${nobody}"), &answers()), None);
+        assert_eq!(fill(&template, &form_values()), Some(filled));
+        assert_eq!(fill(&json!({"x": ["${empty}"]}), &form_values()), None);
+        assert_eq!(fill(&json!("${user} and ${nobody}"), &form_values()), None);
     }
 
     #[test]
     fn a_password_gets_into_nothing_but_the_value_of_a_secret() {
         let template = json!({"client": {"password": "${password}"}});
-        assert_eq!(fill(&template, &answers()), None);
-        let value = fill_secret(&template, &answers()).unwrap();
+        assert_eq!(fill(&template, &form_values()), None);
+        let value = fill_secret(&template, &form_values()).unwrap();
         assert_eq!(value.to_string(), r#"{"client":{"password":"a\"b"}}"#);
     }
 }

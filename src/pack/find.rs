@@ -1,4 +1,4 @@
-//! What runs on a host → the packs that monitor it.
+//! Detects which packs could monitor the programs that listen on a host.
 
 use super::{Field, FieldKind, Pack, Packs, built_in::files};
 use serde::Deserialize;
@@ -9,40 +9,40 @@ use std::{
 };
 use watchkeep_model::host::{Listening, Package};
 
-/// Programs that listen for others, which are in containers; empty = nobody can say it.
-const STAND_INS: [&str; 3] = ["docker-proxy", "rootlessport", ""];
+/// Processes that listen on behalf of a container. The empty name stands for an unknown process.
+const PORT_PROXIES: [&str; 3] = ["docker-proxy", "rootlessport", ""];
 
-/// By what a running program is known.
+/// How to recognise a running program.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Finds {
-    /// Its names, wherever it listens.
+    /// Process names that identify it on any port.
     #[serde(default)]
     processes: Vec<String>,
-    /// Names that others have, too: they count at its usual port alone.
+    /// Process names that other programs have, too. They count only on its usual port.
     #[serde(default)]
     perhaps: Vec<String>,
     /// Its usual port, unless many programs have the same.
     #[serde(default)]
     port: Option<u16>,
-    /// What of the form is known by that. `${address}` is where it listens, as seen from its machine;
-    /// `${host}` is where the nodes reach the machine.
+    /// The form's fields that can be filled in from the detection. `${address}` is where it listens, as seen from its
+    /// machine; `${host}` is where the nodes reach the machine.
     #[serde(default)]
     pub(super) fills: BTreeMap<String, String>,
-    /// Packages of Linux distributions with the file that runs, by the name of the product. Numbers in their
-    /// names do not count: `postgresql` is `postgresql-17`, too.
+    /// By product name, the distribution packages that contain the executable. Numbers in their names are ignored:
+    /// `postgresql` also matches `postgresql-17`.
     #[serde(default)]
     packages: BTreeMap<String, Vec<String>>,
 }
 
-/// The part of a pack that hosts read. All of it would take them megabytes.
+/// The only part of a pack that agents parse. Whole packs would cost them megabytes of memory.
 #[derive(Deserialize)]
 struct OnHosts {
     #[serde(default)]
     finds: Option<Finds>,
 }
 
-/// What exactly a host runs.
+/// The product and version that a host runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Product {
     /// `MariaDB`
@@ -54,23 +54,23 @@ pub struct Product {
 /// Something that runs on a host and can be monitored.
 #[derive(Debug)]
 pub struct DetectedService {
-    /// By what.
+    /// The pack that can monitor it.
     pub pack: Arc<Pack>,
-    /// What it is, where the host knows that for sure.
+    /// Set if the host knows the program's package.
     pub product: Option<Product>,
     /// Where it listens.
     pub port: u16,
-    /// Fields of the form that are known by that.
+    /// Values for the form's fields.
     pub values: BTreeMap<String, String>,
 }
 
-/// What listens on the host at `host` and can be monitored, at most once a pack.
+/// The services that can be monitored on the host at `host`, at most one for each pack.
 #[must_use]
 pub fn found(packs: &Packs, listening: &[Listening], host: IpAddr) -> Vec<DetectedService> {
-    packs.iter().filter_map(|pack| pack.finds.as_ref()?.among(listening, host, pack)).collect()
+    packs.iter().filter_map(|pack| pack.finds.as_ref()?.detect(listening, host, pack)).collect()
 }
 
-/// Whether a package of this name has a program that a pack monitors. For hosts: it reads little of the packs.
+/// Whether a package contains a program that a pack monitors. Agents call this, so it parses little of the packs.
 #[must_use]
 pub fn is_packaged(package: &str) -> bool {
     static NAMES: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
@@ -88,35 +88,35 @@ fn without_numbers(package: &str) -> String {
 }
 
 impl Pack {
-    /// Whether all of its form is known once a host runs what it monitors, and whose that host is.
+    /// Whether its form can be filled in without user input, from the detection, the host and the host's project.
     #[must_use]
-    pub fn needs_nobody(&self) -> bool {
+    pub fn needs_no_input(&self) -> bool {
         let is_known = |finds: &Finds, field: &Field| {
             let is_filled = finds.fills.contains_key(&field.name) || !field.default.is_empty();
-            let is_its = matches!(field.kind, FieldKind::Hosts | FieldKind::Project);
-            field.optional || is_filled || is_its
+            let is_from_host = matches!(field.kind, FieldKind::Hosts | FieldKind::Project);
+            field.optional || is_filled || is_from_host
         };
         self.finds.as_ref().is_some_and(|it| self.fields.iter().all(|field| is_known(it, field)))
     }
 }
 
 impl Finds {
-    fn among(
+    fn detect(
         &self,
         listening: &[Listening],
         host: IpAddr,
         pack: &Arc<Pack>,
     ) -> Option<DetectedService> {
         let is_usual = |it: &Listening| self.port == Some(it.port);
-        let is_it = |it: &&Listening| {
+        let matches = |it: &&Listening| {
             let is_called = |names: &[String]| names.contains(&it.process);
             is_called(&self.processes)
                 || is_usual(it)
-                    && (is_called(&self.perhaps) || STAND_INS.contains(&it.process.as_str()))
+                    && (is_called(&self.perhaps) || PORT_PROXIES.contains(&it.process.as_str()))
         };
-        // Programs listen at other ports, too: for each other, for those who run them.
-        let its = listening.iter().filter(is_it);
-        let it = its.min_by_key(|it| (!is_usual(it), it.port))?;
+        // Programs also listen on other ports, for clustering or administration. So the usual one is preferred.
+        let matching = listening.iter().filter(matches);
+        let it = matching.min_by_key(|it| (!is_usual(it), it.port))?;
         let address = SocketAddr::new(it.address, it.port).to_string();
         let host = match host {
             IpAddr::V4(host) => host.to_string(),
@@ -146,7 +146,7 @@ impl Finds {
 mod tests {
     use super::*;
 
-    fn said(listening: &[(&str, u16)]) -> Vec<String> {
+    fn detected(listening: &[(&str, u16)]) -> Vec<String> {
         let listening = listening.iter().map(|(process, port)| Listening {
             port: *port,
             address: [127, 0, 0, 1].into(),
@@ -160,15 +160,15 @@ mod tests {
 
     #[test]
     fn a_program_is_known_by_its_name_wherever_it_listens() {
-        assert_eq!(said(&[("mysqld", 3307)]), [r#"mysqld 3307 {"address": "127.0.0.1:3307"}"#]);
-        let redis = said(&[("redis-server", 6379), ("redis-server", 16379)]);
+        assert_eq!(detected(&[("mysqld", 3307)]), [r#"mysqld 3307 {"address": "127.0.0.1:3307"}"#]);
+        let redis = detected(&[("redis-server", 6379), ("redis-server", 16379)]);
         assert_eq!(redis, [r#"redis 6379 {"address": "redis://127.0.0.1:6379"}"#]);
-        assert_eq!(said(&[("nginx", 443), ("nginx", 80), ("sshd", 22)]), ["nginx 80 {}"]);
+        assert_eq!(detected(&[("nginx", 443), ("nginx", 80), ("sshd", 22)]), ["nginx 80 {}"]);
     }
 
     #[test]
-    fn a_package_tells_one_product_from_another() {
-        let said = |process: &str, name: &str, version: &str| {
+    fn the_package_identifies_the_product() {
+        let detected = |process: &str, name: &str, version: &str| {
             let package = Package { name: name.into(), version: version.into() };
             let address = [127, 0, 0, 1].into();
             let (process, package) = (process.to_owned(), Some(package));
@@ -185,7 +185,7 @@ mod tests {
             ("mysqld", "of-tomorrow", "1", None),
             ("mysqld", "mysql-server", "", None),
         ] {
-            assert_eq!(said(process, package, version).as_deref(), wanted, "{package}");
+            assert_eq!(detected(process, package, version).as_deref(), wanted, "{package}");
         }
     }
 
@@ -201,20 +201,20 @@ mod tests {
     }
 
     #[test]
-    fn what_needs_no_password_needs_nobody() {
-        let alone = |name: &str| crate::built_in::get(name).unwrap().needs_nobody();
-        assert!(alone("redis") && alone("nginx") && alone("rabbitmq"));
-        assert!(!alone("mysqld") && !alone("http"));
+    fn only_packs_without_required_input_are_automatic() {
+        let is_automatic = |name: &str| crate::built_in::get(name).unwrap().needs_no_input();
+        assert!(is_automatic("redis") && is_automatic("nginx") && is_automatic("rabbitmq"));
+        assert!(!is_automatic("mysqld") && !is_automatic("http"));
     }
 
     #[test]
-    fn what_is_in_a_container_or_has_a_common_name_is_known_by_its_port() {
-        assert_eq!(said(&[("docker-proxy", 5432), ("docker-proxy", 8080)]).len(), 1);
-        let rabbit = said(&[("beam.smp", 5672), ("beam.smp", 25672)]);
+    fn containers_and_common_process_names_are_detected_by_port() {
+        assert_eq!(detected(&[("docker-proxy", 5432), ("docker-proxy", 8080)]).len(), 1);
+        let rabbit = detected(&[("beam.smp", 5672), ("beam.smp", 25672)]);
         assert_eq!(rabbit, [r#"rabbitmq 5672 {"targets": "10.0.0.7:15692"}"#]);
-        let java = said(&[("java", 8080), ("java", 9092), ("java", 9200), ("java", 9300)]);
+        let java = detected(&[("java", 8080), ("java", 9092), ("java", 9200), ("java", 9300)]);
         let search = r#"elasticsearch 9200 {"address": "http://127.0.0.1:9200"}"#;
         assert_eq!(java, [search, r#"kafka 9092 {"address": "127.0.0.1:9092"}"#]);
-        assert_eq!(said(&[("beam.smp", 5222), ("java", 3306), ("docker-proxy", 80)]), [""; 0]);
+        assert_eq!(detected(&[("beam.smp", 5222), ("java", 3306), ("docker-proxy", 80)]), [""; 0]);
     }
 }

@@ -1,4 +1,4 @@
-//! What is asked before something is monitored, and what was answered.
+//! A pack's form: its fields, and the validation of their values.
 
 use super::Pack;
 use serde::{Deserialize, Serialize};
@@ -7,38 +7,35 @@ use std::collections::BTreeMap;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::language::Text;
 
-/// Longest text of a field.
-const LONGEST: usize = 2_000;
-/// Longest text of several lines, in bytes.
-const LONGEST_LINES: usize = 64 * 1024;
+const MAX_LINE_CHARS: usize = 2_000;
+/// For a field of several lines.
+const MAX_TEXT_BYTES: usize = 64 * 1024;
 
-/// One thing to fill in.
+/// A field of the form.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Field {
     /// `${name}` stands for it.
     pub name: String,
-    /// What it takes.
     #[serde(default, rename = "type")]
     pub kind: FieldKind,
-    /// For people.
     pub title: Text,
-    /// More, where the title does not say it all.
+    /// Further explanation.
     #[serde(default)]
     pub help: Option<Text>,
-    /// What most take; empty = nothing.
+    /// Empty = no default.
     #[serde(default)]
     pub default: String,
     /// A valid value, with which the pack is checked; needed only if any text will not do.
     #[serde(default)]
     pub example: String,
-    /// All that it takes; empty = anything.
+    /// The allowed values; empty = any.
     #[serde(default)]
     pub choices: Vec<String>,
     /// It may stay empty.
     #[serde(default)]
     pub optional: bool,
-    /// Few need it: forms fold it away, and the command line does not ask for it.
+    /// Rarely needed: forms fold it away, and the command line does not prompt for it.
     #[serde(default)]
     pub advanced: bool,
     /// Its value begins the name of a service, instead of the pack's name.
@@ -52,14 +49,14 @@ pub struct Field {
     pub or: Option<String>,
 }
 
-/// What a field takes.
+/// The type of a field.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FieldKind {
     /// One line.
     #[default]
     Text,
-    /// A password, which nobody sees again.
+    /// A password. It cannot be read back.
     Secret,
     /// Several texts, such as addresses.
     List,
@@ -78,7 +75,7 @@ pub enum FieldKind {
 }
 
 impl FieldKind {
-    /// As programs write it.
+    /// As in JSON.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -95,7 +92,7 @@ impl FieldKind {
     }
 }
 
-/// What somebody fills in.
+/// The input for one field.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum InputValue {
@@ -126,16 +123,15 @@ impl InputValue {
     }
 }
 
-/// What is wrong with an answer.
+/// Why the input for a field is invalid.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FieldError {
-    /// Which field.
     pub field: String,
-    /// For whoever filled it in; never holds the answer.
+    /// For the user. It never contains the input, which may be a password.
     pub message: String,
 }
 
-/// A form that is filled in as it should be. Fields that were left empty are not there.
+/// The validated values of a form. Empty fields are absent.
 #[derive(Debug, Default)]
 pub struct FormValues {
     texts: BTreeMap<String, String>,
@@ -174,12 +170,12 @@ impl FormValues {
         self.secrets.get(field)
     }
 
-    /// Sets a field that nobody fills in.
+    /// Sets a value that does not come from the user, such as the service's name.
     pub(super) fn set(&mut self, field: &str, text: &str) {
         self.texts.insert(field.to_owned(), text.to_owned());
     }
 
-    /// Sets a field to what an object has in its place.
+    /// Sets a field to a value that was read back from an object.
     pub(super) fn recover(&mut self, field: &str, value: &Value) {
         let field = field.to_owned();
         match value {
@@ -188,7 +184,7 @@ impl FormValues {
         }
     }
 
-    /// Notes that a password was given, though nobody can read it.
+    /// Marks a password as set, although its value cannot be read back.
     pub(super) fn recover_secret(&mut self, field: &str) {
         self.secrets.insert(field.to_owned(), Secret::new(String::new()));
     }
@@ -198,7 +194,7 @@ impl FormValues {
         let _ = self.take(field, None, None);
     }
 
-    /// What it is about: the first host, else the first address.
+    /// Where the service runs: the first host, or else the first address.
     pub(super) fn place(&self, pack: &Pack) -> Option<&str> {
         let first = |kind: FieldKind| {
             let mut fields = pack.fields.iter().filter(|field| field.kind == kind);
@@ -207,7 +203,7 @@ impl FormValues {
         first(FieldKind::Hosts).or_else(|| first(FieldKind::List)).map(String::as_str)
     }
 
-    /// Keeps what was given for a field. Says whether that is anything.
+    /// Validates and stores the input for a field. Returns whether the field has a value now.
     fn take(
         &mut self,
         field: &Field,
@@ -255,8 +251,8 @@ impl FormValues {
                     None => field.default.clone(),
                 };
                 one_line(&text)?;
-                let is_one = field.choices.is_empty() || field.choices.contains(&text);
-                if !is_one && !text.is_empty() {
+                let is_allowed = field.choices.is_empty() || field.choices.contains(&text);
+                if !is_allowed && !text.is_empty() {
                     return Err(format!("must be one of {}", field.choices.join(", ")));
                 }
                 self.texts.extend(Some((name, text)).filter(|(_, text)| !text.is_empty()));
@@ -267,27 +263,27 @@ impl FormValues {
 }
 
 impl Pack {
-    /// Takes what was filled in.
+    /// Validates the input for the form.
     ///
     /// # Errors
-    /// Everything that is missing, unknown or of another kind.
-    pub fn answers(
+    /// Every field that is missing, unknown or invalid.
+    pub fn form_values(
         &self,
         values: BTreeMap<String, InputValue>,
         secrets: BTreeMap<String, Secret<String>>,
     ) -> Result<FormValues, Vec<FieldError>> {
-        let (answers, wrong) = self.read_form(values, secrets);
-        if wrong.is_empty() { Ok(answers) } else { Err(wrong) }
+        let (form_values, errors) = self.read_form(values, secrets);
+        if errors.is_empty() { Ok(form_values) } else { Err(errors) }
     }
 
-    /// The valid fields, and what is wrong with the others.
+    /// The valid fields, and the errors of the others.
     pub(super) fn read_form(
         &self,
         mut values: BTreeMap<String, InputValue>,
         mut secrets: BTreeMap<String, Secret<String>>,
     ) -> (FormValues, Vec<FieldError>) {
-        let mut answers = FormValues::default();
-        let mut wrong = Vec::new();
+        let mut form_values = FormValues::default();
+        let mut errors = Vec::new();
         for field in &self.fields {
             let name = &field.name;
             // A password that is given for another kind of field is left over, and so unknown.
@@ -295,36 +291,36 @@ impl Pack {
                 FieldKind::Secret => secrets.remove(name),
                 _ => None,
             };
-            let message = match answers.take(field, values.remove(name), secret) {
+            let message = match form_values.take(field, values.remove(name), secret) {
                 Ok(is_there) if is_there || field.optional || field.or.is_some() => continue,
                 Ok(_) => "is missing".to_owned(),
                 Err(message) => message,
             };
-            wrong.push(FieldError { field: name.clone(), message });
+            errors.push(FieldError { field: name.clone(), message });
         }
-        for field in self.fields.iter().filter(|field| answers.has(&field.name)) {
-            if let Some(needed) = field.needs.as_ref().filter(|needed| !answers.has(needed)) {
+        for field in self.fields.iter().filter(|field| form_values.has(&field.name)) {
+            if let Some(needed) = field.needs.as_ref().filter(|needed| !form_values.has(needed)) {
                 let message = format!("is missing: `{}` needs it", field.name);
-                wrong.push(FieldError { field: needed.clone(), message });
+                errors.push(FieldError { field: needed.clone(), message });
             }
         }
         for field in &self.fields {
             let Some(other) = &field.or else { continue };
-            let message = match (answers.has(&field.name), answers.has(other)) {
+            let message = match (form_values.has(&field.name), form_values.has(other)) {
                 (true, true) => format!("must be empty if `{other}` is filled in"),
                 (false, false) => format!("is missing: fill in this or `{other}`"),
                 _ => continue,
             };
-            wrong.push(FieldError { field: field.name.clone(), message });
+            errors.push(FieldError { field: field.name.clone(), message });
         }
         let fields: Vec<&str> = self.fields.iter().map(|field| field.name.as_str()).collect();
         let message = format!("is not a field of {}; it has {}", self.name, fields.join(", "));
-        let left = values.into_keys().chain(secrets.into_keys());
-        wrong.extend(left.map(|field| FieldError {
+        let unknown = values.into_keys().chain(secrets.into_keys());
+        errors.extend(unknown.map(|field| FieldError {
             field: field.chars().take(80).collect(),
             message: message.clone(),
         }));
-        (answers, wrong)
+        (form_values, errors)
     }
 }
 
@@ -334,8 +330,8 @@ fn lines(given: Option<InputValue>) -> Result<String, String> {
         Some(InputValue::Many(lines)) => lines.join("\n"),
         None => String::new(),
     };
-    if text.len() > LONGEST_LINES {
-        return Err(format!("must not be longer than {} KiB", LONGEST_LINES / 1024));
+    if text.len() > MAX_TEXT_BYTES {
+        return Err(format!("must not be longer than {} KiB", MAX_TEXT_BYTES / 1024));
     }
     Ok(text.trim().to_owned())
 }
@@ -353,8 +349,8 @@ fn one_line(text: &str) -> Result<(), String> {
     if text.contains(char::is_control) {
         return Err("must be one line".to_owned());
     }
-    if text.chars().count() > LONGEST {
-        return Err(format!("must not be longer than {LONGEST} characters"));
+    if text.chars().count() > MAX_LINE_CHARS {
+        return Err(format!("must not be longer than {MAX_LINE_CHARS} characters"));
     }
     Ok(())
 }

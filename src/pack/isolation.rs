@@ -15,7 +15,7 @@ use watchkeep_model::{Kind, language::Language, promql};
 const PROJECT: &str = "project";
 
 impl Pack {
-    /// Each begins with the name of its rule. Clusters do not refuse these, since they may hold such packs already.
+    /// Each problem begins with the name of its rule. Clusters do not refuse such packs, since they may hold some already.
     #[must_use]
     pub fn isolation_problems(&self) -> BTreeSet<String> {
         let declare = |language| self.declare(&self.name, self.example(true).ok()?, language).ok();

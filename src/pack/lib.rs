@@ -1,21 +1,24 @@
-//! Packs: what it takes to monitor one kind of thing. One YAML file has all of it: a form, the objects
-//! that are declared once it is filled in, rules with their tests, a dashboard and a page of the manual. Those of
-//! `bundles/packs` are built in; others come in bundles, and are stored as `pack-definition`.
+//! Packs, the definitions of what can be monitored: MySQL, a website, a scheduled job. (Not to be confused with `bundle`,
+//! the signed archives of programs, or `package`, Watchkeep's own deb, rpm and tarball.)
+//!
+//! One YAML file holds a whole pack: a form, the objects that are declared once it is filled in, rules with their tests,
+//! a dashboard and a page of the manual. Those in `bundles/packs` are built in; others come in bundles, and are stored as
+//! `pack-definition`.
 //!
 //! ```text
-//! form ─► Answers ─► declare ─► objects of this service (exporter, secret, target …)   labels pack, service
-//!                            └► objects that all services of the pack share (rules …)   label  pack
+//! form ─► FormValues ─► declare ─► objects of this service (exporter, secret, target …)   labels pack, service
+//!                               └► objects that all services of the pack share (rules …)   label  pack
 //! objects of a service ─► recover ─► its form ─► edit ─► the objects, merged with what people changed in them
 //! what listens on a host ─► found ─► packs that could monitor it, and what of their forms is known
 //! ```
 //!
-//! What is declared are ordinary objects: people change them like any other, and a label says what goes
-//! together. Rules and dashboards are there once, for all that a pack monitors, so that a threshold is
-//! changed in one place. Their tests stay with the product: as objects they would refuse every changed
-//! threshold. A new definition is merged with the objects that the old one made (`upgrade`). A built-in pack has no
-//! stored old version, so it lists its changes under `updates`.
+//! A pack declares ordinary objects, which users can change like any other. Labels mark which ones belong together.
+//! Rules and dashboards exist once for all services of a pack, so that a threshold is changed in one place. The rules'
+//! tests are not declared as objects, since they would then refuse every changed threshold. A new definition is merged
+//! with the objects that the old one made (`upgrade`). A built-in pack has no stored old version, so it lists its
+//! changes under `updates`.
 //!
-//! Pure. `web` declares with it, `cli` prints its pages.
+//! Pure. The API declares objects with it, and `cli` prints its pages.
 
 mod alerts;
 pub mod built_in;
@@ -72,18 +75,18 @@ pub struct Pack {
     pub title: Text,
     /// What its monitors are, and when they are up.
     pub monitor: MonitorSpec,
-    /// What one learns of it.
+    /// A short description of what it measures.
     pub about: Text,
-    /// What is to be filled in.
+    /// The form.
     #[serde(default)]
     pub fields: Vec<Field>,
-    /// How it is known that a host runs it.
+    /// How to detect it on a host.
     #[serde(default)]
     finds: Option<Finds>,
     /// Objects of each service.
     #[serde(default)]
     own: Vec<Template>,
-    /// Objects that its services share, as they are.
+    /// Objects that its services share. They have no placeholders.
     #[serde(default)]
     shared: Vec<Template>,
     /// How its alerting rules read on a monitor's page, by the name of the alert.
@@ -113,10 +116,10 @@ struct Template {
     name: String,
     #[serde(default)]
     spec: Value,
-    /// Of a secret: its value. What is no text becomes JSON, which is YAML.
+    /// The value of a secret. A list or mapping is written as JSON, which is valid YAML.
     #[serde(default)]
     value: Option<Value>,
-    /// Only where this field is filled in.
+    /// It is declared only if this field is filled in.
     #[serde(default)]
     when: Option<String>,
 }
@@ -140,14 +143,14 @@ impl Pack {
         file
     }
 
-    /// The program that hosts run for it; none where what is monitored answers by itself.
+    /// The exporter that hosts run for it; `None` if the service is scraped directly.
     #[must_use]
     pub fn program(&self) -> Option<&str> {
         let exporter = self.own.iter().find(|object| object.kind == Kind::Exporter)?;
         exporter.spec["program"].as_str()
     }
 
-    /// Whether a service of it is a set of rules for everything of its kind, which a second one would repeat.
+    /// Whether there can be only one service of it: its rules cover everything of its kind, and a second would repeat them.
     #[must_use]
     pub fn is_single(&self) -> bool {
         self.own.iter().any(|object| object.kind == Kind::RuleGroup)

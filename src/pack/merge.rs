@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// What names an item of a list: rules, panels, queries, variables, an exporter's secrets.
+/// The keys that identify an item of a list: rules, panels, queries, variables, an exporter's secrets.
 const KEYS: [&str; 6] = ["alert", "record", "id", "refId", "name", "secret"];
 
 /// The versions of one value; `None` = it is not there.

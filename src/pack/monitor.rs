@@ -1,4 +1,4 @@
-//! What a pack says about its monitors.
+//! How a pack's monitors are classified, and when they count as up.
 
 use super::Pack;
 use serde::Deserialize;

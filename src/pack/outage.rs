@@ -53,7 +53,7 @@ enum Sample {
 }
 
 impl MonitorSeries<'_> {
-    /// The outage that says that the thing itself is down, and not the way to it.
+    /// The outage of the service itself, as opposed to that of its exporter or prober.
     #[must_use]
     pub const fn usual_outage(&self) -> Outage {
         if self.up_metric.is_some() { Outage::Check } else { Outage::Scrape }

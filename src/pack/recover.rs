@@ -50,7 +50,7 @@ impl Pack {
         inside.difference(&readable).filter(|it| **it != NAME).map(|it| (*it).to_owned()).collect()
     }
 
-    /// The form of a service that this version made, for `target`: fields that are new there have their defaults.
+    /// Recovers the form of a service that this version of the pack made. Fields that are new in `target` get their defaults.
     pub(super) fn recovered(
         &self,
         target: &Self,
@@ -79,7 +79,7 @@ impl Template {
     }
 }
 
-/// Reads the values of a template's fields from what it became.
+/// Extracts the values of a template's placeholders from the filled-in result.
 fn recover(template: &Value, value: &Value, values: &mut FormValues) {
     match (template, value) {
         (Value::Object(fields), Value::Object(present)) => {

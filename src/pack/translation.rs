@@ -1,4 +1,4 @@
-//! Says the text of an alert again, in another language and with the titles of monitors.
+//! Translates the text of an alert into another language, and puts in the titles of monitors.
 //!
 //! A rule is stored in one language, and Prometheus fills in its templates. A text that fits one of the known templates
 //! is taken apart again, so this needs nothing stored, and leaves texts alone that people have edited.
@@ -109,7 +109,7 @@ impl Template {
     }
 }
 
-/// Of the action that `text` begins with, including the block that it opens.
+/// The length of the action that `text` begins with, including the block that it opens.
 fn action_length(text: &str) -> Option<usize> {
     let (mut end, mut depth) = (0, 0usize);
     loop {
@@ -145,17 +145,17 @@ mod tests {
             ("mountpoint", "/"),
         ]);
         let titles = labels(&[("instance", "Web {{ 1 }}")]);
-        let say = |text, language| all.translate(text, &alert, &titles, language);
+        let translate = |text, language| all.translate(text, &alert, &titles, language);
         assert_eq!(
-            say("a:1: 8.2% free on /", Some(Language::Zh)).unwrap(),
+            translate("a:1: 8.2% free on /", Some(Language::Zh)).unwrap(),
             "Web {{ 1 }} 的 / 仅剩 8.2%"
         );
         assert_eq!(
-            say("a:1 的 / 仅剩 8.2%", Some(Language::En)).unwrap(),
+            translate("a:1 的 / 仅剩 8.2%", Some(Language::En)).unwrap(),
             "Web {{ 1 }}: 8.2% free on /"
         );
-        assert_eq!(say("a:1 的 / 仅剩 8.2%", None).unwrap(), "Web {{ 1 }} 的 / 仅剩 8.2%");
-        assert_eq!(say("call the storage team", Some(Language::Zh)), None);
+        assert_eq!(translate("a:1 的 / 仅剩 8.2%", None).unwrap(), "Web {{ 1 }} 的 / 仅剩 8.2%");
+        assert_eq!(translate("call the storage team", Some(Language::Zh)), None);
     }
 
     #[test]

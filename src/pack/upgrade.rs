@@ -26,7 +26,7 @@ pub struct Upgrade {
 }
 
 impl Pack {
-    /// The objects of `state` that it has made; the definition is none of them.
+    /// The objects in `state` that it has declared, without its own definition.
     pub fn objects<'s>(&self, state: &'s DeclaredState) -> impl Iterator<Item = &'s Resource> {
         let kinds = Kind::ALL.iter().filter(|kind| **kind != Kind::PackDefinition);
         let objects = kinds.flat_map(|kind| state.of(*kind));

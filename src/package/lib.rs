@@ -1,4 +1,5 @@
-//! An installation of Watchkeep: the files that belong to it, on this machine or in a package for others.
+//! Installs Watchkeep itself: puts its files on this machine, or writes them as a deb, rpm or tarball. (Not to be confused
+//! with `bundle`, the signed archives of the programs that it runs, or `pack`, the definitions of what can be monitored.)
 //!
 //! ```text
 //!                                ┌─► place: onto this machine, or below the root of another one

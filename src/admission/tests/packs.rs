@@ -193,7 +193,7 @@ fn an_unfit_form_is_refused_with_every_field_and_no_answer() {
     let values =
         json!({"hosts": [], "user": ["a", "b"], "password": "in the open", "colour": "red"});
     let secrets = BTreeMap::from([("user".to_owned(), Secret::new("hidden".to_owned()))]);
-    let wrong = pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
+    let wrong = pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
     let fields: Vec<&str> = wrong.iter().map(|it| it.field.as_str()).collect();
     assert_eq!(fields, ["hosts", "user", "password", "colour", "user"]);
     let text = format!("{wrong:?}");
@@ -207,7 +207,7 @@ fn an_snmp_login_is_a_community_or_a_user_with_the_level_that_its_passwords_give
         let values = json!({"devices": "10.0.9.1", "hosts": "ops-1", "user": user});
         let secret = |name: &&str| ((*name).to_owned(), Secret::new(format!("canary {name}")));
         let secrets = passwords.iter().map(secret).collect();
-        let answers = pack.answers(serde_json::from_value(values).unwrap(), secrets);
+        let answers = pack.form_values(serde_json::from_value(values).unwrap(), secrets);
         let answers = answers.map_err(|wrong| wrong[0].field.clone())?;
         let made = pack.declare(&"core".parse().unwrap(), answers, Language::En).unwrap();
         assert!(!format!("{:?}", made.own).contains("canary"));

@@ -80,7 +80,7 @@ fn website(mut values: Value, secret: Option<&str>) -> Result<Declaration, Vec<F
         .map(|field| (field.to_owned(), Secret::new("hush".to_owned())))
         .into_iter()
         .collect();
-    let answers = pack.answers(serde_json::from_value(values).unwrap(), secrets)?;
+    let answers = pack.form_values(serde_json::from_value(values).unwrap(), secrets)?;
     Ok(pack.declare(&"site".parse().unwrap(), answers, Language::En).unwrap())
 }
 

@@ -82,10 +82,10 @@ fn downloads(names: &[String], findings: &mut Findings) {
 fn monitored(names: &[String], state: &DeclaredState, findings: &mut Findings) {
     for (position, name) in names.iter().enumerate() {
         let packs = Packs::of(state);
-        if packs.get(name).is_some_and(|pack| pack.needs_nobody()) {
+        if packs.get(name).is_some_and(|pack| pack.needs_no_input()) {
             continue;
         }
-        let able = packs.iter().filter(|pack| pack.needs_nobody());
+        let able = packs.iter().filter(|pack| pack.needs_no_input());
         let able: Vec<&str> = able.map(|pack| pack.name.as_str()).collect();
         let message = format!("must be one that needs nobody to fill it in: {}", able.join(", "));
         findings.spec(format_args!("monitor/{position}"), Code::BadValue, message);

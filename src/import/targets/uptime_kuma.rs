@@ -89,7 +89,7 @@ impl Importer<'_, '_> {
         let pack = watchkeep_pack::built_in::get(pack).ok_or("its pack is missing")?;
         values.insert("targets".to_owned(), InputValue::Many(vec![address.clone()]));
         values.insert("project".to_owned(), InputValue::One(self.project.to_string()));
-        let answers = pack.answers(values, secrets).map_err(|errors| {
+        let answers = pack.form_values(values, secrets).map_err(|errors| {
             let errors = errors.iter().map(|error| format!("`{}` {}", error.field, error.message));
             errors.collect::<Vec<_>>().join("; ")
         })?;
