@@ -85,7 +85,7 @@ impl First {
         };
         merge_settings(&mut puts, given)?;
         let request = Request { puts, ..Request::default() };
-        let errors = admission::plan(&check::nothing(), &request).errors;
+        let errors = admission::plan(&check::empty_state(), &request).errors;
         if !errors.is_empty() {
             bail!("[first] cannot be declared:\n{}", lines(&errors));
         }

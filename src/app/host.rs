@@ -128,12 +128,12 @@ impl AgentSettings {
         let program = fs::read("/proc/self/exe").context("cannot read this program")?;
         machine.put(&program, &self.settings())?;
         match machine.label(&self.data_dir).await {
-            Ok(true) => output::talk(&format!(
+            Ok(true) => output::note(&format!(
                 "SELinux is on: the agent's programs got the label {}",
                 selinux::PROGRAM
             )),
             Ok(false) => {}
-            Err(error) => output::talk(&format!(
+            Err(error) => output::note(&format!(
                 "warning: SELinux is on and may keep exporters from starting, since they could not \
                  be labelled as programs: {error:#}"
             )),
@@ -260,7 +260,7 @@ pub(super) async fn uninstall(data_dir: Option<PathBuf>) -> anyhow::Result<()> {
     machine.remove(is_node)?;
     output::line("the agent and its exporters were removed")?;
     if let Some(name) = settings.get("WATCHKEEP_NAME") {
-        output::talk(&format!(
+        output::note(&format!(
             "the cluster still expects this host: run `watchkeep delete host {name}` on a node"
         ));
     }

@@ -2,7 +2,7 @@
 
 use super::{
     Common,
-    client::{self, Client, Login, LoginFile, Pin, part},
+    client::{self, Client, Login, LoginFile, Pin, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -116,7 +116,7 @@ pub(super) fn login(common: &Common, args: &LoginArgs) -> Outcome {
         (None, None) => accepted_ca(common)?,
     };
     let pin = client::pin(common.ca.as_deref(), ca_hash.as_deref())?;
-    let client = Client::nobody(common.server.clone(), &pin)?;
+    let client = Client::anonymous(common.server.clone(), &pin)?;
     let password = ask_password(&format!("Password of {}: ", args.user))?;
     let cookie = match open_session(&client, &args.user, &password, None) {
         Err(Stop::Failed(error)) if asks_for_code(&error) => {
@@ -127,7 +127,7 @@ pub(super) fn login(common: &Common, args: &LoginArgs) -> Outcome {
     }?;
     let servers = common.server.clone();
     LoginFile::read()?.remember(Login { servers, ca_hash, user: args.user.clone(), cookie })?;
-    output::talk(&format!("signed in as {}", args.user));
+    output::note(&format!("signed in as {}", args.user));
     Ok(Exit::Done)
 }
 
@@ -147,22 +147,22 @@ fn open_session(
     let body = json!({ "user": user, "password": password.expose(), "totp": code });
     client::run(async {
         let fill = |request: reqwest::RequestBuilder| request.json(&body);
-        let answer = client.send(Method::POST, "/api/v1/session", fill).await?;
-        let set = answer.headers().get("set-cookie").and_then(|value| value.to_str().ok());
+        let response = client.send(Method::POST, "/api/v1/session", fill).await?;
+        let set = response.headers().get("set-cookie").and_then(|value| value.to_str().ok());
         let cookie = set.and_then(|set| set.split(';').next()).map(str::to_owned);
         cookie.ok_or_else(|| Stop::Failed(anyhow!("the server did not send a session")))
     })
 }
 
-/// Looks at the server's CA and asks whether it is the right one; none for plain HTTP.
+/// Fetches the hash of the server's CA, and asks the user to confirm it. `None` for plain HTTP.
 fn accepted_ca(common: &Common) -> Result<Option<String>, Stop> {
     let server = common.server.first().map_or("", String::as_str);
     if server.starts_with("http://") {
-        output::talk("warning: plain HTTP: others on the network can read the password");
+        output::note("warning: plain HTTP: others on the network can read the password");
         return Ok(None);
     }
     let (pin, seen) = Pin::capturing();
-    let client = Client::nobody(common.server.clone(), &pin)?;
+    let client = Client::anonymous(common.server.clone(), &pin)?;
     client::run(client.send(Method::GET, "/-/healthy", |request| request))?;
     let hash = seen.lock().ok().and_then(|seen| seen.clone());
     let hash = hash.context("the server showed no certificate")?;
@@ -173,7 +173,7 @@ fn accepted_ca(common: &Common) -> Result<Option<String>, Stop> {
         );
         return Err(Stop::Usage(text));
     }
-    output::talk(&format!(
+    output::note(&format!(
         "The CA of {server} has the hash\n  {hash}\n`watchkeep token list` and the portal of a \
          node you trust show the same one."
     ));
@@ -198,7 +198,7 @@ pub(super) fn ask_password(prompt: &str) -> Result<Secret<String>, Stop> {
     if !stdin.is_terminal() {
         let mut line = String::new();
         stdin.lock().read_line(&mut line)?;
-        // PowerShell puts a mark before what it pipes.
+        // PowerShell puts a byte order mark before what it pipes.
         let line = Secret::new(line);
         let value = line.expose().trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
         return Ok(Secret::new(value.to_owned()));
@@ -209,7 +209,7 @@ pub(super) fn ask_password(prompt: &str) -> Result<Secret<String>, Stop> {
     tcsetattr(&stdin, OptionalActions::Flush, &quiet)?;
     let line = ask(prompt);
     let restored = tcsetattr(&stdin, OptionalActions::Flush, &before);
-    output::talk("");
+    output::note("");
     restored?;
     Ok(Secret::new(line?))
 }
@@ -218,14 +218,14 @@ pub(super) fn logout(common: &Common) -> Outcome {
     let logins = LoginFile::read()?;
     let known = if common.server.is_empty() { logins.last() } else { logins.of(&common.server) };
     let Some(login) = known else {
-        output::talk("not signed in");
+        output::note("not signed in");
         return Ok(Exit::Done);
     };
     let remote = Common { server: login.servers.clone(), token: None, ..common.clone() };
     let client = Client::new(&remote)?;
     let ended = client::run(client.send(Method::DELETE, "/api/v1/session", |request| request));
     if ended.is_err() {
-        output::talk(
+        output::note(
             "warning: the session could not be ended on the server; it will expire on its own",
         );
     }
@@ -234,14 +234,14 @@ pub(super) fn logout(common: &Common) -> Outcome {
 }
 
 pub(super) fn user(common: &Common, args: UserArgs) -> Outcome {
-    // None is needed for a hash.
+    // `hash-password` needs no client, so an error counts only for the other commands.
     let client = Client::new(common);
     match args.command {
         UserCommand::HashPassword => hash_password(),
         UserCommand::List => list(common, &client?),
         UserCommand::Add(args) => {
             let client = client?;
-            let path = format!("/api/v1/users/{}", part(&args.name));
+            let path = format!("/api/v1/users/{}", encode_segment(&args.name));
             let spec = json!({ "role": args.role, "title": args.title, "scope": args.scope });
             let body = json!({ "spec": spec });
             let fill =
@@ -251,17 +251,17 @@ pub(super) fn user(common: &Common, args: UserArgs) -> Outcome {
         }
         UserCommand::Reset(args) if args.totp => {
             let client = client?;
-            let path = format!("/api/v1/users/{}/totp", part(&args.name));
+            let path = format!("/api/v1/users/{}/totp", encode_segment(&args.name));
             client::run(client.send(Method::DELETE, &path, |request| request))?;
-            output::talk(&format!("{} now signs in with the password only", args.name));
+            output::note(&format!("{} now signs in with the password only", args.name));
             Ok(Exit::Done)
         }
         UserCommand::Reset(args) => reset(common, &client?, &args.name),
         UserCommand::Delete(args) => {
             let client = client?;
-            let path = format!("/api/v1/users/{}", part(&args.name));
+            let path = format!("/api/v1/users/{}", encode_segment(&args.name));
             client::run(client.send(Method::DELETE, &path, |request| request))?;
-            output::talk(&format!("deleted {}", args.name));
+            output::note(&format!("deleted {}", args.name));
             Ok(Exit::Done)
         }
     }
@@ -269,14 +269,14 @@ pub(super) fn user(common: &Common, args: UserArgs) -> Outcome {
 
 fn hash_password() -> Outcome {
     let password = ask_password("Password: ")?;
-    // Whose it will be is said elsewhere.
+    // The account's name is not known here.
     password::check_strength("", &password)?;
     output::line(&password::hash(&password).map_err(|error| anyhow!(error))?)?;
     Ok(Exit::Done)
 }
 
 fn reset(common: &Common, client: &Client, name: &str) -> Outcome {
-    let path = format!("/api/v1/users/{}/password", part(name));
+    let path = format!("/api/v1/users/{}/password", encode_segment(name));
     let made = client::run(client.change(Method::POST, &path, &json!({})))?;
     match common.output {
         Format::Json => output::json(&made)?,
@@ -303,7 +303,7 @@ fn list(common: &Common, client: &Client) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// Where the role of an account or a token is held.
+/// The scope of an account or a token, as text.
 pub(super) fn scope(spec: &Value) -> String {
     let matchers = spec["scope"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let text = matchers.collect::<Vec<_>>().join(", ");

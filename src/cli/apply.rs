@@ -74,18 +74,18 @@ pub(super) fn apply(common: &Common, args: &ApplyArgs) -> Outcome {
     if args.partial {
         query.push(("partial", "true".into()));
     }
-    let answer = send(common, &query, args.why.as_deref(), text)?;
-    print(common, &answer, false)?;
-    let left_out = answer["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if left_out { Exit::Problems } else { Exit::Done })
+    let response = send(common, &query, args.why.as_deref(), text)?;
+    print(common, &response, false)?;
+    let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
+    Ok(if has_errors { Exit::Problems } else { Exit::Done })
 }
 
 pub(super) fn diff(common: &Common, args: &DiffArgs) -> Outcome {
     let text = read_all(&args.file)?;
-    let answer = send(common, &[("dry_run", "true".into())], None, text)?;
-    print(common, &answer, true)?;
-    let wrong = answer["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-    Ok(if wrong { Exit::Problems } else { Exit::Done })
+    let response = send(common, &[("dry_run", "true".into())], None, text)?;
+    print(common, &response, true)?;
+    let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
+    Ok(if has_errors { Exit::Problems } else { Exit::Done })
 }
 
 pub(super) fn export(common: &Common, args: &ExportArgs) -> Outcome {
@@ -94,9 +94,9 @@ pub(super) fn export(common: &Common, args: &ExportArgs) -> Outcome {
     let query: Vec<(&str, &str)> =
         given.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
     let text = client::run(async {
-        let answer =
+        let response =
             client.send(Method::GET, "/api/v1/export", |request| request.query(&query)).await?;
-        Ok(answer.text().await?)
+        Ok(response.text().await?)
     })?;
     output::line(&text)?;
     Ok(Exit::Done)
@@ -109,7 +109,7 @@ fn send(
     text: String,
 ) -> Result<Value, Stop> {
     let client = Client::new(common)?;
-    let why = client::part(why.unwrap_or_default());
+    let why = client::encode_segment(why.unwrap_or_default());
     client::run(async {
         let fill = |request: reqwest::RequestBuilder| {
             let request = request.header("content-type", "application/yaml");
@@ -127,7 +127,7 @@ pub(super) fn apply_one(
     dry_run: bool,
 ) -> Result<Value, Stop> {
     let query: &[_] = if dry_run { &[("dry_run", "true")] } else { &[] };
-    let why = client::part(why);
+    let why = client::encode_segment(why);
     client::run(async {
         let fill = |request: reqwest::RequestBuilder| {
             request.query(query).header("x-wk-why", &why).json(&[object])
@@ -137,11 +137,11 @@ pub(super) fn apply_one(
 }
 
 /// Prints what a change does, or would do.
-pub(super) fn print(common: &Common, answer: &Value, with_diffs: bool) -> Result<(), Stop> {
+pub(super) fn print(common: &Common, response: &Value, with_diffs: bool) -> Result<(), Stop> {
     if common.output == Format::Json {
-        return Ok(output::json(answer)?);
+        return Ok(output::json(response)?);
     }
-    let items = |field: &str| answer[field].as_array().cloned().unwrap_or_default();
+    let items = |field: &str| response[field].as_array().cloned().unwrap_or_default();
     let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
     for change in items("changes") {
         let action = text(&change, "action");
@@ -161,21 +161,21 @@ pub(super) fn print(common: &Common, answer: &Value, with_diffs: bool) -> Result
     for affected in items("affected") {
         let [node, component, effect] =
             ["node_name", "component", "effect"].map(|field| text(&affected, field));
-        output::talk(&format!("{component} on {node}: {effect}"));
+        output::note(&format!("{component} on {node}: {effect}"));
     }
     for line in items("notified") {
-        output::talk(&notified(&line));
+        output::note(&notified(&line));
     }
     for warning in items("warnings") {
-        output::talk(&format!("warning: {}", warning.as_str().unwrap_or_default()));
+        output::note(&format!("warning: {}", warning.as_str().unwrap_or_default()));
     }
     for line in items("unrouted") {
-        output::talk(&format!("warning: {}", text(&line, "message")));
+        output::note(&format!("warning: {}", text(&line, "message")));
     }
     for error in items("errors") {
         let line = error["line"].as_u64().map(|line| format!("line {line}: ")).unwrap_or_default();
         let [path, message, code] = ["path", "message", "code"].map(|field| text(&error, field));
-        output::talk(&format!("error: {line}{path}: {message} ({code})"));
+        output::note(&format!("error: {line}{path}: {message} ({code})"));
     }
     Ok(())
 }
@@ -211,10 +211,10 @@ fn notified(line: &Value) -> String {
         .into_iter()
         .map(|name| if name.is_empty() { "no project".to_owned() } else { name })
         .collect();
-    let mut of = texts(&line["severities"]);
-    of.extend(texts(&line["matchers"]));
-    let (of, projects) = (of.join(", "), projects.join(", "));
-    format!("notified of {of} in {projects}: {} → {}", side("before"), side("after"))
+    let mut conditions = texts(&line["severities"]);
+    conditions.extend(texts(&line["matchers"]));
+    let (conditions, projects) = (conditions.join(", "), projects.join(", "));
+    format!("notified of {conditions} in {projects}: {} → {}", side("before"), side("after"))
 }
 
 /// All documents of all files as one text.
@@ -266,7 +266,7 @@ mod tests {
     use watchkeep_admission::document::parse_yaml;
 
     #[test]
-    fn files_of_any_program_are_one_text() {
+    fn files_in_any_encoding_are_joined_into_one_text() {
         let dir = tempfile::tempdir().unwrap();
         let [one, two] = ["a.yaml", "b.yaml"].map(|name| dir.path().join(name));
         let text = "kind: project\nname: shop\nspec:\n  title: |\n    Für\n    alle\n";
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_notified_is_said_before_and_after() {
+    fn the_receivers_before_and_after_are_printed() {
         let on_call = json!({"title": "On call", "channels": [], "within": [], "except": []});
         let team = json!({"title": "Team", "channels": ["Chat"], "within": ["office"]});
         let line = json!({"projects": ["", "till"], "severities": ["critical"],

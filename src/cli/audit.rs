@@ -1,5 +1,4 @@
-//! `watchkeep audit`: who did what, all of it as a file, and whether it is still what was written
-//! down. A file is verified here, without a cluster.
+//! `watchkeep audit`: lists, exports and verifies the audit log. An exported file is verified without a cluster.
 
 use super::{
     Common,
@@ -87,19 +86,19 @@ pub(super) fn run(common: &Common, args: &AuditArgs) -> Outcome {
     match (&args.command, &args.export) {
         (Some(AuditCommand::Verify(VerifyArgs { file: Some(file), head })), _) => {
             let verdict = verify_file(file, head.as_deref())?;
-            say(common, &verdict)
+            print_verdict(common, &verdict)
         }
         (Some(AuditCommand::Verify(_)), _) => {
             let client = Client::new(common)?;
             let verdict = client::run(client.get("/api/v1/audit/verify", &[]))?;
-            say(common, &verdict)
+            print_verdict(common, &verdict)
         }
         (None, Some(file)) => client::run(export(common, file)),
         (None, None) => list(common, args),
     }
 }
 
-fn say(common: &Common, verdict: &Value) -> Outcome {
+fn print_verdict(common: &Common, verdict: &Value) -> Outcome {
     let ok = verdict["ok"] == Value::Bool(true);
     if common.output == Format::Json {
         output::json(verdict)?;
@@ -169,23 +168,23 @@ fn parse_head(text: &str) -> Result<(u64, [u8; 32]), Stop> {
 
 async fn export(common: &Common, to: &Path) -> Outcome {
     let client = Client::new(common)?;
-    let mut answer = client.send(Method::GET, "/api/v1/audit/export", |request| request).await?;
+    let mut response = client.send(Method::GET, "/api/v1/audit/export", |request| request).await?;
     let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(to);
     let file = file.with_context(|| format!("cannot make {}", to.display()))?;
     let mut file = tokio::fs::File::from_std(file);
     let written = async {
-        while let Some(chunk) = answer.chunk().await? {
+        while let Some(chunk) = response.chunk().await? {
             file.write_all(&chunk).await?;
         }
         file.sync_all().await?;
         anyhow::Ok(())
     };
     if let Err(error) = written.await {
-        // Half of it would look like all.
+        // A partial file would look complete.
         let _ = std::fs::remove_file(to);
         return Err(Stop::Failed(error.context("the export was interrupted")));
     }
-    output::talk(&format!("wrote {}", to.display()));
+    output::note(&format!("wrote {}", to.display()));
     Ok(Exit::Done)
 }
 

@@ -27,12 +27,12 @@ fn a_file_is_verified_without_a_cluster_and_the_first_broken_record_is_named() {
     let good = verdict(&path, &lines, Some(&head));
     assert_eq!((good["ok"].as_bool(), good["n_records"].as_u64()), (Some(true), Some(5)));
     for at in 1..=5 {
-        let mut bent = lines.clone();
-        bent[at] = bent[at].replace("ann", "bob");
-        assert_eq!(verdict(&path, &bent, None)["broken"], at);
+        let mut tampered = lines.clone();
+        tampered[at] = tampered[at].replace("ann", "bob");
+        assert_eq!(verdict(&path, &tampered, None)["broken"], at);
         let mut cut = lines.clone();
         cut.remove(at);
-        // A cut end is only seen by who wrote the head down.
+        // A missing last record is noticed only with the saved head.
         let broken = verdict(&path, &cut, Some(&head))["broken"].clone();
         assert_eq!(broken, at, "without record {at}");
     }
@@ -42,7 +42,7 @@ fn a_file_is_verified_without_a_cluster_and_the_first_broken_record_is_named() {
 }
 
 #[test]
-fn what_is_no_export_or_no_head_is_said() {
+fn an_invalid_file_or_head_is_an_error() {
     let dir = tempfile::tempdir().unwrap();
     let (path, lines, _) = exported(dir.path());
     verdict(&path, &lines, None);

@@ -1,4 +1,4 @@
-//! `watchkeep check`: are these files good, or is this machine fit for a node? Needs no cluster.
+//! `watchkeep check`: validates files, or checks that this machine is fit for a node. Needs no cluster.
 
 mod machine;
 
@@ -47,7 +47,7 @@ pub(super) struct CheckArgs {
 }
 
 /// A cluster in which nothing is declared.
-pub fn nothing() -> DeclaredState {
+pub fn empty_state() -> DeclaredState {
     let meta = ClusterMeta {
         cluster_id: String::new(),
         name: String::new(),
@@ -64,22 +64,22 @@ pub fn nothing() -> DeclaredState {
     }
 }
 
-/// Everything wrong with a text, and how many objects it declares. A Prometheus rule file is
-/// taken as one that is to be imported into a project without labels.
+/// The errors in a text, and the number of objects that it declares. A Prometheus rule file is checked as if it were
+/// imported into a project without labels.
 pub(super) fn findings(text: &str) -> (Vec<FieldError>, usize) {
-    let mut importer = None;
+    let mut import_project = None;
     let parsed = if rules::is_rule_file(text) {
         let project = json!({"kind": "project", "name": "imported", "spec": {}});
-        importer = document::parse_value(project).ok().map(Put::new);
-        rules::import(text, "imported", &nothing())
+        import_project = document::parse_value(project).ok().map(Put::new);
+        rules::import(text, "imported", &empty_state())
     } else {
         document::parse_yaml(text)
     };
     let n_objects = parsed.puts.len();
-    let puts = importer.into_iter().chain(parsed.puts).collect();
+    let puts = import_project.into_iter().chain(parsed.puts).collect();
     let request = Request { puts, ..Request::default() };
     let mut errors = parsed.errors;
-    errors.extend(admission::plan(&nothing(), &request).errors);
+    errors.extend(admission::plan(&empty_state(), &request).errors);
     (errors, n_objects)
 }
 
@@ -98,7 +98,7 @@ pub(super) fn run(common: &Common, args: &CheckArgs, programs: &Programs) -> Out
             output::line(&error.to_string())?;
         }
         let n_errors = errors.len();
-        output::talk(&format!("{n_objects} objects, {n_errors} problems"));
+        output::note(&format!("{n_objects} objects, {n_errors} problems"));
     }
     Ok(if errors.is_empty() { Exit::Done } else { Exit::Problems })
 }

@@ -2,7 +2,7 @@
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     level::{self, LevelArgs},
     output::{self, Format},
@@ -14,10 +14,8 @@ use reqwest::Method;
 use serde_json::Value;
 use std::{io::Write as _, time::Duration};
 
-/// How long a removal is waited for.
-const REMOVAL: Duration = Duration::from_secs(60);
-/// Between two looks.
-const LOOK: Duration = Duration::from_millis(300);
+const REMOVAL_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Flags of `members`.
 #[derive(Debug, Args)]
@@ -85,15 +83,15 @@ pub(super) fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
     list.as_array().into_iter().flatten().map(row).collect()
 }
 
-/// The newest audit record, where there is one.
-pub(super) fn print_audit_head(answer: &Value) -> Result<(), Stop> {
-    match text(answer, "audit_head") {
+/// Prints the head of the audit log, if there is one.
+pub(super) fn print_audit_head(response: &Value) -> Result<(), Stop> {
+    match text(response, "audit_head") {
         head if head.is_empty() => Ok(()),
         head => Ok(output::line(&format!("audit head {head}\n"))?),
     }
 }
 
-/// That an upgrade is not finished, where it is not.
+/// Prints a hint if a step to a higher feature level is pending.
 pub(super) fn print_level(client: &Client) -> Result<(), Stop> {
     match client::run(async { Ok::<_, Stop>(level::hint(client).await) })? {
         Some(hint) => Ok(output::line(&format!("{hint}\n"))?),
@@ -112,8 +110,8 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
     }
     let members = client::run(client.get("/api/v1/members", &[]))?;
     let items = members["items"].as_array().cloned().unwrap_or_default();
-    let apart: Vec<_> = items.iter().filter(|member| !member["fault"].is_null()).collect();
-    let exit = if apart.is_empty() { Exit::Done } else { Exit::Problems };
+    let diverged: Vec<_> = items.iter().filter(|member| !member["fault"].is_null()).collect();
+    let exit = if diverged.is_empty() { Exit::Done } else { Exit::Problems };
     if common.output == Format::Json {
         output::json(&members)?;
         return Ok(exit);
@@ -138,7 +136,7 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
         print_audit_head(&members)?;
     }
     print_level(&client)?;
-    for member in apart {
+    for member in diverged {
         output::line(&format!("{}: {}", text(member, "name"), text(member, "fault")))?;
     }
     Ok(exit)
@@ -146,28 +144,29 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
 
 /// Begins the removal and waits until the node is out.
 async fn remove(client: &Client, common: &Common, node: &str) -> Outcome {
-    let path = format!("/api/v1/members/{}", part(node));
+    let path = format!("/api/v1/members/{}", encode_segment(node));
     let begun = client.send(Method::DELETE, &path, |request| request).await?;
     let begun: Value = begun.json().await?;
     let (id, name) = (text(&begun, "id"), text(&begun, "name"));
-    let end = tokio::time::Instant::now() + REMOVAL;
+    let end = tokio::time::Instant::now() + REMOVAL_TIMEOUT;
     loop {
         let members = client.get("/api/v1/members", &[]).await?;
-        let there = members["items"].as_array().into_iter().flatten().any(|m| text(m, "id") == id);
-        if !there {
+        let is_member =
+            members["items"].as_array().into_iter().flatten().any(|m| text(m, "id") == id);
+        if !is_member {
             break;
         }
         if tokio::time::Instant::now() >= end {
             return Err(Stop::Failed(anyhow::anyhow!(
                 "the removal of {name} is still in progress after {} s: `watchkeep members` shows \
                  how far it is",
-                REMOVAL.as_secs()
+                REMOVAL_TIMEOUT.as_secs()
             )));
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     match common.output {
-        Format::Table => output::talk(&format!("removed {name} ({id})")),
+        Format::Table => output::note(&format!("removed {name} ({id})")),
         Format::Json => output::json(&serde_json::json!({ "removed": id, "name": name }))?,
     }
     Ok(Exit::Done)
@@ -181,11 +180,12 @@ pub(super) fn logs(common: &Common, args: &LogsArgs) -> Outcome {
             None if args.component == "watchkeep" => "self".to_owned(),
             None => first_node(&client, &args.component).await?,
         };
-        let path = format!("/api/v1/logs/{}/{}", part(&node), part(&args.component));
+        let path =
+            format!("/api/v1/logs/{}/{}", encode_segment(&node), encode_segment(&args.component));
         let (tail, follow) = (args.tail.to_string(), args.follow.to_string());
         let query = [("tail", tail.as_str()), ("follow", follow.as_str())];
-        let answer = client.send(Method::GET, &path, |request| request.query(&query)).await?;
-        let mut stream = answer.bytes_stream();
+        let response = client.send(Method::GET, &path, |request| request.query(&query)).await?;
+        let mut stream = response.bytes_stream();
         while let Some(bytes) = stream.next().await {
             let mut out = std::io::stdout().lock();
             out.write_all(&bytes?)?;

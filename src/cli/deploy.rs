@@ -2,7 +2,7 @@
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
 };
@@ -73,12 +73,12 @@ struct Steer {
 
 pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
     let client = Client::new(common)?;
-    let exporter = format!("/api/v1/exporters/{}", part(&args.exporter));
+    let exporter = format!("/api/v1/exporters/{}", encode_segment(&args.exporter));
     let what = if args.newer { "renewal" } else { "deployment" };
     let path = format!("{exporter}/{what}");
     let Steer { stop, resume, undo } = args.steer;
     let action = [(stop, "stop"), (resume, "resume"), (undo, "undo")];
-    if let Some((_, action)) = action.iter().find(|(is_asked, _)| *is_asked) {
+    if let Some((_, action)) = action.iter().find(|(is_set, _)| *is_set) {
         let path = format!("{path}/{action}");
         client::run(client.send(Method::POST, &path, |request| request))?;
         let done = if stop {
@@ -89,7 +89,7 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
             "undone"
         };
         let what = if args.newer { "update" } else { "deployment" };
-        output::talk(&format!("the {what} of {} is {done}", args.exporter));
+        output::note(&format!("the {what} of {} is {done}", args.exporter));
         return Ok(Exit::Done);
     }
     if args.host.is_empty() && args.matcher.is_empty() {
@@ -121,12 +121,12 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
     if !args.dry_run {
         let (n_hosts, name) =
             (hosts().filter(|host| !host["wave"].is_null()).count(), &args.exporter);
-        output::talk(&format!(
+        output::note(&format!(
             "{name} is on its way to {n_hosts} hosts; `watchkeep deploy {name}` shows how far"
         ));
     }
-    let is_hindered = hosts().any(|host| host["wave"].is_null());
-    Ok(if args.dry_run && is_hindered { Exit::Problems } else { Exit::Done })
+    let is_blocked = hosts().any(|host| host["wave"].is_null());
+    Ok(if args.dry_run && is_blocked { Exit::Problems } else { Exit::Done })
 }
 
 fn row(host: &Value) -> Vec<String> {
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_is_shown_with_what_is_in_its_way() {
+    fn a_host_is_shown_with_its_obstacles() {
         let host = json!({"host": "db-1", "os": "Debian", "arch": "x86_64", "wave": null,
             "obstacles": [{"what": "port", "message": "port 9104 is taken"}]});
         assert_eq!(row(&host), ["db-1", "Debian x86_64", "-", "port 9104 is taken"]);
@@ -180,15 +180,15 @@ mod tests {
     }
 
     #[test]
-    fn progress_is_said_in_numbers() {
+    fn progress_is_shown_in_numbers() {
         let deployment = json!({"phase": "going", "reached": 4, "total": 20});
         assert_eq!(progress(&deployment), "going: 4 of 20 hosts");
         assert_eq!(progress(&Value::Null), "it is not being deployed");
         let waves = json!({"wave": 2, "waves": 5, "running": 4, "reached": 6, "total": 20});
         let failed = json!({"db-2": "no such flag"});
         let newer = json!({"phase": "going", "version": "2", "waves": waves, "failed": failed});
-        let said = "going: 2, wave 2 of 5, runs on 4 of 20 hosts\ndb-2: no such flag";
-        assert_eq!(renewal(&newer), said);
+        let expected = "going: 2, wave 2 of 5, runs on 4 of 20 hosts\ndb-2: no such flag";
+        assert_eq!(renewal(&newer), expected);
         assert_eq!(renewal(&json!({"phase": "taken-back", "version": "2"})), "taken-back: 2");
     }
 }

@@ -10,7 +10,7 @@ pub enum Exit {
     Done = 0,
     /// It was not; standard error says why.
     Failed = 1,
-    /// The command line makes no sense.
+    /// The command line is invalid.
     Usage = 2,
     /// The command worked; what it checked has problems.
     Problems = 3,

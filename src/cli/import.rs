@@ -1,4 +1,4 @@
-//! `watchkeep import`: whatever people have becomes resources, with a plan before.
+//! `watchkeep import`: turns existing files into objects, after showing a plan.
 
 mod files;
 mod progress;
@@ -100,7 +100,7 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
     }
     if created + updated == 0 {
         print(common, &plan)?;
-        output::talk("nothing to write");
+        output::note("nothing to write");
         return Ok(exit);
     }
     let done = send(plan["plan"].as_str())?;
@@ -110,7 +110,7 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
         let known = items(&plan, "warnings");
         warn(items(&done, "warnings").iter().filter(|warning| !known.contains(warning)));
     }
-    output::talk(&format!("{created} created, {updated} changed"));
+    output::note(&format!("{created} created, {updated} changed"));
     Ok(exit)
 }
 
@@ -127,7 +127,7 @@ fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
     texts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// How many objects of files that are taken are to be changed so.
+/// The number of distinct objects with this action, in the files that are not left out.
 fn changes(plan: &Value, action: &str) -> usize {
     let taken = items(plan, "files").iter().filter(|file| file["left_out"] != true);
     let objects = taken.flat_map(|file| items(file, "objects"));
@@ -140,12 +140,12 @@ fn changes(plan: &Value, action: &str) -> usize {
     names.len()
 }
 
-fn print(common: &Common, answer: &Value) -> Result<(), Stop> {
+fn print(common: &Common, response: &Value) -> Result<(), Stop> {
     if common.output == Format::Json {
-        return Ok(output::json(answer)?);
+        return Ok(output::json(response)?);
     }
     let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
-    for file in items(answer, "files") {
+    for file in items(response, "files") {
         let name = text(file, "file");
         let left_out = if file["left_out"] == true { ": left out, it has problems" } else { "" };
         output::line(&format!(
@@ -180,13 +180,13 @@ fn print(common: &Common, answer: &Value) -> Result<(), Stop> {
         }
     }
     let has_more = |file: &Value| file["left_out"] == true && !items(file, "objects").is_empty();
-    if items(answer, "files").iter().any(has_more) {
-        output::talk(
+    if items(response, "files").iter().any(has_more) {
+        output::note(
             "correct the files with problems, or import the rest of them with `--partial`",
         );
     }
-    warn(items(answer, "warnings"));
-    let comparison = &answer["comparison"];
+    warn(items(response, "warnings"));
+    let comparison = &response["comparison"];
     for (field, word) in [("intended", "on purpose"), ("not_compared", "not compared")] {
         for line in items(comparison, field).iter().filter_map(Value::as_str) {
             output::line(&format!("{word}: {line}"))?;
@@ -200,11 +200,11 @@ fn print(common: &Common, answer: &Value) -> Result<(), Stop> {
 
 fn warn<'w>(warnings: impl IntoIterator<Item = &'w Value>) {
     for warning in warnings {
-        output::talk(&format!("warning: {}", warning.as_str().unwrap_or_default()));
+        output::note(&format!("warning: {}", warning.as_str().unwrap_or_default()));
     }
 }
 
-/// What a target is about, which its name may not say; how much of a dashboard is drawn.
+/// For a target its addresses, which its name may not show; for a dashboard, how many panels can be drawn.
 fn summary(object: &Value) -> String {
     let panels = items(object, "panels");
     if !panels.is_empty() {

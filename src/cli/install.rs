@@ -11,8 +11,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use watchkeep_package::{self as package, Layout, complete};
 
-/// Leads to the running program.
-const OWN: &str = "/proc/self/exe";
+const OWN_EXE: &str = "/proc/self/exe";
 
 /// Flags of `install`.
 #[derive(Debug, Args)]
@@ -54,17 +53,17 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
                 "`{shown}` is no package name: it must end in .deb, .rpm or .tar.gz"
             ))
         })?;
-        let parts = package::parts(&command, Path::new(OWN), layout);
+        let parts = package::parts(&command, Path::new(OWN_EXE), layout);
         let parts = match &args.sbom {
             Some(list) => package::with_list(parts, list, layout),
             None => parts,
         };
         package::write(file, layout, &parts)?;
-        output::talk(&format!("wrote {}, a package of {} files", file.display(), parts.len()));
+        output::note(&format!("wrote {}, a package of {} files", file.display(), parts.len()));
         return Ok(Exit::Done);
     }
     umask::reset();
-    let parts = package::parts(&command, Path::new(OWN), Layout::Machine);
+    let parts = package::parts(&command, Path::new(OWN_EXE), Layout::Machine);
     let placed = package::put(&args.root, &parts)?;
     let word = |outcome| match outcome {
         package::Outcome::Written => "written",
@@ -79,7 +78,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
     for (part, outcome) in &placed {
         output::line(&format!("{:<8} {}", word(*outcome), part.path))?;
     }
-    output::talk(
+    output::note(
         "`systemctl enable --now watchkeep` starts the node; for a new one, first fill in \
          /etc/watchkeep/watchkeep.toml",
     );
@@ -108,11 +107,11 @@ mod tests {
     }
 
     #[test]
-    fn the_shells_ask_for_a_command_that_there_is() {
+    fn the_completion_scripts_call_a_command_that_exists() {
         for layout in [Layout::Machine, Layout::Deb] {
-            let parts = package::parts(&built(), Path::new(OWN), layout);
-            let asks = |part: &&package::Part| matches!(&part.content, Content::Text(text) if text.contains("watchkeep complete -- "));
-            assert_eq!(parts.iter().filter(asks).count(), 3, "bash, zsh and fish");
+            let parts = package::parts(&built(), Path::new(OWN_EXE), layout);
+            let calls_complete = |part: &&package::Part| matches!(&part.content, Content::Text(text) if text.contains("watchkeep complete -- "));
+            assert_eq!(parts.iter().filter(calls_complete).count(), 3, "bash, zsh and fish");
         }
         let line = ["watchkeep", "complete", "--", "bundle", "--", "bu"];
         let cli = super::super::Cli::try_parse_from(line).unwrap();
@@ -128,7 +127,7 @@ mod tests {
 
     #[test]
     fn the_manual_page_has_every_command() {
-        let parts = package::parts(&built(), Path::new(OWN), Layout::Machine);
+        let parts = package::parts(&built(), Path::new(OWN_EXE), Layout::Machine);
         let page = parts.iter().find(|part| part.path.ends_with("watchkeep.1")).unwrap();
         let Content::Text(page) = &page.content else { panic!("it is a text") };
         for command in ["up", "bundle embed", "members level", "agent install"] {

@@ -1,4 +1,4 @@
-//! `watchkeep members level`: the way back after an upgrade, and its end.
+//! `watchkeep members level`: shows and raises the feature level. Once it has risen, an upgrade cannot be rolled back.
 
 use super::{
     Common,
@@ -72,19 +72,18 @@ fn seconds(time: &str) -> Result<Option<u64>, Stop> {
     if time == "never" {
         return Ok(None);
     }
-    let wrong = |error| Stop::Usage(format!("{error}; or `never`"));
-    parse_duration(time).map(|time| Some(time.as_secs())).map_err(wrong)
+    let usage = |error| Stop::Usage(format!("{error}; or `never`"));
+    parse_duration(time).map(|time| Some(time.as_secs())).map_err(usage)
 }
 
-/// One line for those who look at the cluster, when a step waits. A node of the first release knows
-/// of none.
+/// A line for `status` and `members` while a step is pending. Nodes of the first release do not have this route.
 pub(super) async fn hint(client: &Client) -> Option<String> {
     let level = client.get("/api/v1/level", &[]).await.ok()?;
     let next = level["next"]["level"].as_u64()?;
     Some(format!("a step to feature level {next} waits: `watchkeep members level`"))
 }
 
-/// What waits, in words.
+/// Describes the level and the pending step.
 fn text(level: &Value) -> String {
     let mut lines = vec![format!("feature level {}", level["level"])];
     let list = |value: &Value| {
@@ -135,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn the_text_says_what_a_step_waits_for_and_how_it_comes() {
+    fn the_text_says_what_a_step_waits_for_and_when_it_is_taken() {
         let step = |behind: Value, rises: Value| {
             let next = json!({"level": 3, "kinds": ["dashboard"], "fields": ["channel: proxy"],
                 "ends": "No way back.", "behind": behind, "rises": rises});

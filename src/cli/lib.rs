@@ -1,7 +1,7 @@
-//! The command line: clap types and one file a subcommand; no logic beyond printing.
+//! The command line: clap types, and one file for each subcommand. No logic beyond printing.
 //!
-//! Standard output is the answer, standard error is talk. The node programs themselves
-//! (`up`, `demo`) come in as [`Programs`], since they stand above this module.
+//! Results go to standard output, and progress and warnings to standard error. The long-running programs (`up`, `demo`)
+//! are passed in as [`Programs`], since their crates depend on this one.
 
 mod account;
 pub mod agent;
@@ -236,7 +236,7 @@ pub struct DemoArgs {
 pub struct Programs {
     /// `watchkeep up`
     pub up: fn(up::UpArgs) -> Outcome,
-    /// Whether `watchkeep up` would take these flags
+    /// Checks that `watchkeep up` would accept these flags
     pub settle: fn(up::UpArgs) -> Result<(), Stop>,
     /// `watchkeep check --machine`, for a node with these flags and these other members
     pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<check::Finding>, Stop>,
@@ -335,11 +335,11 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
             SnapshotCommand::Now => snapshot::scheduled(common, reqwest::Method::POST),
             SnapshotCommand::Restore(args) => {
                 let restored = (programs.restore)(args, common.data_dir.clone())?;
-                snapshot::say_restored(common, &restored)
+                snapshot::print_restored(common, &restored)
             }
         },
         Command::Recover(args) => {
-            recover::say(common, &args, &(programs.recover)(&args, common.data_dir.clone())?)
+            recover::print(common, &args, &(programs.recover)(&args, common.data_dir.clone())?)
         }
         Command::Logs(args) => cluster::logs(common, &args),
         Command::Alert(args) => alerts::alert(common, args),
@@ -361,12 +361,12 @@ fn finish(outcome: Outcome) -> Exit {
     match outcome {
         Ok(exit) => exit,
         Err(Stop::Usage(text)) => {
-            output::talk(&format!("error: {text}"));
+            output::note(&format!("error: {text}"));
             Exit::Usage
         }
         Err(Stop::Failed(error)) if output::is_broken_pipe(&error) => Exit::Done,
         Err(Stop::Failed(error)) => {
-            output::talk(&format!("error: {error:#}"));
+            output::note(&format!("error: {error:#}"));
             Exit::Failed
         }
     }

@@ -82,14 +82,14 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// What the terminal speaks.
+/// The language of the terminal's locale.
 pub(super) fn locale() -> Language {
     let set = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().filter_map(std::env::var_os);
     let mut set = set.map(|value| value.to_string_lossy().into_owned());
     language(&set.find(|value| !value.is_empty()).unwrap_or_default())
 }
 
-/// Of a locale like `zh_CN.UTF-8`.
+/// The language of a locale like `zh_CN.UTF-8`.
 fn language(locale: &str) -> Language {
     if locale.starts_with("zh") { Language::Zh } else { Language::En }
 }

@@ -1,4 +1,4 @@
-//! What the manual says to type is taken by the program, in both languages.
+//! The commands and samples in the manual are valid, in both languages.
 
 use super::*;
 use crate::{Cli, check};
@@ -69,7 +69,7 @@ fn a_line_of_a_shell_is_read_as_a_shell_does() {
 }
 
 #[test]
-fn every_command_in_a_block_is_taken_as_it_stands() {
+fn every_command_in_a_block_is_accepted() {
     let mut count = 0;
     for (topic, page) in texts() {
         for words in blocks(page, "").flat_map(ours) {

@@ -6,7 +6,7 @@ mod list;
 
 use super::{
     Common, account, apply,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     manual,
     output::{self, Format},
@@ -99,23 +99,28 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         return Ok(Exit::Done);
     };
     let pack = find(&packs, name)?;
-    let services = format!("{PACKS}/{}/services", part(name));
+    let services = format!("{PACKS}/{}/services", encode_segment(name));
     if let Some(service) = &args.remove {
-        return stop(
+        return remove_service(
             common,
             args,
             &client,
-            &format!("{services}/{}", part(service_id(pack, service)?)),
+            &format!("{services}/{}", encode_segment(service_id(pack, service)?)),
         );
     }
     if args.add_alerts {
-        return add_alerts(common, args, &client, &format!("{PACKS}/{}/alerts", part(name)));
+        return add_alerts(
+            common,
+            args,
+            &client,
+            &format!("{PACKS}/{}/alerts", encode_segment(name)),
+        );
     }
     let lists = [&args.addresses, &args.host, &args.set, &args.secret_file];
     let is_bare =
         lists.iter().all(|it| it.is_empty()) && args.project.is_none() && args.name.is_none();
     if let Some(service) = &args.edit {
-        let path = format!("{services}/{}", part(service_id(pack, service)?));
+        let path = format!("{services}/{}", encode_segment(service_id(pack, service)?));
         return match is_bare {
             true => edit::show(common, &client, &path),
             false => edit::change(common, args, &client, pack, &path),
@@ -140,27 +145,27 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let fill = |request: reqwest::RequestBuilder| {
         get(request).query(&[("dry_run", args.dry_run)]).json(&body)
     };
-    let answer: Value =
+    let response: Value =
         client::run(async { Ok(client.send(Method::POST, &services, fill).await?.json().await?) })?;
-    apply::print(common, &answer, args.dry_run)?;
+    apply::print(common, &response, args.dry_run)?;
     if pack["program_missing"] == true {
         let program = pack["program"].as_str().unwrap_or_default();
-        output::talk(&format!(
+        output::note(&format!(
             "warning: no host can run {program} yet: add a bundle that has it with `watchkeep \
              bundle import FILE`"
         ));
     }
     if args.dry_run {
-        let wrong = answer["errors"].as_array().is_some_and(|errors| !errors.is_empty());
-        return Ok(if wrong { Exit::Problems } else { Exit::Done });
+        let has_errors = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
+        return Ok(if has_errors { Exit::Problems } else { Exit::Done });
     }
-    let service = answer["service"].as_str().unwrap_or_default();
-    default_address(pack, &values).iter().for_each(|line| output::talk(line));
-    output::talk(&format!("now monitoring {}", args.name.as_deref().unwrap_or(service)));
+    let service = response["service"].as_str().unwrap_or_default();
+    default_address(pack, &values).iter().for_each(|line| output::note(line));
+    output::note(&format!("now monitoring {}", args.name.as_deref().unwrap_or(service)));
     if name == "job" {
-        output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
+        output::note(&format!("`watchkeep job {service}` shows the address that it has to call"));
     } else if name == "push" {
-        output::talk(&format!("`watchkeep job {service}` shows its addresses and its token"));
+        output::note(&format!("`watchkeep job {service}` shows its addresses and its token"));
     }
     Ok(Exit::Done)
 }
@@ -175,7 +180,7 @@ fn add_alerts(common: &Common, args: &MonitorArgs, client: &Client, path: &str) 
         client::run(async { Ok(client.send(Method::POST, path, fill).await?.json().await?) })?;
     apply::print(common, &applied, args.dry_run)?;
     if applied["changes"].as_array().is_some_and(Vec::is_empty) && applied["errors"][0].is_null() {
-        output::talk("no alert of this pack is missing");
+        output::note("no alert of this pack is missing");
     }
     let has_errors = applied["errors"].as_array().is_some_and(|errors| !errors.is_empty());
     Ok(if has_errors { Exit::Problems } else { Exit::Done })
@@ -188,23 +193,23 @@ fn windows_line(common: &Common, client: &Client) -> Outcome {
         Format::Table => output::line(line.as_str().unwrap_or_default())?,
         Format::Json => output::json(&json!({ "line": line }))?,
     }
-    output::talk(
+    output::note(
         "run it in PowerShell as administrator; it asks for an API token: see `watchkeep manual windows`",
     );
     Ok(Exit::Done)
 }
 
-/// Takes back what was declared for the service at `path`.
-fn stop(common: &Common, args: &MonitorArgs, client: &Client, path: &str) -> Outcome {
+/// Deletes the objects of the service at `path`.
+fn remove_service(common: &Common, args: &MonitorArgs, client: &Client, path: &str) -> Outcome {
     let query = [("dry_run", args.dry_run)];
-    let answer = client::run(async {
-        let answer = client.send(Method::DELETE, path, |request| request.query(&query)).await?;
-        Ok(answer.text().await?)
+    let response = client::run(async {
+        let response = client.send(Method::DELETE, path, |request| request.query(&query)).await?;
+        Ok(response.text().await?)
     })?;
     if args.dry_run {
-        apply::print(common, &serde_json::from_str(&answer)?, true)?;
+        apply::print(common, &serde_json::from_str(&response)?, true)?;
     } else {
-        output::talk("it is no longer monitored");
+        output::note("it is no longer monitored");
     }
     Ok(Exit::Done)
 }
@@ -262,7 +267,7 @@ fn pair(text: &str) -> Result<(&str, &str), Stop> {
     text.split_once('=').ok_or_else(|| Stop::Usage(format!("`{text}` is not FIELD=…")))
 }
 
-/// What the flags say of the form. The server judges it.
+/// The form's values from the flags. The server validates them.
 fn values(pack: &Value, args: &MonitorArgs) -> Result<Map<String, Value>, Stop> {
     let mut values = Map::new();
     let hosts = ("hosts", "--host", json!(args.host), !args.host.is_empty());
@@ -331,7 +336,7 @@ fn secrets<'p>(
     let mut secrets = Vec::new();
     for field in fields(pack, "secret") {
         let secret = match files.remove(field) {
-            None if args.edit.is_some() || !is_asked_for(pack, field, args) => continue,
+            None if args.edit.is_some() || !is_prompted_for(pack, field, args) => continue,
             _ if args.dry_run => Secret::new("any".to_owned()),
             Some(file) => {
                 let text = text_file::read(Path::new(file));
@@ -339,7 +344,7 @@ fn secrets<'p>(
                 let text = text.expose();
                 Secret::new(text.strip_suffix('\n').unwrap_or(text).to_owned())
             }
-            None => account::ask_password(&question(pack, field))?,
+            None => account::ask_password(&prompt(pack, field))?,
         };
         secrets.push((field, secret));
     }
@@ -355,7 +360,7 @@ fn field<'p>(pack: &'p Value, name: &str) -> &'p Value {
 }
 
 /// Of the advanced fields only passwords are asked for, once a user is set. An SNMP user replaces the community.
-fn is_asked_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
+fn is_prompted_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
     let has_user = args.set.iter().any(|text| text.starts_with("user="));
     match field(pack, name)["advanced"] == true {
         true => has_user && name.ends_with("password"),
@@ -363,7 +368,7 @@ fn is_asked_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
     }
 }
 
-fn question(pack: &Value, name: &str) -> String {
+fn prompt(pack: &Value, name: &str) -> String {
     let field = field(pack, name);
     let title = field["title"].as_str().unwrap_or(name);
     if field["optional"] == true {
@@ -402,8 +407,8 @@ mod tests {
         for (set, expected) in [("contains=OK", vec![]), ("user=ann", vec!["password"])] {
             let args =
                 MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
-            let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
-            assert_eq!(asked.iter().map(|(field, _)| *field).collect::<Vec<_>>(), expected);
+            let Ok(prompted) = secrets(&pack, &args) else { panic!("it is refused") };
+            assert_eq!(prompted.iter().map(|(field, _)| *field).collect::<Vec<_>>(), expected);
         }
     }
 
@@ -416,9 +421,9 @@ mod tests {
         {
             let args =
                 MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
-            let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
+            let Ok(prompted) = secrets(&pack, &args) else { panic!("it is refused") };
             assert_eq!(
-                asked.iter().map(|(field, _)| *field).collect::<Vec<_>>().join(" "),
+                prompted.iter().map(|(field, _)| *field).collect::<Vec<_>>().join(" "),
                 expected
             );
         }

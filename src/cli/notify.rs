@@ -76,7 +76,7 @@ pub(super) fn notify(common: &Common, args: NotifyArgs) -> Outcome {
         "severity": args.severity.as_str(),
         "links": links,
     });
-    let answer = client::run(async {
+    let response = client::run(async {
         let fill = |request: reqwest::RequestBuilder| {
             let request = request.json(&form);
             match &args.key {
@@ -84,24 +84,24 @@ pub(super) fn notify(common: &Common, args: NotifyArgs) -> Outcome {
                 None => request,
             }
         };
-        let answer = client.send(Method::POST, "/api/v1/messages", fill).await?;
-        Ok::<Value, Stop>(answer.json().await?)
+        let response = client.send(Method::POST, "/api/v1/messages", fill).await?;
+        Ok::<Value, Stop>(response.json().await?)
     })?;
     match common.output {
-        Format::Json => output::json(&answer)?,
-        Format::Table => output::line(answer["id"].as_str().unwrap_or_default())?,
+        Format::Json => output::json(&response)?,
+        Format::Table => output::line(response["id"].as_str().unwrap_or_default())?,
     }
     Ok(Exit::Done)
 }
 
-/// What another program says, if one does. It may say it in any bytes.
+/// The text on standard input, unless that is a terminal. Invalid UTF-8 is replaced.
 fn piped() -> Result<String, Stop> {
     let stdin = std::io::stdin();
     if stdin.is_terminal() {
         return Ok(String::new());
     }
     let mut bytes = Vec::new();
-    // More than any message takes: the server says how much it is.
+    // More than any message may have, so that the server reports the limit.
     stdin.lock().take(1 << 19).read_to_end(&mut bytes)?;
     Ok(String::from_utf8_lossy(&bytes).trim_end().to_owned())
 }

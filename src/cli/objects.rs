@@ -2,7 +2,7 @@
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
 };
@@ -91,7 +91,7 @@ pub(super) fn get(common: &Common, args: &GetArgs) -> Outcome {
     let client = Client::new(common)?;
     let plural = args.kind.plural();
     if let Some(name) = &args.name {
-        let path = format!("/api/v1/{plural}/{}", part(name));
+        let path = format!("/api/v1/{plural}/{}", encode_segment(name));
         let object = client::run(client.get(&path, &[]))?;
         match common.output {
             Format::Json => output::json(&object)?,
@@ -126,7 +126,7 @@ pub(super) fn get(common: &Common, args: &GetArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// The spec on one line, cut.
+/// The spec on one line, truncated.
 fn summary(spec: &Value) -> String {
     let text = spec.to_string();
     if text.chars().count() <= 60 {
@@ -137,9 +137,9 @@ fn summary(spec: &Value) -> String {
 
 pub(super) fn delete(common: &Common, args: &DeleteArgs) -> Outcome {
     let client = Client::new(common)?;
-    let path = format!("/api/v1/{}/{}", args.kind.plural(), part(&args.name));
+    let path = format!("/api/v1/{}/{}", args.kind.plural(), encode_segment(&args.name));
     client::run(client.send(Method::DELETE, &path, |request| request))?;
-    output::talk(&format!("deleted {}/{}", args.kind, args.name));
+    output::note(&format!("deleted {}/{}", args.kind, args.name));
     Ok(Exit::Done)
 }
 
@@ -150,17 +150,17 @@ pub(super) fn history(common: &Common, args: &HistoryArgs) -> Outcome {
     if let (Some(kind), Some(name)) = (args.kind, &args.name) {
         query.extend([("kind", kind.singular()), ("name", name.as_str())]);
     }
-    let answer = match &args.revision {
+    let response = match &args.revision {
         Some(revision) => {
-            client::run(client.get(&format!("/api/v1/history/{}", part(revision)), &[]))?
+            client::run(client.get(&format!("/api/v1/history/{}", encode_segment(revision)), &[]))?
         }
         None => client::run(client.get("/api/v1/history", &query))?,
     };
     if common.output == Format::Json {
-        output::json(&answer)?;
+        output::json(&response)?;
         return Ok(Exit::Done);
     }
-    let items = answer["items"].as_array().cloned().unwrap_or_default();
+    let items = response["items"].as_array().cloned().unwrap_or_default();
     let text = |item: &Value, field: &str| item[field].as_str().unwrap_or_default().to_owned();
     if args.revision.is_some() {
         for item in &items {
@@ -183,11 +183,11 @@ pub(super) fn history(common: &Common, args: &HistoryArgs) -> Outcome {
 pub(super) fn revert(common: &Common, args: &RevertArgs) -> Outcome {
     let client = Client::new(common)?;
     let force = if args.force { "?force=true" } else { "" };
-    let path = format!("/api/v1/history/{}/revert{force}", part(&args.revision));
-    let answer = client::run(client.change(Method::POST, &path, &json!({})))?;
-    match answer["revision"].as_str() {
-        Some(revision) => output::talk(&format!("undone by revision {revision}")),
-        None => output::talk("nothing to undo: everything is as it was before"),
+    let path = format!("/api/v1/history/{}/revert{force}", encode_segment(&args.revision));
+    let response = client::run(client.change(Method::POST, &path, &json!({})))?;
+    match response["revision"].as_str() {
+        Some(revision) => output::note(&format!("undone by revision {revision}")),
+        None => output::note("nothing to undo: everything is as it was before"),
     }
     Ok(Exit::Done)
 }

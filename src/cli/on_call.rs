@@ -24,20 +24,20 @@ pub(super) fn on_call(common: &Common, args: &OnCallArgs) -> Outcome {
     let client = Client::new(common)?;
     let at = args.at.as_deref().map(|at| ("at", at));
     let query: Vec<(&str, &str)> = at.into_iter().collect();
-    let answer = client::run(client.get("/api/v1/on-call", &query))?;
+    let response = client::run(client.get("/api/v1/on-call", &query))?;
     if common.output == Format::Json {
-        output::json(&answer)?;
+        output::json(&response)?;
         return Ok(Exit::Done);
     }
     let rows: Vec<Vec<String>> =
-        answer["items"].as_array().into_iter().flatten().map(row).collect();
+        response["items"].as_array().into_iter().flatten().map(row).collect();
     if rows.is_empty() {
-        output::talk("there is no rotation");
+        output::note("there is no rotation");
         return Ok(Exit::Done);
     }
     output::line(&output::table(&["rotation", "on call", "until", "next"], &rows))?;
-    for warning in answer["items"].as_array().into_iter().flatten().filter_map(gap_warning) {
-        output::talk(&warning);
+    for warning in response["items"].as_array().into_iter().flatten().filter_map(gap_warning) {
+        output::note(&warning);
     }
     Ok(Exit::Done)
 }

@@ -15,7 +15,7 @@ pub(crate) enum Format {
     Json,
 }
 
-/// Prints an answer with a newline.
+/// Prints a result to standard output, with a newline.
 ///
 /// # Errors
 /// Standard output is closed or full.
@@ -39,13 +39,13 @@ pub(crate) fn json(value: &serde_json::Value) -> io::Result<()> {
 /// A JSON document as YAML.
 ///
 /// # Errors
-/// YAML cannot say it: never for what a server sends.
+/// It cannot be written as YAML, which does not happen for a server's response.
 pub(crate) fn yaml(value: &serde_json::Value) -> io::Result<String> {
     serde_saphyr::to_string(value).map_err(io::Error::other)
 }
 
-/// Says something that is not the answer. A closed standard error is not our problem.
-pub fn talk(text: &str) {
+/// Prints progress or a warning to standard error. Errors in doing so are ignored.
+pub fn note(text: &str) {
     let _ = writeln!(io::stderr(), "{text}");
 }
 

@@ -1,4 +1,4 @@
-//! `watchkeep recover`: flags and words; the work is done by the node's own program.
+//! `watchkeep recover`: its flags and output. The work is done by [`crate::Programs::recover`].
 
 use super::{
     Common,
@@ -41,10 +41,10 @@ pub struct RecoverArgs {
     pub key_file: Option<PathBuf>,
 }
 
-/// What a node has kept, and what became of it.
+/// What a node has stored, and the result of the recovery.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recovery {
-    /// Of the old cluster.
+    /// The old cluster's id.
     pub cluster_id: String,
     /// Term of the newest entry.
     pub term: u64,
@@ -52,11 +52,11 @@ pub struct Recovery {
     pub index: u64,
     /// Entries at the end that are not known to be committed.
     pub uncertain: u64,
-    /// The new cluster, and where the old files are; none = only looked at.
+    /// The new cluster, and where the old files were moved; `None` if nothing was changed.
     pub made: Option<(RestoredCluster, PathBuf)>,
 }
 
-pub(super) fn say(common: &Common, args: &RecoverArgs, found: &Recovery) -> Outcome {
+pub(super) fn print(common: &Common, args: &RecoverArgs, found: &Recovery) -> Outcome {
     let Recovery { cluster_id, term, index, uncertain, made } = found;
     if common.output == Format::Json {
         let made = made.as_ref().map(|(new, before)| {
@@ -68,19 +68,19 @@ pub(super) fn say(common: &Common, args: &RecoverArgs, found: &Recovery) -> Outc
         }))?;
         return Ok(Exit::Done);
     }
-    output::talk(&format!("this node of cluster {cluster_id} has kept term {term}, entry {index}"));
+    output::note(&format!("this node of cluster {cluster_id} has kept term {term}, entry {index}"));
     match (*uncertain, args.drop_tail) {
-        (0, _) => output::talk("all of it is known to be committed"),
-        (n, true) => output::talk(&format!(
+        (0, _) => output::note("all of it is known to be committed"),
+        (n, true) => output::note(&format!(
             "its last {n} entries were left out: a write acknowledged just before the end may be \
              among them"
         )),
-        (n, false) => output::talk(&format!(
+        (n, false) => output::note(&format!(
             "its last {n} entries are not known to be committed: they are kept, and with them \
              perhaps a write that was never acknowledged"
         )),
     }
-    output::talk(&match made {
+    output::note(&match made {
         None => "nothing was changed; look at the other machines that are left, too, then run \
                  this where term and entry are highest:\n\n    watchkeep recover --from-this-node\n"
             .to_owned(),

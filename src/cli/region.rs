@@ -2,7 +2,7 @@
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -18,15 +18,15 @@ use tokio::time::{Instant, sleep};
 use watchkeep_base::{redact::Secret, text_file};
 use watchkeep_model::api_token;
 
-const SEEN: &str = "/api/v1/observed/regions";
+const OBSERVED: &str = "/api/v1/observed/regions";
 const APPLY: &str = "/api/v1/apply";
 /// There is no such object.
 const MISSING: &str = "WK-2006";
 /// Others refer to what is to be deleted.
 const STILL_REFERENCED: &str = "WK-1011";
-/// A region is asked every few seconds.
-const FIRST_ANSWER: Duration = Duration::from_secs(20);
-const LOOK: Duration = Duration::from_millis(500);
+/// Regions are polled every few seconds.
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// `watchkeep region …`
 #[derive(Debug, Args)]
@@ -90,33 +90,34 @@ fn secret_of(region: &str) -> String {
 fn add(common: &Common, args: &AddArgs) -> Outcome {
     let token = read(&args.token_file)?;
     let client = Client::new(common)?;
-    let seen = client::run(async {
+    let observed = client::run(async {
         declare(&client, args).await?;
-        let path = format!("/api/v1/secrets/{}/value", part(&secret_of(&args.name)));
+        let path = format!("/api/v1/secrets/{}/value", encode_segment(&secret_of(&args.name)));
         client.change(Method::POST, &path, &json!({ "value": token.expose() })).await?;
-        first_answer(&client, &args.name).await
+        wait_for_response(&client, &args.name).await
     })?;
     if common.output == Format::Json {
-        output::json(&seen)?;
+        output::json(&observed)?;
     } else {
-        output::line(&table(&json!([seen])))?;
+        output::line(&table(&json!([observed])))?;
     }
-    Ok(said(&json!([seen])))
+    Ok(exit_code(&json!([observed])))
 }
 
-/// Declares a region with its secret. Of one that is there all stays that `args` do not say.
+/// Declares a region with its secret. An existing region keeps the fields that `args` do not set.
 async fn declare(client: &Client, args: &AddArgs) -> Result<(), Stop> {
-    let there = match client.get(&format!("/api/v1/regions/{}", part(&args.name)), &[]).await {
-        Err(Stop::Failed(error)) if is_refused(&error, MISSING) => Value::Null,
-        there => there?,
-    };
+    let existing =
+        match client.get(&format!("/api/v1/regions/{}", encode_segment(&args.name)), &[]).await {
+            Err(Stop::Failed(error)) if is_refused(&error, MISSING) => Value::Null,
+            existing => existing?,
+        };
     let secret = secret_of(&args.name);
     let mut objects = Vec::new();
-    if there["spec"]["token_secret"] != secret.as_str() {
+    if existing["spec"]["token_secret"] != secret.as_str() {
         let title = format!("API token of the region {}", args.name);
         objects.push(json!({ "kind": "secret", "name": secret, "spec": { "title": title } }));
     }
-    let own = |of: &str| there[of].as_object().cloned().unwrap_or_default();
+    let own = |of: &str| existing[of].as_object().cloned().unwrap_or_default();
     let mut spec = own("spec");
     spec.insert("servers".to_owned(), json!(args.url));
     spec.insert("token_secret".to_owned(), secret.into());
@@ -147,68 +148,68 @@ fn read(file: &Path) -> Result<Secret<String>, Stop> {
     Ok(token)
 }
 
-/// Waits until the region answers; gives what is known of it at the end.
-async fn first_answer(client: &Client, name: &str) -> Result<Value, Stop> {
-    let end = Instant::now() + FIRST_ANSWER;
+/// Waits until the region responds or the time is up, and returns its observed state.
+async fn wait_for_response(client: &Client, name: &str) -> Result<Value, Stop> {
+    let end = Instant::now() + FIRST_RESPONSE_TIMEOUT;
     loop {
-        let seen = client.get(&format!("{SEEN}/{}", part(name)), &[]).await?;
-        if seen["state"] == "reachable" || Instant::now() >= end {
-            return Ok(seen);
+        let observed = client.get(&format!("{OBSERVED}/{}", encode_segment(name)), &[]).await?;
+        if observed["state"] == "reachable" || Instant::now() >= end {
+            return Ok(observed);
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
-    let regions = client::run(client.get(SEEN, &[]))?;
+    let regions = client::run(client.get(OBSERVED, &[]))?;
     match common.output {
         Format::Json => output::json(&regions)?,
         Format::Table if regions.as_array().is_some_and(Vec::is_empty) => {
-            output::talk("there is no region yet; add one with `watchkeep region add`");
+            output::note("there is no region yet; add one with `watchkeep region add`");
         }
         Format::Table => output::line(&table(&regions))?,
     }
-    Ok(said(&regions))
+    Ok(exit_code(&regions))
 }
 
 fn remove(common: &Common, name: &str) -> Outcome {
     let client = Client::new(common)?;
     let kept = client::run(forget(&client, name))?;
-    output::talk(&format!("region {name} is removed; revoke its token there"));
+    output::note(&format!("region {name} is removed; revoke its token there"));
     if let Some(secret) = kept {
-        output::talk(&format!("the secret {secret} stays: something else uses it"));
+        output::note(&format!("the secret {secret} stays: something else uses it"));
     }
     Ok(Exit::Done)
 }
 
-/// Removes a region, and with it the secret that `add` has made; gives its name if something else uses it.
+/// Removes a region and the secret that `add` made. If something else uses the secret, it stays and its name is returned.
 async fn forget(client: &Client, name: &str) -> Result<Option<String>, Stop> {
-    let region = client.get(&format!("/api/v1/regions/{}", part(name)), &[]).await?;
-    let of = |kind: &str, name: &str| json!({ "kind": kind, "name": name, "delete": true });
+    let region = client.get(&format!("/api/v1/regions/{}", encode_segment(name)), &[]).await?;
+    let deletion = |kind: &str, name: &str| json!({ "kind": kind, "name": name, "delete": true });
     let secret = secret_of(name);
     let is_own = region["spec"]["token_secret"] == secret.as_str();
     if is_own {
-        let both = json!([of("region", name), of("secret", &secret)]);
+        let both = json!([deletion("region", name), deletion("secret", &secret)]);
         match client.change(Method::POST, APPLY, &both).await {
             Err(Stop::Failed(error)) if is_refused(&error, STILL_REFERENCED) => {}
             done => return done.map(|_| None),
         }
     }
-    client.change(Method::POST, APPLY, &json!([of("region", name)])).await?;
+    client.change(Method::POST, APPLY, &json!([deletion("region", name)])).await?;
     Ok(is_own.then_some(secret))
 }
 
-fn said(regions: &Value) -> Exit {
+fn exit_code(regions: &Value) -> Exit {
     let mut regions = regions.as_array().into_iter().flatten();
-    if regions.any(|region| region["state"] == "lost" || !why(region).is_empty()) {
+    if regions.any(|region| region["state"] == "lost" || !problem(region).is_empty()) {
         Exit::Problems
     } else {
         Exit::Done
     }
 }
 
-fn why(region: &Value) -> &str {
+fn problem(region: &Value) -> &str {
     region["lost"]["text"].as_str().or(region["handed"]["trouble"].as_str()).unwrap_or_default()
 }
 
@@ -232,7 +233,7 @@ fn table(regions: &Value) -> String {
             version,
             number(&last["alerts"]["total"]),
             age,
-            why(region).to_owned(),
+            problem(region).to_owned(),
         ]
     };
     let rows: Vec<Vec<String>> = regions.as_array().into_iter().flatten().map(row).collect();
@@ -256,7 +257,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_region_that_is_added_again_keeps_what_else_is_said_of_it() {
+    async fn a_region_that_is_added_again_keeps_its_other_fields() {
         let (site, dir) = (site().await, tempfile::tempdir().unwrap());
         let client = client(&site, dir.path());
         site.put(Kind::Secret, "region-eu", json!({"title": "Europe's"})).await;
@@ -307,6 +308,6 @@ mod tests {
         let row: Vec<&str> = table.lines().nth(1).unwrap().split_whitespace().collect();
         assert_eq!(row, ["eu", "lost", "1/2", "0.2", "2", "90s", "no", "connection"]);
         assert_eq!(table.lines().nth(2), Some("us      unknown"));
-        assert_eq!(said(&regions), Exit::Problems);
+        assert_eq!(exit_code(&regions), Exit::Problems);
     }
 }

@@ -1,4 +1,4 @@
-//! Storage elsewhere in `watchkeep status`: how far each Prometheus is with sending there.
+//! The remote storages in `watchkeep status`: how far behind each Prometheus is in sending to them.
 
 use super::{
     client::{self, Client},
@@ -8,10 +8,9 @@ use serde_json::Value;
 
 const HEADINGS: [&str; 7] =
     ["remote storage", "node", "state", "behind", "pending", "lost (1h)", "last error"];
-/// Of an error, in characters.
-const WORDS: usize = 80;
+const MAX_ERROR_CHARS: usize = 80;
 
-/// What is seen of all; null where somebody may not know, or the node is of a release without them.
+/// Their observed state; `null` if the user may not see it, or the node's release does not have them.
 pub(super) fn read(client: &Client) -> Value {
     client::run(client.get("/api/v1/observed/remote-storages", &[])).unwrap_or_default()
 }
@@ -32,7 +31,7 @@ pub(super) fn table(storages: &Value) -> Option<String> {
                 behind.map_or_else(String::new, |seconds| format!("{seconds}s")),
                 count("pending").to_string(),
                 (count("failed") + count("dropped")).to_string(),
-                text(&sender["error"]["said"]).chars().take(WORDS).collect(),
+                text(&sender["error"]["said"]).chars().take(MAX_ERROR_CHARS).collect(),
             ]);
         }
     }

@@ -3,7 +3,7 @@
 
 use super::{
     Common, account,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output,
 };
@@ -48,7 +48,7 @@ pub(super) fn run(common: &Common, args: SecretArgs) -> Outcome {
         return Err(Stop::Failed(anyhow!("the value is empty: nothing was set")));
     }
     let client = Client::new(common)?;
-    let path = format!("/api/v1/secrets/{}", part(&args.name));
+    let path = format!("/api/v1/secrets/{}", encode_segment(&args.name));
     let exists = client::run(client.get(&path, &[])).is_ok();
     if !exists {
         let body = json!({ "spec": {} });
@@ -59,7 +59,7 @@ pub(super) fn run(common: &Common, args: SecretArgs) -> Outcome {
     let body = json!({ "value": value.expose() });
     let fill = |request: reqwest::RequestBuilder| request.json(&body);
     client::run(client.send(Method::POST, &format!("{path}/value"), fill))?;
-    output::talk(&format!("secret {} is set", args.name));
+    output::note(&format!("secret {} is set", args.name));
     Ok(Exit::Done)
 }
 

@@ -1,5 +1,5 @@
-//! `watchkeep self-check`, hidden: what this binary is, for the one that it may take the place of. Behind
-//! `--` comes the command line of a node, which must be one for this binary, too.
+//! The hidden command `watchkeep self-check`. Before an upgrade, the old binary runs it on the new one, which describes
+//! itself. After `--` comes the node's command line, which the new binary must accept.
 
 use super::{
     Cli, Command, Programs,

@@ -1,8 +1,8 @@
-//! `watchkeep session`: who is signed in where, and the end of it.
+//! `watchkeep session`: lists and revokes sessions.
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
 };
@@ -54,16 +54,16 @@ pub(super) fn run(common: &Common, args: SessionArgs) -> Outcome {
     match args.command {
         SessionCommand::List(args) => list(common, &client, args.user),
         SessionCommand::Revoke(RevokeArgs { id: Some(id), .. }) => {
-            let path = format!("/api/v1/sessions/{}", part(&id));
+            let path = format!("/api/v1/sessions/{}", encode_segment(&id));
             client::run(client.send(Method::DELETE, &path, |request| request))?;
-            output::talk(&format!("ended {id}"));
+            output::note(&format!("ended {id}"));
             Ok(Exit::Done)
         }
         SessionCommand::Revoke(RevokeArgs { user, .. }) => {
             let user = user.unwrap_or_default();
-            let path = format!("/api/v1/sessions?user={}", part(&user));
+            let path = format!("/api/v1/sessions?user={}", encode_segment(&user));
             let ended = client::run(client.change(Method::DELETE, &path, &Value::Null))?;
-            output::talk(&format!("ended {} sessions of {user}", ended["n_ended"]));
+            output::note(&format!("ended {} sessions of {user}", ended["n_ended"]));
             Ok(Exit::Done)
         }
     }

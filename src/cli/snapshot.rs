@@ -1,4 +1,4 @@
-//! `watchkeep snapshot save`, `list` and `now`; `restore` is handed on, since it makes a node's data directory.
+//! `watchkeep snapshot save`, `list` and `now`. `restore` creates a data directory, so [`crate::Programs`] does that.
 
 use super::{
     Common,
@@ -82,16 +82,16 @@ pub struct RestoreArgs {
     pub key_file: Option<PathBuf>,
 }
 
-/// What a restore came to.
+/// The result of a restore.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RestoredCluster {
-    /// Of the new cluster.
+    /// The new cluster's id.
     pub cluster_id: String,
-    /// As before.
+    /// The cluster's name, which stays the same.
     pub name: String,
-    /// From which the new cluster goes on.
+    /// The log index from which the new cluster continues.
     pub index: u64,
-    /// Made by it.
+    /// The data directory that was created.
     pub data_dir: PathBuf,
 }
 
@@ -126,7 +126,7 @@ pub(super) fn save(common: &Common, args: &SaveArgs) -> Outcome {
     let bytes = saved?;
     match common.output {
         Format::Table => {
-            output::talk(&format!("saved {bytes} bytes to {}", args.file.display()));
+            output::note(&format!("saved {bytes} bytes to {}", args.file.display()));
         }
         Format::Json => {
             output::json(&serde_json::json!({ "file": args.file, "bytes": bytes }))?;
@@ -139,11 +139,11 @@ async fn receive(common: &Common, passphrase: &Secret<String>, to: &Path) -> Res
     let client = Client::new(common)?;
     let sent = Secret::new(STANDARD.encode(passphrase.expose()));
     let fill = |request: reqwest::RequestBuilder| request.header("x-wk-passphrase", sent.expose());
-    let answer = client.send(Method::GET, "/api/v1/snapshot", fill).await?;
+    let response = client.send(Method::GET, "/api/v1/snapshot", fill).await?;
     let mut options = fs::OpenOptions::new();
     let file = options.create(true).write(true).truncate(true).mode(0o600).open(to);
     let mut file = file.with_context(|| format!("cannot write {}", to.display()))?;
-    let mut stream = answer.bytes_stream();
+    let mut stream = response.bytes_stream();
     while let Some(bytes) = stream.next().await {
         file.write_all(&bytes?)?;
     }
@@ -151,7 +151,7 @@ async fn receive(common: &Common, passphrase: &Secret<String>, to: &Path) -> Res
     Ok(())
 }
 
-/// Reads it back as `restore` would: what was cut off or bent on the way is found now.
+/// Reads the file back as `restore` would, so that a truncated or damaged download is noticed now.
 fn verify(path: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
     file::verify(path, passphrase)?;
     Ok(fs::metadata(path)?.len())
@@ -167,7 +167,7 @@ pub fn newest(path: &Path) -> anyhow::Result<PathBuf> {
     let dated = names.filter_map(|name| Some((file::parts(&name)?.1.to_owned(), name.clone())));
     let (_, name) =
         dated.max().with_context(|| format!("{} has no scheduled backup", path.display()))?;
-    output::talk(&format!("restoring {name}"));
+    output::note(&format!("restoring {name}"));
     Ok(path.join(name))
 }
 
@@ -214,10 +214,10 @@ fn put_in_place(partial: &Path, file: &Path) -> Result<(), Stop> {
     Ok(())
 }
 
-pub(super) fn say_restored(common: &Common, restored: &RestoredCluster) -> Outcome {
+pub(super) fn print_restored(common: &Common, restored: &RestoredCluster) -> Outcome {
     let RestoredCluster { cluster_id, name, index, data_dir } = restored;
     match common.output {
-        Format::Table => output::talk(&format!(
+        Format::Table => output::note(&format!(
             "restored cluster {name} as {cluster_id}, from index {index}, into {}; start it with \
              `watchkeep up`, then let other machines join with `watchkeep token new --role node`",
             data_dir.display()

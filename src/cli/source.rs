@@ -1,8 +1,8 @@
-//! `watchkeep source`: other systems that say which targets there are.
+//! `watchkeep source`: the external systems from which targets are discovered.
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
 };
@@ -57,22 +57,22 @@ pub(super) fn run(common: &Common, args: &SourceArgs) -> Outcome {
             let sources = client::run(client.get("/api/v1/observed/sources", &[]))?;
             if common.output == Format::Json {
                 output::json(&sources)?;
-                return Ok(said(&sources));
+                return Ok(exit_code(&sources));
             }
             let rows: Vec<Vec<String>> =
                 sources.as_array().into_iter().flatten().map(row).collect();
             if rows.is_empty() {
-                output::talk("there is no source yet; see `watchkeep manual discovery`");
+                output::note("there is no source yet; see `watchkeep manual discovery`");
                 return Ok(Exit::Done);
             }
             output::line(&output::table(&HEADINGS, &rows))?;
-            return Ok(said(&sources));
+            return Ok(exit_code(&sources));
         }
         SourceCommand::Pull(PullArgs { name, let_pass }) => {
-            let path = format!("/api/v1/sources/{}/pull", part(name));
+            let path = format!("/api/v1/sources/{}/pull", encode_segment(name));
             let query = [("let_pass", *let_pass)];
             client::run(client.send(Method::POST, &path, |request| request.query(&query)))?;
-            output::talk(&format!(
+            output::note(&format!(
                 "{name} is being checked; `watchkeep source list` shows how it went"
             ));
         }
@@ -80,11 +80,11 @@ pub(super) fn run(common: &Common, args: &SourceArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// Whether all of them are well, or not asked yet.
-fn said(sources: &Value) -> Exit {
+/// Success if every source is current, or has not been checked yet.
+fn exit_code(sources: &Value) -> Exit {
     let mut sources = sources.as_array().into_iter().flatten();
-    let is_well = |source: &Value| source["state"] == "current" || source["state"] == "unknown";
-    if sources.all(is_well) { Exit::Done } else { Exit::Problems }
+    let is_healthy = |source: &Value| source["state"] == "current" || source["state"] == "unknown";
+    if sources.all(is_healthy) { Exit::Done } else { Exit::Problems }
 }
 
 fn row(source: &Value) -> Vec<String> {
@@ -107,14 +107,14 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_row_says_what_changed_and_what_is_in_the_way() {
+    fn a_row_shows_the_last_change_and_the_problem() {
         let source = json!({"name": "cmdb", "state": "held", "found": 2, "at": "A", "changed_at": "B",
             "added": 1, "changed": 0, "removed": 3, "would_remove": 8, "errors": []});
         let cells = ["cmdb", "held", "2", "A", "B: +1 ~0 -3", "8 targets would be removed"];
         assert_eq!(row(&source), cells);
         let failed = json!({"name": "c", "state": "failed", "errors": ["no route"]});
         assert_eq!(row(&failed)[5], "no route");
-        assert_eq!(said(&json!([source, failed])), Exit::Problems);
-        assert_eq!(said(&json!([{"state": "current"}, {"state": "unknown"}])), Exit::Done);
+        assert_eq!(exit_code(&json!([source, failed])), Exit::Problems);
+        assert_eq!(exit_code(&json!([{"state": "current"}, {"state": "unknown"}])), Exit::Done);
     }
 }

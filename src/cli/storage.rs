@@ -1,4 +1,4 @@
-//! `watchkeep storage`: where series are kept for years, and whether that works.
+//! `watchkeep storage`: shows and tests long-term storage.
 
 mod import;
 
@@ -59,7 +59,7 @@ enum StorageCommand {
 pub(super) fn run(common: &Common, args: &StorageArgs) -> Outcome {
     match &args.command {
         None => state(common),
-        Some(StorageCommand::Try { file }) => attempt(common, file.as_ref()),
+        Some(StorageCommand::Try { file }) => try_storage(common, file.as_ref()),
         Some(StorageCommand::Import(args)) => import::run(common, args),
         Some(StorageCommand::Remove { yes }) => remove(common, *yes),
     }
@@ -71,7 +71,7 @@ fn remove(common: &Common, yes: bool) -> Outcome {
     let stored = &found["items"][0];
     let mut spec = stored["spec"].clone();
     if spec.as_object_mut().and_then(|spec| spec.remove("storage")).is_none() {
-        output::talk("the cluster has no long-term storage");
+        output::note("the cluster has no long-term storage");
         return Ok(Exit::Done);
     }
     let labels = stored.get("labels").cloned().unwrap_or_else(|| json!({}));
@@ -94,7 +94,7 @@ fn state(common: &Common) -> Outcome {
     let state = client::run(client.get("/api/v1/storage", &[]))?;
     match common.output {
         Format::Json => output::json(&state)?,
-        Format::Table => output::line(&shown(&state))?,
+        Format::Table => output::line(&state_text(&state))?,
     }
     let has_error = |item: &Value| item["error"].as_str().is_some_and(|error| !error.is_empty());
     let items = [&state["uploads"], &state["stores"], &state["nodes"]]
@@ -109,12 +109,12 @@ fn state(common: &Common) -> Outcome {
     Ok(if is_bad { Exit::Problems } else { Exit::Done })
 }
 
-/// Without Thanos on any node.
+/// True if no node runs Thanos.
 fn uploads_nothing(state: &Value) -> bool {
     state["uploads"].as_array().is_none_or(Vec::is_empty)
 }
 
-fn shown(state: &Value) -> String {
+fn state_text(state: &Value) -> String {
     let local = match state["local_only"].as_array() {
         Some(items) if !items.is_empty() => {
             let fields = ["node", "program", "blocks", "size", "from", "to", "error"];
@@ -172,7 +172,7 @@ fn shown(state: &Value) -> String {
     )
 }
 
-fn attempt(common: &Common, file: Option<&PathBuf>) -> Outcome {
+fn try_storage(common: &Common, file: Option<&PathBuf>) -> Outcome {
     let body = match file {
         None => json!({}),
         Some(file) => json!({ "place": place(&read_all(std::slice::from_ref(file))?)? }),
@@ -246,14 +246,14 @@ mod tests {
 
     #[test]
     fn the_state_says_who_halted() {
-        assert!(shown(&json!({"type": null})).contains("no place is declared"));
+        assert!(state_text(&json!({"type": null})).contains("no place is declared"));
         let state = json!({"type": "s3", "place": "s3.example/metrics", "uploads": [
             {"node": "a", "program": "prometheus", "blocks": 3, "last": null, "error": ""}],
             "stores": [{"node": "d", "blocks": 0, "left_out": 0, "error": "unreachable"}],
             "compact": {"node": "b", "halted": true, "error": "overlaps"},
             "blocks": {"gaps": [], "gaps_total": 0, "foreign": 4, "overlaps_total": 21, "overlaps": [
                 {"from": "06:00", "to": "08:00", "program": null, "blocks": ["01A", "01B"]}]}});
-        let text = shown(&state);
+        let text = state_text(&state);
         assert!(text.contains("a     prometheus  3") && text.contains("overlaps"), "{text}");
         assert!(!text.contains("nodes") && !text.contains("without metrics"), "{text}");
         assert!(text.contains("d     ?       ?"), "{text}");
@@ -262,7 +262,7 @@ mod tests {
         let site = json!({"type": "site", "place": "Garage (9 GiB)", "uploads": [],
             "stores": [], "compact": null,
             "nodes": [{"node": "c", "state": "ready", "free": 81_003_266_048_u64}]});
-        assert!(shown(&site).contains("c     ready  75 GiB"), "{}", shown(&site));
-        assert!(shown(&site).contains("no node runs Thanos"), "{}", shown(&site));
+        assert!(state_text(&site).contains("c     ready  75 GiB"), "{}", state_text(&site));
+        assert!(state_text(&site).contains("no node runs Thanos"), "{}", state_text(&site));
     }
 }

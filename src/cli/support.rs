@@ -1,11 +1,11 @@
-//! `watchkeep support`: one archive with what a helper from outside needs.
+//! `watchkeep support`: writes one archive with what an outside supporter needs.
 //!
 //! Declared objects are only counted: people write tokens into addresses, headers and environments, and no list of
 //! fields would catch all. For the same reason every URL in the archive ends after its host.
 
 use super::{
     Common, Programs, check,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output,
 };
@@ -48,7 +48,7 @@ pub(super) struct SupportArgs {
     out: PathBuf,
 }
 
-/// Texts by their paths in the archive, and what could not be had.
+/// Texts by their paths in the archive, and the errors for those that could not be collected.
 #[derive(Default)]
 struct Archive {
     files: BTreeMap<String, String>,
@@ -83,21 +83,21 @@ pub(super) fn run(common: &Common, args: &SupportArgs, programs: &Programs) -> O
         local_logs(&client::data_dir(common).join("logs"), &mut archive);
     }
     for line in &archive.missing {
-        output::talk(&format!("left out: {}", line.lines().next().unwrap_or_default()));
+        output::note(&format!("left out: {}", line.lines().next().unwrap_or_default()));
     }
     if !archive.missing.is_empty() {
         archive.files.insert("left-out.txt".into(), archive.missing.join("\n"));
     }
     let shown = args.out.display();
     write(&args.out, &archive.files).with_context(|| format!("cannot write {shown}"))?;
-    output::talk(&format!(
+    output::note(&format!(
         "wrote {shown} with {} files; look through it before you send it",
         archive.files.len()
     ));
     Ok(Exit::Done)
 }
 
-/// An error where no node responds.
+/// Fails if no node responds.
 async fn collect(client: &Client, archive: &mut Archive) -> Result<(), Stop> {
     let get = async |path: &str| -> Result<String, Stop> {
         let response = client.send(Method::GET, path, |request| request.timeout(TIMEOUT)).await?;
@@ -127,8 +127,12 @@ async fn collect(client: &Client, archive: &mut Archive) -> Result<(), Stop> {
         let components =
             components.iter().filter(|it| it["node"] == id).filter_map(|it| it["name"].as_str());
         for log in components.chain(["watchkeep"]).collect::<BTreeSet<_>>() {
-            let text =
-                get(&format!("/api/v1/logs/{}/{}?tail={LOG_LINES}", part(id), part(log))).await;
+            let text = get(&format!(
+                "/api/v1/logs/{}/{}?tail={LOG_LINES}",
+                encode_segment(id),
+                encode_segment(log)
+            ))
+            .await;
             archive.add(format!("logs/{}/{log}.log", name.replace(['/', ':'], "_")), text);
         }
     }

@@ -1,4 +1,4 @@
-//! Questions to whoever sits in front of the terminal.
+//! Prompts on the terminal.
 
 use super::output;
 use anyhow::Context as _;
@@ -14,7 +14,7 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<bool> {
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
         return Ok(false);
     }
-    output::talk(&format!("{question} [y/N]"));
+    output::note(&format!("{question} [y/N]"));
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).context("reading the answer")?;
     Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))

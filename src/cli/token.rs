@@ -3,7 +3,7 @@
 use super::{
     Common,
     account::scope,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -111,7 +111,7 @@ pub(super) fn run(common: &Common, args: TokenArgs) -> Outcome {
         TokenCommand::New(args) if args.role.as_deref() == Some(NODE_ROLE) => {
             new_join_token(common, NODE_ROLE, &args)
         }
-        // With a name it is an API token: a declared role may be called so.
+        // With a name it is an API token, since a declared role may be called `host`.
         TokenCommand::New(args)
             if args.role.as_deref() == Some(HOST_ROLE) && args.name.is_none() =>
         {
@@ -127,25 +127,25 @@ pub(super) fn run(common: &Common, args: TokenArgs) -> Outcome {
 fn revoke(common: &Common, name: &str) -> Outcome {
     let client = Client::new(common)?;
     client::run(async {
-        // Whoever made the link of a screen may end it, but need not be an admin.
+        // The creator of a screen's link may revoke it without being an admin, so links are tried first.
         let links = client.get(SCREENS, &[]).await.unwrap_or_default();
         if links["items"].as_array().into_iter().flatten().any(|link| link["name"] == name) {
-            let path = format!("{SCREENS}/{}", part(name));
+            let path = format!("{SCREENS}/{}", encode_segment(name));
             return client.send(Method::DELETE, &path, |request| request).await;
         }
-        // Ids of join tokens are random: an API token of the same name is not to be expected, and
-        // if there is one it is meant.
+        // Ids of join tokens are random, so an API token with the same name is unlikely. If there is one, it wins.
         let joins = client.get("/api/v1/join-tokens", &[]).await?;
         let is_join = joins["items"].as_array().into_iter().flatten().any(|t| t["id"] == name);
-        let api = format!("/api/v1/tokens/{}", part(name));
+        let api = format!("/api/v1/tokens/{}", encode_segment(name));
         let named = match is_join {
             true => client.get(&api, &[]).await.is_ok(),
             false => true,
         };
-        let path = if named { api } else { format!("/api/v1/join-tokens/{}", part(name)) };
+        let path =
+            if named { api } else { format!("/api/v1/join-tokens/{}", encode_segment(name)) };
         client.send(Method::DELETE, &path, |request| request).await
     })?;
-    output::talk(&format!("revoked {name}"));
+    output::note(&format!("revoked {name}"));
     Ok(Exit::Done)
 }
 
@@ -164,17 +164,17 @@ fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
         body["addresses"] = json!(args.address);
     }
     let client = Client::new(common)?;
-    let made = client::run(client.change(Method::POST, "/api/v1/join-tokens", &body))?;
-    let Some(token) = made["token"].as_str() else {
+    let created = client::run(client.change(Method::POST, "/api/v1/join-tokens", &body))?;
+    let Some(token) = created["token"].as_str() else {
         return Err(Stop::Failed(anyhow::anyhow!("the server did not create a token")));
     };
-    let (id, ends) = (&made["id"], &made["expires"]);
+    let (id, ends) = (&created["id"], &created["expires"]);
     let [id, ends] = [id, ends].map(|text| text.as_str().unwrap_or_default());
     let only = match args.address.as_slice() {
         [] => String::new(),
         addresses => format!(" at {}", addresses.join(", ")),
     };
-    output::talk(&format!("{role} token {id}, valid for {uses} machine(s){only} until {ends}"));
+    output::note(&format!("{role} token {id}, valid for {uses} machine(s){only} until {ends}"));
     show(common, token)
 }
 
@@ -198,8 +198,8 @@ fn new(common: &Common, args: &NewArgs) -> Outcome {
         "expires": args.expires,
     });
     let client = Client::new(common)?;
-    let made = client::run(client.change(Method::POST, "/api/v1/tokens", &body))?;
-    match made["token"].as_str() {
+    let created = client::run(client.change(Method::POST, "/api/v1/tokens", &body))?;
+    match created["token"].as_str() {
         Some(token) => show(common, token),
         None => Err(Stop::Failed(anyhow::anyhow!("the server did not create a token"))),
     }

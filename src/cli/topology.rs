@@ -1,4 +1,4 @@
-//! `watchkeep topology`: where the cluster is on the road from one machine to many.
+//! `watchkeep topology`: shows the cluster's topology, from one machine to many, and changes it.
 
 use super::{
     Common,
@@ -46,7 +46,7 @@ pub(super) fn run(common: &Common, args: &TopologyArgs) -> Outcome {
     match common.output {
         Format::Json => output::json(&state)?,
         Format::Table => {
-            output::line(&shown(&state))?;
+            output::line(&stages_text(&state))?;
             let shards = client::run(client.get("/api/v1/shards", &[]))?;
             overlap(&shards).iter().try_for_each(|line| output::line(line))?;
         }
@@ -62,13 +62,14 @@ fn overlap(shards: &Value) -> Option<String> {
 }
 
 fn go(client: &Client, common: &Common, state: &Value, wanted: &str, dry_run: bool) -> Outcome {
-    let answer = apply_one(client, change(state, wanted)?, &format!("topology {wanted}"), dry_run)?;
-    print(common, &answer, dry_run)?;
-    let is_bad = answer["errors"].as_array().is_some_and(|errors| !errors.is_empty());
+    let response =
+        apply_one(client, change(state, wanted)?, &format!("topology {wanted}"), dry_run)?;
+    print(common, &response, dry_run)?;
+    let is_bad = response["errors"].as_array().is_some_and(|errors| !errors.is_empty());
     Ok(if is_bad { Exit::Problems } else { Exit::Done })
 }
 
-/// The object that leads there.
+/// The settings object that changes the cluster to the wanted topology.
 fn change<'a>(state: &'a Value, wanted: &str) -> Result<&'a Value, Stop> {
     let mut stages = state["stages"].as_array().into_iter().flatten();
     let Some(stage) = stages.find(|stage| stage["topology"] == wanted) else {
@@ -100,7 +101,7 @@ fn needs(stage: &Value) -> String {
     stage["needs"].as_array().into_iter().flatten().map(word).collect::<Vec<_>>().join(", ")
 }
 
-fn shown(state: &Value) -> String {
+fn stages_text(state: &Value) -> String {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let mut lines = Vec::new();
     for stage in state["stages"].as_array().into_iter().flatten() {
@@ -139,7 +140,7 @@ mod tests {
             stage("sharded", json!([]), json!({"kind": "settings"})),
             stage("distributed", json!(["thanos", "place"]), Value::Null),
         ]});
-        let text = shown(&state);
+        let text = stages_text(&state);
         assert!(text.starts_with("* ha\n") && text.contains("\n  sharded\n"), "{text}");
         assert!(text.contains("needs   a bundle with Thanos, a place for series"), "{text}");
         assert_eq!(text.matches("watchkeep topology go").count(), 1, "{text}");

@@ -1,5 +1,5 @@
-//! `watchkeep upgrade`: sends a file, then says how far the nodes are until they are done. Whoever ends it
-//! ends nothing: the cluster goes on by itself.
+//! `watchkeep upgrade`: uploads a file, then prints the progress until all nodes are done. Interrupting the command does
+//! not stop the upgrade.
 
 use super::{
     Common,
@@ -21,12 +21,10 @@ use tokio::time::{Instant, sleep};
 use tokio_util::io::ReaderStream;
 
 const PATH: &str = "/api/v1/upgrade";
-/// So many bytes of the file are read and sent at once.
-const PART: usize = 1 << 20;
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(1);
-/// The node that is asked is exchanged like the others, and may come back as the old one.
-const SILENCE: Duration = Duration::from_secs(90);
+const CHUNK_BYTES: usize = 1 << 20;
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The node that is polled gets replaced like the others, and may come back with the old binary.
+const MAX_SILENCE: Duration = Duration::from_secs(90);
 
 /// Flags of `upgrade`.
 #[derive(Debug, Args)]
@@ -67,89 +65,92 @@ pub(super) struct UpgradeArgs {
 pub(super) fn run(common: &Common, args: &UpgradeArgs) -> Outcome {
     let client = Client::new(common)?;
     client::run(async {
-        let wish = match &args.file {
+        let request = match &args.file {
             Some(file) => {
-                let taken = send(&client, args, file).await?;
-                say_taken(&taken);
-                let sha256 = &taken["binary"]["sha256"];
+                let uploaded = send(&client, args, file).await?;
+                print_uploaded(&uploaded);
+                let sha256 = &uploaded["binary"]["sha256"];
                 if sha256.is_null() {
-                    return follow_programs(&client, common, args, &taken).await;
+                    return follow_programs(&client, common, args, &uploaded).await;
                 }
                 json!({ "sha256": sha256, "rehearsal": args.rehearse })
             }
             None if args.back => json!({ "back": true, "rehearsal": args.rehearse }),
             None if args.stop => {
-                let answer = client.send(Method::DELETE, PATH, |request| request).await?;
-                return show(common, &answer.json().await?);
+                let response = client.send(Method::DELETE, PATH, |request| request).await?;
+                return show(common, &response.json().await?);
             }
             None => return show(common, &client.get(PATH, &[]).await?),
         };
-        let begun = client.change(Method::POST, PATH, &wish).await?;
+        let begun = client.change(Method::POST, PATH, &request).await?;
         if args.no_wait { show(common, &begun) } else { follow(&client, common, &begun).await }
     })
 }
 
-/// Sends the file to one node; its answer says what it is.
+/// Uploads the file to one node. The response says what it contains.
 async fn send(client: &Client, args: &UpgradeArgs, path: &Path) -> Result<Value, Stop> {
     let shown = path.display();
     let file = File::open(path).with_context(|| format!("cannot open {shown}"))?;
-    output::talk(&format!("sending {shown}"));
+    output::note(&format!("sending {shown}"));
     let query = [("rehearsal", args.rehearse), ("allow_older", args.allow_older)];
     let fill = |request: RequestBuilder| {
         let request = request.query(&query).header("content-type", "application/octet-stream");
-        // Another node may have got a part of it.
+        // An attempt at another node may have read a part of it.
         match file.try_clone().and_then(|mut file| file.rewind().map(|()| file)) {
             Ok(file) => {
-                let parts = ReaderStream::with_capacity(tokio::fs::File::from_std(file), PART);
+                let parts =
+                    ReaderStream::with_capacity(tokio::fs::File::from_std(file), CHUNK_BYTES);
                 request.body(reqwest::Body::wrap_stream(parts))
             }
             Err(_) => request,
         }
     };
-    let answer = client.send(Method::POST, &format!("{PATH}/file"), fill).await?;
-    Ok(answer.json().await?)
+    let response = client.send(Method::POST, &format!("{PATH}/file"), fill).await?;
+    Ok(response.json().await?)
 }
 
-fn say_taken(taken: &Value) {
+fn print_uploaded(uploaded: &Value) {
     let signer =
-        taken["signer"].as_str().map_or("not signed".into(), |id| format!("signed by {id}"));
+        uploaded["signer"].as_str().map_or("not signed".into(), |id| format!("signed by {id}"));
     if let (Some(version), Some(sha256)) =
-        (taken["binary"]["version"].as_str(), taken["binary"]["sha256"].as_str())
+        (uploaded["binary"]["version"].as_str(), uploaded["binary"]["sha256"].as_str())
     {
-        output::talk(&format!("watchkeep {version}, sha256 {sha256}, {signer}"));
+        output::note(&format!("watchkeep {version}, sha256 {sha256}, {signer}"));
     }
     for what in ["added", "present", "older"] {
-        for program in taken["programs"][what].as_array().into_iter().flatten() {
-            output::talk(&format!("{what:<8} {}", program.as_str().unwrap_or_default()));
+        for program in uploaded["programs"][what].as_array().into_iter().flatten() {
+            output::note(&format!("{what:<8} {}", program.as_str().unwrap_or_default()));
         }
     }
 }
 
-/// Says how far the nodes are until they are done.
+/// Prints the progress until all nodes are done.
 async fn follow(client: &Client, common: &Common, begun: &Value) -> Outcome {
     let since = &begun["plan"]["since"];
-    let (mut said, mut heard) = (String::new(), Instant::now());
+    let (mut last_line, mut last_response) = (String::new(), Instant::now());
     loop {
         match client.get(PATH, &[]).await {
             // A node that has just started may not know it yet.
             Ok(state) if state["plan"]["since"] != *since => {
-                if heard.elapsed() >= SILENCE {
+                if last_response.elapsed() >= MAX_SILENCE {
                     return Err(Stop::Failed(anyhow!("another upgrade has taken its place")));
                 }
             }
-            Ok(state) if state["plan"]["state"] != "running" => return end(common, &state),
+            Ok(state) if state["plan"]["state"] != "running" => {
+                return print_result(common, &state);
+            }
             Ok(state) => {
-                heard = Instant::now();
+                last_response = Instant::now();
                 let now = progress(&state["plan"]);
-                if now != said {
-                    output::talk(&now);
-                    said = now;
+                if now != last_line {
+                    output::note(&now);
+                    last_line = now;
                 }
             }
-            Err(error) if heard.elapsed() >= SILENCE => return Err(error),
+            Err(error) if last_response.elapsed() >= MAX_SILENCE => return Err(error),
             Err(_) => {}
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -180,8 +181,7 @@ fn progress(plan: &Value) -> String {
     format!("{n_done} of {} nodes done: {now}", nodes.len())
 }
 
-/// How it ended.
-fn end(common: &Common, state: &Value) -> Outcome {
+fn print_result(common: &Common, state: &Value) -> Outcome {
     let plan = &state["plan"];
     let (version, why) = (&plan["to"]["version"], plan["why"].as_str().unwrap_or_default());
     let (done, rehearsal) = (plan["state"] == "done", plan["rehearsal"] == true);
@@ -190,13 +190,13 @@ fn end(common: &Common, state: &Value) -> Outcome {
     }
     let version = version.as_str().unwrap_or_default();
     match (done, rehearsal) {
-        (true, true) => output::talk(&format!("{version} can run on every node")),
-        (true, false) => output::talk(&format!(
+        (true, true) => output::note(&format!("{version} can run on every node")),
+        (true, false) => output::note(&format!(
             "every node runs {version}; until `watchkeep members level confirm`, `watchkeep upgrade \
              --back` returns to the binary from before"
         )),
         (false, true) => {
-            output::talk(&format!("{version} cannot run everywhere: {why}"));
+            output::note(&format!("{version} cannot run everywhere: {why}"));
             return Ok(Exit::Problems);
         }
         (false, false) => return Err(Stop::Failed(anyhow!("the upgrade was stopped: {why}"))),
@@ -234,40 +234,40 @@ fn show(common: &Common, state: &Value) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// Says how far the programs of a bundle are until they run, or do not.
+/// Prints the progress until the programs of a bundle run in their new versions, or fail.
 async fn follow_programs(
     client: &Client,
     common: &Common,
     args: &UpgradeArgs,
-    taken: &Value,
+    uploaded: &Value,
 ) -> Outcome {
     if common.output == Format::Json {
-        output::json(taken)?;
+        output::json(uploaded)?;
     }
-    let wanted: Vec<(String, String)> = named(&taken["programs"]["added"]);
+    let wanted: Vec<(String, String)> = named(&uploaded["programs"]["added"]);
     if args.rehearse || args.no_wait || wanted.is_empty() {
         return Ok(Exit::Done);
     }
-    let (mut said, mut heard) = (String::new(), Instant::now());
+    let (mut last_line, mut last_response) = (String::new(), Instant::now());
     loop {
         match client.get("/api/v1/status", &[]).await {
             Ok(status) => {
-                heard = Instant::now();
+                last_response = Instant::now();
                 match programs(&status, &wanted)? {
                     None => break,
-                    Some(now) if now != said => {
-                        output::talk(&now);
-                        said = now;
+                    Some(now) if now != last_line => {
+                        output::note(&now);
+                        last_line = now;
                     }
                     Some(_) => {}
                 }
             }
-            Err(error) if heard.elapsed() >= SILENCE => return Err(error),
+            Err(error) if last_response.elapsed() >= MAX_SILENCE => return Err(error),
             Err(_) => {}
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
-    output::talk("all programs run in the new version");
+    output::note("all programs run in the new version");
     Ok(Exit::Done)
 }
 
@@ -281,9 +281,9 @@ fn named(items: &Value) -> Vec<(String, String)> {
     items.filter_map(split).collect()
 }
 
-/// Which replicas are still to come; `None` = all are there.
+/// Describes the replicas that are still pending; `None` if all are done.
 fn programs(status: &Value, wanted: &[(String, String)]) -> Result<Option<String>, Stop> {
-    let mut coming = Vec::new();
+    let mut pending = Vec::new();
     for line in status["components"].as_array().into_iter().flatten() {
         let of = |field: &str| line[field].as_str().unwrap_or_default();
         let Some((name, version)) = wanted.iter().find(|(name, _)| name == of("name")) else {
@@ -296,11 +296,11 @@ fn programs(status: &Value, wanted: &[(String, String)]) -> Result<Option<String
             return Err(Stop::Failed(anyhow!(detail)));
         }
         if of("version") != version || of("state") != "ready" {
-            coming.push(format!("{name} {version}"));
+            pending.push(format!("{name} {version}"));
         }
     }
-    coming.sort();
-    Ok((!coming.is_empty()).then(|| format!("still to come: {}", coming.join(", "))))
+    pending.sort();
+    Ok((!pending.is_empty()).then(|| format!("still to come: {}", pending.join(", "))))
 }
 
 #[cfg(test)]
@@ -313,11 +313,11 @@ mod tests {
             json!({"to": {"version": "2.0.0"}, "waits": wait,
                 "nodes": [{"state": "done"}, {"state": "exchanging"}, {"state": "ready"}]})
         };
-        let said = progress(&plan(json!({"node": "mon2", "on": "exchange"})));
-        assert_eq!(said, "1 of 3 nodes done: mon2 changes to 2.0.0");
-        let said =
+        let line = progress(&plan(json!({"node": "mon2", "on": "exchange"})));
+        assert_eq!(line, "1 of 3 nodes done: mon2 changes to 2.0.0");
+        let line =
             progress(&plan(json!({"node": "mon3", "on": "program", "program": "prometheus"})));
-        assert!(said.ends_with("prometheus on mon3 has to get its state back"), "{said}");
+        assert!(line.ends_with("prometheus on mon3 has to get its state back"), "{line}");
         assert!(progress(&plan(Value::Null)).ends_with("choosing the next node"));
     }
 
@@ -327,8 +327,8 @@ mod tests {
         assert_eq!(wanted[0], ("prometheus".to_owned(), "3.6.0".to_owned()));
         let line = |version: &str, state: &str| json!({"name": "prometheus", "version": version, "state": state});
         let of = |lines: &[Value]| programs(&json!({ "components": lines }), &wanted);
-        let coming = of(&[line("3.6.0", "ready"), line("3.5.0", "ready")]).unwrap().unwrap();
-        assert_eq!(coming, "still to come: prometheus 3.6.0");
+        let pending = of(&[line("3.6.0", "ready"), line("3.5.0", "ready")]).unwrap().unwrap();
+        assert_eq!(pending, "still to come: prometheus 3.6.0");
         assert!(of(&[line("3.6.0", "starting")]).unwrap().is_some());
         assert_eq!(of(&[line("3.6.0", "ready"), line("3.6.0", "ready")]).unwrap(), None);
         let mut failed = line("3.6.0", "back_off");

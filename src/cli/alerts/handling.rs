@@ -1,8 +1,8 @@
-//! `watchkeep alert ack`, `assign`, `comment`, `release`: who looks after an alert.
+//! `watchkeep alert ack`, `assign`, `comment`, `release`.
 
 use super::super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
 };
@@ -80,15 +80,15 @@ pub(super) fn release(common: &Common, args: &ReleaseArgs) -> Outcome {
     act(common, &args.fingerprint, "release", &json!({ "comment": args.comment }))
 }
 
-fn act(common: &Common, fingerprint: &str, what: &str, form: &Value) -> Outcome {
+fn act(common: &Common, fingerprint: &str, action: &str, form: &Value) -> Outcome {
     let client = Client::new(common)?;
-    let path = format!("/api/v1/alerts/{}/{what}", part(fingerprint));
-    let answer = client::run(client.change(Method::POST, &path, form))?;
+    let path = format!("/api/v1/alerts/{}/{action}", encode_segment(fingerprint));
+    let response = client::run(client.change(Method::POST, &path, form))?;
     match common.output {
-        Format::Json => output::json(&answer)?,
-        Format::Table => match answer["acknowledged"]["name"].as_str() {
-            Some(name) => output::talk(&format!("{name} is handling the alert")),
-            None => output::talk("nobody is handling the alert"),
+        Format::Json => output::json(&response)?,
+        Format::Table => match response["acknowledged"]["name"].as_str() {
+            Some(name) => output::note(&format!("{name} is handling the alert")),
+            None => output::note("nobody is handling the alert"),
         },
     }
     Ok(Exit::Done)

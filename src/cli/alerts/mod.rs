@@ -1,4 +1,4 @@
-//! `watchkeep alert`, `receipts`: the on-call's terminal.
+//! `watchkeep alert` and `watchkeep receipts`.
 
 mod handling;
 mod receipts;
@@ -10,7 +10,7 @@ pub(super) use receipts::{ReceiptsArgs, receipts};
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     output::{self, Format},
     table,
@@ -73,7 +73,7 @@ struct ShowArgs {
     fingerprint: String,
 }
 
-fn given<'a>(pairs: &[(&'a str, &'a Option<String>)]) -> Vec<(&'a str, &'a str)> {
+fn query_pairs<'a>(pairs: &[(&'a str, &'a Option<String>)]) -> Vec<(&'a str, &'a str)> {
     pairs.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect()
 }
 
@@ -82,7 +82,7 @@ pub(super) fn alert(common: &Common, args: AlertArgs) -> Outcome {
         AlertCommand::List(args) => list(common, &args),
         AlertCommand::Show(args) => {
             let client = Client::new(common)?;
-            let path = format!("/api/v1/alerts/{}", part(&args.fingerprint));
+            let path = format!("/api/v1/alerts/{}", encode_segment(&args.fingerprint));
             let alert = client::run(client.get(&path, &[]))?;
             match common.output {
                 Format::Json => output::json(&alert)?,
@@ -102,8 +102,11 @@ pub(super) fn alert(common: &Common, args: AlertArgs) -> Outcome {
 
 fn list(common: &Common, args: &ListArgs) -> Outcome {
     let client = Client::new(common)?;
-    let mut query =
-        given(&[("project", &args.project), ("severity", &args.severity), ("state", &args.state)]);
+    let mut query = query_pairs(&[
+        ("project", &args.project),
+        ("severity", &args.severity),
+        ("state", &args.state),
+    ]);
     if args.unacknowledged {
         query.push(("acknowledged", "false"));
     }
@@ -127,7 +130,7 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         ];
         output::line(&output::table(&headings, &items.map(wide_row).collect::<Vec<_>>()))?;
     } else if alerts["items"][0].is_null() {
-        output::talk(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
+        output::note(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
     } else {
         let headings = ["severity", "state", "since", "fingerprint", "alert"];
         output::line(&output::table(&headings, &items.map(row).collect::<Vec<_>>()))?;
@@ -136,7 +139,7 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         let status = client::run(client.get("/api/v1/status", &[]))?;
         let mut nodes = status["nodes"].as_array().into_iter().flatten();
         let name = nodes.find(|node| node["id"] == *id).map_or(id, |node| &node["name"]);
-        output::talk(&format!(
+        output::note(&format!(
             "warning: the alertmanager of {} does not respond",
             name.as_str().unwrap_or_default()
         ));

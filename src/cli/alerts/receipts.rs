@@ -1,4 +1,4 @@
-//! `watchkeep receipts`: what became of notifications.
+//! `watchkeep receipts`: the outcomes of notifications.
 
 use super::{
     super::{
@@ -7,7 +7,7 @@ use super::{
         exit::{Exit, Outcome},
         output::{self, Format},
     },
-    given, rows,
+    query_pairs, rows,
 };
 use clap::Args;
 
@@ -30,7 +30,7 @@ pub(crate) struct ReceiptsArgs {
 pub(crate) fn receipts(common: &Common, args: &ReceiptsArgs) -> Outcome {
     let client = Client::new(common)?;
     let limit = args.limit.to_string();
-    let mut query = given(&[("receiver", &args.receiver), ("state", &args.state)]);
+    let mut query = query_pairs(&[("receiver", &args.receiver), ("state", &args.state)]);
     query.push(("limit", &limit));
     let receipts = client::run(client.get("/api/v1/receipts", &query))?;
     if common.output == Format::Json {

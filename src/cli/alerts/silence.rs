@@ -1,9 +1,9 @@
-//! `watchkeep alert silence`: hold alerts back, look at what is held back, end it.
+//! `watchkeep alert silence`: add, list and expire silences.
 
 use super::{
     super::{
         Common,
-        client::{self, Client, part},
+        client::{self, Client, encode_segment},
         exit::{Exit, Outcome, Stop},
         output::{self, Format},
     },
@@ -88,9 +88,9 @@ pub(super) fn run(common: &Common, args: SilenceArgs) -> Outcome {
         SilenceCommand::List(args) => list(common, &args),
         SilenceCommand::Expire(args) => {
             let client = Client::new(common)?;
-            let path = format!("/api/v1/silences/{}/expire", part(&args.name));
+            let path = format!("/api/v1/silences/{}/expire", encode_segment(&args.name));
             client::run(client.change(Method::POST, &path, &json!({})))?;
-            output::talk(&format!("ended {}", args.name));
+            output::note(&format!("ended {}", args.name));
             Ok(Exit::Done)
         }
     }
@@ -115,15 +115,15 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
             "comment": args.comment,
         },
     });
-    let path = format!("/api/v1/silences/{}", part(&name));
-    let answer = client::run(async {
+    let path = format!("/api/v1/silences/{}", encode_segment(&name));
+    let response = client::run(async {
         let fill =
             |request: reqwest::RequestBuilder| request.header("if-none-match", "*").json(&object);
-        let answer = client.send(Method::PUT, &path, fill).await?;
-        Ok::<Value, Stop>(answer.json().await?)
+        let response = client.send(Method::PUT, &path, fill).await?;
+        Ok::<Value, Stop>(response.json().await?)
     })?;
     match common.output {
-        Format::Json => output::json(&answer)?,
+        Format::Json => output::json(&response)?,
         Format::Table => output::line(&name)?,
     }
     Ok(Exit::Done)
@@ -169,9 +169,12 @@ mod tests {
     }
 
     #[test]
-    fn matchers_are_said_in_alertmanagers_words() {
-        let said = as_silence_matcher(&matcher(r#"a!~"b.*""#).unwrap());
-        assert_eq!(said, json!({"name": "a", "value": "b.*", "isRegex": true, "isEqual": false}));
+    fn matchers_are_converted_to_alertmanagers_format() {
+        let converted = as_silence_matcher(&matcher(r#"a!~"b.*""#).unwrap());
+        assert_eq!(
+            converted,
+            json!({"name": "a", "value": "b.*", "isRegex": true, "isEqual": false})
+        );
         assert!(matcher("a").is_err());
     }
 }

@@ -42,16 +42,16 @@ pub(super) fn who(common: &Common, args: &WhoArgs) -> Outcome {
     }
     let labels: Map<String, Value> =
         args.labels.iter().map(|(name, value)| (name.clone(), json!(value))).collect();
-    let mut question = json!({ "labels": labels });
+    let mut request = json!({ "labels": labels });
     if let Some(at) = &args.at {
-        question["at"] = json!(at);
+        request["at"] = json!(at);
     }
-    let answer = client::run(client.change(Method::POST, "/api/v1/routes/explain", &question))?;
+    let response = client::run(client.change(Method::POST, "/api/v1/routes/explain", &request))?;
     match common.output {
-        Format::Json => output::json(&answer)?,
-        Format::Table => print(&answer)?,
+        Format::Json => output::json(&response)?,
+        Format::Table => print(&response)?,
     }
-    Ok(if answer["nobody"] == true { Exit::Problems } else { Exit::Done })
+    Ok(if response["nobody"] == true { Exit::Problems } else { Exit::Done })
 }
 
 fn of_rule(common: &Common, client: &Client, name: &str) -> Outcome {
@@ -60,7 +60,7 @@ fn of_rule(common: &Common, client: &Client, name: &str) -> Outcome {
     let rules = page["items"].as_array().into_iter().flatten();
     let rules: Vec<&Value> = rules.filter(|rule| rule["rule"] == name).collect();
     if rules.is_empty() {
-        output::talk(&format!("there is no alerting rule `{name}`"));
+        output::note(&format!("there is no alerting rule `{name}`"));
         return Ok(Exit::Problems);
     }
     let (mut rows, mut has_nobody) = (Vec::new(), false);
@@ -94,11 +94,11 @@ fn receivers(audience: &Value) -> String {
     if titles.is_empty() { "nobody".to_owned() } else { titles.join(", ") }
 }
 
-fn print(answer: &Value) -> Result<(), Stop> {
+fn print(response: &Value) -> Result<(), Stop> {
     let items = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    for told in items(&answer["told"]) {
-        output::line(told["words"].as_str().unwrap_or_default())?;
-        for channel in items(&told["channels"]) {
+    for route in items(&response["told"]) {
+        output::line(route["words"].as_str().unwrap_or_default())?;
+        for channel in items(&route["channels"]) {
             let to: Vec<String> = items(&channel["to"]).iter().map(text).collect();
             let line = format!(
                 "  {} {}: {}",
@@ -108,28 +108,28 @@ fn print(answer: &Value) -> Result<(), Stop> {
             );
             output::line(&line)?;
         }
-        let people: Vec<String> = items(&told["people"]).iter().map(person).collect();
+        let people: Vec<String> = items(&route["people"]).iter().map(person).collect();
         if !people.is_empty() {
             output::line(&format!("  people: {}", people.join(", ")))?;
         }
-        if let Some(said) = on_call(&told["on_call"]) {
-            output::line(&format!("  on call: {said}"))?;
+        if let Some(who) = on_call(&route["on_call"]) {
+            output::line(&format!("  on call: {who}"))?;
         }
-        for step in items(&told["steps"]) {
-            if let Some(said) = on_call(&step["on_call"]) {
-                output::line(&format!("  on call after {}: {said}", text(&step["after"])))?;
+        for step in items(&route["steps"]) {
+            if let Some(who) = on_call(&step["on_call"]) {
+                output::line(&format!("  on call after {}: {who}", text(&step["after"])))?;
             }
         }
     }
-    for inhibition in items(&answer["inhibitions"]) {
+    for inhibition in items(&response["inhibitions"]) {
         let [name, words] = ["name", "words"].map(|field| text(&inhibition[field]));
         output::line(&format!("inhibition {name}: {words}"))?;
     }
-    for silence in items(&answer["silences"]) {
+    for silence in items(&response["silences"]) {
         output::line(&format!("silenced by {}", text(&silence)))?;
     }
-    if answer["nobody"] == true {
-        output::talk("nobody would be notified");
+    if response["nobody"] == true {
+        output::note("nobody would be notified");
     }
     Ok(())
 }
@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_is_on_call_is_named_with_the_end_of_their_turn() {
+    fn the_person_on_call_is_shown_with_the_end_of_their_shift() {
         let ann = json!({"name": "ann", "title": "Ann Li", "until": "2026-01-12T08:00:00Z"});
         assert_eq!(on_call(&ann).as_deref(), Some("Ann Li until 2026-01-12T08:00:00Z"));
         let alone = json!({"name": "bo", "title": "", "until": null});

@@ -35,17 +35,17 @@ pub(super) fn why(common: &Common, args: &WhyArgs) -> Outcome {
     let client = Client::new(common)?;
     let labels: Map<String, Value> =
         args.labels.iter().map(|(name, value)| (name.clone(), json!(value))).collect();
-    let question = json!({ "labels": labels, "at": args.at });
-    let answer = client::run(client.change(Method::POST, "/api/v1/alerts/why", &question))?;
+    let request = json!({ "labels": labels, "at": args.at });
+    let response = client::run(client.change(Method::POST, "/api/v1/alerts/why", &request))?;
     match common.output {
-        Format::Json => output::json(&answer)?,
-        Format::Table => print(&answer)?,
+        Format::Json => output::json(&response)?,
+        Format::Table => print(&response)?,
     }
-    Ok(if answer["notified"] == false { Exit::Problems } else { Exit::Done })
+    Ok(if response["notified"] == false { Exit::Problems } else { Exit::Done })
 }
 
-fn print(answer: &Value) -> Result<(), Stop> {
-    for step in answer["steps"].as_array().into_iter().flatten() {
+fn print(response: &Value) -> Result<(), Stop> {
+    for step in response["steps"].as_array().into_iter().flatten() {
         let sign = match step["verdict"].as_str() {
             Some("passed") => " ",
             Some("stopped") => "!",
@@ -53,7 +53,7 @@ fn print(answer: &Value) -> Result<(), Stop> {
         };
         output::line(&format!("{sign} {}", step["words"].as_str().unwrap_or_default()))?;
     }
-    output::talk(match answer["notified"].as_bool() {
+    output::note(match response["notified"].as_bool() {
         Some(true) => "somebody was notified",
         Some(false) => "nobody was notified",
         None => "whether anybody was notified is no longer known",

@@ -36,16 +36,16 @@ pub(super) struct BackArgs {
 
 pub(super) fn back(common: &Common, args: &BackArgs) -> Outcome {
     let client = Client::new(common)?;
-    let Some(component) = &args.component else { return ways(common, &client) };
+    let Some(component) = &args.component else { return list_rollbacks(common, &client) };
     let body = json!({"component": component, "version": args.to, "undo": args.undo});
-    let went: Value = client::run(async {
-        let answer = client.send(Method::POST, PATH, |request| request.json(&body)).await?;
-        Ok(answer.json().await.context("the node's response cannot be read")?)
+    let result: Value = client::run(async {
+        let response = client.send(Method::POST, PATH, |request| request.json(&body)).await?;
+        Ok(response.json().await.context("the node's response cannot be read")?)
     })?;
-    let text = |field: &str| went[field].as_str().unwrap_or_default().to_owned();
+    let text = |field: &str| result[field].as_str().unwrap_or_default().to_owned();
     let (from, to) = (text("from"), text("to"));
     match common.output {
-        Format::Json => output::json(&went)?,
+        Format::Json => output::json(&result)?,
         Format::Table if from == to => {
             output::line(&format!("{component} {to} is already the wanted version"))?;
         }
@@ -56,15 +56,16 @@ pub(super) fn back(common: &Common, args: &BackArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-fn ways(common: &Common, client: &Client) -> Outcome {
-    let ways = client::run(client.get(PATH, &[]))?;
+fn list_rollbacks(common: &Common, client: &Client) -> Outcome {
+    let rollbacks = client::run(client.get(PATH, &[]))?;
     if common.output == Format::Json {
-        output::json(&ways)?;
+        output::json(&rollbacks)?;
         return Ok(Exit::Done);
     }
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let row = |way: &Value| ["component", "from", "to"].map(|field| text(&way[field])).to_vec();
-    let rows: Vec<_> = ways["items"].as_array().into_iter().flatten().map(row).collect();
+    let row =
+        |rollback: &Value| ["component", "from", "to"].map(|field| text(&rollback[field])).to_vec();
+    let rows: Vec<_> = rollbacks["items"].as_array().into_iter().flatten().map(row).collect();
     output::line(&output::table(&["component", "version", "back to"], &rows))?;
     Ok(Exit::Done)
 }

@@ -72,8 +72,8 @@ pub(super) struct DownloadFlags {
 }
 
 impl DownloadFlags {
-    /// A request for all that `origin` has. The mirror of upstream is `mirror`, or else `WATCHKEEP_MIRROR`, where a
-    /// password is in no process list.
+    /// A request for everything that `origin` has. The upstream mirror is `mirror`, or else `WATCHKEEP_MIRROR`, which
+    /// keeps a password out of process lists.
     pub(super) fn request(
         &self,
         origin: Origin,
@@ -83,7 +83,7 @@ impl DownloadFlags {
     ) -> Result<Request, Stop> {
         let mirror = mirror.or_else(|| std::env::var("WATCHKEEP_MIRROR").ok());
         let mirror = mirror.filter(|url| !url.is_empty()).map(ServerUrl::try_from).transpose();
-        let mirror = mirror.map_err(|wrong| Stop::Usage(format!("the mirror: {wrong}")))?;
+        let mirror = mirror.map_err(|error| Stop::Usage(format!("the mirror: {error}")))?;
         let cache = self.cache.clone().map_or_else(default_cache, Ok)?.join("downloads");
         let (network, catalogue) = (Network { mirror, proxy: None }, self.catalogue.clone());
         let packs = catalogue.as_deref().map(crate::pack::sources).transpose()?.unwrap_or_default();
@@ -94,7 +94,7 @@ impl DownloadFlags {
 /// Builds, with progress on the terminal.
 pub(super) fn run(request: Request) -> Result<Manifest, Stop> {
     let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
-    Ok(runtime.block_on(build::build(request, &|line| output::talk(line)))?)
+    Ok(runtime.block_on(build::build(request, &|line| output::note(line)))?)
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -118,7 +118,7 @@ pub(super) fn build(common: &Common, args: BuildArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
-/// A flag that was given although it is for another origin.
+/// A flag that was given, but belongs to another origin.
 fn misplaced(args: &BuildArgs) -> Option<&'static str> {
     let flags = [
         ("--dir", args.dir.is_some() && args.from != From::Path),

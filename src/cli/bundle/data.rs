@@ -78,8 +78,8 @@ pub(super) struct PruneArgs {
 }
 
 impl DataFlags {
-    /// A library that is there: a mistyped directory must not be made. It believes whom the flags name,
-    /// and whom the node does that runs there.
+    /// Opens the library of an existing data directory; a mistyped one must not be created. It trusts the keys in the
+    /// flags, and those that the running node trusts.
     fn library(&self) -> Result<Library, Stop> {
         let (dir, mut trust) = (existing(&self.data_dir)?, self.trust.trust()?);
         trust.keys.extend(cluster_keys(dir));
@@ -111,9 +111,9 @@ pub(super) fn list(common: &Common, args: &ListArgs) -> Outcome {
     }
     let row = |kept: &Accepted| {
         let signer = kept.signer.as_deref().unwrap_or("nobody");
-        let doubt = if library.trusts(kept) { "" } else { ", not trusted" };
+        let untrusted = if library.trusts(kept) { "" } else { ", not trusted" };
         let mut row = super::row(&kept.item);
-        row.push(format!("{signer}{doubt}"));
+        row.push(format!("{signer}{untrusted}"));
         row
     };
     let rows: Vec<_> = kept.iter().map(row).collect();
@@ -137,7 +137,7 @@ pub(super) fn import(common: &Common, args: &ImportArgs) -> Outcome {
         }
     }
     if !report.added.is_empty() {
-        output::talk("a running node takes up what was added within 30 seconds");
+        output::note("a running node takes up what was added within 30 seconds");
     }
     Ok(Exit::Done)
 }
@@ -152,7 +152,7 @@ pub(super) fn prune(common: &Common, args: &PruneArgs) -> Outcome {
     let removed = args.data.library()?.prune(usize::from(args.keep))?;
     match common.output {
         Format::Json => output::json(&serde_json::json!({ "removed": removed }))?,
-        Format::Table if removed.is_empty() => output::talk("there is nothing to remove"),
+        Format::Table if removed.is_empty() => output::note("there is nothing to remove"),
         Format::Table => {
             removed.iter().try_for_each(|item| output::line(&format!("removed {item}")))?;
         }

@@ -61,7 +61,7 @@ pub(super) fn embed(args: &EmbedArgs) -> Outcome {
     let inside = embed::of(&args.out)?.with_context(|| format!("{shown} carries no bundle"))?;
     let names: Vec<&str> = inside.manifest().items.iter().map(|item| item.name.as_str()).collect();
     let megabytes = fs::metadata(&args.out)?.len().div_ceil(1_000_000);
-    output::talk(&format!("wrote {shown}, {megabytes} MB: Watchkeep with {}", names.join(", ")));
+    output::note(&format!("wrote {shown}, {megabytes} MB: Watchkeep with {}", names.join(", ")));
     Ok(Exit::Done)
 }
 

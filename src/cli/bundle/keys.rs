@@ -63,7 +63,7 @@ pub(super) struct TrustArgs {
 pub(super) fn keygen(common: &Common, args: &KeygenArgs) -> Outcome {
     let key = SecretKey::generate()?;
     let public = key.public();
-    // Never over an older key: bundles out there may only be checked with that.
+    // Never overwrite a key: existing bundles may depend on it.
     let mut file = File::options()
         .write(true)
         .create_new(true)
@@ -93,12 +93,12 @@ pub(super) fn sign(args: &SignArgs) -> Outcome {
             ));
         }
         let signed = detached_signature::sign(&args.bundle, &key)?;
-        output::talk(&format!("{} is signed by {}", signed.display(), key.public().id()));
+        output::note(&format!("{} is signed by {}", signed.display(), key.public().id()));
         return Ok(Exit::Done);
     }
     let out = args.out.as_ref().unwrap_or(&args.bundle);
     Bundle::inspect(&args.bundle)?.sign_to(&key, out)?;
-    output::talk(&format!("{} is signed by {}", out.display(), key.public().id()));
+    output::note(&format!("{} is signed by {}", out.display(), key.public().id()));
     Ok(Exit::Done)
 }
 
@@ -107,16 +107,15 @@ pub(super) fn trust(common: &Common, args: &TrustArgs) -> Outcome {
     let client = Client::new(common)?;
     let added = client::run(add_to_settings(&client, &key, args.remove))?;
     match (added, args.remove) {
-        (true, false) => output::talk(&format!("the cluster trusts {} ({key})", key.id())),
-        (false, false) => output::talk(&format!("the cluster trusted {} already", key.id())),
-        (true, true) => output::talk(&format!("the cluster no longer trusts {}", key.id())),
-        (false, true) => output::talk(&format!("the cluster did not trust {}", key.id())),
+        (true, false) => output::note(&format!("the cluster trusts {} ({key})", key.id())),
+        (false, false) => output::note(&format!("the cluster trusted {} already", key.id())),
+        (true, true) => output::note(&format!("the cluster no longer trusts {}", key.id())),
+        (false, true) => output::note(&format!("the cluster did not trust {}", key.id())),
     }
     Ok(Exit::Done)
 }
 
-/// Says whether something changed. Somebody else's change of the settings in between is not
-/// overwritten: that is an error then.
+/// Returns whether anything changed. Fails if the settings are changed concurrently, instead of overwriting them.
 async fn add_to_settings(client: &Client, key: &PublicKey, remove: bool) -> Result<bool, Stop> {
     let found = client.get("/api/v1/settings", &[]).await?;
     let object = found["items"].as_array().and_then(|items| items.first());
@@ -134,14 +133,14 @@ async fn add_to_settings(client: &Client, key: &PublicKey, remove: bool) -> Resu
     let labels =
         object.and_then(|object| object.get("labels")).cloned().unwrap_or_else(|| json!({}));
     let body = json!({"kind": "settings", "name": "default", "labels": labels, "spec": spec});
-    let guard = match object.and_then(|object| object["revision"].as_str()) {
+    let precondition = match object.and_then(|object| object["revision"].as_str()) {
         Some(revision) => ("if-match", format!("\"{revision}\"")),
         None => ("if-none-match", "*".to_owned()),
     };
     let what = if remove { "no longer trusted" } else { "trusted" };
     let why = format!("bundle key {} {what}", key.id());
     let fill = |request: reqwest::RequestBuilder| {
-        request.header(guard.0, &guard.1).header("x-wk-why", &why).json(&body)
+        request.header(precondition.0, &precondition.1).header("x-wk-why", &why).json(&body)
     };
     client.send(reqwest::Method::PUT, "/api/v1/settings/default", fill).await?;
     Ok(true)

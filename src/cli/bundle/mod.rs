@@ -5,8 +5,8 @@ mod back;
 mod build;
 mod data;
 mod embed;
+mod inspect;
 mod keys;
-mod look;
 
 use super::{
     Common,
@@ -32,9 +32,9 @@ enum BundleCommand {
     /// Sign a bundle
     Sign(keys::SignArgs),
     /// Check the signature and content of a bundle
-    Verify(look::VerifyArgs),
+    Verify(inspect::VerifyArgs),
     /// Show what a bundle holds, whoever signed it
-    Inspect(look::InspectArgs),
+    Inspect(inspect::InspectArgs),
     /// Show what a node's data directory holds
     List(data::ListArgs),
     /// Load a bundle into a node's data directory, also while it runs
@@ -44,7 +44,7 @@ enum BundleCommand {
     /// Make one file with the binary and all programs, for sites without internet
     Embed(embed::EmbedArgs),
     /// Compare two bundles
-    Diff(look::DiffArgs),
+    Diff(inspect::DiffArgs),
     /// Remove old versions from a node's data directory
     Prune(data::PruneArgs),
     /// Run an older version of a component on all nodes
@@ -72,26 +72,25 @@ impl TrustFlags {
     }
 }
 
-/// Runs one of them.
 pub(super) fn run(common: &Common, args: BundleArgs) -> Outcome {
     match args.command {
         BundleCommand::Keygen(args) => keys::keygen(common, &args),
         BundleCommand::Build(args) => build::build(common, *args),
         BundleCommand::Sign(args) => keys::sign(&args),
-        BundleCommand::Verify(args) => look::verify(common, &args),
-        BundleCommand::Inspect(args) => look::inspect(common, &args),
+        BundleCommand::Verify(args) => inspect::verify(common, &args),
+        BundleCommand::Inspect(args) => inspect::inspect(common, &args),
         BundleCommand::List(args) => data::list(common, &args),
         BundleCommand::Import(args) => data::import(common, &args),
         BundleCommand::Export(args) => data::export(common, &args),
         BundleCommand::Embed(args) => embed::embed(&args),
-        BundleCommand::Diff(args) => look::diff(common, &args),
+        BundleCommand::Diff(args) => inspect::diff(common, &args),
         BundleCommand::Prune(args) => data::prune(common, &args),
         BundleCommand::Back(args) => back::back(common, &args),
         BundleCommand::Trust(args) => keys::trust(common, &args),
     }
 }
 
-/// Prints items as rows, or as their manifest says it.
+/// Prints items as a table, or as JSON in the manifest's form.
 fn print_items(common: &Common, items: &[Item]) -> std::io::Result<()> {
     if common.output == Format::Json {
         return output::json(&serde_json::json!({ "items": items }));

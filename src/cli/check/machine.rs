@@ -49,7 +49,7 @@ pub(crate) fn findings(
     (programs.preflight)(flags, &others)
 }
 
-/// Their addresses, where a node runs here.
+/// The addresses of the cluster's members, if a node runs on this machine.
 fn members(common: &Common) -> Vec<String> {
     let Some(client) = Client::of_node(&client::data_dir(common)) else { return Vec::new() };
     let status = client::run(client.get("/api/v1/status", &[])).unwrap_or_default();

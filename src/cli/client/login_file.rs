@@ -18,7 +18,7 @@ pub(crate) struct Login {
     pub(crate) servers: Vec<String>,
     /// The CA that was shown and accepted; none for plain HTTP or a public certificate.
     pub(crate) ca_hash: Option<String>,
-    /// For people.
+    /// Only for display.
     pub(crate) user: String,
     /// `NAME=VALUE` of the session.
     pub(crate) cookie: String,
@@ -57,17 +57,17 @@ impl LoginFile {
         Ok(read.with_context(|| format!("{}: not a login file; remove it", path.display()))?)
     }
 
-    /// The newest one.
+    /// The newest login.
     pub(crate) fn last(&self) -> Option<&Login> {
         self.logins.last()
     }
 
-    /// The newest one that knows one of `servers`.
+    /// The newest login for any of `servers`.
     pub(crate) fn of(&self, servers: &[String]) -> Option<&Login> {
         self.logins.iter().rev().find(|l| l.servers.iter().any(|s| servers.contains(s)))
     }
 
-    /// Adds a sign-in in place of an older one for the same servers, and writes.
+    /// Saves a login, replacing older ones for the same servers.
     ///
     /// # Errors
     /// The file cannot be written.
@@ -77,7 +77,7 @@ impl LoginFile {
         self.write()
     }
 
-    /// Forgets the newest, or those that know one of `servers`.
+    /// Removes the logins for any of `servers`, or the newest one if `servers` is empty.
     ///
     /// # Errors
     /// The file cannot be written.

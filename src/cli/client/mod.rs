@@ -1,7 +1,7 @@
 //! How commands reach a node: its own socket, or any node of a list over HTTP(S).
 //!
-//! Order: `--server`; then the socket of the data directory; then what `login` remembered. A
-//! node that cannot be reached, or that is only starting, is passed over for the next of the list.
+//! It tries `--server`, then the socket in the data directory, then the saved `login`. A node that is unreachable, or
+//! still starting, is skipped for the next one in the list.
 
 mod login_file;
 
@@ -21,38 +21,38 @@ use watchkeep_base::{http_client, redact::Secret, text_file};
 use watchkeep_peer::ca;
 use watchkeep_protocol::problem::ProblemBody;
 
-/// A node that does not take a connection within this time is passed over.
-const CONNECT: Duration = Duration::from_secs(3);
-/// Items of a list that the API gives at once.
-const PAGE: &str = "1000";
+/// A node that does not accept a connection within this time is skipped.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// The most items that the API returns in one page.
+const PAGE_SIZE: &str = "1000";
 
-/// What a node says that has done nothing with a request: it is starting, or was removed.
+/// The codes of a node that is starting or was removed. It has not acted on the request, so another node can be tried.
 const NOT_IN_A_CLUSTER: [&str; 2] = ["WK-2031", "WK-2035"];
 
-/// Who we are for the server.
-enum Proof {
+/// How the client authenticates.
+enum Credentials {
     /// The socket's peer credentials.
     Socket,
     /// `Authorization: Bearer`
     Token(Secret<String>),
     /// Session cookie of `login`.
     Cookie(Secret<String>),
-    /// Nothing: signing in.
-    Nothing,
+    /// For signing in, and for addresses that hold their own key.
+    Anonymous,
 }
 
 /// A connection to the cluster.
 pub(super) struct Client {
     http: reqwest::Client,
     bases: Vec<String>,
-    proof: Proof,
+    credentials: Credentials,
 }
 
 impl Client {
-    /// Connects the way the flags and the environment say.
+    /// Chooses server and credentials from the flags and the environment.
     ///
     /// # Errors
-    /// No way is known; the message says which there are.
+    /// Neither names a node or a login. The message lists the options.
     pub(super) fn new(common: &Common) -> Result<Self, Stop> {
         let logins = LoginFile::read()?;
         if common.server.is_empty() {
@@ -71,8 +71,8 @@ impl Client {
         }
         if let Some(text) = common.token.clone() {
             let pin = pin(common.ca.as_deref(), token::split(&text).map(|(hash, ..)| hash))?;
-            let proof = Proof::Token(Secret::new(text));
-            return Self::over_http(common.server.clone(), &pin, proof);
+            let credentials = Credentials::Token(Secret::new(text));
+            return Self::over_http(common.server.clone(), &pin, credentials);
         }
         match logins.of(&common.server) {
             Some(login) => Self::with_login(common, login),
@@ -88,33 +88,33 @@ impl Client {
         path.exists().then(|| Self::over_socket(path).ok()).flatten()
     }
 
-    /// Whether it is the node's own socket that is spoken to.
+    /// Whether it uses the local node's socket.
     pub(super) fn is_local(&self) -> bool {
-        matches!(self.proof, Proof::Socket)
+        matches!(self.credentials, Credentials::Socket)
     }
 
     fn over_socket(path: PathBuf) -> Result<Self, Stop> {
         let http = builder(&Pin::none())?.unix_socket(path).build()?;
-        Ok(Self { http, bases: vec!["http://localhost".into()], proof: Proof::Socket })
+        Ok(Self { http, bases: vec!["http://localhost".into()], credentials: Credentials::Socket })
     }
 
     fn with_login(common: &Common, login: &Login) -> Result<Self, Stop> {
         let pin = pin(common.ca.as_deref(), login.ca_hash.as_deref())?;
-        let proof = Proof::Cookie(Secret::new(login.cookie.clone()));
-        Self::over_http(login.servers.clone(), &pin, proof)
+        let credentials = Credentials::Cookie(Secret::new(login.cookie.clone()));
+        Self::over_http(login.servers.clone(), &pin, credentials)
     }
 
-    /// For signing in.
-    pub(super) fn nobody(servers: Vec<String>, pin: &Pin) -> Result<Self, Stop> {
-        Self::over_http(servers, pin, Proof::Nothing)
+    /// A client without credentials.
+    pub(super) fn anonymous(servers: Vec<String>, pin: &Pin) -> Result<Self, Stop> {
+        Self::over_http(servers, pin, Credentials::Anonymous)
     }
 
-    fn over_http(servers: Vec<String>, pin: &Pin, proof: Proof) -> Result<Self, Stop> {
+    fn over_http(servers: Vec<String>, pin: &Pin, credentials: Credentials) -> Result<Self, Stop> {
         let bases = servers.iter().map(|server| base(server)).collect::<Result<_, _>>()?;
-        Ok(Self { http: builder(pin)?.build()?, bases, proof })
+        Ok(Self { http: builder(pin)?.build()?, bases, credentials })
     }
 
-    /// Sends a request to the first node that answers; a problem of the server is an error.
+    /// Sends a request to the first node that responds. `fill` adds its query, headers and body.
     ///
     /// # Errors
     /// No node is reachable, or the server refused.
@@ -127,13 +127,13 @@ impl Client {
         let mut last = None;
         for base in &self.bases {
             let request = self.http.request(method.clone(), format!("{base}{path}"));
-            match fill(self.prove(request, base)).send().await {
-                Ok(answer) if answer.status().is_success() => return Ok(answer),
-                Ok(answer) => match problem(answer).await {
-                    Stop::Failed(error) if is_of_no_cluster(&error) => last = Some(error),
+            match fill(self.authenticate(request, base)).send().await {
+                Ok(response) if response.status().is_success() => return Ok(response),
+                Ok(response) => match problem(response).await {
+                    Stop::Failed(error) if is_outside_cluster(&error) => last = Some(error),
                     refused => return Err(refused),
                 },
-                // Only what never arrived may be sent to another node.
+                // Only a request that never arrived may be sent to another node.
                 Err(error) if error.is_connect() && self.is_local() => {
                     let advice = "the node on this machine is not running: its log is in the data directory, \
                                   and `watchkeep check --machine` shows whether the disk is full";
@@ -152,11 +152,11 @@ impl Client {
         Err(Stop::Failed(last.unwrap_or_else(|| anyhow!("no server given"))))
     }
 
-    fn prove(&self, request: RequestBuilder, base: &str) -> RequestBuilder {
-        match &self.proof {
-            Proof::Socket | Proof::Nothing => request,
-            Proof::Token(token) => request.bearer_auth(token.expose()),
-            Proof::Cookie(cookie) => request
+    fn authenticate(&self, request: RequestBuilder, base: &str) -> RequestBuilder {
+        match &self.credentials {
+            Credentials::Socket | Credentials::Anonymous => request,
+            Credentials::Token(token) => request.bearer_auth(token.expose()),
+            Credentials::Cookie(cookie) => request
                 .header("cookie", cookie.expose())
                 .header("x-wk-request", "1")
                 .header("origin", origin(base)),
@@ -168,21 +168,21 @@ impl Client {
     /// # Errors
     /// As [`Client::send`].
     pub(super) async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Value, Stop> {
-        let answer = self.send(Method::GET, path, |request| request.query(query)).await?;
-        Ok(answer.json().await?)
+        let response = self.send(Method::GET, path, |request| request.query(query)).await?;
+        Ok(response.json().await?)
     }
 
-    /// All pages of a list as one: what the first one says, with the items of all.
+    /// Fetches all pages of a list. Returns the first page, with the items of all.
     ///
     /// # Errors
     /// As [`Client::send`].
     pub(super) async fn all(&self, path: &str, query: &[(&str, &str)]) -> Result<Value, Stop> {
         let (mut whole, mut cursor) = (Value::Null, None::<String>);
         loop {
-            let mut asked = vec![("limit", PAGE)];
-            asked.extend_from_slice(query);
-            asked.extend(cursor.as_deref().map(|cursor| ("cursor", cursor)));
-            let mut page = self.get(path, &asked).await?;
+            let mut page_query = vec![("limit", PAGE_SIZE)];
+            page_query.extend_from_slice(query);
+            page_query.extend(cursor.as_deref().map(|cursor| ("cursor", cursor)));
+            let mut page = self.get(path, &page_query).await?;
             let next = page.get_mut("next").map(Value::take);
             if whole.is_null() {
                 whole = page;
@@ -198,7 +198,7 @@ impl Client {
         }
     }
 
-    /// A change with a JSON body; an empty answer is null.
+    /// Sends a JSON body. An empty response becomes `null`.
     ///
     /// # Errors
     /// As [`Client::send`].
@@ -208,8 +208,8 @@ impl Client {
         path: &str,
         body: &Value,
     ) -> Result<Value, Stop> {
-        let answer = self.send(method, path, |request| request.json(body)).await?;
-        let text = answer.text().await?;
+        let response = self.send(method, path, |request| request.json(body)).await?;
+        let text = response.text().await?;
         if text.is_empty() { Ok(Value::Null) } else { Ok(serde_json::from_str(&text)?) }
     }
 }
@@ -229,17 +229,17 @@ pub(super) fn pin(ca: Option<&Path>, hash: Option<&str>) -> Result<Pin, Stop> {
 
 fn builder(pin: &Pin) -> Result<reqwest::ClientBuilder, Stop> {
     Ok(http_client::with_tls(pin.config()?)
-        .connect_timeout(CONNECT)
+        .connect_timeout(CONNECT_TIMEOUT)
         .redirect(reqwest::redirect::Policy::none())
         .no_proxy()
         .user_agent(concat!("watchkeep/", env!("CARGO_PKG_VERSION"))))
 }
 
-/// `https://` unless said otherwise, without a slash at the end.
+/// The base URL of a server: `https://` by default, and no trailing slash.
 fn base(server: &str) -> Result<String, Stop> {
     let text = if server.contains("://") { server.into() } else { format!("https://{server}") };
-    let good = text.starts_with("https://") || text.starts_with("http://");
-    if good && text.parse::<http::Uri>().is_ok() {
+    let is_http = text.starts_with("https://") || text.starts_with("http://");
+    if is_http && text.parse::<http::Uri>().is_ok() {
         return Ok(text.trim_end_matches('/').to_owned());
     }
     Err(Stop::Usage(format!("`{server}` is not a server: https://HOST:8420")))
@@ -251,12 +251,12 @@ fn origin(base: &str) -> String {
     format!("{scheme}://{}", rest.split('/').next().unwrap_or_default())
 }
 
-/// What the server says is wrong, for people.
-async fn problem(answer: Response) -> Stop {
-    let status = answer.status();
-    let bytes = answer.bytes().await.unwrap_or_default();
+/// Turns an error response into a message for the user.
+async fn problem(response: Response) -> Stop {
+    let status = response.status();
+    let bytes = response.bytes().await.unwrap_or_default();
     let mut fields: serde_json::Map<_, _> = serde_json::from_slice(&bytes).unwrap_or_default();
-    // Below `/prometheus/api` it is the word `error`.
+    // Below `/prometheus/api`, `status` is the word `error` and not a number.
     fields.insert("status".to_owned(), status.as_u16().into());
     let Ok(problem) = serde_json::from_value::<ProblemBody>(fields.into()) else {
         return Stop::Failed(anyhow!("the server responded with {status}"));
@@ -279,12 +279,12 @@ async fn problem(answer: Response) -> Stop {
     Stop::Failed(Refused { code: problem.code, text }.into())
 }
 
-fn is_of_no_cluster(error: &anyhow::Error) -> bool {
+fn is_outside_cluster(error: &anyhow::Error) -> bool {
     let refused = error.downcast_ref::<Refused>();
     refused.is_some_and(|refused| NOT_IN_A_CLUSTER.contains(&refused.code.as_str()))
 }
 
-/// What the server refused.
+/// An error response of the server.
 #[derive(Debug, thiserror::Error)]
 #[error("{text}")]
 pub(super) struct Refused {
@@ -293,7 +293,7 @@ pub(super) struct Refused {
     text: String,
 }
 
-/// The data directory that the flags, or else who we are, mean.
+/// The data directory from the flags, or else the default for this user.
 pub(super) fn data_dir(common: &Common) -> PathBuf {
     common.data_dir.clone().unwrap_or_else(|| default_data_dir(own_uid()))
 }
@@ -312,9 +312,6 @@ pub(super) fn own_uid() -> u32 {
 }
 
 /// Runs a client command on a small runtime of its own.
-///
-/// # Errors
-/// Whatever the command says.
 pub(super) fn run<T>(work: impl Future<Output = Result<T, Stop>>) -> Result<T, Stop> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -324,7 +321,7 @@ pub(super) fn run<T>(work: impl Future<Output = Result<T, Stop>>) -> Result<T, S
 }
 
 /// Percent-encodes one part of a path.
-pub(super) fn part(text: &str) -> String {
+pub(super) fn encode_segment(text: &str) -> String {
     percent_encoding::utf8_percent_encode(text, percent_encoding::NON_ALPHANUMERIC).to_string()
 }
 

@@ -1,4 +1,4 @@
-//! The client against a real server: over the socket, over TLS, and away from nodes that are gone.
+//! The client against a real server: over the socket, over TLS, and with failover from unreachable nodes.
 
 use super::*;
 use crate::output::Format;
@@ -75,7 +75,7 @@ async fn token(site: &Site, ca_hash: &str) -> String {
 }
 
 #[test]
-fn servers_are_https_unless_said_otherwise() {
+fn servers_default_to_https() {
     assert_eq!(base("mon1:8420").ok().as_deref(), Some("https://mon1:8420"));
     assert_eq!(base("http://127.0.0.1:8420/").ok().as_deref(), Some("http://127.0.0.1:8420"));
     assert!(base("ftp://a").is_err() && base("a b").is_err());
@@ -83,8 +83,8 @@ fn servers_are_https_unless_said_otherwise() {
 }
 
 #[test]
-fn parts_of_paths_cannot_leave_their_place() {
-    assert_eq!(part("a/../b"), "a%2F%2E%2E%2Fb");
+fn path_segments_are_escaped() {
+    assert_eq!(encode_segment("a/../b"), "a%2F%2E%2E%2Fb");
 }
 
 #[tokio::test]
@@ -148,8 +148,8 @@ async fn a_node_that_is_only_starting_is_passed_over() {
     for router in [service(&closed()), site.router.clone()] {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         servers.push(format!("http://{}", listener.local_addr().unwrap()));
-        let (terms, end) = (ListenerLimits::default(), shutdown.clone());
-        tokio::spawn(listener::serve(listener, PublicTls::Off, router, terms, end));
+        let (limits, end) = (ListenerLimits::default(), shutdown.clone());
+        tokio::spawn(listener::serve(listener, PublicTls::Off, router, limits, end));
     }
     let token = token(&site, "aa").await;
     let client = |servers: &[String]| Client::new(&common(servers, None, Some(&token))).ok();
@@ -181,10 +181,13 @@ async fn plain_http_on_the_tls_port_is_sent_to_https() {
     let mut stream = TcpStream::connect(address).await.unwrap();
     let request = format!("GET /targets?a=b HTTP/1.1\r\nHost: {address}\r\n\r\n");
     stream.write_all(request.as_bytes()).await.unwrap();
-    let mut answer = String::new();
-    tokio::time::timeout(PATIENCE, stream.read_to_string(&mut answer)).await.unwrap().unwrap();
-    assert!(answer.starts_with("HTTP/1.1 308"), "{answer}");
-    assert!(answer.contains(&format!("Location: https://{address}/targets?a=b\r\n")), "{answer}");
+    let mut response = String::new();
+    tokio::time::timeout(PATIENCE, stream.read_to_string(&mut response)).await.unwrap().unwrap();
+    assert!(response.starts_with("HTTP/1.1 308"), "{response}");
+    assert!(
+        response.contains(&format!("Location: https://{address}/targets?a=b\r\n")),
+        "{response}"
+    );
     shutdown.cancel();
 }
 
@@ -194,7 +197,7 @@ async fn login_sees_the_hash_of_the_ca_before_it_sends_anything() {
     let authority = Authority::create("aa").unwrap();
     let address = tls_listener(&site, &authority, &shutdown).await;
     let (pin, seen) = Pin::capturing();
-    let client = Client::nobody(vec![format!("https://{address}")], &pin).ok().unwrap();
+    let client = Client::anonymous(vec![format!("https://{address}")], &pin).ok().unwrap();
     assert!(client.send(Method::GET, "/-/healthy", |request| request).await.is_ok());
     assert_eq!(seen.lock().unwrap().clone(), cert::ca_hash(authority.der()));
     shutdown.cancel();

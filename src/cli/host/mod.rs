@@ -19,7 +19,7 @@ use state::State;
 use std::{collections::BTreeMap, path::PathBuf};
 use targets::Target;
 
-/// Tokens for hosts that are added this very moment end after so long.
+/// The lifetime of the join token for hosts that are added over SSH.
 const TOKEN_S: u64 = 3_600;
 
 /// `watchkeep host …`
@@ -81,7 +81,7 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
             Format::Table => output::line(installer["line"].as_str().unwrap_or_default())?,
             Format::Json => output::json(&installer)?,
         }
-        output::talk(
+        output::note(
             "it asks for a token: create one with `watchkeep token new --role host --uses N`",
         );
         return Ok(Exit::Done);
@@ -89,11 +89,11 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
     client::run(async {
         let installer = client.get("/api/v1/host-installer", &[]).await?;
         let body = json!({ "role": "host", "expires_in_s": TOKEN_S, "uses": targets.len() });
-        let made = client.change(Method::POST, "/api/v1/join-tokens", &body).await?;
-        let installation = Installation::new(&installer, &made, args.accept_new_keys)?;
-        let results = put_on_all(common, &installation, targets, args.parallel.into()).await;
-        // What is left of it lets nobody in, whatever happened.
-        let path = format!("/api/v1/join-tokens/{}", made["id"].as_str().unwrap_or_default());
+        let token = client.change(Method::POST, "/api/v1/join-tokens", &body).await?;
+        let installation = Installation::new(&installer, &token, args.accept_new_keys)?;
+        let results = install_on_all(common, &installation, targets, args.parallel.into()).await;
+        // Revoke the token whatever happened, so that its remaining uses let nobody in.
+        let path = format!("/api/v1/join-tokens/{}", token["id"].as_str().unwrap_or_default());
         client.send(Method::DELETE, &path, |request| request).await?;
         let results = results?;
         if common.output == Format::Json {
@@ -107,18 +107,18 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
     })
 }
 
-/// Says of each what became of it as soon as that is known.
-async fn put_on_all(
+/// Prints each machine's result as soon as it is known.
+async fn install_on_all(
     common: &Common,
     installation: &Installation,
     targets: Vec<Target>,
     parallel: usize,
 ) -> Result<Vec<Installed>, Stop> {
     let width = targets.iter().map(|target| target.to_string().len()).max().unwrap_or_default();
-    let each = targets.into_iter().map(|target| installation.put_on(target));
-    let mut coming = std::pin::pin!(futures_util::stream::iter(each).buffer_unordered(parallel));
+    let each = targets.into_iter().map(|target| installation.install_on(target));
+    let mut pending = std::pin::pin!(futures_util::stream::iter(each).buffer_unordered(parallel));
     let mut results = Vec::new();
-    while let Some(result) = coming.next().await {
+    while let Some(result) = pending.next().await {
         if common.output == Format::Table {
             output::line(&result.line(width))?;
         }
@@ -131,7 +131,7 @@ fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
     let mut page = client::run(client.all("/api/v1/hosts", &[]))?;
     let states = client::run(state::all(&client)).unwrap_or_else(|_| {
-        output::talk(
+        output::note(
             "warning: Prometheus cannot be queried for which hosts are up; see `watchkeep status`",
         );
         BTreeMap::new()
@@ -146,7 +146,7 @@ fn list(common: &Common) -> Outcome {
     }
     let rows: Vec<Vec<String>> = page["items"].as_array().into_iter().flatten().map(row).collect();
     if rows.is_empty() {
-        output::talk("there is no host yet; add one with `watchkeep host add`");
+        output::note("there is no host yet; add one with `watchkeep host add`");
         return Ok(Exit::Done);
     }
     let headings = ["name", "address", "state", "system", "agent", "wrong", "not monitored"];
@@ -168,18 +168,19 @@ fn add_state(host: &mut Value, state: Option<State>) {
 
 fn row(host: &Value) -> Vec<String> {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let seen = &host["observed"];
-    let wrong = seen["wrong"].as_array().into_iter().flatten();
-    let wrong: Vec<String> = wrong.map(|it| text(&it["message"]).replace('\n', " ")).collect();
-    let found = seen["found"].as_array().into_iter().flatten();
+    let observed = &host["observed"];
+    let problems = observed["wrong"].as_array().into_iter().flatten();
+    let problems: Vec<String> =
+        problems.map(|it| text(&it["message"]).replace('\n', " ")).collect();
+    let found = observed["found"].as_array().into_iter().flatten();
     let found: Vec<String> = found.map(service).collect();
     let [name, address] = [&host["name"], &host["spec"]["address"]].map(text);
-    let (system, agent) = (text(&seen["os"]), text(&seen["version"]));
+    let (system, agent) = (text(&observed["os"]), text(&observed["version"]));
     let state = match host["down_since"].as_str() {
         Some(since) => format!("down since {since}"),
         None => text(&host["state"]),
     };
-    vec![name, address, state, system, agent, wrong.join("; "), found.join(", ")]
+    vec![name, address, state, system, agent, problems.join("; "), found.join(", ")]
 }
 
 /// Something that runs on a host, as `watchkeep monitor` takes it, and what it is: `mysqld (MariaDB 11.8.3)`.

@@ -1,9 +1,9 @@
-//! The agent on another machine, over the system's own ssh. Nothing is needed there but a shell: the
-//! program travels through the connection, and so does the token, which is in no argument.
+//! Installs the agent on another machine with the system's ssh. That machine needs only a shell. The binary and the
+//! token are sent on standard input, so the token is in no argument.
 //!
 //! ```text
-//!   ssh HOST  looks, takes the program on standard input ─► where it lies
-//!   ssh HOST  that program: `agent install`, the token on standard input
+//!   ssh HOST  checks the machine, and stores the binary from standard input ─► its path
+//!   ssh HOST  that binary: `agent install`, with the token on standard input
 //! ```
 
 use super::{super::exit::Stop, targets::Target};
@@ -15,13 +15,13 @@ use watchkeep_bundle::{Arch, embed, sum};
 use watchkeep_model::process::{RunOnce, RunOutput};
 use watchkeep_supervise as supervise;
 
-/// The program has some thirty megabytes.
-const PATIENCE: Duration = Duration::from_secs(600);
-/// ssh's own exit code for its own troubles.
+/// Long enough to upload a binary of tens of megabytes.
+const TIMEOUT: Duration = Duration::from_secs(600);
+/// The exit code of ssh's own errors.
 const SSH_FAILED: i32 = 255;
 
-/// Puts the program where it can run, unless it is there; says where. `@BYTES@` … are filled in.
-const TAKE: &str = r#"set -eu
+/// Stores the binary unless the same one is installed, and prints its path. `@BYTES@` and the like are filled in.
+const UPLOAD: &str = r#"set -eu
 fail() { echo "$*" >&2; exit 1; }
 [ "$(uname -s)" = Linux ] || fail "the agent requires Linux, but this is $(uname -s)"
 case $(uname -m) in x86_64) m=amd64 ;; aarch64) m=arm64 ;; *) m=$(uname -m) ;; esac
@@ -39,7 +39,7 @@ trap - EXIT
 echo "$new"
 "#;
 
-/// Runs it as it lies there, and removes what was put there for that.
+/// Runs `agent install`, and removes the temporary binary.
 const INSTALL: &str = r#"p=@PROGRAM@
 "$p" agent install --server @SERVERS@ --token-file /dev/stdin
 code=$?
@@ -47,7 +47,7 @@ case $p in */.watchkeep.*) rm -f "$p" ;; esac
 exit $code
 "#;
 
-/// What all of them get.
+/// What is the same for all machines.
 pub(super) struct Installation {
     servers: String,
     token: Secret<String>,
@@ -56,10 +56,10 @@ pub(super) struct Installation {
     accept_new_keys: bool,
 }
 
-/// What became of one machine.
+/// The result for one machine.
 pub(super) struct Installed {
     target: Target,
-    /// What it said, or why it is no host.
+    /// The installer's output, or why it failed.
     pub(super) outcome: Result<String, String>,
 }
 
@@ -83,7 +83,7 @@ impl Installed {
 }
 
 impl Installation {
-    /// Of this very program, with what the cluster says.
+    /// For the running binary, with the cluster's responses for the installer and the token.
     pub(super) fn new(installer: &Value, token: &Value, accept: bool) -> Result<Self, Stop> {
         let servers = installer["servers"].as_array().into_iter().flatten();
         let servers: Vec<&str> = servers.filter_map(Value::as_str).collect();
@@ -100,22 +100,22 @@ impl Installation {
         })
     }
 
-    pub(super) async fn put_on(&self, target: Target) -> Installed {
+    pub(super) async fn install_on(&self, target: Target) -> Installed {
         let outcome = self.steps(&target).await;
         Installed { target, outcome }
     }
 
     async fn steps(&self, target: &Target) -> Result<String, String> {
-        let take = TAKE
+        let upload = UPLOAD
             .replace("@ARCH@", &Arch::current().to_string())
             .replace("@SHA256@", &self.sha256)
             .replace("@BYTES@", &self.bytes.to_string());
         // The shell gives ssh this program as its standard input.
         let own = format!("/proc/{}/exe", std::process::id());
-        let fed = ["-c", "f=$1; shift; exec \"$@\" < \"$f\"", "sh", own.as_str()]
+        let with_binary = ["-c", "f=$1; shift; exec \"$@\" < \"$f\"", "sh", own.as_str()]
             .map(str::to_owned)
             .to_vec();
-        let program = self.ssh(target, fed, &take, Vec::new()).await?;
+        let program = self.ssh(target, with_binary, &upload, Vec::new()).await?;
         let program = program.trim();
         if !program.starts_with("/usr/local/bin/") || program.contains(char::is_whitespace) {
             return Err(format!("its shell printed unexpected output: {program}"));
@@ -123,8 +123,8 @@ impl Installation {
         let install = INSTALL.replace("@PROGRAM@", program).replace("@SERVERS@", &self.servers);
         let plain = ["-c", "exec \"$@\"", "sh"].map(str::to_owned).to_vec();
         let token = format!("{}\n", self.token.expose()).into_bytes();
-        let said = self.ssh(target, plain, &install, token).await?;
-        Ok(said.trim().to_owned())
+        let output = self.ssh(target, plain, &install, token).await?;
+        Ok(output.trim().to_owned())
     }
 
     /// Runs `script` there as root; what it prints. `shell` are the arguments of the local shell.
@@ -140,16 +140,16 @@ impl Installation {
         let run = RunOnce {
             exe: "/bin/sh".into(),
             args,
-            // Its agent, its home, its configuration.
+            // ssh needs the user's key agent, home and configuration.
             env: std::env::vars().collect::<BTreeMap<_, _>>(),
             cwd: "/".into(),
             binds: Vec::new(),
             run_as: None,
-            timeout: PATIENCE,
+            timeout: TIMEOUT,
             stdin,
         };
         let ended = supervise::run_once(run).await;
-        judge(&ended.map_err(|error| ErrorChain(&error).to_string())?)
+        interpret(&ended.map_err(|error| ErrorChain(&error).to_string())?)
     }
 
     fn command(&self, target: &Target, script: &str) -> Vec<String> {
@@ -164,12 +164,12 @@ impl Installation {
         if let Some(port) = target.port {
             command.extend(["-p".to_owned(), port.to_string()]);
         }
-        command.extend(["--".to_owned(), target.place.clone(), as_root(script)]);
+        command.extend(["--".to_owned(), target.destination.clone(), as_root(script)]);
         command
     }
 }
 
-/// One word for a shell.
+/// Quotes a text as one shell word.
 fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
@@ -183,12 +183,12 @@ fn as_root(script: &str) -> String {
     format!("exec sh -c {}", quoted(&line))
 }
 
-/// What it printed, or why it failed, in one line.
-fn judge(ended: &RunOutput) -> Result<String, String> {
+/// The command's output, or one line that says why it failed.
+fn interpret(ended: &RunOutput) -> Result<String, String> {
     if ended.code == Some(0) {
         return Ok(ended.stdout.clone());
     }
-    // Our own program's reason may have several lines; of everybody else the last one says it.
+    // Watchkeep's own error may have several lines. Of other programs, the last line is the reason.
     let own = ended.stderr.rsplit_once("error: ").map(|(_, reason)| reason);
     let mut lines = ended.stderr.lines().map(str::trim).filter(|line| !line.is_empty());
     let last = own.or_else(|| lines.next_back()).unwrap_or("it ended without any output");
@@ -239,7 +239,7 @@ mod tests {
 
     #[tokio::test]
     async fn both_scripts_are_shell() {
-        for script in [TAKE, INSTALL] {
+        for script in [UPLOAD, INSTALL] {
             let ended = shell(&format!("sh -n -c {}", quoted(script))).await;
             assert_eq!(ended.code, Some(0), "{ended:?}");
         }
@@ -249,7 +249,7 @@ mod tests {
     fn a_failure_is_one_line_with_what_to_do() {
         let ended = |code, stderr: &str| {
             let ended = RunOutput { code: Some(code), stdout: "x".into(), stderr: stderr.into() };
-            judge(&ended).unwrap_err()
+            interpret(&ended).unwrap_err()
         };
         assert!(ended(255, "…\nHost key verification failed.\r\n").contains("--accept-new-keys"));
         assert!(ended(1, "sudo: a password is required\n").contains("sign in as root"));

@@ -1,4 +1,4 @@
-//! Machines to sign in to, as people write them.
+//! Parses the SSH destinations of `watchkeep host add`.
 
 use super::super::exit::Stop;
 use anyhow::Context as _;
@@ -9,20 +9,20 @@ use watchkeep_base::text_file;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Target {
     /// `user@host`, `host`, or a name of the ssh configuration.
-    pub(super) place: String,
+    pub(super) destination: String,
     pub(super) port: Option<u16>,
 }
 
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.port {
-            Some(port) => write!(f, "{}:{port}", self.place),
-            None => f.write_str(&self.place),
+            Some(port) => write!(f, "{}:{port}", self.destination),
+            None => f.write_str(&self.destination),
         }
     }
 }
 
-/// Those of the flags and of the file, each once.
+/// The destinations in the flags and in the file, without duplicates.
 pub(super) fn all(flags: &[String], file: Option<&Path>) -> Result<Vec<Target>, Stop> {
     let text = match file {
         None => String::new(),
@@ -41,19 +41,21 @@ fn parse(text: &str) -> Result<Target, Stop> {
     let bad =
         || Stop::Usage(format!("`{text}` is not a machine: write user@host or user@host:port"));
     // One that begins with a hyphen would be a flag of ssh.
-    let is_place = |place: &str| {
+    let is_destination = |destination: &str| {
         let of_a_name = |c: char| c.is_alphanumeric() || ".-_@:%[]".contains(c);
-        !place.is_empty() && !place.starts_with('-') && place.chars().all(of_a_name)
+        !destination.is_empty()
+            && !destination.starts_with('-')
+            && destination.chars().all(of_a_name)
     };
     // Several colons are an IPv6 address, whose port needs brackets.
-    let (place, port) = match text.rsplit_once(':') {
-        Some((place, port)) if !place.contains(':') || place.ends_with(']') => {
-            (place, Some(port.parse().map_err(|_| bad())?))
+    let (destination, port) = match text.rsplit_once(':') {
+        Some((destination, port)) if !destination.contains(':') || destination.ends_with(']') => {
+            (destination, Some(port.parse().map_err(|_| bad())?))
         }
         _ => (text, None),
     };
-    let place = place.replace(['[', ']'], "");
-    if is_place(&place) { Ok(Target { place, port }) } else { Err(bad()) }
+    let destination = destination.replace(['[', ']'], "");
+    if is_destination(&destination) { Ok(Target { destination, port }) } else { Err(bad()) }
 }
 
 #[cfg(test)]
@@ -74,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ssh_would_take_for_something_else_is_refused() {
+    fn texts_that_ssh_could_misread_are_refused() {
         for bad in ["-oProxyCommand=x", "a b", "db1:ssh", ":22", "db1;reboot", "$(x)"] {
             assert!(matches!(parse(bad), Err(Stop::Usage(_))), "{bad}");
         }

@@ -13,6 +13,6 @@ pub(super) async fn report<T>(activity: &str, work: impl Future<Output = T>) -> 
         if let Ok(result) = timeout(INTERVAL, &mut work).await {
             return result;
         }
-        output::talk(&format!("{activity} ({} s so far)", started.elapsed().as_secs()));
+        output::note(&format!("{activity} ({} s so far)", started.elapsed().as_secs()));
     }
 }

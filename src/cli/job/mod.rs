@@ -7,7 +7,7 @@ pub(super) use run::{RunArgs, run};
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -29,10 +29,12 @@ async fn status(client: &Client, name: &str) -> Result<Value, Stop> {
         Ok(_) => None,
         Err(_) => id_of(&client.all("/api/v1/jobs", &[]).await?, name),
     };
-    client.get(&format!("/api/v1/jobs/{}/status", part(id.as_deref().unwrap_or(name))), &[]).await
+    client
+        .get(&format!("/api/v1/jobs/{}/status", encode_segment(id.as_deref().unwrap_or(name))), &[])
+        .await
 }
 
-/// Of the only job with this title.
+/// The id of the only job with this title.
 fn id_of(jobs: &Value, title: &str) -> Option<String> {
     let jobs = jobs["items"].as_array().into_iter().flatten();
     match jobs.filter(|it| it["spec"]["title"] == title).collect::<Vec<_>>()[..] {
@@ -71,7 +73,7 @@ fn text(status: &Value) -> String {
         ("last failure", ended(&status["last_failure"]).filter(|_| last["exit_code"] == 0)),
     ];
     let lines = facts.into_iter().filter_map(|(name, value)| Some(format!("{name:<14}{}", value?)));
-    // Whoever has the address writes this text, which must not steer the terminal.
+    // Anybody with the job's address can write this text, so it must not contain terminal control characters.
     let output = last["output"].as_str().unwrap_or_default().lines();
     let output = output
         .map(|line| format!("  | {}", line.replace(|c: char| c.is_control() && c != '\t', "")));

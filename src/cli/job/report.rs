@@ -13,7 +13,7 @@ use std::{path::Path, time::Duration};
 use tokio::time::{Instant, sleep, timeout_at};
 use watchkeep_base::{backoff::Backoff, random, text_file};
 
-/// The command waits for so long at most.
+/// The longest that the start of the command is delayed.
 const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longer than a node waits for a quorum.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(40);
@@ -50,7 +50,7 @@ impl Failure {
     }
 
     fn warn(&self, what: &str) {
-        output::talk(&format!("warning: the {what} of the job was not reported: {}", self.reason));
+        output::note(&format!("warning: the {what} of the job was not reported: {}", self.reason));
     }
 }
 
@@ -107,8 +107,8 @@ impl<'a> Reporter<'a> {
             client.send(Method::POST, &path, |request| request.body(body.to_vec())).await?;
             Ok(())
         };
-        let silence = || Failure { reason: "no response in time".to_owned(), is_temporary: true };
-        timeout_at(deadline, send).await.unwrap_or_else(|_| Err(silence()))
+        let timed_out = || Failure { reason: "no response in time".to_owned(), is_temporary: true };
+        timeout_at(deadline, send).await.unwrap_or_else(|_| Err(timed_out()))
     }
 }
 
@@ -142,5 +142,5 @@ fn from_file(common: &Common, file: &Path) -> Result<(Client, String), Stop> {
     };
     let key = key.trim_end_matches('/').to_owned();
     let servers = addresses.iter().flatten().map(|(server, _)| (*server).to_owned()).collect();
-    Ok((Client::nobody(servers, &client::pin(common.ca.as_deref(), None)?)?, key))
+    Ok((Client::anonymous(servers, &client::pin(common.ca.as_deref(), None)?)?, key))
 }

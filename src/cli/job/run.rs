@@ -1,4 +1,4 @@
-//! `watchkeep run`: runs a command as if by itself, and reports it. Trouble with a report is only a warning.
+//! `watchkeep run`: runs a command transparently, and reports its start and end. A failed report is only a warning.
 
 use super::report::Reporter;
 use crate::{Common, client, exit::Outcome, output};
@@ -25,7 +25,7 @@ use tokio::{
 const OUTPUT_BYTES: usize = 10_000;
 /// A daemon that the command has started may keep its output open for ever.
 const DRAIN: Duration = Duration::from_secs(1);
-/// As a shell says it.
+/// The exit code that a shell uses for this.
 const CANNOT_START: u8 = 127;
 
 #[derive(Debug, Args)]
@@ -60,7 +60,7 @@ pub(crate) fn run(common: &Common, args: &RunArgs) -> Outcome {
         };
         let code = executed.unwrap_or_else(|error| {
             let message = format!("{}: {error}", args.command[0].display());
-            output::talk(&message);
+            output::note(&message);
             tail.borrow_mut().extend(message.bytes());
             CANNOT_START
         });
@@ -68,7 +68,7 @@ pub(crate) fn run(common: &Common, args: &RunArgs) -> Outcome {
         tokio::select! {
             () = reporter.end(code, &output) => {}
             Ok(()) = interrupted() => {
-                output::talk("warning: the end of the job was not reported: interrupted");
+                output::note("warning: the end of the job was not reported: interrupted");
             }
         }
         Ok(code)

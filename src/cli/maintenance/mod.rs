@@ -6,7 +6,7 @@ mod tests;
 
 use super::{
     Common,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -128,9 +128,9 @@ pub(super) fn run(common: &Common, args: &MaintenanceArgs) -> Outcome {
         MaintenanceCommand::Add(args) => client::run(create(&client, &args.scope, args.spec()?))?,
         MaintenanceCommand::List(args) => return list(common, &client, args),
         MaintenanceCommand::End(args) => {
-            let path = format!("/api/v1/maintenances/{}/end", part(&args.name));
+            let path = format!("/api/v1/maintenances/{}/end", encode_segment(&args.name));
             client::run(client.change(Method::POST, &path, &json!({})))?;
-            output::talk(&format!("{} has no open window any more", args.name));
+            output::note(&format!("{} has no open window any more", args.name));
             return Ok(Exit::Done);
         }
     };
@@ -214,8 +214,10 @@ async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result
     let object = json!({"kind": "maintenance", "name": name, "spec": spec});
     let fill =
         |request: reqwest::RequestBuilder| request.header("if-none-match", "*").json(&object);
-    client.send(Method::PUT, &format!("/api/v1/maintenances/{}", part(&name)), fill).await?;
-    output::talk(&format!("from {from} until {until}; {}", coverage(&preview)));
+    client
+        .send(Method::PUT, &format!("/api/v1/maintenances/{}", encode_segment(&name)), fill)
+        .await?;
+    output::note(&format!("from {from} until {until}; {}", coverage(&preview)));
     Ok(name)
 }
 

@@ -43,12 +43,12 @@ pub(super) fn run(common: &Common, args: &ListArgs) -> Outcome {
         Format::Json => output::json(&list)?,
         Format::Table if list["total"] != 0 => {
             output::line(&table(&list))?;
-            offers(&list).iter().for_each(|line| output::talk(line));
+            offers(&list).iter().for_each(|line| output::note(line));
         }
         Format::Table if query.is_empty() => {
-            output::talk("nothing is monitored yet; `watchkeep monitor` shows what can be");
+            output::note("nothing is monitored yet; `watchkeep monitor` shows what can be");
         }
-        Format::Table => output::talk("no monitor matches"),
+        Format::Table => output::note("no monitor matches"),
     }
     Ok(Exit::Done)
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     Common,
-    check::nothing,
+    check::empty_state,
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
@@ -57,7 +57,7 @@ pub(super) fn run(common: &Common, args: &CheckArgs) -> Outcome {
         output::json(&json!({"packs": files.len(), "tests_passed": passed, "problems": problems}))?;
     } else {
         problems.iter().try_for_each(|problem| output::line(problem))?;
-        output::talk(&format!(
+        output::note(&format!(
             "packs: {}, tests passed: {passed}, problems: {}",
             files.len(),
             problems.len()
@@ -110,7 +110,7 @@ pub(super) fn parse(text: &str) -> Result<Declared, Vec<FieldError>> {
         FieldError { path, line, column, ..error }
     };
     let errors: Vec<_> =
-        admission::plan(&nothing(), &request).errors.into_iter().map(in_file).collect();
+        admission::plan(&empty_state(), &request).errors.into_iter().map(in_file).collect();
     if errors.is_empty() { Ok(definition) } else { Err(errors) }
 }
 
@@ -142,7 +142,7 @@ fn test(pack: &Pack, promtool: &Path) -> anyhow::Result<()> {
         }
         run => run.with_context(|| format!("running {}", promtool.display()))?,
     };
-    let words = String::from_utf8_lossy(&[run.stdout, run.stderr].concat()).into_owned();
-    anyhow::ensure!(run.status.success(), "its tests fail:\n{}", words.trim_end());
+    let printed = String::from_utf8_lossy(&[run.stdout, run.stderr].concat()).into_owned();
+    anyhow::ensure!(run.status.success(), "its tests fail:\n{}", printed.trim_end());
     Ok(())
 }

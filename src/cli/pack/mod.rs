@@ -7,7 +7,7 @@ pub(crate) use check::sources;
 
 use super::{
     Common, apply,
-    client::{self, Client, part},
+    client::{self, Client, encode_segment},
     exit::{Exit, Outcome},
     manual,
     output::{self, Format},
@@ -74,7 +74,7 @@ pub(super) fn run(common: &Common, args: &PackArgs) -> Outcome {
             change(common, "/api/v1/apply", Some(&body), *dry_run, &done)
         }
         PackCommand::Update { name, dry_run } => {
-            let path = format!("/api/v1/packs/{}/update", part(name));
+            let path = format!("/api/v1/packs/{}/update", encode_segment(name));
             change(common, &path, None, *dry_run, &format!("{name} is updated"))
         }
     }
@@ -92,7 +92,7 @@ fn change(common: &Common, path: &str, body: Option<&Value>, dry_run: bool, done
     if plan["errors"].as_array().is_some_and(|errors| !errors.is_empty()) {
         return Ok(Exit::Problems);
     }
-    output::talk(if dry_run { "nothing was changed: this was a dry run" } else { done });
+    output::note(if dry_run { "nothing was changed: this was a dry run" } else { done });
     Ok(Exit::Done)
 }
 

@@ -41,7 +41,7 @@ pub(super) fn run(args: &NewArgs) -> Outcome {
         written.with_context(|| format!("writing {}", path.display()))?;
         output::line(&path.display().to_string())?;
     }
-    output::talk(&format!("edit it, then run `watchkeep pack check {}`", dir.display()));
+    output::note(&format!("edit it, then run `watchkeep pack check {}`", dir.display()));
     Ok(Exit::Done)
 }
 

@@ -116,7 +116,7 @@ fn rewrite(block: &Block, owners: &Owners) -> anyhow::Result<RewrittenIndex> {
     Ok(index::rewrite(&old, &block.chunk_file_sizes(), |series| owners.of(series))?)
 }
 
-/// Rewrites each index once for nothing: labels cannot be corrected later, so the plan shows them.
+/// Rewrites each index once as a dry run. Labels cannot be corrected later, so the plan has to show them.
 fn check_indices(report: &mut Report) {
     let total = report.with(Action::Import).count();
     let mut done = 0;
@@ -125,7 +125,7 @@ fn check_indices(report: &mut Report) {
             return true;
         }
         done += 1;
-        output::talk(&format!("checking block {done} of {total}"));
+        output::note(&format!("checking block {done} of {total}"));
         match rewrite(&step.block, &report.destination.owners) {
             Ok(index) => {
                 for (project, count) in index.projects {
@@ -150,17 +150,17 @@ async fn send_all(client: &Client, report: &Report) -> Result<(), Stop> {
         let mut progress = |bytes: u64| {
             sent += bytes;
             let (sent, total) = (super::size(sent), super::size(total));
-            output::talk(&format!("block {} of {}: {sent} of {total} sent", n + 1, steps.len()));
+            output::note(&format!("block {} of {}: {sent} of {total} sent", n + 1, steps.len()));
         };
         send(client, step, &report.destination.owners, &mut progress).await.inspect_err(|_| {
-            output::talk(&format!(
+            output::note(&format!(
                 "stopped after {n} of {} blocks; run the command again to continue",
                 steps.len()
             ));
         })?;
     }
     let wait = if report.destination.long_term { "five minutes" } else { "a minute" };
-    output::talk(&format!("imported; graphs show it within {wait}"));
+    output::note(&format!("imported; graphs show it within {wait}"));
     Ok(())
 }
 

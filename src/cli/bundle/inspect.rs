@@ -90,7 +90,7 @@ pub(super) fn inspect(common: &Common, args: &InspectArgs) -> Outcome {
     let bundle = Bundle::inspect(&args.bundle)?;
     super::print_items(common, &bundle.manifest().items)?;
     let signers = bundle.signatures().map_or_else(|| "nobody".to_owned(), signers);
-    output::talk(&format!("signed by {signers} (not checked; `bundle verify` does)"));
+    output::note(&format!("signed by {signers} (not checked; `bundle verify` does)"));
     Ok(Exit::Done)
 }
 
