@@ -16,7 +16,7 @@ use watchkeep_model::{
     deployment::{Deployment, Outcome, Phase},
     host::ExporterReport,
     spec::{Exporter, RoleName},
-    version_rollout::{Failed, Next, VersionRollout, does},
+    version_rollout::{Failed, Next, VersionRollout, outcome_of},
 };
 use watchkeep_store::{
     StoreError,
@@ -122,7 +122,7 @@ fn observed(
         let kept = state.get(Kind::Host, name.as_str()).and_then(|host| reports.of(host));
         let said = |exporter: &&str| kept?.report.exporters.get(*exporter);
         let said: Vec<&ExporterReport> = made.iter().filter_map(said).collect();
-        match does(&said, &version) {
+        match outcome_of(&said, &version) {
             Outcome::Runs => running += 1,
             Outcome::Comes => {}
             Outcome::Fails => {

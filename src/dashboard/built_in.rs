@@ -30,7 +30,7 @@ impl BuiltIn {
     /// The classic model with its texts in one language.
     #[must_use]
     pub fn model(&self, language: Language) -> Value {
-        language.spoken(&self.model)
+        language.localized(&self.model)
     }
 }
 

@@ -1,5 +1,5 @@
-//! How an API token is put together: `wka1.<CA hash>.<id>.<secret>`. The hash of the cluster's CA is
-//! in it so that whoever has the token can tell the cluster's servers from others.
+//! The format of an API token: `wka1.<CA hash>.<id>.<secret>`. It contains the hash of the cluster's CA, so that a client
+//! can verify the server before it sends the token.
 
 /// First part of every API token.
 pub const PREFIX: &str = "wka1";
@@ -18,7 +18,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_token_does_not_split() {
+    fn invalid_tokens_do_not_split() {
         for bad in ["", "wka1", "wka1.a", "wka1.a.b", "wka1..b.c", "wkf1.a.b.c", "wka1.a.b."] {
             assert!(split(bad).is_none(), "{bad}");
         }

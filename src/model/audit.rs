@@ -1,15 +1,13 @@
-//! What an audit record says, and how records form a chain: each carries the SHA-256 of the hash
-//! before it and its own text, so that none can be changed, left out or put in later without all
-//! that follow changing, too.
+//! Audit records and their hash chain. Each record's hash is the SHA-256 of the previous hash and its own text, so no
+//! record can be changed, removed or inserted without changing all later hashes.
 //!
 //! ```text
 //! anchor (seq, hash) ─► record 1: SHA-256(anchor.hash ‖ text 1) ─► record 2: SHA-256(…) ─► head
 //! ```
 //!
-//! The text is the JSON of a [`Record`] exactly as it was written down, never written anew: a
-//! record with fields of a newer binary keeps its bytes on every node. Its sequence number is part
-//! of the text. The store makes the texts ([`Note::text`] plus what it saw itself); `web` and `cli`
-//! read and verify them.
+//! The text is the JSON of a [`Record`] exactly as it was first written, and is never serialised again: a record with
+//! fields of a newer binary keeps its bytes on every node. Its sequence number is part of the text. The store builds the
+//! texts from [`Note::text`] and the changes that it applied; the API and `cli` read and verify them.
 
 use super::UnixMs;
 use data_encoding::HEXLOWER;
@@ -20,9 +18,9 @@ use sha2::{Digest as _, Sha256};
 pub type Hash = [u8; 32];
 /// What the chain of a new cluster begins with.
 pub const GENESIS: Hash = [0; 32];
-/// Says in the first line of an export what the file is.
+/// The format's name, in the first line of an export.
 pub const EXPORT_FORMAT: &str = "watchkeep-audit-1";
-/// A record names at most so many objects; the history has all of them.
+/// The most objects that one record lists. The history has all of them.
 pub const OBJECTS_MAX: usize = 200;
 
 /// What was done, or tried.
@@ -31,17 +29,17 @@ pub const OBJECTS_MAX: usize = 200;
 pub enum Verb {
     /// Declared objects were created, changed or deleted.
     Change,
-    /// A revision was taken back.
+    /// A revision was reverted.
     Revert,
     /// Somebody signed in, or tried to.
     SignIn,
     /// Somebody signed out.
     SignOut,
-    /// A session was ended by somebody: one's own elsewhere, or another's.
+    /// A session was revoked: the user's own from elsewhere, or another user's.
     SessionEnd,
     /// A password was set.
     PasswordSet,
-    /// A second factor was turned on, or begun to be.
+    /// A second factor was enabled, or its setup was started.
     FactorSet,
     /// A second factor was turned off, by its owner or an admin.
     FactorRemove,
@@ -57,11 +55,11 @@ pub enum Verb {
     JoinTokenMake,
     /// Such a token was revoked.
     JoinTokenRevoke,
-    /// The way back to older binaries ended, or how long it stays open was set.
+    /// The feature level was raised, or the wait before that was set.
     LevelRaise,
-    /// The CA and the data key were to be replaced. Level 5.
+    /// A replacement of the CA and the data key was started. Level 5.
     KeysReplace,
-    /// All nodes were to run another binary, or that came to its end.
+    /// An upgrade of all nodes was started, or ended.
     Upgrade,
     /// A machine was let into the cluster.
     MemberJoin,
@@ -69,33 +67,33 @@ pub enum Verb {
     MemberRemove,
     /// Components of a bundle became available to the cluster.
     BundleAdd,
-    /// Another version of a component is to run than the newest.
+    /// A component was rolled back to an older version.
     BundleBack,
     /// A backup was made.
     SnapshotSave,
     /// The audit itself was exported.
     AuditExport,
-    /// Records past their time were removed.
+    /// Expired records were removed.
     AuditPrune,
     /// A fault that stays until somebody acts on it was dismissed.
     FaultDismiss,
-    /// Somebody took an alert.
+    /// An alert was acknowledged.
     AlertAcknowledge,
-    /// An alert was given to somebody.
+    /// An alert was assigned.
     AlertAssign,
-    /// Something was said about an alert.
+    /// An alert was commented on.
     AlertComment,
-    /// An alert was given back.
+    /// An acknowledgement was withdrawn.
     AlertRelease,
     /// The cluster was formed.
     Form,
     /// This cluster was made from a backup of another.
     Restore,
-    /// This cluster was made from what one node of another had kept.
+    /// This cluster was recovered from one node of another.
     Recover,
-    /// Anything else that was refused for want of a right.
+    /// Any other request that was refused for lack of permission.
     Request,
-    /// Of a newer binary.
+    /// A verb of a newer binary.
     #[serde(other)]
     Other,
 }
@@ -110,12 +108,12 @@ pub enum Ending {
     Refused,
 }
 
-/// What whoever does something says about it. Texts are short and hold no secret.
+/// The part of a record that the acting code supplies. Texts are short and hold no secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Note {
     /// When, by the writer's clock.
     pub at: UnixMs,
-    /// Account, `token/NAME`, `local/UID`, `node/ID`, `system`; empty for nobody known.
+    /// Account, `token/NAME`, `local/UID`, `node/ID` or `system`; empty if unknown.
     pub actor: String,
     pub verb: Verb,
     /// How it ended.
@@ -129,16 +127,16 @@ pub struct Note {
     /// Source address, or `uid N` on a node's own socket.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// What the client said it is.
+    /// The client's user agent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// Id of the request, as in its answer and in the log.
+    /// Id of the request, as in its response and in the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
     /// Method and path.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub route: Option<String>,
-    /// What it was about, where that is no declared object: `user/ann`, `secret/smtp`, `node/7`.
+    /// The subject, if it is not a declared object: `user/ann`, `secret/smtp`, `node/7`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub about: Option<String>,
     /// The reason that was given.
@@ -147,7 +145,7 @@ pub struct Note {
     /// How many times in a row, until `last`; 0 and 1 are once.
     #[serde(default, skip_serializing_if = "is_once")]
     pub count: u32,
-    /// When it happened the last time, where it did more than once.
+    /// The time of the last repetition, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<UnixMs>,
 }
@@ -157,7 +155,7 @@ const fn is_once(count: &u32) -> bool {
 }
 
 impl Note {
-    /// Something that was done; everything else is still to be filled in.
+    /// A note for a successful action, without the optional fields.
     #[must_use]
     pub fn done(at: UnixMs, actor: impl Into<String>, verb: Verb) -> Self {
         Self {
@@ -178,7 +176,7 @@ impl Note {
         }
     }
 
-    /// The same about something that is no declared object.
+    /// Sets the subject, for one that is not a declared object.
     #[must_use]
     pub fn about(mut self, what: impl Into<String>) -> Self {
         self.about = Some(what.into());
@@ -192,7 +190,7 @@ impl Note {
     }
 }
 
-/// What the store saw of one object.
+/// One object that a record's command changed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObjectChange {
     pub kind: String,
@@ -206,7 +204,7 @@ pub struct ObjectChange {
 /// A record as it is read.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
-    /// Position in the chain, from 1, without a hole.
+    /// Position in the chain, from 1, without gaps.
     pub seq: u64,
     /// Log index; the revision of everything it changed.
     pub index: u64,
@@ -216,7 +214,6 @@ pub struct Record {
     /// How many objects it changed.
     #[serde(default)]
     pub n_objects: u64,
-    /// What was said about it.
     #[serde(flatten)]
     pub note: Note,
 }
@@ -236,7 +233,7 @@ pub struct ChainEnd {
     pub hash: Hash,
 }
 
-/// Hash as people write it down.
+/// A hash in lower-case hex.
 #[must_use]
 pub fn hex(hash: &Hash) -> String {
     HEXLOWER.encode(hash)
@@ -257,7 +254,7 @@ pub struct ChainError {
     pub reason: String,
 }
 
-/// Follows a chain from its anchor.
+/// Verifies a chain record by record, from its anchor.
 #[derive(Debug, Clone)]
 pub struct Walk {
     at: ChainEnd,
@@ -265,28 +262,28 @@ pub struct Walk {
 }
 
 impl Walk {
-    /// Begins behind `anchor`.
+    /// Starts after `anchor`.
     #[must_use]
     pub const fn from(anchor: ChainEnd) -> Self {
         Self { at: anchor, n_records: 0 }
     }
 
-    /// The last record that fitted.
+    /// The last record that was verified.
     #[must_use]
     pub const fn end(&self) -> ChainEnd {
         self.at
     }
 
-    /// How many fitted.
+    /// How many records were verified.
     #[must_use]
     pub const fn n_records(&self) -> u64 {
         self.n_records
     }
 
-    /// Takes the next record.
+    /// Verifies the next record.
     ///
     /// # Errors
-    /// [`ChainError`]; the walk stays before it.
+    /// The chain is broken there. The position does not advance.
     pub fn step(&mut self, hash: &Hash, text: &str) -> Result<(), ChainError> {
         #[derive(Deserialize)]
         struct Seq {
@@ -321,14 +318,14 @@ pub struct AuditFileHead {
 }
 
 impl AuditFileHead {
-    /// Of an export of `cluster` that begins behind `anchor`.
+    /// The head of an export of `cluster` that starts after `anchor`.
     #[must_use]
     pub fn new(cluster: &str, anchor: ChainEnd) -> Self {
         let (format, hash) = (EXPORT_FORMAT.to_owned(), hex(&anchor.hash));
         Self { format, cluster: cluster.to_owned(), seq: anchor.seq, hash }
     }
 
-    /// Where the chain begins; none if this is no such file.
+    /// Where the chain starts; `None` if the file is not an export.
     #[must_use]
     pub fn anchor(&self) -> Option<ChainEnd> {
         let hash = parse_hex(&self.hash).filter(|_| self.format == EXPORT_FORMAT)?;
@@ -336,13 +333,13 @@ impl AuditFileHead {
     }
 }
 
-/// One record as a line of an export: the text stands in it as it is.
+/// One record as a line of an export. Its text is embedded unchanged.
 #[must_use]
 pub fn line(hash: &Hash, text: &str) -> String {
     format!("{{\"hash\":\"{}\",\"record\":{text}}}\n", hex(hash))
 }
 
-/// Reads [`line`], without its end; none if it is no such line.
+/// Parses a [`line`] without its newline.
 #[must_use]
 pub fn parse_line(line: &str) -> Option<(Hash, &str)> {
     let (hash, rest) = line.strip_prefix("{\"hash\":\"")?.split_once('"')?;

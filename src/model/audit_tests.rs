@@ -2,14 +2,14 @@ use super::*;
 
 fn chain(n: u64) -> Vec<(Hash, String)> {
     let mut previous = GENESIS;
-    let mut made = Vec::new();
+    let mut records = Vec::new();
     for seq in 1..=n {
         let note = Note::done(UnixMs(1_000 * seq), "ann", Verb::Change).text();
         let text = format!(r#"{{"seq":{seq},"index":{seq},"objects":[],{}"#, &note[1..]);
         previous = link(&previous, text.as_bytes());
-        made.push((previous, text));
+        records.push((previous, text));
     }
-    made
+    records
 }
 
 fn walk(records: &[(Hash, String)]) -> Result<ChainEnd, ChainError> {
@@ -26,7 +26,7 @@ fn a_chain_holds_until_one_byte_is_changed_or_one_record_is_gone_or_moved() {
         let mut changed = good.clone();
         changed[at].1 = changed[at].1.replace("ann", "bob");
         assert_eq!(walk(&changed).unwrap_err().seq, at as u64 + 1);
-        // Whoever also computes that record's hash anew breaks the next one.
+        // Recomputing that record's hash breaks the next record.
         let before = if at == 0 { GENESIS } else { changed[at - 1].0 };
         changed[at].0 = link(&before, changed[at].1.as_bytes());
         let found = walk(&changed);

@@ -1,7 +1,7 @@
-//! The body that somebody's own interface takes: a template in Jinja's language, around what a message says.
+//! Custom bodies for webhooks: a Jinja template that is filled with a message.
 //!
-//! Texts are filled in as the content type has them, so that no name of an alert and no summary becomes part of
-//! the structure. What an alert has not is left empty: a message with a gap is better than none.
+//! Values are escaped for the content type, so that an alert's name or summary cannot change the body's structure. A
+//! missing value is left empty, since a message with a gap is better than none.
 
 pub use super::jinja::Fault;
 
@@ -17,26 +17,24 @@ use std::{
     io::{self, Write},
 };
 
-/// What a template makes, unless it says something else.
+/// The default content type.
 pub const USUAL: &str = "application/json";
-/// Longest template, in bytes.
-const LONGEST: usize = 4_000;
-/// Longest body, in bytes.
-const MOST: usize = 1 << 20;
-/// What loops are over.
+const MAX_TEMPLATE_BYTES: usize = 4_000;
+const MAX_BODY_BYTES: usize = 1 << 20;
+/// The only list that a template may loop over.
 const ALERTS: &str = "alerts";
 
-/// How a text is written so that it stays one.
+/// How values are escaped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Writing {
-    /// Within quotes; lists and objects as JSON.
+enum Escaping {
+    /// Texts without their quotes; lists and objects as JSON.
     Json,
     Xml,
     Form,
     Plain,
 }
 
-impl Writing {
+impl Escaping {
     fn of(content_type: &str) -> Self {
         let kind = content_type.to_ascii_lowercase();
         match kind.split(';').next().unwrap_or_default().trim() {
@@ -48,7 +46,7 @@ impl Writing {
     }
 }
 
-/// What templates know: a message of one alert, to try them.
+/// A sample message with one alert. It has every variable that templates may use.
 #[must_use]
 pub fn sample() -> Json {
     json!({
@@ -84,33 +82,33 @@ pub fn sample() -> Json {
     })
 }
 
-/// Whether a template can be filled in, and makes what it says.
+/// Checks that a template can be filled in, and that the result fits its content type.
 ///
 /// # Errors
 /// The first fault.
 pub fn check(template: &str, content_type: &str) -> Result<(), Fault> {
-    allowed(template, LONGEST, Some(ALERTS))?;
+    allowed(template, MAX_TEMPLATE_BYTES, Some(ALERTS))?;
     let known = sample();
-    let environment = environment(Writing::of(content_type));
+    let environment = environment(Escaping::of(content_type));
     let is_known = |name: &str| known.get(name).is_some();
     jinja::check_variables(&environment.template_from_str(template)?, is_known)?;
     fill(template, content_type, &known).map(drop)
 }
 
-/// The body of a message, of which `about` tells.
+/// Fills a template with the message in `context`.
 ///
 /// # Errors
 /// The first fault.
-pub fn fill(template: &str, content_type: &str, about: &Json) -> Result<Vec<u8>, Fault> {
-    allowed(template, LONGEST, Some(ALERTS))?;
-    let writing = Writing::of(content_type);
-    let environment = environment(writing);
+pub fn fill(template: &str, content_type: &str, context: &Json) -> Result<Vec<u8>, Fault> {
+    allowed(template, MAX_TEMPLATE_BYTES, Some(ALERTS))?;
+    let escaping = Escaping::of(content_type);
+    let environment = environment(escaping);
     let template = environment.template_from_str(template)?;
     let mut body = Body(Vec::new());
-    let filled = template.render_captured_to(value(about), &mut body).map(drop);
+    let filled = template.render_captured_to(value(context), &mut body).map(drop);
     filled.map_err(|error| match error.kind() {
         ErrorKind::WriteFailure => {
-            let reason = format!("the body would be longer than {MOST} bytes");
+            let reason = format!("the body would be longer than {MAX_BODY_BYTES} bytes");
             Fault { line: error.line().unwrap_or(1), reason }
         }
         _ => error.into(),
@@ -119,7 +117,7 @@ pub fn fill(template: &str, content_type: &str, about: &Json) -> Result<Vec<u8>,
     if body.trim_ascii().is_empty() {
         return Err(Fault { line: 1, reason: "it says nothing".to_owned() });
     }
-    if writing == Writing::Json
+    if escaping == Escaping::Json
         && let Err(error) = serde_json::from_slice::<IgnoredAny>(&body)
     {
         let reason = format!("what it makes is not JSON: {error}");
@@ -128,25 +126,25 @@ pub fn fill(template: &str, content_type: &str, about: &Json) -> Result<Vec<u8>,
     Ok(body)
 }
 
-fn environment<'template>(writing: Writing) -> Environment<'template> {
+fn environment<'template>(escaping: Escaping) -> Environment<'template> {
     let mut environment = jinja::environment(UndefinedBehavior::Chainable);
     environment.add_filter("truncate", truncate);
-    environment.set_auto_escape_callback(move |_| match writing {
-        Writing::Json => AutoEscape::Json,
-        Writing::Xml => AutoEscape::Html,
-        Writing::Form | Writing::Plain => AutoEscape::None,
+    environment.set_auto_escape_callback(move |_| match escaping {
+        Escaping::Json => AutoEscape::Json,
+        Escaping::Xml => AutoEscape::Html,
+        Escaping::Form | Escaping::Plain => AutoEscape::None,
     });
     environment.set_formatter(move |out, state, value| {
         if value.is_undefined() || value.is_none() {
             return Ok(());
         }
-        match (writing, value.as_str()) {
-            (Writing::Json, Some(text)) => {
+        match (escaping, value.as_str()) {
+            (Escaping::Json, Some(text)) => {
                 // Without its quotes, which the template has.
                 let quoted = Json::from(text).to_string();
                 out.write_str(&quoted[1..quoted.len() - 1])?;
             }
-            (Writing::Form, _) => {
+            (Escaping::Form, _) => {
                 write!(out, "{}", utf8_percent_encode(&value.to_string(), NON_ALPHANUMERIC))?;
             }
             _ => escape_formatter(out, state, value)?,
@@ -156,12 +154,12 @@ fn environment<'template>(writing: Writing) -> Environment<'template> {
     environment
 }
 
-/// At most so many characters of a text.
-fn truncate(text: Cow<'_, str>, most: usize) -> String {
-    if text.chars().count() <= most {
+/// Shortens a text to `max_chars`, with an ellipsis.
+fn truncate(text: Cow<'_, str>, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.into_owned();
     }
-    text.chars().take(most.saturating_sub(1)).chain(['…']).collect()
+    text.chars().take(max_chars.saturating_sub(1)).chain(['…']).collect()
 }
 
 fn value(json: &Json) -> Value {
@@ -180,12 +178,12 @@ fn value(json: &Json) -> Value {
     }
 }
 
-/// Takes no more than a body may have.
+/// A buffer that refuses more than [`MAX_BODY_BYTES`].
 struct Body(Vec<u8>);
 
 impl Write for Body {
     fn write(&mut self, part: &[u8]) -> io::Result<usize> {
-        if self.0.len() + part.len() > MOST {
+        if self.0.len() + part.len() > MAX_BODY_BYTES {
             return Err(io::ErrorKind::FileTooLarge.into());
         }
         self.0.extend_from_slice(part);
@@ -202,16 +200,16 @@ mod tests {
     use super::*;
 
     fn filled(template: &str, content_type: &str) -> Result<String, Fault> {
-        let about = json!({
+        let context = json!({
             "title": "say \"hi\"\n<b>&</b>",
             "count": 2,
             "alerts": [{"labels": {"alertname": "A"}}, {"labels": {"alertname": "B", "job": "b"}}],
         });
-        fill(template, content_type, &about).map(|body| String::from_utf8(body).unwrap())
+        fill(template, content_type, &context).map(|body| String::from_utf8(body).unwrap())
     }
 
     #[test]
-    fn texts_stay_texts_whatever_the_body_is_made_of() {
+    fn values_are_escaped_for_the_content_type() {
         for (content_type, template, wanted) in [
             (USUAL, r#"{"a": "{{ title }}"}"#, r#"{"a": "say \"hi\"\n<b>&</b>"}"#),
             (
@@ -231,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn alerts_are_gone_through_and_what_they_have_not_is_left_empty() {
+    fn loops_work_and_missing_values_are_empty() {
         let each = r#"[{% for it in alerts %}{"n": "{{ it.labels.alertname }}", "job": "{{ it.labels.job }}"}{% if not loop.last %}, {% endif %}{% endfor %}]"#;
         let wanted = r#"[{"n": "A", "job": ""}, {"n": "B", "job": "b"}]"#;
         assert_eq!(filled(each, USUAL).as_deref(), Ok(wanted));
@@ -246,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_right_is_a_fault_in_its_line() {
+    fn an_invalid_template_is_a_fault_with_its_line() {
         for (template, why) in [
             ("{\n\"a\": \"{{ tittle }}\"}", "there is no `tittle`"),
             ("{\n\"a\": {{ title }}}", "is not JSON"),
@@ -268,8 +266,8 @@ mod tests {
     }
 
     #[test]
-    fn no_body_is_longer_than_one_may_be() {
-        let long = json!({"title": "x".repeat(MOST / 2 + 1)});
+    fn the_size_of_a_body_is_limited() {
+        let long = json!({"title": "x".repeat(MAX_BODY_BYTES / 2 + 1)});
         let fault = fill("{{ title }}{{ title }}", "text/plain", &long).unwrap_err();
         assert!(fault.reason.contains("longer than"), "{fault}");
     }

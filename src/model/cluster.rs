@@ -10,8 +10,7 @@ use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 
-/// The ports of one node. Standard values; 0 in the conf file is replaced by the bound one
-/// before it gets here.
+/// The ports of one node. A 0 in the conf file has been replaced by the port that was bound.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Ports {
@@ -51,7 +50,7 @@ pub struct Ports {
     pub thanos_rule: u16,
     /// Thanos Rule for the other nodes: gRPC, mTLS. Level 5.
     pub thanos_rule_grpc: u16,
-    /// First of a row of ports for the programs of further [shards](super::shard).
+    /// The first of the consecutive ports for the programs of further [shards](super::shard).
     pub shards: u16,
     /// Grafana for people, behind our sign-in.
     pub grafana: u16,
@@ -122,8 +121,8 @@ pub struct Member {
 /// Feature level from which [`Member::join_order`] is written: older releases would place programs without it.
 pub const JOIN_ORDER_LEVEL: u32 = 5;
 
-/// The ports of a member, as other nodes read them. The first release takes a member with any port
-/// that it does not know for unreadable, and passes over it; so later ones are written beside `ports`.
+/// Serialises a member's ports. The first release skips a member whose `ports` has an unknown name, so ports that came
+/// later are written to a separate field, `later_ports`.
 mod ports_beside {
     use super::Ports;
     use serde::{
@@ -161,7 +160,7 @@ mod ports_beside {
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Ports, D::Error> {
         let Beside { mut ports, later_ports } = Beside::deserialize(from)?;
         ports.extend(later_ports);
-        // Those of a later release are none of ours.
+        // Ignore the ports of a later release.
         let known = fields(&Ports::default()).map_err(D::Error::custom)?;
         ports.retain(|name, _| known.contains_key(name));
         serde_json::from_value(Value::Object(ports)).map_err(D::Error::custom)
@@ -185,7 +184,7 @@ pub struct ClusterMeta {
     pub formed: UnixMs,
     /// Lowest feature level that every member can apply.
     pub feature_level: u32,
-    /// How far the cluster has followed the number of shards; `None` = nobody has looked yet.
+    /// How far the cluster has followed a change in the number of shards; `None` until the leader has first recorded it.
     /// Level 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settled: Option<super::shard::Settled>,
@@ -219,7 +218,7 @@ impl DeclaredState {
         self.resources.get(&kind)?.get(name).map(|resource| &**resource)
     }
 
-    /// Adds an object as it would be, for whoever judges it before it is written: of nobody, and at no revision.
+    /// Inserts an object without author and revision, to evaluate a change before it is written.
     pub fn suppose(&mut self, declared: &Declared) {
         let resource = Resource {
             kind: declared.kind,
@@ -256,7 +255,7 @@ impl DeclaredState {
     }
 }
 
-/// What the spec of a project makes of it: see [`DeclaredState::project_labels`].
+/// The dimension labels for a project's spec: see [`DeclaredState::project_labels`].
 #[must_use]
 pub fn dimension_labels(project: &str, spec: &serde_json::Value) -> Labels {
     let mut labels = Labels::from([("project".to_owned(), project.to_owned())]);

@@ -43,8 +43,8 @@ pub fn start_delay_ms(state: &DeclaredState) -> u64 {
     RESEND_MS + interval.unwrap_or(0).min(RESEND_MS) + 5_000
 }
 
-/// The monitor that decides whether the parent is down. Of several with its name or address, a ping says most
-/// about the way through it. A name that several projects use is no parent.
+/// The monitor that decides whether the parent is down. Among several with its name or address a ping is preferred,
+/// since it says most about reachability. A name that several projects use matches no parent.
 #[must_use]
 pub fn parent<'m>(all: &'m Monitors, spec: &Dependency) -> Option<&'m Monitor> {
     parent_position(all, spec).map(|at| all.at(at))
@@ -70,7 +70,7 @@ pub struct Parent<'m> {
     pub monitor: &'m Monitor,
     /// How many monitors are behind it, directly or not.
     pub affected: usize,
-    /// Whose alerts its own replaces: itself, what runs on it, and all that is behind it. Sorted by id.
+    /// The monitors whose alerts its own alert replaces: itself, what runs on it, and all behind it. Sorted by id.
     pub inhibited: Vec<&'m Monitor>,
 }
 
@@ -192,7 +192,7 @@ impl Graph {
         self.by_parent.get(&parent).into_iter().flatten()
     }
 
-    /// A way that has passed a project's dependency stays within that project.
+    /// The monitors reachable from these edges. A path through a project's dependency stays within that project.
     fn reach<'g>(
         &'g self,
         first: impl Iterator<Item = &'g Edge>,
@@ -240,7 +240,7 @@ mod tests {
         state
     }
 
-    /// How many `name` affects, and whom it inhibits.
+    /// How many monitors `name` affects, and which it inhibits.
     fn summary(state: &DeclaredState, name: &str) -> (usize, String) {
         let graph = Graph::of(state);
         let parents = graph.parents();

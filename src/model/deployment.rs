@@ -1,44 +1,43 @@
-//! An exporter that comes to its hosts step by step: first to a few, then wave by wave, and no further once
-//! too many of them fail. Pure.
+//! Rolls an exporter out to hosts in waves: first to a few, then to more, and stops once too many fail. Pure.
 //!
 //! ```text
 //! going ─► all of a wave run ─► the next wave … ─► done
 //!   └────► too many fail ─► stopped ─► going, when somebody resumes it
 //! ```
 //!
-//! What a host is to run is the exporter's own `hosts`, which grows with each wave: a deployment that is
-//! lost, or undone by hand, leaves nothing behind that anybody would have to know of.
+//! Each wave adds hosts to the exporter's own `hosts`, which alone decides what runs. So a deployment that is lost, or
+//! undone by hand, leaves no hidden state behind.
 
 use super::{Name, UnixMs};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// An exporter must have run for so long before others follow: a broken one often starts.
+/// The least time between two waves, since a broken exporter often starts and only then fails.
 const STEADY_MS: u64 = 30_000;
-/// A host that has not said by then that it runs has failed. It may have to fetch the program first.
-const PATIENCE_MS: u64 = 5 * 60_000;
-/// Percent of the hosts that are first, unless somebody says otherwise.
+/// A host that has not reported the exporter running by then has failed. It may have to download the program first.
+const START_TIMEOUT_MS: u64 = 5 * 60_000;
+/// The default size of the first wave, in percent of the hosts.
 pub const CANARY: u8 = 5;
-/// Percent of the hosts of each further wave.
+/// The default size of each further wave, in percent of the hosts.
 pub const WAVE: u8 = 25;
 
-/// One of them, kept under the exporter's name.
+/// A deployment. It is stored under the exporter's name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deployment {
-    /// In the order in which they get it.
+    /// In the order of the rollout.
     pub hosts: Vec<Name>,
-    /// So many of them have been told to run it.
+    /// How many of them have been given the exporter.
     pub reached: usize,
-    /// How many more each further wave is.
+    /// The number of hosts in each further wave.
     pub wave: usize,
-    /// It goes on while no more than these fail.
+    /// It continues while at most this many hosts fail.
     pub tolerated: usize,
     /// How far it is.
     pub phase: Phase,
     /// When the last wave began, or it was resumed.
     pub since: UnixMs,
-    /// Who wanted it.
+    /// Who started it.
     pub by: String,
 }
 
@@ -54,32 +53,32 @@ pub enum Phase {
     Done,
 }
 
-/// How the exporter does on one host.
+/// The state of the exporter on one host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// It answers.
+    /// It responds.
     Runs,
-    /// Nobody can say yet.
+    /// Not known yet.
     Comes,
     /// It does not work.
     Fails,
 }
 
-/// What is to be done.
+/// The next action of a deployment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step {
     /// Nothing for now.
     Wait,
-    /// Tell so many hosts, those before included.
+    /// Give it to this many hosts in all.
     Reach(usize),
-    /// No further: too many fail.
+    /// Too many hosts fail.
     Stop,
     /// All have it.
     Finish,
 }
 
 impl Deployment {
-    /// The next step at `now`, as the exporter does on its hosts.
+    /// The next step at `now`, given the exporter's state on each host.
     pub fn next(&self, outcome: impl Fn(&Name) -> Outcome, now: UnixMs) -> Step {
         let age = now.since(self.since);
         if self.phase != Phase::Going || age < STEADY_MS {
@@ -87,14 +86,14 @@ impl Deployment {
         }
         let outcomes: Vec<Outcome> = self.hosts.iter().take(self.reached).map(outcome).collect();
         let count = |wanted| outcomes.iter().filter(|outcome| **outcome == wanted).count();
-        let (failing, coming) = (count(Outcome::Fails), count(Outcome::Comes));
+        let (failing, pending) = (count(Outcome::Fails), count(Outcome::Comes));
         if failing > self.tolerated {
             return Step::Stop;
         }
-        if coming > 0 && age < PATIENCE_MS {
+        if pending > 0 && age < START_TIMEOUT_MS {
             return Step::Wait;
         }
-        if failing + coming > self.tolerated {
+        if failing + pending > self.tolerated {
             return Step::Stop;
         }
         let all = self.hosts.len();
@@ -105,7 +104,7 @@ impl Deployment {
     }
 }
 
-/// The spec of an exporter that runs on these hosts, too. Whatever else it says stays.
+/// The spec of an exporter with these hosts added. Its other fields stay.
 #[must_use]
 pub fn with_hosts<'a>(spec: &Value, more: impl IntoIterator<Item = &'a Name>) -> Value {
     let (mut spec, mut hosts) = (spec.clone(), hosts_of(spec));
@@ -118,7 +117,7 @@ pub fn with_hosts<'a>(spec: &Value, more: impl IntoIterator<Item = &'a Name>) ->
     spec
 }
 
-/// The opposite of [`with_hosts`]; `None` = no host is left, nor a way to choose one.
+/// The opposite of [`with_hosts`]; `None` if the exporter would then run nowhere.
 #[must_use]
 pub fn without_hosts(spec: &Value, gone: &[Name]) -> Option<Value> {
     let (mut spec, mut hosts) = (spec.clone(), hosts_of(spec));
@@ -133,7 +132,7 @@ fn hosts_of(spec: &Value) -> Vec<Value> {
     spec["hosts"].as_array().cloned().unwrap_or_default()
 }
 
-/// So many of `all` are `percent` of them; one at least, and no more than there are.
+/// `percent` of `all`, rounded up; at least one, and at most all.
 #[must_use]
 pub fn share(all: usize, percent: u8) -> usize {
     all.saturating_mul(percent.into()).div_ceil(100).clamp(1, all.max(1))
@@ -178,10 +177,10 @@ mod tests {
     fn it_stops_where_more_fail_than_may() {
         assert_eq!(next(5, "rfrrr", STEADY_MS), Step::Reach(9));
         assert_eq!(next(5, "rfrrf", STEADY_MS), Step::Stop);
-        // Who says nothing for long has failed, too.
-        assert_eq!(next(5, "rfrr.", PATIENCE_MS - 1), Step::Wait);
-        assert_eq!(next(5, "rfrr.", PATIENCE_MS), Step::Stop);
-        assert_eq!(next(5, "rrrr.", PATIENCE_MS), Step::Reach(9));
+        // A host that stays silent for long has failed, too.
+        assert_eq!(next(5, "rfrr.", START_TIMEOUT_MS - 1), Step::Wait);
+        assert_eq!(next(5, "rfrr.", START_TIMEOUT_MS), Step::Stop);
+        assert_eq!(next(5, "rrrr.", START_TIMEOUT_MS), Step::Reach(9));
         let stopped = Deployment { phase: Phase::Stopped, ..deployment(5) };
         assert_eq!(stopped.next(|_| Outcome::Runs, UnixMs(u64::MAX)), Step::Wait);
     }

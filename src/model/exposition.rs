@@ -35,11 +35,11 @@ impl Exposition {
     /// The first invalid line, or the one that makes more than `max_samples`.
     pub fn read(&mut self, text: &str, max_samples: usize) -> Result<(), ParseError> {
         for (at, line) in text.trim_start_matches('\u{feff}').lines().map(str::trim).enumerate() {
-            let wrong = |reason: &str| ParseError { line: at + 1, reason: reason.to_owned() };
+            let error = |reason: &str| ParseError { line: at + 1, reason: reason.to_owned() };
             if let Some(comment) = line.strip_prefix('#') {
                 // Otherwise a file whose lines end with CR alone would be one comment.
                 if comment.contains('\r') && !text.contains('\n') {
-                    return Err(wrong("lines must end with LF or CRLF, not with CR alone"));
+                    return Err(error("lines must end with LF or CRLF, not with CR alone"));
                 }
                 let mut words = comment.split_whitespace();
                 if let (Some("TYPE"), Some(name), Some(kind)) =
@@ -51,9 +51,9 @@ impl Exposition {
                 }
             } else if !line.is_empty() {
                 if self.samples.len() >= max_samples {
-                    return Err(wrong(&format!("more than {max_samples} series")));
+                    return Err(error(&format!("more than {max_samples} series")));
                 }
-                self.samples.push(sample(line).map_err(wrong)?);
+                self.samples.push(sample(line).map_err(error)?);
             }
         }
         Ok(())

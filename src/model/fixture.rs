@@ -229,7 +229,7 @@ pub fn two_shards() -> DeclaredState {
     state
 }
 
-/// One storage elsewhere with everything, and one as usual.
+/// One remote storage with all options, and a plain one.
 pub fn remote_storages(state: &mut DeclaredState) {
     let ca = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n";
     for (name, spec) in [

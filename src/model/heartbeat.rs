@@ -1,17 +1,16 @@
-//! The alert that always fires. Each Prometheus has one, each Alertmanager passes all of them on to the
-//! notifier of its node, and there they end (`notify/heartbeat`): nobody is told of them, and they stand
-//! in no list of alerts.
+//! The alert that always fires. Each Prometheus has one, and each Alertmanager passes them all to the notifier of its
+//! node, which consumes them (`notify/heartbeat`). Nobody is notified of them, and no list of alerts shows them.
 //!
-//! It has two halves that fire in turn, one an evaluation. So there is always something to say at once:
-//! of an alert that goes on Prometheus speaks once a minute, and Alertmanager takes its word for four.
+//! It consists of two alerts that fire alternately, one in each evaluation, so that every evaluation sends something.
+//! Prometheus resends a continuing alert only once a minute, and Alertmanager keeps it for four minutes.
 
 use super::label::Labels;
 
-/// Feature level from which on it fires: the Alertmanager of an older node would tell people of it.
+/// The feature level from which it fires. The Alertmanager of an older node would notify people of it.
 pub const LEVEL: u32 = 3;
 /// Its `alertname`. No declared rule may have it.
 pub const ALERT: &str = "WatchkeepHeartbeat";
-/// Label that says whose it is: `NODE/COMPONENT`.
+/// The label that names its sender: `NODE/COMPONENT`.
 pub const SOURCE: &str = "heartbeat";
 /// Annotation with the time of the evaluation, in seconds since 1970.
 pub const AT: &str = "at";
@@ -20,7 +19,7 @@ pub const RECEIVER: &str = "_heartbeat";
 /// Longest time between two evaluations, in milliseconds.
 pub const EVERY_MS: u64 = 15_000;
 
-/// Whether an alert with these labels is one.
+/// Whether an alert with these labels is a heartbeat.
 #[must_use]
 pub fn is_beat(labels: &Labels) -> bool {
     labels.get("alertname").is_some_and(|name| name == ALERT)

@@ -21,8 +21,8 @@ impl FromStr for NodeId {
     }
 }
 
-/// A host with an agent: the first half of the SHA-256 of its public key, so that it is known by what
-/// nobody else can show. 32 hex digits.
+/// A host with an agent: the first half of the SHA-256 of its public key, so that no other machine can claim the id.
+/// 32 hex digits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HostId(pub u128);
 

@@ -1,8 +1,8 @@
-//! What a template of a user may do, in Jinja's language.
+//! Restricts what users' Jinja templates may do.
 //!
-//! Whoever looks after a receiver or a channel writes one, and the node that sends everybody's messages fills
-//! it in. So templates have no variables of their own, nothing that repeats a text, few filters, and at most
-//! loops over alerts, none within another: what comes out is there at once.
+//! Anybody who may edit a receiver or a channel can write one, and it runs on the node that sends everybody's messages.
+//! So it must finish at once: templates cannot define variables or repeat a text, have few filters, and can loop only
+//! over the alerts, without nesting.
 
 use minijinja::{Environment, Error, Template, UndefinedBehavior, filters};
 
@@ -24,7 +24,7 @@ impl From<Error> for Fault {
     }
 }
 
-/// Knows only what any template may use.
+/// An environment with only the filters that every template may use.
 pub(super) fn environment<'template>(missing: UndefinedBehavior) -> Environment<'template> {
     let mut environment = Environment::empty();
     environment.set_undefined_behavior(missing);
@@ -35,14 +35,14 @@ pub(super) fn environment<'template>(missing: UndefinedBehavior) -> Environment<
     environment
 }
 
-/// Judges a template of at most `longest` bytes before Jinja reads it; `over` is the list that loops may be over.
-pub(super) fn allowed(template: &str, longest: usize, over: Option<&str>) -> Result<(), Fault> {
+/// Checks a template before Jinja parses it. `over` is the only list that it may loop over.
+pub(super) fn allowed(template: &str, max_bytes: usize, over: Option<&str>) -> Result<(), Fault> {
     let fault = |at: usize, reason: String| {
         let line = template[..at].matches('\n').count() + 1;
         Err(Fault { line, reason })
     };
-    if template.len() > longest {
-        return fault(0, format!("the template is longer than {longest} bytes"));
+    if template.len() > max_bytes {
+        return fault(0, format!("the template is longer than {max_bytes} bytes"));
     }
     let (mut at, mut is_in_loop) = (0, false);
     while let Some(found) = template[at..].find('{') {
@@ -85,7 +85,7 @@ fn is_go(inside: &str) -> bool {
     words.any(|word| word.starts_with('$') || is_field(word))
 }
 
-/// The first variable of `template` that is not known.
+/// Fails at the first unknown variable of `template`.
 pub(super) fn check_variables(
     template: &Template<'_, '_>,
     is_known: impl Fn(&str) -> bool,
@@ -96,8 +96,8 @@ pub(super) fn check_variables(
     Err(Fault { line: before.matches('\n').count() + 1, reason: format!("there is no `{name}`") })
 }
 
-/// What stands in the tag that `text` begins with, and the size of the whole; or where something stands in it
-/// that is not allowed. Without braces and backslashes in its strings it ends for Jinja where it ends here.
+/// The content and the total length of the tag that `text` begins with, or the position of a forbidden character.
+/// Braces and backslashes are forbidden in its strings too, so the tag ends for Jinja where it ends here.
 fn tag(text: &str) -> Result<(&str, usize), (usize, char)> {
     let (mut quote, mut last) = (None, ' ');
     for (at, c) in text.char_indices().skip(2) {
@@ -110,11 +110,11 @@ fn tag(text: &str) -> Result<(&str, usize), (usize, char)> {
         }
         last = c;
     }
-    // Jinja says that it has no end.
+    // It is not closed, which Jinja will report.
     Ok((&text[2..], text.len()))
 }
 
-/// Whatever else begins a statement can go on for ever, or leads to other templates.
+/// Allows only conditions and simple loops. Other statements can run for ever, or load other templates.
 fn statement(inside: &str, over: Option<&str>, is_in_loop: &mut bool) -> Result<(), String> {
     let inside = inside.trim_start_matches(['-', '+']).trim_start();
     let end = inside.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');

@@ -23,7 +23,7 @@ pub const EXIT_CODE: &str = "watchkeep_job_exit_code";
 /// 1 while it is unknown because an outage of the cluster may have lost its report.
 pub const REPORT_LOST: &str = "watchkeep_job_report_lost";
 
-/// The same two for senders, the jobs that push metrics. Their pool honours the labels of what was pushed.
+/// [`POOL`] and [`UP`] for senders, the jobs that push metrics. Their pool honours the labels of what was pushed.
 pub const SENDER_POOL: &str = "watchkeep:senders";
 pub const SENDER_UP: &str = "watchkeep_sender_up";
 
@@ -90,9 +90,9 @@ enum Recurrence {
 /// What is known of a job's runs.
 #[derive(Debug, Clone, Copy)]
 pub struct Runs {
-    /// Of the last run, or else when the job was declared.
+    /// The end of the last run, or else when the job was declared.
     pub last_end: UnixMs,
-    /// Of the oldest run that has not ended.
+    /// The start of the oldest run that has not ended.
     pub running_since: Option<UnixMs>,
 }
 
@@ -204,7 +204,7 @@ fn cron(text: &str) -> Result<Cron, String> {
     parser.parse(text).map_err(|error| format!("{hint}: {error}"))
 }
 
-/// A time in the hour that clocks skip is as much later; one in the hour that comes twice counts once.
+/// A time in the hour that clocks skip moves an hour later. One in the hour that comes twice counts once.
 fn next_match(cron: &Cron, zone: &TimeZone, after: UnixMs) -> Option<UnixMs> {
     let (date, time) = wall_clock::shown(zone, after);
     let unsigned = |number: i8| u32::from(number.unsigned_abs());

@@ -84,11 +84,11 @@ impl fmt::Display for Kind {
     }
 }
 
-/// A kind nobody knows; lists those that exist.
+/// An unknown kind. The message lists the known ones.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown kind `{text}`; known kinds: {}", known())]
 pub struct UnknownKind {
-    /// What was asked for.
+    /// The text that was given.
     pub text: String,
 }
 

@@ -9,9 +9,6 @@ pub type Labels = BTreeMap<String, String>;
 pub const DIMENSIONS: [&str; 6] =
     ["department", "project", "owner", "system", "module", "environment"];
 
-/// The four of them that the portal's scope picker offers.
-pub const SCOPE: [&str; 4] = ["department", "project", "owner", "environment"];
-
 /// A Prometheus metric name of the classic character set: that of labels, and `:`.
 #[must_use]
 pub fn is_metric_name(text: &str) -> bool {

@@ -1,4 +1,4 @@
-//! The languages that people are spoken to in, and texts that are said in all of them.
+//! The supported languages, and texts that exist in each of them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ pub enum Language {
 }
 
 impl Language {
-    /// Whether it is the one that need not be said.
+    /// Whether it is the default, which is not serialised.
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
@@ -31,26 +31,25 @@ impl Language {
         }
     }
 
-    /// JSON in which whatever is a text for people is `{"en": "…", "zh": "…"}`, with each of them in this
-    /// language.
+    /// Replaces every `{"en": "…", "zh": "…"}` in a JSON value by its text in this language.
     #[must_use]
-    pub fn spoken(self, value: &Value) -> Value {
+    pub fn localized(self, value: &Value) -> Value {
         match value {
-            Value::Object(fields) => match self.said(value) {
+            Value::Object(fields) => match self.pick(value) {
                 Some(text) => text.into(),
                 None => {
                     let field =
-                        |(name, value): (&String, &Value)| (name.clone(), self.spoken(value));
+                        |(name, value): (&String, &Value)| (name.clone(), self.localized(value));
                     Value::Object(fields.iter().map(field).collect())
                 }
             },
-            Value::Array(items) => items.iter().map(|item| self.spoken(item)).collect(),
+            Value::Array(items) => items.iter().map(|item| self.localized(item)).collect(),
             plain => plain.clone(),
         }
     }
 
-    /// What `{"en": "…", "zh": "…"}` says.
-    fn said(self, value: &Value) -> Option<&str> {
+    /// This language's text, if `value` is `{"en": "…", "zh": "…"}`.
+    fn pick(self, value: &Value) -> Option<&str> {
         let is_text = value.as_object()?.len() == 2
             && [Self::En, Self::Zh].iter().all(|language| value[language.as_str()].is_string());
         value[self.as_str()].as_str().filter(|_| is_text)
@@ -72,7 +71,7 @@ impl TryFrom<Value> for Text {
 
     fn try_from(value: Value) -> Result<Self, Self::Error> {
         let text = |language: Language| {
-            let text = value.as_str().or_else(|| language.said(&value));
+            let text = value.as_str().or_else(|| language.pick(&value));
             text.map(str::to_owned)
                 .ok_or("must be a text, or one for each language: {en: …, zh: …}")
         };
@@ -97,7 +96,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn texts_are_said_in_one_language_and_the_rest_stays() {
+    fn texts_are_localized_and_other_values_stay() {
         let both = json!({
             "title": {"en": "Hosts", "zh": "主机"},
             "list": [{"en": "a", "zh": "b"}, 1],
@@ -106,7 +105,7 @@ mod tests {
         });
         let zh = json!({"title": "主机", "list": ["b", 1], "en": {"en": "a", "zh": 2},
             "other": {"en": "a", "zh": "b", "de": "c"}});
-        assert_eq!(Language::Zh.spoken(&both), zh);
-        assert_eq!(Language::En.spoken(&both)["title"], "Hosts");
+        assert_eq!(Language::Zh.localized(&both), zh);
+        assert_eq!(Language::En.localized(&both)["title"], "Hosts");
     }
 }

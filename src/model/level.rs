@@ -1,5 +1,5 @@
-//! Feature levels: what binaries of a release can read, so that nobody writes what an older one in
-//! the same cluster would stop at or pass over.
+//! Feature levels record what each release can read. Nothing may be written that an older binary in the same cluster
+//! would stop at, or skip.
 //!
 //! | level | since |
 //! | --- | --- |
@@ -18,9 +18,9 @@ use super::Kind;
 use serde_json::Value;
 use std::fmt;
 
-/// Highest level that this binary can apply, and that of what is not released yet.
+/// The highest level that this binary can apply. Unreleased features use it.
 pub const FEATURE_LEVEL: u32 = 6;
-/// Level of the first release: up to here nobody has anything to go back to.
+/// The level of the first release. There is no older release to roll back to.
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
 pub const AUDIT_LEVEL: u32 = 2;
@@ -30,15 +30,14 @@ pub const AUDIT_LEVEL: u32 = 2;
 pub struct Later {
     /// Level from which it may be used.
     pub since: u32,
-    /// Of which kind.
     pub kind: Kind,
-    /// Where in the spec, with all below it: `retention`, `rules/*/for` (`*` is any item),
-    /// `role/=auditor` (a value), `-owner` (a field that had to be there is not),
-    /// `(type=webhook)/proxy` (only where `type` is `webhook`).
+    /// The place in the spec, including everything below it: `retention`, `rules/*/for` (`*` is any item),
+    /// `role/=auditor` (a value), `-owner` (a formerly required field is missing), `(type=webhook)/proxy` (only where
+    /// `type` is `webhook`).
     pub path: &'static str,
 }
 
-/// All of them. A release that does not know one refuses the whole object.
+/// Everything that came after the first release. A release that does not know one of them refuses the whole object.
 pub const LATER: &[Later] = &[
     Later { since: 3, kind: Kind::RuleGroup, path: "-project" },
     Later { since: 3, kind: Kind::Policy, path: "lines/*/steps" },
@@ -155,7 +154,7 @@ impl fmt::Display for Later {
     }
 }
 
-/// What in a spec a cluster at `level` is too old for.
+/// The first thing in a spec that needs a level above `level`.
 #[must_use]
 pub fn too_new(kind: Kind, spec: &Value, level: u32) -> Option<&'static Later> {
     first(LATER, kind, spec, level)
@@ -165,7 +164,7 @@ fn first<'a>(later: &'a [Later], kind: Kind, spec: &Value, level: u32) -> Option
     later.iter().find(|it| it.kind == kind && it.since > level && has(spec, it.path))
 }
 
-/// Whether something is said at `path`.
+/// Whether the spec has something at `path`.
 fn has(value: &Value, path: &str) -> bool {
     let (step, rest) = path.split_once('/').unwrap_or((path, ""));
     let condition = step.strip_prefix('(').and_then(|step| step.strip_suffix(')')?.split_once('='));
@@ -192,7 +191,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_path_finds_what_is_said_there_and_nothing_else() {
+    fn a_path_matches_only_what_is_set_there() {
         let spec = json!({"type": "webhook", "url": null, "lines": [{"to": "a"}, {"at": "night"}],
             "labels": {"x": {"deep": false}}});
         for there in
@@ -222,9 +221,9 @@ mod tests {
         assert_eq!(first(Kind::Channel, 6), Some(&later[0]));
         assert_eq!(first(Kind::Channel, 7), None);
         assert_eq!(first(Kind::Receiver, 6), None);
-        let said = |path| Later { path, ..later[0] }.to_string();
-        assert_eq!(said("(type=webhook)/proxy"), "channel: type webhook, proxy");
-        assert_eq!(said("lines/*/-to"), "channel: lines, without to");
-        assert_eq!(said("tls/=none"), "channel: tls, `none`");
+        let display = |path| Later { path, ..later[0] }.to_string();
+        assert_eq!(display("(type=webhook)/proxy"), "channel: type webhook, proxy");
+        assert_eq!(display("lines/*/-to"), "channel: lines, without to");
+        assert_eq!(display("tls/=none"), "channel: tls, `none`");
     }
 }

@@ -1,5 +1,4 @@
-//! The words of the system as types: pure data and pure functions, no I/O, no clock, no
-//! randomness. Everything above speaks in these.
+//! The types that all other crates share. Pure data and pure functions: no I/O, no clock, no randomness.
 
 pub mod api_token;
 pub mod audit;

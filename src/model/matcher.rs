@@ -1,5 +1,5 @@
-//! Alertmanager's matchers: `name="value"` with `=`, `!=`, `=~` or `!~`, in the form that both of
-//! Alertmanager's parsers understand alike, and what they say of a label set.
+//! Alertmanager's matchers: `name="value"` with `=`, `!=`, `=~` or `!~`. Only the syntax that both of Alertmanager's
+//! parsers read alike is accepted.
 
 use super::{
     label::{Labels, is_label_name},
@@ -61,7 +61,7 @@ impl Op {
     }
 }
 
-/// What a matcher says. Its `Display` is Alertmanager's form with a quoted value.
+/// A label matcher. Its `Display` is Alertmanager's form with a quoted value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Matcher {
     /// Label name.
@@ -80,10 +80,10 @@ pub enum MatcherError {
     Syntax {
         /// The text, cut to 80 characters.
         shown: String,
-        /// What would be right.
+        /// How to write it correctly.
         reason: &'static str,
     },
-    /// Its pattern is none.
+    /// Its pattern is invalid.
     #[error(transparent)]
     Pattern(#[from] PatternError),
 }
@@ -142,26 +142,26 @@ impl Matcher {
     /// Prepares the matcher for comparing many label sets.
     ///
     /// # Errors
-    /// Its pattern is none; never for one that was parsed.
+    /// Its pattern is invalid, which cannot happen for a matcher that was parsed.
     pub fn test(&self) -> Result<Test, PatternError> {
-        let how = match self.op.is_regex() {
-            true => How::Pattern(re2::anchored(&self.value)?),
-            false => How::Value(self.value.clone()),
+        let comparison = match self.op.is_regex() {
+            true => Comparison::Pattern(re2::anchored(&self.value)?),
+            false => Comparison::Value(self.value.clone()),
         };
-        Ok(Test { name: self.name.clone(), equal: self.op.is_equal(), how })
+        Ok(Test { name: self.name.clone(), equal: self.op.is_equal(), comparison })
     }
 }
 
-/// A matcher that is ready to be asked.
+/// A compiled matcher.
 #[derive(Debug, Clone)]
 pub struct Test {
     name: String,
     equal: bool,
-    how: How,
+    comparison: Comparison,
 }
 
 #[derive(Debug, Clone)]
-enum How {
+enum Comparison {
     Value(String),
     Pattern(Pattern),
 }
@@ -171,18 +171,18 @@ impl Test {
     #[must_use]
     pub fn holds(&self, labels: &Labels) -> bool {
         let text = labels.get(&self.name).map_or("", String::as_str);
-        let same = match &self.how {
-            How::Value(value) => value == text,
-            How::Pattern(pattern) => pattern.matches(text),
+        let same = match &self.comparison {
+            Comparison::Value(value) => value == text,
+            Comparison::Pattern(pattern) => pattern.matches(text),
         };
         same == self.equal
     }
 }
 
-/// Tests for all of `matchers`, which hold together when each holds.
+/// Compiles all of `matchers`.
 ///
 /// # Errors
-/// The first pattern that is none.
+/// The first invalid pattern.
 pub fn tests(matchers: &[Matcher]) -> Result<Vec<Test>, PatternError> {
     matchers.iter().map(Matcher::test).collect()
 }
@@ -235,7 +235,7 @@ mod tests_of_matchers {
     }
 
     #[test]
-    fn what_is_no_matcher_is_said_so() {
+    fn invalid_matchers_are_refused() {
         for bad in [
             "",
             "a",

@@ -21,7 +21,7 @@ pub enum MetricKind {
     Info,
     /// One series a state, 0 or 1.
     StateSet,
-    /// It exists; nobody says what it is.
+    /// Its type is not declared.
     #[default]
     #[serde(other)]
     Unknown,
@@ -33,7 +33,7 @@ const UNITS: [&str; 12] = [
     "seconds", "volts", "watts",
 ];
 
-/// The unit in the name of a metric; empty = it has none. Few exporters say it in any other way.
+/// The unit at the end of a metric's name, or an empty text. Few exporters declare units in any other way.
 #[must_use]
 pub fn unit_in_name(name: &str) -> &str {
     let ends = ["_total", "_sum", "_bucket"];
@@ -48,8 +48,7 @@ pub trait MetricFacts: Send + Sync + 'static {
     /// metric. A histogram's `x_bucket` need not be known when `x` is.
     fn kind(&self, metric: &str) -> Option<MetricKind>;
 
-    /// Whether anything is known at all. As long as it is `false`, nobody is told that a metric
-    /// does not exist.
+    /// Whether any metadata has been gathered. Until then, no metric is reported as missing.
     fn ready(&self) -> bool;
 }
 

@@ -1,4 +1,4 @@
-//! What really is, as the nodes see it. Published upwards; never read back as intent.
+//! The state that nodes observe and publish. It is never read back as the desired state.
 
 use super::{NodeId, UnixMs};
 use serde::{Deserialize, Serialize};
@@ -22,9 +22,9 @@ pub enum ProcessState {
     Unhealthy,
     /// Ended by itself; waiting to start again.
     BackOff,
-    /// Asked to stop.
+    /// It was told to stop.
     Stopping,
-    /// Ended because we asked.
+    /// It has stopped, as it was told to.
     Stopped,
 }
 
@@ -33,7 +33,6 @@ pub enum ProcessState {
 pub struct ProcessStatus {
     /// The spec's name.
     pub name: String,
-    /// Where it is in its life.
     pub state: ProcessState,
     /// Process id while there is one.
     pub pid: Option<u32>,
@@ -41,23 +40,23 @@ pub struct ProcessStatus {
     pub restarts: u64,
     /// When `state` last changed.
     pub since: UnixMs,
-    /// Taken over from an earlier life of ours instead of started by this one.
+    /// It was started by an earlier Watchkeep process, and adopted by this one.
     pub adopted: bool,
     /// What went wrong last, with the end of its log where that helps; cut to 2 KiB.
     pub error: Option<String>,
-    /// It ended by itself, and has not run well for a while since.
+    /// It has exited by itself, and has not been healthy for long since.
     #[serde(default)]
     pub failing: Option<Failing>,
 }
 
-/// Ends of a process that nobody had asked for, without a healthy period between them.
+/// Consecutive unexpected exits of a process, without a healthy period between them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failing {
     /// How many, from 1.
     pub times: u32,
     /// When the first one was.
     pub since: UnixMs,
-    /// How the last one went.
+    /// The reason for the last one.
     pub why: String,
 }
 
@@ -106,39 +105,36 @@ pub struct ConfigStatus {
     pub live_index: u64,
     /// SHA-256 (hex) over the live files.
     pub live_hash: String,
-    /// Why `rendered_index` is not live, while it is not: the checker's or the program's words.
+    /// Why `rendered_index` is not live: the message of the checker or the program.
     pub refused: Option<String>,
-    /// Who said no, and since when; `None` also when something else is in the way.
+    /// Who refused it, and since when; `None` also if it is not live for another reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<ConfigRefusal>,
-    /// Id of the process that knows again what its start had it forget, 0 before the first; `None` =
-    /// an older binary, which does not say it.
+    /// The id of the process that has caught up after its start; 0 before the first one. `None` from an older binary.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caught_up: Option<u32>,
-    /// The build that is wanted and does not stay up: the one before runs in its place.
+    /// The wanted build, if it does not stay up. The previous build runs instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_build: Option<FailedBuild>,
 }
 
-/// A build of a component that ended again and again.
+/// A build of a component that kept exiting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedBuild {
     pub version: String,
-    /// Its last words.
+    /// Its last output.
     pub reason: String,
     /// When it was tried.
     pub since: UnixMs,
 }
 
-/// A configuration that was looked at and refused.
+/// A refusal of a configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConfigRefusal {
-    /// Who said no.
     pub by: RefusedBy,
-    /// Store index with which an unbroken row of refusals began: whatever changed later is not
-    /// to blame for it.
+    /// The store index of the first of these consecutive refusals. Later changes are not to blame for them.
     pub since_index: u64,
-    /// When the newest of them was.
+    /// The time of the newest of them.
     pub since: UnixMs,
 }
 
@@ -152,36 +148,35 @@ pub enum RefusedBy {
     Program,
 }
 
-/// Binaries that do not say it are of the first.
+/// The level of binaries that do not report one.
 const fn first_level() -> u32 {
     1
 }
 
-/// What applying the log came to on a node. Nodes with the same log have the same.
+/// A hash of a node's replicated state. Nodes that have applied the same log have the same hash.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateHash {
     /// As of this log index.
     pub index: u64,
-    /// Index where the hash began; only hashes that began at the same one compare.
+    /// The index at which hashing began. Only hashes that began at the same index can be compared.
     pub since: u64,
     /// 32 hexadecimal digits.
     pub hash: String,
 }
 
 impl StateHash {
-    /// Whether two nodes whose hashes these are have come apart; the first index at which they
-    /// are seen to differ.
+    /// The first index at which the hashes of two nodes differ, if there is one.
     #[must_use]
     pub fn differ(one: &[Self], other: &[Self]) -> Option<u64> {
-        let apart = |hash: &&Self| {
+        let differs = |hash: &&Self| {
             let twin = |twin: &&Self| (twin.index, twin.since) == (hash.index, hash.since);
             other.iter().find(twin).is_some_and(|twin| twin.hash != hash.hash)
         };
-        one.iter().find(apart).map(|hash| hash.index)
+        one.iter().find(differs).map(|hash| hash.index)
     }
 }
 
-/// All that one node tells the others about itself.
+/// The status that a node publishes to the others.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct NodeStatus {
     pub id: NodeId,
@@ -197,7 +192,7 @@ pub struct NodeStatus {
     pub pid: u32,
     /// When its process started.
     pub started: UnixMs,
-    /// When this was true.
+    /// When this status was taken.
     pub at: UnixMs,
     /// Raft log index applied there.
     pub applied_index: u64,
@@ -209,7 +204,7 @@ pub struct NodeStatus {
     pub configs: Vec<ConfigStatus>,
     /// What is wrong there.
     pub faults: Vec<Fault>,
-    /// Members that no connection from there comes to.
+    /// The members that it cannot connect to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached: Vec<UnreachableMember>,
     /// What it downloads from upstream, or could.
@@ -227,7 +222,7 @@ pub struct Downloads {
     pub offered: Vec<String>,
 }
 
-/// A program on its way from upstream.
+/// A download of a program from upstream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Download {
     /// As in the catalogue.
@@ -249,6 +244,5 @@ pub struct UnreachableMember {
     pub address: String,
     /// Since when without a break.
     pub since: UnixMs,
-    /// In words.
     pub reason: String,
 }

@@ -1,9 +1,9 @@
-//! What a supervised program is, without saying which: the supervisor knows no product.
+//! Describes a supervised program in general terms. The supervisor knows no particular product.
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
-/// One program to keep running. Two equal specs mean: nothing to do.
+/// One program to keep running. If its spec is unchanged, there is nothing to do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProcessSpec {
     /// Unique on the node; also the log file's name. `[a-z0-9-]+`
@@ -22,9 +22,9 @@ pub struct ProcessSpec {
     pub binds: Vec<Bind>,
     /// Upper bound for its memory, where the machine lets us set one.
     pub memory_limit_bytes: Option<u64>,
-    /// Answers once the program can do its work.
+    /// Succeeds once the program can do its work.
     pub ready: Probe,
-    /// How long it may take until `ready` first answers before it counts as stuck.
+    /// If `ready` has not succeeded within this time, the program counts as stuck.
     pub start_timeout: Duration,
     /// SIGTERM, then this long, then SIGKILL.
     pub stop_grace: Duration,
@@ -32,25 +32,24 @@ pub struct ProcessSpec {
     pub order: u16,
     /// Changes when the program must be restarted although nothing above changed.
     pub generation: String,
-    /// Further arguments, which count whenever it starts: a change of them alone restarts nothing.
+    /// Further arguments for its next start. Changing only these does not restart it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub start_args: Vec<String>,
 }
 
 impl ProcessSpec {
-    /// Without what only its next start reads: two that are equal then mean that a running program
-    /// is left alone.
+    /// The spec without `start_args`. A running program is restarted only if this part changes.
     #[must_use]
     pub fn while_running(&self) -> Self {
         Self { start_args: Vec::new(), ..self.clone() }
     }
 }
 
-/// Environment variable of a program of which a cluster must not have two: the file that says until when
-/// this node has its lease. It is ended then, also when nobody is left there who could stop it.
+/// The environment variable for a program that must run only once in a cluster. It names the file with the expiry of
+/// this node's lease. The program is ended at that time, even if the node is no longer there to stop it.
 pub const LEASE: &str = "WATCHKEEP_LEASE";
 
-/// Whom the programs of a node know, by the node's own password for them.
+/// The user name that goes with the node's password for its programs.
 pub const LOGIN_USER: &str = "watchkeep";
 
 /// Where that password is, below the node's data directory.
@@ -74,13 +73,13 @@ pub struct Bind {
     pub target: PathBuf,
 }
 
-/// How to ask a program whether it is there.
+/// How to check that a program is ready.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Probe {
     /// Running is enough.
     None,
-    /// `GET url` answers 2xx. Only loopback or node-own addresses, plain HTTP.
+    /// `GET url` returns 2xx. Plain HTTP, and only to loopback or the node's own addresses.
     Http {
         /// Whole URL, with a numeric address.
         url: String,
@@ -88,7 +87,7 @@ pub enum Probe {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         login: Option<PathBuf>,
     },
-    /// `GET url` answers anything: for a program that says no as long as others are missing.
+    /// `GET url` returns any response. For a program that reports errors while its peers are missing.
     Answers {
         /// As above.
         url: String,

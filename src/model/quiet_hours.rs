@@ -1,16 +1,16 @@
-//! When somebody is left in peace. Pure.
+//! A contact's quiet hours. Pure.
 
 use super::{UnixMs, spec::QuietHours, wall_clock};
 use jiff::{civil::Time, tz::TimeZone};
 
-/// What is wrong with quiet hours: the field, and what would be right.
+/// The invalid fields, each with a message.
 #[must_use]
 pub fn faults(quiet: &QuietHours) -> Vec<(&'static str, String)> {
     let (from, to) = (wall_clock::time(&quiet.from), wall_clock::time(&quiet.to));
-    let right = || "write it like 22:00".to_owned();
+    let hint = || "write it like 22:00".to_owned();
     let mut faults = Vec::new();
-    faults.extend(from.is_none().then(|| ("from", right())));
-    faults.extend(to.is_none().then(|| ("to", right())));
+    faults.extend(from.is_none().then(|| ("from", hint())));
+    faults.extend(to.is_none().then(|| ("to", hint())));
     if from.is_some() && from == to {
         faults.push(("to", "must be another time than `from`".to_owned()));
     }
@@ -18,7 +18,7 @@ pub fn faults(quiet: &QuietHours) -> Vec<(&'static str, String)> {
     faults
 }
 
-/// When the quiet hours end in which `at` lies; `None` = it lies in none.
+/// The end of the quiet hours that contain `at`; `None` if it is outside of them.
 #[must_use]
 pub fn end(quiet: &QuietHours, at: UnixMs) -> Option<UnixMs> {
     let (from, to) = (wall_clock::time(&quiet.from)?, wall_clock::time(&quiet.to)?);
@@ -33,7 +33,7 @@ fn end_in(zone: &TimeZone, from: Time, to: Time, at: UnixMs) -> Option<UnixMs> {
     };
     let last = if now < to { day } else { day.tomorrow().ok()? };
     let end = wall_clock::when(zone, last, to);
-    // Where an hour comes twice it may have been over once already.
+    // In the hour that comes twice, the end may have passed already.
     (is_quiet && end > at).then_some(end)
 }
 
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_said_and_keeps_nobody_from_being_told() {
+    fn invalid_hours_are_reported_and_hold_nothing_back() {
         let fields = |it: &QuietHours| faults(it).into_iter().map(|it| it.0).collect::<Vec<_>>();
         assert!(fields(&quiet("22:00", "07:00")).is_empty());
         assert_eq!(fields(&quiet("22", "07")), ["from", "to"]);

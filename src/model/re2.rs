@@ -1,9 +1,9 @@
-//! RE2, the regular expressions of Prometheus and Alertmanager, read as Go's `regexp/syntax` reads
-//! them and turned into the dialect of the `regex` crate, which is nearly the same: there `\d`,
-//! `\w`, `\s` and `\b` are Unicode, classes nest, and other things are errors.
+//! RE2, the regular expressions of Prometheus and Alertmanager. They are parsed as Go's `regexp/syntax` does, and
+//! translated for the `regex` crate. Its dialect is nearly the same, but there `\d`, `\w`, `\s` and `\b` are Unicode,
+//! classes nest, and other things are errors.
 //!
-//! Pure; for everybody who must say what Alertmanager or Prometheus would say. Groups become
-//! non-capturing: only whether a whole text matches is asked here.
+//! Pure. It lets us predict what Alertmanager or Prometheus would match. Groups become non-capturing, since only matches of
+//! a whole text are needed.
 
 mod class;
 mod escape;
@@ -13,7 +13,7 @@ mod translate;
 use std::fmt;
 use translate::{Last, Reader, Translator, translate};
 
-/// Why a pattern is none. The words are those of Go.
+/// Why a pattern is invalid, in the words of Go's errors.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{shown}` is not a regular expression: {reason}")]
 pub struct PatternError {
@@ -35,10 +35,10 @@ impl Pattern {
     }
 }
 
-/// Says whether `pattern` is one.
+/// Checks that `pattern` is valid.
 ///
 /// # Errors
-/// What Go would say, or that it is too large to compile here.
+/// Go's error, or that it is too large to compile here.
 pub fn check(pattern: &str) -> Result<(), PatternError> {
     anchored(pattern).map(drop)
 }
@@ -94,7 +94,7 @@ pub fn alternatives(pattern: &str) -> Option<Vec<String>> {
     Some(found)
 }
 
-/// What is wrong, in Go's words, with the part that is.
+/// One of Go's errors, with the offending part of the pattern.
 #[derive(Debug, PartialEq, Eq)]
 enum Reason {
     UnexpectedParen,

@@ -22,8 +22,8 @@ impl Reference {
     }
 }
 
-/// Fields of each kind that name objects: the way to them below the spec (`*` = every item of a
-/// list or field of a map) and the kind they point at.
+/// The fields that refer to objects: the kind that has the field, its path in the spec (`*` = every item of a list or
+/// field of a map), and the kind that it refers to.
 const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Department, "owner", Kind::Contact),
     (Kind::Contact, "channels/*", Kind::Channel),
@@ -110,36 +110,36 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
 #[must_use]
 pub fn references(kind: Kind, spec: &Value) -> Vec<Reference> {
     let mut references = Vec::new();
-    for (_, way, to) in FIELDS.iter().filter(|(from, _, _)| *from == kind) {
+    for (_, pattern, to) in FIELDS.iter().filter(|(from, _, _)| *from == kind) {
         let mut add = |path: &str, name: &str| {
             if *to == Kind::Role && RoleName::of(name).is_some() {
-                // Built in: no object.
+                // A built-in role is not an object.
                 return;
             }
             if matches!(kind, Kind::RuleGroup | Kind::Dashboard) && name.is_empty() {
-                // For everybody.
+                // An empty project means that it is shared.
                 return;
             }
             references.push(Reference { path: path.to_owned(), kind: *to, name: name.to_owned() });
         };
-        follow(spec, way, &mut String::new(), &mut add);
+        follow(spec, pattern, &mut String::new(), &mut add);
     }
     references
 }
 
-/// Calls `found` with path and text of every string at the end of `way`.
-fn follow(value: &Value, way: &str, path: &mut String, found: &mut impl FnMut(&str, &str)) {
-    let (step, rest) = way.split_once('/').unwrap_or((way, ""));
-    let mut into = |key: &str, below: &Value| {
+/// Calls `found` with the path and text of every string that `pattern` matches.
+fn follow(value: &Value, pattern: &str, path: &mut String, found: &mut impl FnMut(&str, &str)) {
+    let (step, rest) = pattern.split_once('/').unwrap_or((pattern, ""));
+    let mut into = |key: &str, child: &Value| {
         let length = path.len();
         if length > 0 {
             path.push('/');
         }
         path.push_str(key);
-        match below {
+        match child {
             Value::String(text) if rest.is_empty() => found(path, text),
             _ if rest.is_empty() => {}
-            _ => follow(below, rest, path, found),
+            _ => follow(child, rest, path, found),
         }
         path.truncate(length);
     };
@@ -150,13 +150,13 @@ fn follow(value: &Value, way: &str, path: &mut String, found: &mut impl FnMut(&s
             }
         }
         Value::Object(fields) if step == "*" => {
-            for (name, below) in fields {
-                into(name, below);
+            for (name, child) in fields {
+                into(name, child);
             }
         }
         Value::Object(fields) => {
-            if let Some(below) = fields.get(step) {
-                into(step, below);
+            if let Some(child) = fields.get(step) {
+                into(step, child);
             }
         }
         _ => {}

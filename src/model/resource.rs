@@ -48,7 +48,7 @@ impl fmt::Display for Key {
     }
 }
 
-/// One declared object with what the server knows of it. The same shape in JSON and YAML.
+/// One declared object with the fields that the server adds. It has the same shape in JSON and YAML.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Resource {
     pub kind: Kind,
@@ -79,9 +79,9 @@ impl Resource {
     /// The spec as its type.
     ///
     /// # Errors
-    /// A spec that does not have that shape: stored objects always have, since admission checks.
+    /// The spec has another shape. Admission ensures that this does not happen for stored objects.
     pub fn spec_as<T: serde::de::DeserializeOwned>(&self) -> Result<T, serde_json::Error> {
-        // As admission reads it, which says where something is wrong: each spec has this code once.
+        // The same deserialiser as in admission, so that the binary holds each spec's code only once.
         serde_path_to_error::deserialize(&*self.spec)
             .map_err(serde_path_to_error::Error::into_inner)
     }

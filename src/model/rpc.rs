@@ -1,5 +1,5 @@
-//! The seam between those who talk to other nodes (store, notify, status) and the one who
-//! carries it (peer): bytes in, bytes out, between authenticated members.
+//! The interface between the crates that call other nodes (store, notify, status) and the transport (peer): bytes in,
+//! bytes out, between authenticated members.
 
 use super::NodeId;
 use bytes::Bytes;
@@ -17,7 +17,7 @@ pub enum Lane {
     Bulk,
 }
 
-/// Why a call brought no answer.
+/// Why a call failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CallError {
     /// No connection, or it broke. The call may have been executed when `sent` is true.
@@ -26,10 +26,10 @@ pub enum CallError {
         /// Who was called.
         to: NodeId,
         reason: String,
-        /// The request had left: outcome unknown.
+        /// The request had been sent, so its outcome is unknown.
         sent: bool,
     },
-    /// No answer in time: outcome unknown.
+    /// No response in time, so the outcome is unknown.
     #[error("node {to} did not answer {method} within {millis} ms")]
     Timeout {
         /// Who was called.
@@ -38,13 +38,13 @@ pub enum CallError {
         /// The limit.
         millis: u128,
     },
-    /// The other side says that we are no member any more (410).
+    /// The other node says that we are no longer a member (410).
     #[error("node {to} says that this node was removed from the cluster")]
     Removed {
         /// Who said so.
         to: NodeId,
     },
-    /// The other side answered with an error of its own.
+    /// The other node responded with an error.
     #[error("node {to} refused {method}: {message}")]
     Refused {
         /// Who was called.
@@ -56,8 +56,8 @@ pub enum CallError {
 
 /// Calls other members. Implemented by `peer`, and in memory by tests.
 pub trait Transport: Send + Sync + 'static {
-    /// Calls `method` (for instance `raft/append`) on `to`. Cancel safe: dropping it abandons
-    /// the answer, not the execution.
+    /// Calls `method` (for instance `raft/append`) on `to`. Cancel safe: dropping it abandons the response, but
+    /// the call may still be executed.
     fn call(
         &self,
         to: NodeId,
@@ -85,7 +85,7 @@ pub struct Refusal(pub String);
 
 /// Serves the calls whose method begins with its prefix. `from` is authenticated and a member.
 pub trait Service: Send + Sync + 'static {
-    /// Answers one call. Bodies are at most 16 MiB.
+    /// Handles one call. Bodies are at most 16 MiB.
     fn handle(
         &self,
         from: NodeId,

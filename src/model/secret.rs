@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Who knows a value, and may therefore decide where it is sent.
+/// Who set a secret's value. They know it, and so may decide where it is sent.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Giver {
-    /// Who set it; empty where that was not written down yet.
+    /// Empty for a value that was set before this was recorded.
     #[serde(default)]
     pub actor: String,
-    /// The project that the secret was of.
+    /// The secret's project at that time.
     #[serde(default)]
     pub project: Option<String>,
 }

@@ -1,8 +1,8 @@
 //! Shards: with more than one, each scrapes its share of the targets with a pair of Prometheus of
 //! its own.
 //!
-//! The first one runs under the names, ports and folders of a cluster that has no other, so that its
-//! history goes on when others come. Only the first ones have names: more than [`MOST`] there are not.
+//! The first shard has the same names, ports and folders as in a cluster without shards, so its history continues when
+//! others are added. The names are fixed, for at most [`MOST`] shards.
 
 use super::{
     Kind, UnixMs,
@@ -10,7 +10,7 @@ use super::{
 };
 use serde::{Deserialize, Serialize};
 
-/// As many as have names.
+/// The largest number of shards.
 pub const MOST: u16 = 8;
 
 /// What the Prometheus of each shard is called, as a component.
@@ -43,47 +43,45 @@ pub const LABEL: &str = "watchkeep_shard";
 /// The value of [`LABEL`] in the series of Thanos Rule.
 pub const OF_RULE: &str = "rules";
 
-/// Ports that each shard but the first takes of the row that begins at [`Ports::shards`].
+/// How many ports each further shard takes of the range that begins at [`Ports::shards`].
 const PORTS_EACH: u16 = 3;
-/// Length of that row.
+/// The length of that range.
 pub const PORTS: u16 = PORTS_EACH * (MOST - 1);
 
-/// One of them.
+/// A shard, by its number from 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Shard(u16);
 
-/// How far a cluster has followed the number of shards in its settings. Written by the leader alone.
+/// How far the cluster has followed a change of the number of shards. Only the leader writes it.
 ///
 /// ```text
 /// settings say another number ──► old and new shards scrape ──► `shards` is the new number
 ///                                                                      │ fewer than before
-///                                 those given up end ◄── their past is over ◄──┘
+///                                 retired shards stop ◄── their data expires ◄──┘
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settled {
-    /// Over how many the targets are spread so that each is surely scraped. Level 4.
+    /// The number of shards for which every target is known to be scraped. Level 4.
     pub shards: u16,
-    /// How many run: those beyond `shards` scrape nothing and still tell what was.
-    /// Level 4.
+    /// How many shards run. Those beyond `shards` scrape nothing, and only serve their old data. Level 4.
     pub running: u16,
-    /// When `shards` became that. Level 4.
+    /// When `shards` last changed. Level 4.
     pub since: UnixMs,
 }
 
-/// Feature level from which on [`Settled`] is written. Below it the settings alone count.
+/// The feature level from which [`Settled`] is written. Below it, only the settings count.
 pub const SETTLED_LEVEL: u32 = 4;
 
 /// Over how many shards targets are spread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Spread {
-    /// As the settings say.
+    /// The number in the settings.
     pub wanted: u16,
-    /// As it was before, until everything is scraped under the new number as well.
+    /// The previous number, until all targets are also scraped under the new one.
     pub before: Option<u16>,
 }
 
 impl Spread {
-    /// That of a cluster.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let wanted = Shard::wanted(state);
@@ -113,25 +111,25 @@ impl Shard {
     /// The one that every cluster has.
     pub const FIRST: Self = Self(0);
 
-    /// All that could be, the first one first.
+    /// All possible shards, in order.
     pub fn any() -> impl Iterator<Item = Self> {
         (0..MOST).map(Self)
     }
 
-    /// Those of a cluster, the first one first.
+    /// The shards of a cluster, in order.
     pub fn all(state: &DeclaredState) -> impl Iterator<Item = Self> + use<> {
         (0..Self::count(state)).map(Self)
     }
 
-    /// How many a cluster runs: 1 to [`MOST`]. More than [are wanted](Self::wanted) for as long as
-    /// those that were given up know what nobody else does.
+    /// How many shards a cluster runs: 1 to [`MOST`]. That is more than [are wanted](Self::wanted) while retired shards
+    /// still hold data that no other has.
     #[must_use]
     pub fn count(state: &DeclaredState) -> u16 {
         let running = state.meta.settled.map_or(1, |it| it.running.clamp(1, MOST));
         running.max(Spread::of(state).scraping())
     }
 
-    /// How many the settings say: 1 to [`MOST`].
+    /// The number in the settings: 1 to [`MOST`].
     #[must_use]
     pub fn wanted(state: &DeclaredState) -> u16 {
         let settings = state.get(Kind::Settings, "default");
@@ -139,7 +137,7 @@ impl Shard {
         count.and_then(|count| u16::try_from(count).ok()).unwrap_or(1).clamp(1, MOST)
     }
 
-    /// Whether it scrapes anything; one that was given up does not.
+    /// Whether it scrapes anything. A retired shard does not.
     #[must_use]
     pub fn scrapes(self, state: &DeclaredState) -> bool {
         self.0 < Spread::of(state).scraping()
@@ -163,7 +161,7 @@ impl Shard {
         SIDECARS[usize::from(self.0)]
     }
 
-    /// Whose Prometheus a component is; `None` = it is another program.
+    /// The shard whose Prometheus has this component name; `None` for any other program.
     #[must_use]
     pub fn of_prometheus(component: &str) -> Option<Self> {
         Self::any().find(|shard| shard.prometheus() == component)

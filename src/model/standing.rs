@@ -1,10 +1,10 @@
-//! Becoming a member, and ceasing to be one: node tokens, and where each node stands.
+//! Joining and leaving the cluster: join tokens, and the membership state of each node.
 //!
 //! ```text
 //!   token shown ──► joining ──healthy for a while──► settled (no row) ──► leaving ──► removed
 //!                   (learner)                         (voter)                        (for ever)
 //! ```
-//! Rows say what is to become of a node; the leader makes Raft's membership follow them.
+//! The rows hold the desired state of a node; the leader changes Raft's membership to match.
 
 use super::{NodeId, UnixMs};
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub const NODE_TOKEN: &str = "wk1";
 pub const NODE_ROLE: &str = "node";
 /// The role of tokens that let machines enrol as hosts.
 pub const HOST_ROLE: &str = "host";
-/// Row of what is kept of the formation token.
+/// Key of the formation token's row.
 pub const FORMATION_TOKEN_ID: &str = "formation";
 
 /// `wk1.<base32 SHA-256 of the CA's public key>.<role>.<id>.<secret>`
@@ -26,18 +26,18 @@ pub fn token_text(ca_hash: &str, role: &str, id: &str, secret: &str) -> String {
     format!("{NODE_TOKEN}.{ca_hash}.{role}.{id}.{secret}")
 }
 
-/// CA hash, role, id and secret of a text as [`token_text`] makes it; none is empty.
+/// Splits the output of [`token_text`] into CA hash, role, id and secret, none of which may be empty.
 #[must_use]
 pub fn split_token(text: &str) -> Option<[&str; 4]> {
     let mut parts = text.trim().split('.');
     if parts.next() != Some(NODE_TOKEN) {
         return None;
     }
-    let four = [parts.next()?, parts.next()?, parts.next()?, parts.next()?];
-    (parts.next().is_none() && four.iter().all(|part| !part.is_empty())).then_some(four)
+    let fields = [parts.next()?, parts.next()?, parts.next()?, parts.next()?];
+    (parts.next().is_none() && fields.iter().all(|part| !part.is_empty())).then_some(fields)
 }
 
-/// What is kept of a token that lets machines join. Its key is its id.
+/// The stored record of a join token. Its key is the token's id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinToken {
     /// What its holder becomes: `node` or `host`.
@@ -47,44 +47,48 @@ pub struct JoinToken {
     /// Only machines with these addresses; empty = any.
     #[serde(default)]
     pub addresses: Vec<IpAddr>,
-    /// When it was made.
+    /// When it was created.
     pub created: UnixMs,
-    /// Who made it.
+    /// Who created it.
     pub by: String,
-    /// When it ends.
+    /// When it expires.
     pub expires: UnixMs,
-    /// Machines it still lets in; `None` = any number.
+    /// Remaining uses; `None` = unlimited.
     #[serde(default)]
     pub uses_left: Option<u32>,
 }
 
 impl JoinToken {
-    /// The token that was shown by its id and the hash of its secret; `known` is what is kept under that id.
+    /// Verifies a presented token, given as id and hash of its secret, against the record `known` under that id.
     ///
     /// # Errors
-    /// Why it lets in nobody as `role`, in words for who has shown it.
+    /// A message for the client if the token is not valid for `role`.
     pub fn shown<'t>(
         known: Option<&'t Self>,
         (id, hash): (&str, &str),
         role: &str,
     ) -> Result<&'t Self, String> {
-        let is_it = |token: &&Self| bool::from(token.hash.as_bytes().ct_eq(hash.as_bytes()));
-        let Some(token) = known.filter(is_it) else {
+        let matches = |token: &&Self| bool::from(token.hash.as_bytes().ct_eq(hash.as_bytes()));
+        let Some(token) = known.filter(matches) else {
             return Err(format!(
                 "the token {id} is unknown or revoked, or its secret is wrong: {}",
-                another(role)
+                new_token_hint(role)
             ));
         };
         if token.role != role {
-            return Err(format!("the token {id} is for role {}: {}", token.role, another(role)));
+            return Err(format!(
+                "the token {id} is for role {}: {}",
+                token.role,
+                new_token_hint(role)
+            ));
         }
         Ok(token)
     }
 
-    /// Whether it lets one more machine in, which says that it is at `address` and connects from `from`.
+    /// Checks that it admits one more machine, which advertises `address` and connects from `from`.
     ///
     /// # Errors
-    /// Why it does not, in words for who has shown it.
+    /// A message for the client.
     pub fn admits(
         &self,
         id: &str,
@@ -96,16 +100,16 @@ impl JoinToken {
             format!("has expired at {}", self.expires)
         } else if self.uses_left == Some(0) {
             "is used up".to_owned()
-        } else if let Some(reason) = self.elsewhere(address, from) {
+        } else if let Some(reason) = self.address_mismatch(address, from) {
             reason
         } else {
             return Ok(());
         };
-        Err(format!("the token {id} {reason}: {}", another(&self.role)))
+        Err(format!("the token {id} {reason}: {}", new_token_hint(&self.role)))
     }
 
-    /// Why it is not good for a machine that says it is at `address` and connects from `from`; `None` = it may be.
-    fn elsewhere(&self, address: IpAddr, from: IpAddr) -> Option<String> {
+    /// Why the token is not valid for these addresses; `None` if it is.
+    fn address_mismatch(&self, address: IpAddr, from: IpAddr) -> Option<String> {
         let (address, from) = (address.to_canonical(), from.to_canonical());
         let is_listed =
             |it: IpAddr| self.addresses.iter().any(|listed| listed.to_canonical() == it);
@@ -116,8 +120,8 @@ impl JoinToken {
         } else if !is_listed(address) {
             Some(format!("is only for {listed}, not for {address}"))
         } else if !from.is_loopback() && !is_listed(from) {
-            // What it says of its address is only what it says. Who connects over the loopback interface is
-            // on this very machine, whose nodes may all come from one address.
+            // The advertised address is only a claim, so check the source too. Loopback connections are exempt:
+            // they come from this machine, whose nodes may all connect from one address.
             Some(format!("is only for {listed}, and this machine connects from {from}"))
         } else {
             None
@@ -125,37 +129,37 @@ impl JoinToken {
     }
 }
 
-fn another(role: &str) -> String {
+fn new_token_hint(role: &str) -> String {
     format!("create a new one with `watchkeep token new --role {role}`")
 }
 
-/// What is to become of a node. No row = it is a settled member, or was never heard of.
+/// Membership state of a node. A node without a row is a settled member, or unknown.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "state")]
 pub enum Standing {
-    /// Let in; a learner until it has proven healthy.
+    /// Admitted; a learner until it has proven healthy.
     Joining {
         /// Since when.
         since: UnixMs,
-        /// Id of the token that let it in.
+        /// Id of the token that it joined with.
         token: String,
         /// The dead member at its address, whose vote it takes over.
         #[serde(default)]
         replaces: Option<NodeId>,
     },
-    /// To be taken out.
+    /// To be removed.
     Leaving {
         /// Since when.
         since: UnixMs,
-        /// Who wanted it.
+        /// Who requested it.
         by: String,
     },
-    /// Taken out. Kept for ever, so that the id never comes back.
+    /// Removed. The row is kept for ever, so that the id is never reused.
     Removed {
         at: UnixMs,
-        /// Who wanted it.
+        /// Who requested it.
         by: String,
-        /// What it was called.
+        /// Its former name.
         name: String,
     },
 }
@@ -165,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_splits_into_what_it_was_made_of_and_nothing_else_does() {
+    fn only_well_formed_tokens_split_into_their_fields() {
         let text = token_text("abc", NODE_ROLE, "k7", "s3cret");
         assert_eq!(split_token(&format!(" {text}\n")), Some(["abc", "node", "k7", "s3cret"]));
         for bad in ["", "wk1", "wk1.a.node.b", "wk1.a.node.b.c.d", "wka1.a.node.b.c", "wk1..n.b.c"]
@@ -175,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_standing_reads_back() {
+    fn standing_survives_serialization() {
         let joining = Standing::Joining { since: UnixMs(1), token: "t".into(), replaces: None };
         let text = serde_json::to_string(&joining).unwrap();
         assert!(text.contains(r#""state":"joining""#), "{text}");

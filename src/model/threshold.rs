@@ -12,7 +12,7 @@ use promql_parser::parser::{
 pub struct Threshold {
     /// How a value is compared.
     pub op: Op,
-    /// With what.
+    /// The number that it is compared with.
     pub value: f64,
 }
 
@@ -60,7 +60,7 @@ impl Op {
     }
 
     /// `5 < x` is `x > 5`.
-    const fn turned(self) -> Self {
+    const fn flipped(self) -> Self {
         match self {
             Self::Greater => Self::Less,
             Self::GreaterEqual => Self::LessEqual,
@@ -72,7 +72,7 @@ impl Op {
 }
 
 impl Threshold {
-    /// Whether a sample keeps its place in the result.
+    /// Whether a sample passes the comparison.
     #[must_use]
     #[expect(clippy::float_cmp, reason = "PromQL compares exactly")]
     pub fn holds(self, value: f64) -> bool {
@@ -87,7 +87,7 @@ impl Threshold {
     }
 }
 
-/// An expression as it is drawn and judged.
+/// An expression split into the series to draw and its threshold.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Split {
     /// What is drawn.
@@ -97,13 +97,13 @@ pub struct Split {
     pub threshold: Option<Threshold>,
     /// The result is one number rather than a set of series.
     pub scalar: bool,
-    /// What its author should know.
+    /// Warnings for the author.
     pub warnings: Vec<&'static str>,
 }
 
-/// Splits an expression. One that does not parse is left whole: Prometheus says what is wrong.
+/// Splits an expression. One that does not parse is left whole; Prometheus will report the error.
 ///
-/// The caller has bounded length and number of words: the parser's tree is walked recursively.
+/// The caller must limit the length and number of tokens, because the syntax tree is walked recursively.
 #[must_use]
 pub fn split(expression: &str) -> Split {
     let whole = || Split {
@@ -125,10 +125,10 @@ pub fn split(expression: &str) -> Split {
     }
     let (series, op, value) = match (number(&binary.lhs), number(&binary.rhs)) {
         (None, Some(value)) => (&binary.lhs, op, value),
-        (Some(value), None) => (&binary.rhs, op.turned(), value),
+        (Some(value), None) => (&binary.rhs, op.flipped(), value),
         _ => return Split { scalar, ..whole() },
     };
-    // What is written anew must mean the same; else the text is not taken apart.
+    // Split only if the printed series parses back to the same expression.
     let same = |text: &String| parse(text).is_ok_and(|read| read == **series);
     let Some(series) = promql::print(series).ok().filter(same) else {
         return Split { scalar, ..whole() };
@@ -166,7 +166,7 @@ fn number(expression: &Expr) -> Option<f64> {
 mod tests {
     use super::*;
 
-    fn said(expression: &str) -> String {
+    fn describe(expression: &str) -> String {
         let split = split(expression);
         match split.threshold {
             Some(threshold) => {
@@ -193,8 +193,8 @@ mod tests {
             ("a{f=\"y\",p=\"x\"} < 5", "a{f=\"y\",p=\"x\"} | < 5"),
             ("absent(a{p=\"x\",f=\"y\"} @ -5) > 0", "absent(a{p=\"x\",f=\"y\"} @ -5.000) | > 0"),
         ];
-        for (expression, wanted) in cases {
-            assert_eq!(said(expression), wanted, "{expression}");
+        for (expression, expected) in cases {
+            assert_eq!(describe(expression), expected, "{expression}");
         }
     }
 
@@ -209,13 +209,13 @@ mod tests {
             "1",
             "no such expression",
         ] {
-            assert_eq!(said(expression), expression);
+            assert_eq!(describe(expression), expression);
         }
         assert!(split("1 + 1").scalar && !split("vector(1)").scalar);
     }
 
     #[test]
-    fn bool_is_warned_of_since_it_fires_everywhere() {
+    fn bool_gets_a_warning_because_it_fires_for_every_series() {
         let split = split("up == bool 0");
         assert_eq!((split.threshold, split.warnings.len()), (None, 1));
     }

@@ -1,13 +1,13 @@
-//! A newer version of a program that hosts run: it comes to them wave by wave, as a [`Deployment`] does, and is
-//! taken back where it does not work. Pure.
+//! Rollout of a newer version of a program to hosts: wave by wave, like a [`Deployment`], with a rollback if it
+//! fails. Pure.
 //!
 //! ```text
-//! steady ─► a bundle brings a newer one ─► a few hosts ─► wave by wave … ─► steady
-//!                          others instead ◄─┘ ▲   └─ it fails ─► taken back ─► steady
-//!                          of those that are off
+//! steady ─► a bundle brings a newer one ─► canary hosts ─► wave by wave … ─► steady
+//!                   other hosts replace ◄─┘ ▲   └─ it fails ─► rolled back ─► steady
+//!                   offline canaries
 //! ```
 //!
-//! Invariant: what nobody has seen run on a host is on no more hosts than it came to first.
+//! Invariant: until a version has been seen running on a host, it is assigned to no more hosts than the first wave.
 
 use super::{
     Name, UnixMs,
@@ -17,72 +17,72 @@ use super::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A host that says nothing for so long is off, it seems: it gets the version once it is back, and says nothing
-/// against it.
+/// A host that does not report for this long counts as offline. It gets the version when it is back, and does not
+/// count as a failure.
 const SILENT_MS: u64 = 4 * 60_000;
 
-/// What is kept of a program, under its name.
+/// The stored rollout state of a program, keyed by its name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionRollout {
-    /// The version that hosts run unless they are told another.
+    /// The version that hosts run unless the rollout has reached them.
     pub steady: String,
-    /// A newer one on its way.
+    /// The rollout in progress.
     pub next: Option<Next>,
-    /// The last newer one, where it did not work. Known until another is on its way.
+    /// The last rollout, if it failed. Kept until the next one begins.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<Failed>,
 }
 
-/// A version that was taken back by itself.
+/// A version that was rolled back automatically.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failed {
-    /// As its origin spells it.
+    /// In the upstream project's spelling.
     pub version: String,
-    /// When it was taken back.
+    /// When it was rolled back.
     pub at: UnixMs,
-    /// Hosts on which it did not work, some of them where they are many, with what they said; that may be empty.
+    /// Hosts on which it failed (a sample, if there are many), with their error messages, which may be empty.
     pub hosts: BTreeMap<String, String>,
 }
 
-/// A newer version, and how far it is.
+/// A newer version and the progress of its rollout.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Next {
-    /// As its origin spells it.
+    /// In the upstream project's spelling.
     pub version: String,
-    /// Its hosts; those that come later get it in the end.
+    /// Its hosts and waves. Hosts that are added later get the version when the rollout ends.
     pub way: Deployment,
 }
 
-/// What is to be done.
+/// The next step of a rollout.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Course {
-    /// Nothing for now.
-    Same,
-    /// This is kept from now on.
-    Keep(VersionRollout),
-    /// The newer version does not work on these hosts; nobody is to run it.
-    TakeBack(Vec<Name>),
+pub enum Decision {
+    /// Nothing to do.
+    Wait,
+    /// Store this state.
+    Store(VersionRollout),
+    /// Roll back, because the newer version fails on these hosts.
+    RollBack(Vec<Name>),
 }
 
-/// What is heard of a version from a host that does not run it.
+/// The progress of a host that does not run the new version yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Word {
-    /// Nothing since it was told: it is off, it seems.
+pub enum Progress {
+    /// No report since the version was assigned; the host seems to be offline.
     None,
-    /// It began a moment ago.
-    Begins,
-    /// It is there, and comes no further.
+    /// It started on the version recently.
+    Starting,
+    /// It reported on the version, but makes no progress.
     Stuck,
 }
 
 impl VersionRollout {
-    /// All run this version.
+    /// The state in which all hosts run `version`.
     #[must_use]
     pub const fn settled(version: String) -> Self {
         Self { steady: version, next: None, failed: None }
     }
 
-    /// Hosts that are to run the newer version already.
+    /// Hosts that the rollout has reached, with the newer version.
     pub fn reached(&self) -> impl Iterator<Item = (&Name, &str)> {
         self.next.iter().flat_map(|next| {
             let hosts = next.way.hosts.iter().take(next.way.reached);
@@ -106,7 +106,7 @@ impl VersionRollout {
 }
 
 impl Next {
-    /// Which wave it is, from 1 on, and how many there are.
+    /// The current wave, counted from 1, and the number of waves.
     #[must_use]
     pub fn wave(&self) -> (usize, usize) {
         let Deployment { hosts, reached, wave, .. } = &self.way;
@@ -116,55 +116,59 @@ impl Next {
     }
 }
 
-/// How a version does on a host that says this of the exporters made of it.
+/// The outcome of `version` on a host, from the host's reports on the program's exporters.
 #[must_use]
-pub fn does(said: &[&ExporterReport], version: &str) -> Outcome {
-    let is_it = |one: &ExporterReport| one.version == version;
-    // One that could not be started leaves the one before it running, and says why.
-    let fails = |one: &ExporterReport| is_it(one) && (one.is_down() || one.error.is_some());
-    let runs = |one: &ExporterReport| is_it(one) && one.state == ExporterState::Running;
-    if said.iter().any(|one| fails(one)) {
+pub fn outcome_of(reports: &[&ExporterReport], version: &str) -> Outcome {
+    let has_version = |report: &ExporterReport| report.version == version;
+    // If the new version fails to start, the old one keeps running and the report has an error.
+    let fails = |report: &ExporterReport| {
+        has_version(report) && (report.is_down() || report.error.is_some())
+    };
+    let runs =
+        |report: &ExporterReport| has_version(report) && report.state == ExporterState::Running;
+    if reports.iter().any(|report| fails(report)) {
         Outcome::Fails
-    } else if !said.is_empty() && said.iter().all(|one| runs(one)) {
+    } else if !reports.is_empty() && reports.iter().all(|report| runs(report)) {
         Outcome::Runs
     } else {
         Outcome::Comes
     }
 }
 
-/// What a host says that does not run a version of which it was told at `since`. It said `said` of the exporters made
-/// of it at `at`, and whether it could not do as it was told.
+/// The progress of a host that was assigned `version` at `since` and does not run it. `reports` and `has_trouble`
+/// (it could not apply its assignment) are from its latest report, made at `at`.
 #[must_use]
-pub fn word(
-    (said, has_trouble): (&[&ExporterReport], bool),
+pub fn progress_of(
+    (reports, has_trouble): (&[&ExporterReport], bool),
     version: &str,
     (since, at, now): (UnixMs, UnixMs, UnixMs),
-) -> Word {
-    let is_about_it = |one: &&ExporterReport| one.version == version || one.error.is_some();
-    match at > since && (has_trouble || said.iter().any(is_about_it)) {
-        false => Word::None,
-        true if now.since(at) < SILENT_MS => Word::Begins,
-        true => Word::Stuck,
+) -> Progress {
+    let is_relevant =
+        |report: &&ExporterReport| report.version == version || report.error.is_some();
+    match at > since && (has_trouble || reports.iter().any(is_relevant)) {
+        false => Progress::None,
+        true if now.since(at) < SILENT_MS => Progress::Starting,
+        true => Progress::Stuck,
     }
 }
 
-/// What becomes of a program of which there are these versions, the one that is to run first. `hosts` run it now;
-/// `outcome` says how a version does on one of them, `word` what is heard where it does not run since it was told.
-pub fn course(
+/// Decides the next step for a program with these `versions`, the preferred one first. `hosts` lists the hosts
+/// that run a version, `outcome` tells how a version does on a host, `progress` how far a host without it is.
+pub fn decide(
     known: Option<&VersionRollout>,
     versions: &[&str],
     hosts: impl FnOnce(&str) -> Vec<Name>,
     outcome: impl Fn(&Name, &str) -> Outcome,
-    word: impl Fn(&Name, &str, UnixMs) -> Word,
+    progress: impl Fn(&Name, &str, UnixMs) -> Progress,
     now: UnixMs,
-) -> Course {
-    let Some(&newest) = versions.first() else { return Course::Same };
-    let settled = || Course::Keep(VersionRollout::settled(newest.to_owned()));
+) -> Decision {
+    let Some(&newest) = versions.first() else { return Decision::Wait };
+    let settled = || Decision::Store(VersionRollout::settled(newest.to_owned()));
     let Some(known) = known else { return settled() };
     if known.steady == newest {
-        return if known.next.is_none() { Course::Same } else { settled() };
+        return if known.next.is_none() { Decision::Wait } else { settled() };
     }
-    // Somebody has left it: there is nothing to go back to.
+    // The steady version was removed, so there is nothing to roll back to.
     if !versions.contains(&known.steady.as_str()) {
         return settled();
     }
@@ -173,36 +177,38 @@ pub fn course(
         return if hosts.is_empty() {
             settled()
         } else {
-            Course::Keep(known.begin(newest, hosts, now))
+            Decision::Store(known.begin(newest, hosts, now))
         };
     };
     let outcome = &outcome;
     let reached = || next.way.hosts.iter().take(next.way.reached);
     let of = |wanted| reached().filter(move |host: &&Name| outcome(host, newest) == wanted);
     let is_silent = now.since(next.way.since) >= SILENT_MS;
-    let judged = |host: &Name| match outcome(host, newest) {
+    let effective_outcome = |host: &Name| match outcome(host, newest) {
         Outcome::Comes if is_silent => Outcome::Runs,
         other => other,
     };
     let keep = |way| {
         let next = Some(Next { version: newest.to_owned(), way });
-        Course::Keep(VersionRollout { steady: known.steady.clone(), next, failed: None })
+        Decision::Store(VersionRollout { steady: known.steady.clone(), next, failed: None })
     };
-    match next.way.next(judged, now) {
-        Step::Wait => Course::Same,
-        Step::Stop => Course::TakeBack(of(Outcome::Fails).cloned().collect()),
+    match next.way.next(effective_outcome, now) {
+        Step::Wait => Decision::Wait,
+        Step::Stop => Decision::RollBack(of(Outcome::Fails).cloned().collect()),
         Step::Reach(_) | Step::Finish if of(Outcome::Runs).next().is_none() => {
-            let words: Vec<(&Name, Word)> =
-                reached().map(|host| (host, word(host, newest, next.way.since))).collect();
-            let of = |wanted| words.iter().filter(move |(_, word)| *word == wanted);
-            if of(Word::Stuck).next().is_some() {
-                Course::TakeBack(of(Word::Stuck).map(|(host, _)| (*host).clone()).collect())
-            } else if of(Word::Begins).next().is_some() || words.len() >= next.way.hosts.len() {
-                Course::Same
+            let statuses: Vec<(&Name, Progress)> =
+                reached().map(|host| (host, progress(host, newest, next.way.since))).collect();
+            let of = |wanted| statuses.iter().filter(move |(_, progress)| *progress == wanted);
+            if of(Progress::Stuck).next().is_some() {
+                Decision::RollBack(of(Progress::Stuck).map(|(host, _)| (*host).clone()).collect())
+            } else if of(Progress::Starting).next().is_some()
+                || statuses.len() >= next.way.hosts.len()
+            {
+                Decision::Wait
             } else {
-                // All of them are off: that says nothing of the version.
+                // All hosts reached so far are offline, which says nothing about the version. Try others.
                 let mut hosts = next.way.hosts.clone();
-                hosts.rotate_left(words.len());
+                hosts.rotate_left(statuses.len());
                 keep(Deployment { hosts, since: now, ..next.way.clone() })
             }
         }
@@ -221,30 +227,35 @@ mod tests {
         (0..20).map(|n| format!("h{n}").parse().unwrap()).collect()
     }
 
-    /// Twenty hosts run 1, and there is a 2, which does so on them.
-    fn after(known: Option<&VersionRollout>, does: Outcome, minutes: u64) -> Course {
-        heard(known, does, Word::None, minutes)
+    /// Decides for twenty hosts that run version 1, when version 2 has the outcome `outcome` on them.
+    fn after(known: Option<&VersionRollout>, outcome: Outcome, minutes: u64) -> Decision {
+        after_progress(known, outcome, Progress::None, minutes)
     }
 
-    /// The same; where it does not run that much is heard of it.
-    fn heard(known: Option<&VersionRollout>, does: Outcome, word: Word, minutes: u64) -> Course {
+    /// Like `after`, with the progress of hosts that do not run version 2.
+    fn after_progress(
+        known: Option<&VersionRollout>,
+        outcome: Outcome,
+        progress: Progress,
+        minutes: u64,
+    ) -> Decision {
         let now = UnixMs(minutes * MINUTE);
-        course(known, &["2", "1"], |_| hosts(), |_, _| does, |_, _, _| word, now)
+        decide(known, &["2", "1"], |_| hosts(), |_, _| outcome, |_, _, _| progress, now)
     }
 
-    fn kept(course: Course) -> VersionRollout {
-        match course {
-            Course::Keep(renewal) => renewal,
+    fn stored(decision: Decision) -> VersionRollout {
+        match decision {
+            Decision::Store(rollout) => rollout,
             other => panic!("{other:?}"),
         }
     }
 
     #[test]
-    fn a_newer_version_comes_to_one_host_first_and_to_all_in_the_end() {
+    fn a_newer_version_reaches_one_host_first_and_then_all() {
         let mut now = VersionRollout::settled("1".into());
         let mut reached = Vec::new();
         for minute in 1..10 {
-            now = kept(after(Some(&now), Outcome::Runs, minute));
+            now = stored(after(Some(&now), Outcome::Runs, minute));
             if now.next.is_none() {
                 break;
             }
@@ -254,38 +265,44 @@ mod tests {
         assert_eq!((reached, now), (waves, VersionRollout::settled("2".into())));
         assert_eq!(
             after(Some(&VersionRollout::settled("2".into())), Outcome::Runs, 99),
-            Course::Same
+            Decision::Wait
         );
     }
 
     #[test]
-    fn one_that_fails_goes_no_further_and_is_taken_back() {
-        let begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
-        assert_eq!(after(Some(&begun), Outcome::Comes, 2), Course::Same);
-        let first = Course::TakeBack(hosts()[..1].to_vec());
-        assert_eq!(after(Some(&begun), Outcome::Fails, 2), first);
-        assert_eq!(heard(Some(&begun), Outcome::Comes, Word::Begins, 9), Course::Same);
-        assert_eq!(heard(Some(&begun), Outcome::Comes, Word::Stuck, 9), first);
+    fn a_failing_version_is_rolled_back() {
+        let started = stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+        assert_eq!(after(Some(&started), Outcome::Comes, 2), Decision::Wait);
+        let first = Decision::RollBack(hosts()[..1].to_vec());
+        assert_eq!(after(Some(&started), Outcome::Fails, 2), first);
+        assert_eq!(
+            after_progress(Some(&started), Outcome::Comes, Progress::Starting, 9),
+            Decision::Wait
+        );
+        assert_eq!(after_progress(Some(&started), Outcome::Comes, Progress::Stuck, 9), first);
     }
 
     #[test]
-    fn another_host_tries_where_the_first_one_is_off() {
-        let mut now = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+    fn another_host_replaces_an_offline_canary() {
+        let mut now = stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
         for (minute, name) in [(6, "h1"), (11, "h2")] {
-            assert_eq!(after(Some(&now), Outcome::Comes, minute - 2), Course::Same);
-            now = kept(after(Some(&now), Outcome::Comes, minute));
+            assert_eq!(after(Some(&now), Outcome::Comes, minute - 2), Decision::Wait);
+            now = stored(after(Some(&now), Outcome::Comes, minute));
             assert_eq!(now.reached().map(|(host, _)| host.as_str()).collect::<Vec<_>>(), [name]);
         }
-        assert_eq!(kept(after(Some(&now), Outcome::Runs, 12)).reached().count(), 6);
-        // There is nobody else to ask.
+        assert_eq!(stored(after(Some(&now), Outcome::Runs, 12)).reached().count(), 6);
+        // No other host is left to try.
         now.next.as_mut().unwrap().way.hosts.truncate(1);
-        assert_eq!(after(Some(&now), Outcome::Comes, 99), Course::Same);
-        assert_eq!(kept(after(Some(&now), Outcome::Runs, 99)), VersionRollout::settled("2".into()));
+        assert_eq!(after(Some(&now), Outcome::Comes, 99), Decision::Wait);
+        assert_eq!(
+            stored(after(Some(&now), Outcome::Runs, 99)),
+            VersionRollout::settled("2".into())
+        );
     }
 
     #[test]
-    fn a_host_is_there_when_it_speaks_of_what_it_was_told() {
-        let told = UnixMs(10 * MINUTE);
+    fn progress_counts_only_reports_about_the_assigned_version() {
+        let assigned = UnixMs(10 * MINUTE);
         let report = |version: &str, error: Option<&str>| ExporterReport {
             version: version.into(),
             error: error.map(str::to_owned),
@@ -293,57 +310,73 @@ mod tests {
         };
         let (before, new) = (report("1", None), report("2", None));
         let unfetched = report("1", Some("no node has it"));
-        for (said, has_trouble, at, wanted) in [
-            (&new, false, 9, Word::None),
-            (&before, false, 11, Word::None),
-            (&new, false, 11, Word::Stuck),
-            (&unfetched, false, 11, Word::Stuck),
-            (&before, true, 11, Word::Stuck),
-            (&new, false, 14, Word::Begins),
+        for (reported, has_trouble, at, wanted) in [
+            (&new, false, 9, Progress::None),
+            (&before, false, 11, Progress::None),
+            (&new, false, 11, Progress::Stuck),
+            (&unfetched, false, 11, Progress::Stuck),
+            (&before, true, 11, Progress::Stuck),
+            (&new, false, 14, Progress::Starting),
         ] {
-            let times = (told, UnixMs(at * MINUTE), UnixMs(16 * MINUTE));
-            assert_eq!(word((&[said][..], has_trouble), "2", times), wanted, "{said:?} at {at}");
+            let times = (assigned, UnixMs(at * MINUTE), UnixMs(16 * MINUTE));
+            assert_eq!(
+                progress_of((&[reported][..], has_trouble), "2", times),
+                wanted,
+                "{reported:?} at {at}"
+            );
         }
     }
 
     #[test]
-    fn one_that_somebody_stopped_waits_for_them() {
-        let mut begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
-        begun.next.as_mut().unwrap().way.phase = Phase::Stopped;
-        for does in [Outcome::Runs, Outcome::Fails] {
-            assert_eq!(after(Some(&begun), does, 99), Course::Same);
+    fn a_stopped_rollout_waits_until_it_is_resumed() {
+        let mut started =
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+        started.next.as_mut().unwrap().way.phase = Phase::Stopped;
+        for outcome in [Outcome::Runs, Outcome::Fails] {
+            assert_eq!(after(Some(&started), outcome, 99), Decision::Wait);
         }
-        begun.next.as_mut().unwrap().way.phase = Phase::Going;
-        assert_eq!(kept(after(Some(&begun), Outcome::Runs, 99)).reached().count(), 6);
+        started.next.as_mut().unwrap().way.phase = Phase::Going;
+        assert_eq!(stored(after(Some(&started), Outcome::Runs, 99)).reached().count(), 6);
     }
 
     #[test]
-    fn a_host_that_is_off_holds_nobody_up() {
-        let mut begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
-        begun.next.as_mut().unwrap().way.reached = 6;
+    fn an_offline_host_does_not_block_the_rollout() {
+        let mut started =
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+        started.next.as_mut().unwrap().way.reached = 6;
         let off = |host: &Name, _: &str| match host.as_str() {
             "h3" => Outcome::Comes,
             _ => Outcome::Runs,
         };
         let at = |minutes: u64| {
             let now = UnixMs(minutes * MINUTE);
-            course(Some(&begun), &["2", "1"], |_| hosts(), off, |_, _, _| Word::None, now)
+            decide(Some(&started), &["2", "1"], |_| hosts(), off, |_, _, _| Progress::None, now)
         };
-        assert_eq!(at(3), Course::Same);
-        assert_eq!(kept(at(5)).reached().count(), 11);
+        assert_eq!(at(3), Decision::Wait);
+        assert_eq!(stored(at(5)).reached().count(), 11);
     }
 
     #[test]
-    fn without_anything_to_go_back_to_all_get_what_there_is() {
-        let settled = |version: &str| Course::Keep(VersionRollout::settled(version.into()));
+    fn without_a_version_to_roll_back_to_all_hosts_get_the_newest() {
+        let settled = |version: &str| Decision::Store(VersionRollout::settled(version.into()));
         let gone = VersionRollout::settled("0".into());
         assert_eq!(after(None, Outcome::Runs, 1), settled("2"));
         assert_eq!(after(Some(&gone), Outcome::Runs, 1), settled("2"));
         let known = VersionRollout::settled("1".into());
-        let nobody = |versions: &[&str]| {
+        let without_hosts = |versions: &[&str]| {
             let runs = |_: &Name, _: &str| Outcome::Runs;
-            course(Some(&known), versions, |_| Vec::new(), runs, |_, _, _| Word::None, UnixMs(1))
+            decide(
+                Some(&known),
+                versions,
+                |_| Vec::new(),
+                runs,
+                |_, _, _| Progress::None,
+                UnixMs(1),
+            )
         };
-        assert_eq!((nobody(&["2", "1"]), nobody(&[])), (settled("2"), Course::Same));
+        assert_eq!(
+            (without_hosts(&["2", "1"]), without_hosts(&[])),
+            (settled("2"), Decision::Wait)
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! Days and hours as people write them down, and the instants that they are in a time zone.
+//! Calendar dates and times of day, and their conversion to instants in a time zone.
 
 use super::UnixMs;
 use jiff::{
@@ -11,7 +11,7 @@ use jiff::{
 #[must_use]
 pub fn date(text: &str) -> Option<Date> {
     let date: Date = text.parse().ok()?;
-    // There are more ways to write one; people compare them.
+    // Accept only the canonical form, because dates are compared as text.
     (date.to_string() == text).then_some(date)
 }
 
@@ -19,8 +19,8 @@ pub fn date(text: &str) -> Option<Date> {
 #[must_use]
 pub fn time(text: &str) -> Option<Time> {
     let two = |text: &str| {
-        let is_good = text.len() == 2 && text.bytes().all(|byte| byte.is_ascii_digit());
-        is_good.then(|| text.parse::<i8>().ok()).flatten()
+        let is_valid = text.len() == 2 && text.bytes().all(|byte| byte.is_ascii_digit());
+        is_valid.then(|| text.parse::<i8>().ok()).flatten()
     };
     let (hours, minutes) = text.split_once(':')?;
     Time::new(two(hours)?, two(minutes)?, 0, 0).ok()
@@ -30,7 +30,7 @@ pub fn time(text: &str) -> Option<Time> {
 /// an empty name is UTC.
 ///
 /// # Errors
-/// What is wrong, for its author.
+/// A message for the user.
 pub fn zone(name: &str) -> Result<TimeZone, String> {
     match name {
         "" => Ok(TimeZone::UTC),
@@ -45,30 +45,30 @@ pub fn zone(name: &str) -> Result<TimeZone, String> {
     }
 }
 
-/// When clocks in `zone` show it: where they skip that hour as much later, where it comes twice the
-/// first time.
+/// The instant of a local date and time. A time skipped by a clock change moves forward by the gap; of a
+/// repeated time the first is used.
 #[must_use]
 pub fn when(zone: &TimeZone, date: Date, time: Time) -> UnixMs {
-    let there = zone.to_zoned(date.to_datetime(time));
-    there.map_or(UnixMs(u64::MAX), |there| {
-        UnixMs(u64::try_from(there.timestamp().as_millisecond()).unwrap_or(0))
+    let local = zone.to_zoned(date.to_datetime(time));
+    local.map_or(UnixMs(u64::MAX), |local| {
+        UnixMs(u64::try_from(local.timestamp().as_millisecond()).unwrap_or(0))
     })
 }
 
-/// What clocks in `zone` show at `at`.
+/// The local date and time in `zone` at `at`.
 #[must_use]
 pub fn shown(zone: &TimeZone, at: UnixMs) -> (Date, Time) {
-    let there = instant(at).to_zoned(zone.clone());
-    (there.date(), there.time())
+    let local = instant(at).to_zoned(zone.clone());
+    (local.date(), local.time())
 }
 
-/// The same in RFC 3339, to the second; in UTC without a zone.
+/// `at` in RFC 3339, to the second; in UTC without a zone.
 #[must_use]
 pub fn written(at: UnixMs, zone: Option<&TimeZone>) -> String {
     match zone.filter(|zone| **zone != TimeZone::UTC) {
         Some(zone) => {
-            let there = instant(at).to_zoned(zone.clone());
-            there.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string()
+            let local = instant(at).to_zoned(zone.clone());
+            local.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string()
         }
         None => instant(at).strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
     }
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_and_hours_are_written_in_one_way() {
+    fn only_canonical_dates_and_times_parse() {
         assert_eq!(date("2028-02-29").map(|it| it.to_string()), Some("2028-02-29".to_owned()));
         for bad in ["", "2027-02-29", "20260105", "2026-1-5", "2026-01-05T09:00", "tomorrow"] {
             assert_eq!(date(bad), None, "{bad}");
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn an_hour_that_is_skipped_is_later_and_one_that_comes_twice_the_first() {
+    fn skipped_times_move_forward_and_repeated_times_use_the_first() {
         let berlin = zone("Europe/Berlin").unwrap();
         for (day, hour, instant) in [
             ("2026-03-28", "02:30", "2026-03-28T01:30:00Z"),
@@ -113,16 +113,16 @@ mod tests {
     }
 
     #[test]
-    fn an_instant_is_written_with_the_zone_of_its_clocks() {
+    fn an_instant_is_formatted_with_its_offset() {
         let at = UnixMs::parse("2026-07-01T22:15:30.250Z").unwrap();
-        for (name, wanted) in [
+        for (name, expected) in [
             (None, "2026-07-01T22:15:30Z"),
             (Some(""), "2026-07-01T22:15:30Z"),
             (Some("Asia/Shanghai"), "2026-07-02T06:15:30+08:00"),
             (Some("Europe/Berlin"), "2026-07-02T00:15:30+02:00"),
         ] {
             let zone = name.map(|name| zone(name).unwrap());
-            assert_eq!(written(at, zone.as_ref()), wanted);
+            assert_eq!(written(at, zone.as_ref()), expected);
         }
     }
 }

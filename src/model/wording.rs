@@ -1,8 +1,8 @@
-//! What a receiver wants to be said of an alert: a template in Jinja's language.
+//! A receiver's Jinja template for the text of an alert.
 //!
-//! Whoever looks after a receiver writes one, and the node that sends everybody's messages fills it in. So
-//! it has no loops, no variables of its own, nothing that repeats a text and few filters: what comes out is
-//! about as long as the template and the texts that stand in it, and is there at once.
+//! Users write these templates, and the node that sends all notifications renders them. So a template has
+//! no loops, no assignments, no repetition and few filters: rendering is fast, and the output is about as
+//! long as the template plus the inserted values.
 
 pub use super::jinja::Fault;
 
@@ -15,29 +15,26 @@ use std::collections::BTreeMap;
 
 /// Longest template, in bytes.
 pub const LONGEST: usize = 2_000;
-/// Of a text that is filled in so many characters are taken.
-const FILLED: usize = 1_000;
+/// Inserted values are cut to this many characters.
+const MAX_VALUE_CHARS: usize = 1_000;
 
-/// What a template knows of an alert, by these names.
+/// The variables of a template.
 #[derive(Debug, Clone, Copy)]
 pub struct TemplateAlert<'a> {
     /// `firing` or `resolved`.
     pub status: &'a str,
     /// When it began, with its zone.
     pub since: &'a str,
-    /// Identity.
+    /// The alert's labels.
     pub labels: &'a Labels,
-    /// Text.
+    /// The alert's annotations.
     pub annotations: &'a BTreeMap<String, String>,
 }
 
-/// Whether a template can be filled in at all.
-///
-/// # Errors
-/// The first fault.
+/// Validates a template, and returns its first fault.
 pub fn check(template: &str) -> Result<(), Fault> {
     allowed(template, LONGEST, None)?;
-    // No alert has to fit it, but what it calls has to be there.
+    // Values may be missing, but the filters, tests and functions that it uses must exist.
     let environment = environment(UndefinedBehavior::Chainable);
     let template = environment.template_from_str(template)?;
     check_variables(&template, |name| {
@@ -53,18 +50,15 @@ const fn is_unknown(kind: ErrorKind) -> bool {
     matches!(kind, ErrorKind::UnknownFilter | ErrorKind::UnknownTest | ErrorKind::UnknownFunction)
 }
 
-/// Fills it in. What the alert has not is a fault, unless the template asks for it with `if` or `default`; so is
-/// a text without a word: services refuse empty messages, and nobody wants one.
-///
-/// # Errors
-/// The first fault.
-pub fn fill(template: &str, about: TemplateAlert<'_>) -> Result<String, Fault> {
+/// Renders a template. A missing value is an error unless the template guards it with `if` or `default`. So is
+/// blank output, because services reject empty messages.
+pub fn fill(template: &str, alert: TemplateAlert<'_>) -> Result<String, Fault> {
     allowed(template, LONGEST, None)?;
-    let TemplateAlert { status, since, labels, annotations } = about;
+    let TemplateAlert { status, since, labels, annotations } = alert;
     let (labels, annotations) = (texts(labels), texts(annotations));
-    let known = context! { status, since, labels, annotations };
+    let variables = context! { status, since, labels, annotations };
     let environment = environment(UndefinedBehavior::SemiStrict);
-    let filled = environment.template_from_str(template)?.render(known)?;
+    let filled = environment.template_from_str(template)?.render(variables)?;
     match filled.trim() {
         "" => Err(Fault { line: 1, reason: "it says nothing".to_owned() }),
         _ => Ok(filled),
@@ -72,7 +66,7 @@ pub fn fill(template: &str, about: TemplateAlert<'_>) -> Result<String, Fault> {
 }
 
 fn texts(of: &BTreeMap<String, String>) -> Value {
-    let cut = |text: &str| text.chars().take(FILLED).collect::<String>();
+    let cut = |text: &str| text.chars().take(MAX_VALUE_CHARS).collect::<String>();
     Value::from_pairs(of.iter().map(|(name, text)| (name.as_str(), cut(text))))
 }
 
@@ -92,8 +86,8 @@ mod tests {
     }
 
     #[test]
-    fn a_template_says_what_the_alert_has() {
-        for (template, wanted) in [
+    fn a_template_renders_the_values_of_the_alert() {
+        for (template, expected) in [
             ("{{ labels.instance|upper }}: {{ annotations.summary }}", "DB-1: <b>95%</b>"),
             (
                 "{% if status == \"firing\" %}since {{ since }}{% endif %}",
@@ -103,13 +97,13 @@ mod tests {
             ("{{ labels.job|default(\"-\") }}", "-"),
             ("**{{ labels.instance }}** {# {{ #}*", "**db-1** *"),
         ] {
-            assert_eq!(filled(template), Ok(wanted.to_owned()), "{template}");
+            assert_eq!(filled(template), Ok(expected.to_owned()), "{template}");
             assert_eq!(check(template), Ok(()), "{template}");
         }
     }
 
     #[test]
-    fn what_is_missing_or_misspelled_is_a_fault_in_its_line() {
+    fn missing_and_misspelled_names_are_reported_with_their_line() {
         for template in
             ["a\n{{ labels.job }}", "a\n{{ lables.instance }}", "a\n{{ since|reverse }}"]
         {
@@ -134,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_in_it_can_grow_or_go_on() {
+    fn loops_and_repetition_are_rejected() {
         for template in [
             "{{ \"x\" * 100000000 }}",
             "{{ \"}}\" * 100000000 }}",

@@ -106,7 +106,7 @@ impl Pack {
     /// The objects that its services share.
     pub(crate) fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
         let declare = |Template { kind, name, spec, .. }: &Template| {
-            let (labels, spec) = (self.labels(None), language.spoken(spec));
+            let (labels, spec) = (self.labels(None), language.localized(spec));
             Ok(Declared { kind: *kind, name: name.parse()?, labels, spec })
         };
         self.shared.iter().map(declare).collect()
@@ -129,7 +129,7 @@ impl Template {
         let is_needed = self.when.as_deref().is_none_or(|field| form_values.has(field));
         let name = fill_text(&self.name, form_values).filter(|_| is_needed);
         let Some(name) = name else { return Ok(None) };
-        let spec = fill(&language.spoken(&self.spec), form_values);
+        let spec = fill(&language.localized(&self.spec), form_values);
         let mut spec = spec.unwrap_or_else(|| Value::Object(Map::new()));
         if self.kind == Kind::Exporter {
             write_switches(&mut spec);

@@ -65,7 +65,7 @@ impl Pack {
             let mut spec = (*group.spec).clone();
             for Replacement { old, new } in updates().flat_map(|update| &update.replaces) {
                 for language in [Language::En, Language::Zh] {
-                    let (old, new) = (language.spoken(old), language.spoken(new));
+                    let (old, new) = (language.localized(old), language.localized(new));
                     edit(&mut spec, &|text| new.as_str().filter(|_| old == text).map(Into::into));
                 }
             }

@@ -16,7 +16,9 @@ use watchkeep_model::{
     deployment::Outcome,
     host::{Choice, ExporterReport, Report, StoredHost},
     spec::{Exporter, HOST_EXPORTER, Host},
-    version_rollout::{Course, Failed, VersionRollout, Word, course, does, word},
+    version_rollout::{
+        Decision, Failed, Progress, VersionRollout, decide, outcome_of, progress_of,
+    },
 };
 use watchkeep_store::{
     Store, StoreError,
@@ -179,14 +181,14 @@ impl Program<'_> {
         };
         let word = |host: &Name, version: &str, since: UnixMs| {
             let host = self.state.get(Kind::Host, host.as_str());
-            host.map_or(Word::None, |host| self.word(host, version, since, now))
+            host.map_or(Progress::None, |host| self.word(host, version, since, now))
         };
-        let (why, changes) = match course(known.as_ref(), &versions, with, on, word, now) {
-            Course::Same => return Ok(None),
-            Course::Keep(renewal) => {
+        let (why, changes) = match decide(known.as_ref(), &versions, with, on, word, now) {
+            Decision::Wait => return Ok(None),
+            Decision::Store(renewal) => {
                 (format!("versions of {}", self.name), vec![self.put(&renewal)?])
             }
-            Course::TakeBack(hosts) => {
+            Decision::RollBack(hosts) => {
                 let broken = Broken {
                     program: self.name.to_owned(),
                     version: versions.first().copied().unwrap_or_default().to_owned(),
@@ -226,15 +228,15 @@ impl Program<'_> {
     }
 
     fn outcome(&self, host: &Resource, version: &str) -> Outcome {
-        does(&self.said(host).iter().collect::<Vec<_>>(), version)
+        outcome_of(&self.said(host).iter().collect::<Vec<_>>(), version)
     }
 
-    fn word(&self, host: &Resource, version: &str, since: UnixMs, now: UnixMs) -> Word {
-        let Some(kept) = self.kept(host) else { return Word::None };
+    fn word(&self, host: &Resource, version: &str, since: UnixMs, now: UnixMs) -> Progress {
+        let Some(kept) = self.kept(host) else { return Progress::None };
         let said = self.said(host);
         let said: Vec<&ExporterReport> = said.iter().collect();
         let has_trouble = kept.report.trouble.is_some();
-        word((said.as_slice(), has_trouble), version, (since, kept.at, now))
+        progress_of((said.as_slice(), has_trouble), version, (since, kept.at, now))
     }
 
     fn kept(&self, host: &Resource) -> Option<StoredHost> {

@@ -11,16 +11,16 @@ use std::collections::BTreeSet;
 /// The label that stands for a host's name.
 const NAME: &str = "host";
 
-/// Ready to be asked about many hosts.
+/// An exporter's selection of hosts, with compiled matchers.
 #[derive(Debug, Clone)]
 pub struct Choice {
     names: BTreeSet<String>,
-    /// `None` = by name alone.
+    /// `None` = hosts are selected only by name.
     tests: Option<Vec<Test>>,
 }
 
 impl Choice {
-    /// Of an exporter. Matchers that cannot be read choose nothing: admission lets none through.
+    /// Invalid matchers select nothing. Admission refuses them.
     #[must_use]
     pub fn of(exporter: &Exporter) -> Self {
         let matchers: Result<Vec<Matcher>, _> =
@@ -30,7 +30,7 @@ impl Choice {
         Self { names: exporter.hosts.iter().cloned().collect(), tests }
     }
 
-    /// Whether the host of this name and these labels is one.
+    /// Whether it selects the host with this name and these labels.
     #[must_use]
     pub fn holds(&self, name: &str, labels: &Labels) -> bool {
         self.names.contains(name)
@@ -41,7 +41,7 @@ impl Choice {
             })
     }
 
-    /// As [`Choice::holds`], of a declared host.
+    /// Like [`Choice::holds`], for a declared host.
     #[must_use]
     pub fn takes(&self, host: &Resource) -> bool {
         self.holds(host.name.as_str(), &host.labels)

@@ -1,4 +1,4 @@
-//! Whose a host is: those of its labels that are dimensions. All that runs there has them, too.
+//! The dimension labels of a host, which say who owns it. Everything that runs there inherits them.
 
 use crate::{
     Resource,
@@ -6,13 +6,13 @@ use crate::{
     label::{DIMENSIONS, Labels},
 };
 
-/// The dimension labels of what comes from a host: its own, and all of its project, if it has one.
+/// The labels for a host's series: its own dimensions, and those of its project, if it has one.
 #[must_use]
 pub fn dimensions(host: &Resource, state: &DeclaredState) -> Labels {
     let own = host.labels.iter().filter(|(name, _)| DIMENSIONS.contains(&name.as_str()));
     let mut labels: Labels = own.map(|(name, value)| (name.clone(), value.clone())).collect();
     if let Some(project) = labels.remove("project") {
-        // Nothing belongs to a project that is gone.
+        // A deleted project gives no labels, not even `project`.
         labels.extend(state.project_labels(&project));
     }
     labels

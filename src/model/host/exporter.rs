@@ -1,22 +1,22 @@
-//! What a host says of one exporter that was declared for it.
+//! What a host reports about one of its exporters.
 
 use super::{TEXT_MAX, WORDS_MAX, cut};
 use crate::UnixMs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Lines of its log that are told.
+/// How many lines of its log are reported.
 pub const LOG_LINES: usize = 8;
 
-/// How an exporter does.
+/// The state of an exporter.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ExporterState {
-    /// It answers.
+    /// It responds.
     Running,
-    /// It was started, and does not answer yet.
+    /// It was started, and does not respond yet.
     Starting,
-    /// It ends again and again, or does not answer any more.
+    /// It keeps exiting, or has stopped responding.
     Failing,
     /// It cannot be started: the error says what is missing.
     #[default]
@@ -27,9 +27,8 @@ pub enum ExporterState {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ExporterReport {
-    /// How it does.
     pub state: ExporterState,
-    /// Of its program; empty while there is none.
+    /// The version of its program; empty until that is installed.
     pub version: String,
     /// Since when it is in this state, by the host's clock.
     pub since: UnixMs,
@@ -45,7 +44,7 @@ pub struct ExporterReport {
 }
 
 impl ExporterReport {
-    /// Somebody should look at it.
+    /// Whether it needs attention.
     #[must_use]
     pub const fn is_down(&self) -> bool {
         matches!(self.state, ExporterState::Failing | ExporterState::Waiting)
@@ -58,9 +57,9 @@ impl ExporterReport {
         self.log.iter_mut().for_each(|line| *line = cut(line, TEXT_MAX));
     }
 
-    /// What of it is news when it changes. A log grows all the time, and an error that comes again has
-    /// other numbers in it.
-    pub(super) fn gist(&self) -> Self {
+    /// The part in which a change is worth storing. The log grows all the time, and a repeated error differs in its
+    /// numbers, so these are left out.
+    pub(super) fn stable_part(&self) -> Self {
         let words = |text: &String| text.chars().filter(|c| c.is_alphabetic()).collect();
         let error = self.error.as_ref().map(words);
         Self { error, since: UnixMs(0), log: Vec::new(), ..self.clone() }
@@ -72,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_error_that_comes_again_is_no_news() {
+    fn a_repeated_error_is_not_a_change() {
         let failing = |error: &str, at| ExporterReport {
             state: ExporterState::Failing,
             since: UnixMs(at),
@@ -80,16 +79,17 @@ mod tests {
             log: vec![format!("time={at}")],
             ..ExporterReport::default()
         };
-        let known = failing("failed 2 times, next try in 1.0s: 07:00:01 no such user", 1).gist();
+        let known =
+            failing("failed 2 times, next try in 1.0s: 07:00:01 no such user", 1).stable_part();
         assert_eq!(
-            failing("failed 9 times, next try in 8.5s: 07:01:12 no such user", 2).gist(),
+            failing("failed 9 times, next try in 8.5s: 07:01:12 no such user", 2).stable_part(),
             known
         );
-        assert_ne!(failing("there is no secret `mysql`", 2).gist(), known);
+        assert_ne!(failing("there is no secret `mysql`", 2).stable_part(), known);
     }
 
     #[test]
-    fn what_a_host_sends_is_cut() {
+    fn long_reports_are_truncated() {
         let mut sent = ExporterReport {
             error: Some("x".repeat(5000)),
             log: vec!["y".repeat(5000); 50],

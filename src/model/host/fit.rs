@@ -1,34 +1,34 @@
-//! Whether a host could run an exporter, before it is told to.
+//! Checks whether a host could run an exporter, before it is deployed there.
 
 use super::Report;
 use std::fmt;
 
-/// The program, unpacked, and what its log takes.
-const ROOM_BYTES: u64 = 200 << 20;
+/// For the unpacked program and its log.
+const MIN_FREE_BYTES: u64 = 200 << 20;
 /// Where agents keep programs.
-const PLACE: &str = "/var/lib/";
+const PROGRAMS_DIR: &str = "/var/lib/";
 
-/// What an exporter asks of a host.
+/// What an exporter needs of a host.
 #[derive(Debug, Clone, Copy)]
 pub struct Needs<'a> {
     /// Name of the exporter.
     pub exporter: &'a str,
     /// A port that it must have.
     pub port: Option<u16>,
-    /// For which machines there is a program: `amd64`, `any`.
+    /// The architectures for which the program exists: `amd64`, `any`.
     pub machines: &'a [String],
 }
 
-/// What is in the way.
+/// Why a host cannot run an exporter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Obstacle {
-    /// Its agent has not said how the machine is.
+    /// Its agent has not reported yet.
     Silent,
-    /// There is no program for such a machine.
+    /// There is no program for this architecture.
     Machine(String),
     /// The port is taken, by the program of this name.
     Port(u16, String),
-    /// So many bytes are free, or none can be written, where programs are kept.
+    /// Only this many bytes are free where programs are kept; 0 if the disk is read-only.
     Disk(u64),
 }
 
@@ -46,7 +46,7 @@ impl Obstacle {
 }
 
 impl Obstacle {
-    /// What it is about, as short as can be: `arm64`, `9104 (nginx)`, `12 MB`; may be empty.
+    /// A short detail: `arm64`, `9104 (nginx)`, `12 MB`; may be empty.
     #[must_use]
     pub fn about(&self) -> String {
         match self {
@@ -72,7 +72,7 @@ impl fmt::Display for Obstacle {
 }
 
 impl Report {
-    /// Whether it runs programs for a machine that bundles call so: `amd64`, `any`.
+    /// Whether the host can run programs for an architecture as bundles name it: `amd64`, `any`.
     #[must_use]
     pub fn runs(&self, machine: &str) -> bool {
         let own = match self.arch.as_str() {
@@ -89,18 +89,18 @@ impl Report {
         if self.version.is_empty() {
             return vec![Obstacle::Silent];
         }
-        let is_there = needs.machines.iter().any(|it| self.runs(it));
+        let has_program = needs.machines.iter().any(|it| self.runs(it));
         let mut found = Vec::new();
-        found.extend((!is_there).then(|| Obstacle::Machine(self.arch.clone())));
+        found.extend((!has_program).then(|| Obstacle::Machine(self.arch.clone())));
         // What listens there may be the exporter itself.
         let port = needs.port.filter(|_| !self.exporters.contains_key(needs.exporter));
         let taken = port.and_then(|port| self.listening.iter().find(|it| it.port == port));
         found.extend(taken.map(|it| Obstacle::Port(it.port, it.process.clone())));
-        let holds = |mount: &str| mount == "/" || PLACE.starts_with(&format!("{mount}/"));
+        let holds = |mount: &str| mount == "/" || PROGRAMS_DIR.starts_with(&format!("{mount}/"));
         let disks = self.disks.iter().filter(|disk| holds(&disk.mount));
         let disk = disks.max_by_key(|disk| disk.mount.len());
         let free = disk.map(|disk| if disk.read_only { 0 } else { disk.free_bytes });
-        found.extend(free.filter(|free| *free < ROOM_BYTES).map(Obstacle::Disk));
+        found.extend(free.filter(|free| *free < MIN_FREE_BYTES).map(Obstacle::Disk));
         found
     }
 }
@@ -135,13 +135,13 @@ mod tests {
     }
 
     #[test]
-    fn a_host_that_could_run_it_has_nothing_in_the_way() {
+    fn a_suitable_host_has_no_obstacles() {
         assert_eq!(words(&report()), [""; 0]);
         assert_eq!(words(&Report::default()), ["silent"]);
     }
 
     #[test]
-    fn all_that_is_in_the_way_is_named() {
+    fn all_obstacles_are_reported() {
         let listening = Listening {
             port: 9104,
             address: [127, 0, 0, 1].into(),

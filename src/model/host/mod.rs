@@ -1,8 +1,7 @@
-//! What a host says of itself: how its agent sends it, how the store keeps it, what is wrong there.
-//! Pure.
+//! A host's report: what its agent sends, how the store keeps it, and which faults follow from it. Pure.
 //!
-//! A report is another machine's word: [`Report::bounded`] cuts it before anything keeps it. It is kept
-//! when it says something else than before, so that hosts on which nothing happens write nothing.
+//! A report is untrusted input, so [`Report::bounded`] limits its size before it is kept. It is stored only if it differs
+//! from the last one, so that idle hosts cause no writes.
 
 mod choice;
 pub mod dimensions;
@@ -21,26 +20,26 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, net::IpAddr};
 
-/// A report that says nothing else is kept anew after so long, as a sign of life.
+/// An unchanged report is stored again after this time, as a sign of life.
 const REFRESH_MS: u64 = 60 * 60 * 1000;
-/// Another machine with the same key was there for as long as it was heard of within this time.
+/// A second machine with the same key is reported for this long after it was last heard.
 const TWIN_MS: u64 = 30 * 60 * 1000;
-/// A clock that is off by less is left alone.
+/// A smaller clock offset is not a fault.
 const CLOCK_MS: u64 = 10_000;
 const TEXT_MAX: usize = 200;
 const WORDS_MAX: usize = 1000;
 const ITEMS_MAX: usize = 32;
 const PORTS_MAX: usize = 100;
 
-/// How a host is, in the words of its agent. What an older agent does not send is empty.
+/// The state of a host, as its agent reports it. Fields that an older agent does not send are empty.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Report {
-    /// Of the agent.
+    /// The agent's version.
     pub version: String,
-    /// Made up at each start of the agent.
+    /// A random id for each start of the agent.
     pub life: String,
-    /// Made of the machine's id: clones have the same. Empty where it has none.
+    /// Derived from the machine id, so clones have the same. Empty if the machine has none.
     pub machine: String,
     /// `Debian GNU/Linux 13 (trixie)`
     pub os: String,
@@ -48,33 +47,32 @@ pub struct Report {
     pub kernel: String,
     /// `x86_64`
     pub arch: String,
-    /// How many.
     pub processors: u32,
-    /// All of it.
+    /// Total memory.
     pub memory_bytes: u64,
     /// Local file systems, by mount point.
     pub disks: Vec<Disk>,
-    /// At which it can be reached, the likeliest first.
+    /// Its addresses, the most likely one first.
     pub addresses: Vec<IpAddr>,
     /// How far its clock is ahead of the cluster's; negative = behind.
     pub clock_ahead_ms: Option<i64>,
-    /// Why the agent cannot do what it was told.
+    /// Why the agent cannot carry out its plan.
     pub trouble: Option<String>,
     /// The exporters that were declared for it, by name, and the one that every host has.
     pub exporters: BTreeMap<String, ExporterReport>,
-    /// Programs that take connections, by port.
+    /// The listening programs, sorted by port.
     pub listening: Vec<Listening>,
 }
 
-/// A port at which a program takes connections.
+/// A port on which a program listens.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listening {
     pub port: u16,
     /// Where the machine itself reaches it.
     pub address: IpAddr,
-    /// Name of the program, without arguments; empty where nobody can say it.
+    /// The program's name, without arguments; empty if unknown.
     pub process: String,
-    /// With which package it was installed, where that is known for sure.
+    /// The package that installed it, if that is known for sure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub package: Option<Package>,
 }
@@ -85,7 +83,7 @@ pub struct Listening {
 pub struct Package {
     /// `mariadb-server-core`
     pub name: String,
-    /// Of what is in it, without the distribution's own revision: `11.8.3`
+    /// The upstream version, without the distribution's revision: `11.8.3`
     pub version: String,
 }
 
@@ -98,25 +96,25 @@ pub struct Disk {
     pub size_bytes: u64,
     /// What programs may still write.
     pub free_bytes: u64,
-    /// The kernel writes to it no more, as after an error.
+    /// The kernel has made it read-only, as it does after an error.
     pub read_only: bool,
 }
 
 impl Disk {
-    /// Nineteen twentieths are used.
+    /// More than 95 % are used.
     #[must_use]
     pub const fn is_full(&self) -> bool {
         self.size_bytes > 0 && self.free_bytes < self.size_bytes / 20
     }
 }
 
-/// Whether a clock is wrong enough to be told.
+/// Whether a clock offset is large enough to be a fault.
 const fn is_off(ahead_ms: i64) -> bool {
     ahead_ms.unsigned_abs() >= CLOCK_MS
 }
 
 impl Report {
-    /// As much of it as is kept, whatever was sent.
+    /// Truncates texts and lists to the sizes that are stored.
     #[must_use]
     pub fn bounded(mut self) -> Self {
         for text in [
@@ -140,14 +138,14 @@ impl Report {
                 *text = cut(text, TEXT_MAX);
             }
         }
-        // A name is one of an object: no other is ever looked up.
+        // Only valid object names are ever looked up, so others are dropped.
         self.exporters = self.exporters.into_iter().take(ITEMS_MAX).collect();
         self.exporters.retain(|name, _| name.parse::<Name>().is_ok());
         self.exporters.values_mut().for_each(ExporterReport::bound);
         self
     }
 
-    /// An agent that starts again does not know when its exporters were scraped before.
+    /// Keeps the time of each exporter's first scrape, which an agent forgets when it restarts.
     fn remember(&mut self, known: &Self) {
         for (name, it) in &mut self.exporters {
             let before = known.exporters.get(name).and_then(|known| known.scraped);
@@ -155,8 +153,8 @@ impl Report {
         }
     }
 
-    /// Whether it says something that was not `known`. What changes all the time counts once it has
-    /// changed enough.
+    /// Whether it differs from `known` enough to be stored. Free space and the clock offset change all the time, so they
+    /// count only beyond a margin.
     #[must_use]
     pub fn is_news_after(&self, known: &Self) -> bool {
         let clock = match (self.clock_ahead_ms, known.clock_ahead_ms) {
@@ -171,23 +169,23 @@ impl Report {
         };
         let disks =
             self.disks.len() != known.disks.len() || self.disks.iter().zip(&known.disks).any(disk);
-        let gist = |(name, it): (&String, &ExporterReport)| (name.clone(), it.gist());
+        let stable_part = |(name, it): (&String, &ExporterReport)| (name.clone(), it.stable_part());
         let rest = |of: &Self| Self {
             disks: Vec::new(),
             clock_ahead_ms: None,
-            exporters: of.exporters.iter().map(gist).collect(),
+            exporters: of.exporters.iter().map(stable_part).collect(),
             ..of.clone()
         };
         clock || disks || rest(self) != rest(known)
     }
 }
 
-/// A text of at most `max` characters, on one line unless it has several.
+/// At most `max` characters, without control characters except newlines.
 fn cut(text: &str, max: usize) -> String {
     text.chars().filter(|c| !c.is_control() || *c == '\n').take(max).collect()
 }
 
-/// Where it is kept how the exporters of a node do, among what hosts say.
+/// The key of the row with the report on a node's own exporters. It is stored among the hosts' reports.
 #[must_use]
 pub fn node_row(node: NodeId) -> String {
     format!("node/{node}")
@@ -196,16 +194,15 @@ pub fn node_row(node: NodeId) -> String {
 /// What the store keeps of a host, under its id.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct StoredHost {
-    /// When it was heard.
+    /// When the report arrived.
     pub at: UnixMs,
-    /// From where.
+    /// Its source address.
     pub from: IpAddr,
-    /// What it said.
     pub report: Report,
-    /// The agent that showed this host's key before this one did.
+    /// The previous start of an agent with this host's key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<Life>,
-    /// An agent that shows it beside this one: the machine was cloned with its key.
+    /// Another running agent with the same key: the machine was cloned with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub twin: Option<Life>,
 }
@@ -226,20 +223,20 @@ pub fn is_outbound(host: &Resource) -> bool {
 pub struct Life {
     /// As in [`Report::life`].
     pub life: String,
-    /// From where it was heard.
+    /// Its source address.
     pub from: IpAddr,
     /// When it was heard last.
     pub at: UnixMs,
 }
 
 impl StoredHost {
-    /// Whether the host may be on: one that is says something in time, however quiet it is.
+    /// Whether the host may still be running. One that runs has its row refreshed every hour.
     #[must_use]
     pub fn may_be_on(&self, now: UnixMs) -> bool {
         now.since(self.at) < REFRESH_MS + REFRESH_MS / 10
     }
 
-    /// What is kept once `report` has come; `None` = nothing that is worth a write.
+    /// The row to store after `report` has arrived; `None` if no write is needed.
     #[must_use]
     pub fn after(
         known: Option<&Self>,
@@ -253,14 +250,14 @@ impl StoredHost {
         report.remember(&known.report);
         if known.report.life == report.life {
             let twin = known.twin.clone().filter(|twin| now.since(twin.at) < TWIN_MS);
-            let is_news = report.is_news_after(&known.report)
+            let has_changed = report.is_news_after(&known.report)
                 || from != known.from
                 || twin != known.twin
                 || now.since(known.at) >= REFRESH_MS;
             let before = known.before.clone();
-            return is_news.then_some(Self { at: now, from, report, before, twin });
+            return has_changed.then_some(Self { at: now, from, report, before, twin });
         }
-        // An agent that starts again has a new life, and the old one never comes back.
+        // A restarted agent has a new id and never uses the old one again. If the old one returns, there are two agents.
         let last = Life { life: known.report.life.clone(), from: known.from, at: known.at };
         let is_back = known.before.as_ref().is_some_and(|before| before.life == report.life);
         let twin = is_back.then(|| last.clone());
@@ -278,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_changed_enough_is_news() {
+    fn only_significant_changes_count() {
         let known = Report { clock_ahead_ms: Some(0), ..report("a", 500) };
         let news = |change: fn(&mut Report)| {
             let mut now = known.clone();
@@ -309,8 +306,9 @@ mod tests {
             Report { exporters: [("mysql".to_owned(), one)].into(), ..report(life, 500) }
         };
         let mut kept = StoredHost::after(None, report("a", None), from, UnixMs(1)).unwrap();
-        for (life, said, known) in [("a", Some(5), 5), ("b", None, 5), ("b", Some(9), 5)] {
-            if let Some(now) = StoredHost::after(Some(&kept), report(life, said), from, UnixMs(10))
+        for (life, reported, known) in [("a", Some(5), 5), ("b", None, 5), ("b", Some(9), 5)] {
+            if let Some(now) =
+                StoredHost::after(Some(&kept), report(life, reported), from, UnixMs(10))
             {
                 kept = now;
             }
@@ -332,22 +330,22 @@ mod tests {
     #[test]
     fn two_machines_with_one_key_are_noticed_and_a_restart_is_none() {
         let mut kept = None;
-        let mut hear = |life: &str, at: u64| {
+        let mut receive = |life: &str, at: u64| {
             let from = [10, 0, 0, u8::from(life == "b")].into();
             let next = StoredHost::after(kept.as_ref(), report(life, 500), from, UnixMs(at));
             kept = next.or(kept.take());
             kept.as_ref().and_then(|kept: &StoredHost| kept.twin.as_ref().map(|it| it.life.clone()))
         };
-        assert_eq!(hear("0", 0), None);
-        assert_eq!(hear("a", 1), None, "it was started again");
-        assert_eq!(hear("b", 2), None, "and again, it seems");
-        assert_eq!(hear("a", 3).as_deref(), Some("b"));
-        assert_eq!(hear("b", 4).as_deref(), Some("a"));
-        assert_eq!(hear("b", 3 + TWIN_MS), None, "the other one is off");
+        assert_eq!(receive("0", 0), None);
+        assert_eq!(receive("a", 1), None, "it was started again");
+        assert_eq!(receive("b", 2), None, "and again, it seems");
+        assert_eq!(receive("a", 3).as_deref(), Some("b"));
+        assert_eq!(receive("b", 4).as_deref(), Some("a"));
+        assert_eq!(receive("b", 3 + TWIN_MS), None, "the other one is off");
     }
 
     #[test]
-    fn what_a_host_sends_is_cut() {
+    fn long_reports_are_truncated() {
         let long = "x\u{7}".repeat(5000);
         let sent = Report {
             os: long.clone(),
@@ -368,7 +366,7 @@ mod tests {
         let read: Report = serde_json::from_str(text).unwrap();
         assert_eq!((read.os.as_str(), read.disks[0].mount.as_str()), ("Debian", "/"));
         assert_eq!(read.listening[0].package, None);
-        // Neither does an older one find anything new in what knows no package.
+        // A report without packages must look the same to an older release.
         assert!(!serde_json::to_string(&read).unwrap().contains("package"));
     }
 }

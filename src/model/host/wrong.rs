@@ -1,10 +1,10 @@
-//! What somebody should look at on a host, from what its agent said.
+//! The faults of a host, derived from its agent's report.
 
 use super::{Disk, StoredHost, is_off};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// Kinds of what can be wrong.
+/// The kinds of faults that a host can have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum HostFault {
@@ -12,38 +12,37 @@ pub enum HostFault {
     Clock,
     /// A disk is nearly full.
     DiskFull,
-    /// The kernel writes to a disk no more.
+    /// The kernel has made a disk read-only.
     DiskReadOnly,
     /// Other hosts have the same machine id.
     SameMachine,
-    /// Another machine shows this host's key.
+    /// Another machine uses this host's key.
     SameKey,
-    /// The agent cannot do what it was told.
+    /// The agent cannot carry out its instructions.
     Agent,
     /// An exporter that was declared for it does not run.
     Exporter,
-    /// Something runs there that was to be monitored by itself and cannot be.
+    /// A detected service should be monitored automatically, and cannot be.
     Service,
 }
 
-/// One thing that is wrong.
+/// One fault of a host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Wrong {
-    /// What kind of thing.
+    /// Its kind.
     pub what: HostFault,
-    /// Which disk, exporter, other hosts, what words; may be empty.
+    /// The disk, exporter, other hosts or error that it is about; may be empty.
     pub about: String,
     /// Milliseconds that a clock is ahead (negative: behind), or bytes that a disk has left.
     pub value: Option<i64>,
-    /// All of it in words, with what to do.
+    /// A description, with what to do.
     pub message: String,
 }
 
-/// Everything that is wrong with a host, the worst first. `same` are the other hosts with its machine
-/// id.
+/// All faults of a host, the worst first. `same` are the other hosts with its machine id.
 #[must_use]
-pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
-    let report = &kept.report;
+pub fn wrong(stored: &StoredHost, same: &[&str]) -> Vec<Wrong> {
+    let report = &stored.report;
     let mut found = Vec::new();
     let mut add = |what, about: &str, value, message| {
         found.push(Wrong { what, about: about.to_owned(), value, message });
@@ -58,7 +57,7 @@ pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
         let message = format!("its exporter {name} is not running{cause}");
         add(HostFault::Exporter, name, None, message);
     }
-    if let Some(twin) = &kept.twin {
+    if let Some(twin) = &stored.twin {
         let message = format!(
             "another machine, at {}, uses the key of this host: one was cloned from the other \
              together with the agent's data. On the clone, remove that folder and enrol it again \
@@ -81,9 +80,9 @@ pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
         add(HostFault::DiskReadOnly, mount, None, message);
     }
     if let Some(ahead) = report.clock_ahead_ms.filter(|ahead| is_off(*ahead)) {
-        let way = if ahead < 0 { "behind" } else { "ahead" };
+        let direction = if ahead < 0 { "behind" } else { "ahead" };
         let message = format!(
-            "its clock is {} {way}: check its time synchronisation",
+            "its clock is {} {direction}: check its time synchronisation",
             span(ahead.unsigned_abs())
         );
         add(HostFault::Clock, "", Some(ahead), message);
@@ -99,7 +98,7 @@ pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
     found
 }
 
-/// In the largest unit of which there are two.
+/// A duration in the largest unit of which it has at least two.
 fn span(ms: u64) -> String {
     let seconds = ms / 1000;
     let units = [("days", 86_400), ("hours", 3_600), ("minutes", 60)];
@@ -123,21 +122,21 @@ mod tests {
         StoredHost { at: UnixMs(1), from: [10, 0, 0, 1].into(), report, before: None, twin: None }
     }
 
-    fn said(kept: &StoredHost, same: &[&str]) -> Vec<(HostFault, String)> {
+    fn faults(kept: &StoredHost, same: &[&str]) -> Vec<(HostFault, String)> {
         wrong(kept, same).into_iter().map(|it| (it.what, it.message)).collect()
     }
 
     #[test]
-    fn a_host_that_is_well_has_nothing() {
+    fn a_healthy_host_has_no_faults() {
         let disk =
             |free_bytes| Disk { mount: "/".into(), size_bytes: 100, free_bytes, ..Disk::default() };
         let report =
             Report { disks: vec![disk(5)], clock_ahead_ms: Some(-900), ..Report::default() };
-        assert_eq!(said(&kept(report), &[]), []);
+        assert_eq!(faults(&kept(report), &[]), []);
     }
 
     #[test]
-    fn each_thing_is_said_in_words() {
+    fn each_fault_has_a_message() {
         let full = Disk {
             mount: "/var".into(),
             size_bytes: 40 << 30,
@@ -152,7 +151,7 @@ mod tests {
             ..Report::default()
         };
         let twin = Life { life: "x".into(), from: [10, 0, 0, 9].into(), at: UnixMs(1) };
-        let found = said(&StoredHost { twin: Some(twin), ..kept(report) }, &["db-2", "db-3"]);
+        let found = faults(&StoredHost { twin: Some(twin), ..kept(report) }, &["db-2", "db-3"]);
         let wanted = [
             (HostFault::Agent, "no space left"),
             (HostFault::SameKey, "10.0.0.9"),
@@ -169,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_span_is_in_the_largest_unit_that_says_enough() {
-        let said = [11_000, 119_000, 7_199_000, 172_800_000].map(span);
-        assert_eq!(said, ["11 seconds", "119 seconds", "119 minutes", "2 days"]);
+        let spans = [11_000, 119_000, 7_199_000, 172_800_000].map(span);
+        assert_eq!(spans, ["11 seconds", "119 seconds", "119 minutes", "2 days"]);
     }
 }

@@ -201,7 +201,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
     for host in &places {
         let host_name = host.map(|host| host.name.as_str());
         let id = format!("exporter:{name}:{}", host_name.unwrap_or_default());
-        let Some(asked) = &exporter.asks else {
+        let Some(remote) = &exporter.asks else {
             let inherited = host.map(|host| host::dimensions(host, state)).unwrap_or_default();
             let instance = host_name.unwrap_or(name);
             let shared = host_name.filter(|_| places.len() > 1);
@@ -218,7 +218,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
             });
             continue;
         };
-        monitors.extend(asked.targets.iter().map(|address| {
+        monitors.extend(remote.targets.iter().map(|address| {
             let mut labels = with(labels(Labels::new()), [("instance", address), ("via", name)]);
             labels.extend(host_name.map(|host| ("host".to_owned(), host.to_owned())));
             Monitor {
@@ -226,7 +226,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
                 name: address.clone(),
                 title: title(
                     own_title(object).or_else(|| chosen_name(&object.labels)),
-                    (asked.targets.len() > 1).then_some(address),
+                    (remote.targets.len() > 1).then_some(address),
                     address,
                 ),
                 source: object.key(),

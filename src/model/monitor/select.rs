@@ -32,7 +32,7 @@ impl Monitors {
         self.all.iter().map(|it| &**it)
     }
 
-    /// For those who keep single monitors.
+    /// The monitors as shared pointers, for callers that keep some of them.
     #[must_use]
     pub fn shared(&self) -> &[Arc<Monitor>] {
         &self.all

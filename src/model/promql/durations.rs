@@ -1,5 +1,5 @@
-//! Times that are too long. promql-parser 0.11 panics on a number of seconds that is none or too
-//! large, and leaves out the parts of a duration that do not fit 32 bits.
+//! Finds durations that are too long. promql-parser 0.11 panics on a number of seconds that is NaN or too large, and
+//! drops the terms of a duration that do not fit 32 bits.
 
 /// Seconds in the longest time Prometheus takes (Go's `time.Duration`).
 const LONGEST: f64 = 9.2e9;

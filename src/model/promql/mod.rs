@@ -1,9 +1,8 @@
 //! `PromQL`: does it parse, and if not, where and why?
 //!
-//! promql-parser gives a reason but no position, and for a wrong word no reason either. Both are
-//! found by trying beginnings of the text: a beginning is *viable* when something can follow that
-//! makes it parse, and the first word after the longest viable beginning is the wrong one. The
-//! checker of the build that will run has the last word.
+//! promql-parser gives a reason but no position, and for an unexpected token not even a reason. Both are found by trying
+//! prefixes of the text. A prefix is *viable* if some continuation makes it parse, and the first token after the longest
+//! viable prefix is the wrong one. The final check is that of the promtool which comes with the running Prometheus.
 
 mod durations;
 mod experimental;
@@ -23,9 +22,9 @@ use std::fmt;
 
 /// Longest expression taken, in bytes. The parser's tree is as deep as a text is nested or
 /// chained, and is walked recursively.
-const LONGEST: usize = 16 * 1024;
-/// Most words taken, for the same reason.
-const MOST_TOKENS: usize = 2_000;
+const MAX_BYTES: usize = 16 * 1024;
+/// The most tokens that are accepted, for the same reason.
+const MAX_TOKENS: usize = 2_000;
 /// What promql-parser says of a text that does not fit the grammar.
 const NO_REASON: &str = "invalid promql query";
 
@@ -63,8 +62,8 @@ pub fn find(expression: &str) -> Result<(), Fault> {
     read(expression).map(drop)
 }
 
-/// Whether an expression does not parse, but could be one of a Prometheus that is newer than the
-/// parser: it is of a size that can be kept.
+/// Whether an expression does not parse but is within the size limits, so that a Prometheus that is newer than the parser
+/// might accept it.
 #[must_use]
 pub fn may_be_newer(expression: &str) -> bool {
     sized(expression).is_ok() && read(expression).is_err()
@@ -102,18 +101,18 @@ pub fn read(expression: &str) -> Result<Expr, Fault> {
     }
 }
 
-/// The words of an expression that neither the parser nor whoever walks its tree breaks at.
+/// The tokens of an expression, if it is within the limits that keep the parser and recursive walks from crashing.
 fn sized(expression: &str) -> Result<Vec<(usize, usize)>, Fault> {
     let whole = |reason: String| Err(Fault { place: None, reason });
     if expression.trim().is_empty() {
         return whole("an expression is needed".to_owned());
     }
-    if expression.len() > LONGEST {
-        return whole(format!("is longer than {LONGEST} bytes; split it with recording rules"));
+    if expression.len() > MAX_BYTES {
+        return whole(format!("is longer than {MAX_BYTES} bytes; split it with recording rules"));
     }
     let tokens = tokens(expression);
-    if tokens.len() > MOST_TOKENS {
-        return whole(format!("has more than {MOST_TOKENS} words; split it with recording rules"));
+    if tokens.len() > MAX_TOKENS {
+        return whole(format!("has more than {MAX_TOKENS} words; split it with recording rules"));
     }
     let fault = |offset: usize, reason: String| Fault {
         place: Some(line_and_column(expression, offset)),
@@ -132,7 +131,7 @@ fn sized(expression: &str) -> Result<Vec<(usize, usize)>, Fault> {
 fn explain(text: &str, tokens: &[(usize, usize)], reason: String) -> (usize, String) {
     let is_grammar = reason == NO_REASON;
     if !is_grammar && lexer(text).is_ok() {
-        return (meaning(text, tokens, &reason), reason);
+        return (semantic_error_offset(text, tokens, &reason), reason);
     }
     // Viability never comes back once it is lost, so the first bad word is found by halving.
     let n_viable = (1..=tokens.len())
@@ -146,9 +145,8 @@ fn explain(text: &str, tokens: &[(usize, usize)], reason: String) -> (usize, Str
     }
 }
 
-/// Where the error of a text that fits the grammar (a wrong type, a missing argument) appears
-/// first as the text grows.
-fn meaning(text: &str, tokens: &[(usize, usize)], reason: &str) -> usize {
+/// The offset of a semantic error (a wrong type, a missing argument): the last token of the shortest prefix that has it.
+fn semantic_error_offset(text: &str, tokens: &[(usize, usize)], reason: &str) -> usize {
     let shows = |count: usize| {
         let (beginning, closers) = beginning(text, &tokens[..count]);
         parse(&format!("{beginning}{closers}")).is_err_and(|error| error == reason)

@@ -1,9 +1,8 @@
-//! A tree as text, in the words that promql-parser and Prometheus read alike.
+//! Prints a tree as text that promql-parser and Prometheus read alike.
 //!
-//! The crate's own `Display` loses some things: times before 1970 after `@`, an empty `by ()`, an
-//! empty `ignoring ()` before `group_left`, and the order of matchers, to which neither `absent()`
-//! nor a comparison of two trees is blind. Every field of a node is named here, so that one that a
-//! later version adds cannot be forgotten.
+//! The crate's own `Display` loses some things: times before 1970 after `@`, an empty `by ()`, an empty `ignoring ()`
+//! before `group_left`, and the order of matchers, which matters to `absent()` and to comparing trees. Every field of a
+//! node is destructured here, so that a field added by a later version cannot be forgotten.
 
 use promql_parser::{
     label::{Labels, MatchOp, Matcher, Matchers},
@@ -22,12 +21,12 @@ use std::{
 /// The text of `tree`; read again it is the same tree.
 ///
 /// # Errors
-/// What of it has no words that both read alike.
+/// The part that cannot be written so that both read it alike.
 pub fn print(tree: &Expr) -> Result<String, String> {
     print_with(tree, &|matchers| matchers.iter().map(print_matcher).collect())
 }
 
-/// The text of `tree` with what `matchers` makes of those of each selector.
+/// Like [`print`], with `matchers` printing the matchers of each selector.
 ///
 /// # Errors
 /// As [`print`].

@@ -7,8 +7,8 @@ use promql_parser::{
 };
 use std::{convert::Infallible, time::Duration};
 
-/// The time before a moment from which samples may count for its value. A series has its last value for as long
-/// as `stale` after it was scraped; that is the answer, too, where the expression cannot be read.
+/// How old a sample can be and still affect the expression's value. `stale` is the lookback of an instant selector, and
+/// also the result for an expression that cannot be parsed.
 #[must_use]
 pub fn reach(expression: &str, stale: Duration) -> Duration {
     let Ok(tree) = read(expression) else { return stale };
@@ -17,8 +17,8 @@ pub fn reach(expression: &str, stale: Duration) -> Duration {
     reach.longest
 }
 
-/// The time before a moment from which samples may count for its value, where each series that is scraped has a
-/// newer one. `None` where nobody can say: it cannot be read, or it reads what rules recorded.
+/// Like [`reach`], assuming that every scraped series has a current sample. `None` if that is unknown, because the
+/// expression cannot be parsed or reads recorded series.
 #[must_use]
 pub fn memory(expression: &str) -> Option<Duration> {
     let tree = read(expression).ok()?;
@@ -27,7 +27,7 @@ pub fn memory(expression: &str) -> Option<Duration> {
     names.are_scraped.then(|| reach(expression, Duration::ZERO))
 }
 
-/// Whether all series are named, and none as rules name what they record.
+/// Checks that every selector names a metric, and that no name has the `:` of a recorded series.
 struct Names {
     are_scraped: bool,
 }
@@ -47,12 +47,12 @@ impl ExprVisitor for Names {
 
 struct Reach {
     stale: Duration,
-    /// Of the subqueries around what is looked at.
+    /// The sum of the enclosing subqueries' ranges and offsets.
     around: Duration,
     longest: Duration,
 }
 
-/// What is said of the future does not look back.
+/// A negative offset looks ahead, and counts as zero.
 fn back(offset: Option<&Offset>) -> Duration {
     match offset {
         Some(Offset::Pos(back)) => *back,

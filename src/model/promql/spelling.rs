@@ -1,5 +1,5 @@
-//! What Prometheus reads and promql-parser 0.11 does not, spelled so that both do: a backslash
-//! in a raw string stands for itself, and digits may be set apart by underscores.
+//! Rewrites syntax that Prometheus accepts and promql-parser 0.11 does not: a literal backslash in a raw string, and
+//! underscores between digits.
 
 /// The text with every word and string of `tokens` (byte ranges, in order) in the common
 /// spelling.
@@ -16,7 +16,7 @@ pub(super) fn common(text: &str, tokens: &[(usize, usize)]) -> String {
                 common.push_str(&escaped);
                 common.push('"');
             }
-            _ if is_set_apart(token) => common.push_str(&token.replace('_', "")),
+            _ if has_digit_separators(token) => common.push_str(&token.replace('_', "")),
             _ => common.push_str(token),
         }
         at = end;
@@ -26,7 +26,7 @@ pub(super) fn common(text: &str, tokens: &[(usize, usize)]) -> String {
 }
 
 /// `1_000`: single underscores between digits.
-fn is_set_apart(token: &str) -> bool {
+fn has_digit_separators(token: &str) -> bool {
     token.contains('_')
         && token.split('_').all(|part| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit()))
 }

@@ -1,4 +1,4 @@
-//! What is an expression, and where it stops being one.
+//! Valid expressions, and the positions and reasons of errors.
 
 use super::*;
 use proptest::prelude::*;
@@ -19,7 +19,7 @@ fn valid_expressions_pass() {
 }
 
 #[test]
-fn what_is_wrong_is_said_with_its_place() {
+fn errors_have_a_line_and_column() {
     let cases = [
         ("up ==", "line 1, column 6: the expression is not complete"),
         ("sum(rate(a[5m])", "line 1, column 16: unclosed left parenthesis"),
@@ -46,7 +46,7 @@ fn what_is_wrong_is_said_with_its_place() {
 }
 
 #[test]
-fn an_error_of_meaning_points_at_the_word_that_brings_it() {
+fn a_semantic_error_points_at_the_token_that_causes_it() {
     let message = check("sum(up) + rate(foo)").unwrap_err();
     assert!(message.starts_with("line 1, column 16: "), "{message}");
     let message = check("nosuchfunction(foo)").unwrap_err();
@@ -55,16 +55,16 @@ fn an_error_of_meaning_points_at_the_word_that_brings_it() {
 
 #[test]
 fn the_largest_texts_taken_do_not_exhaust_a_small_stack() {
-    let chain = vec!["a"; MOST_TOKENS / 2].join("+");
+    let chain = vec!["a"; MAX_TOKENS / 2].join("+");
     let deep = format!("{}a{}", "(".repeat(900), ")".repeat(900));
-    let signs = format!("{}a", "- ".repeat(MOST_TOKENS - 1));
+    let signs = format!("{}a", "- ".repeat(MAX_TOKENS - 1));
     let run = move || {
         for text in [chain, deep, signs] {
             let _ = check(&text);
         }
     };
     std::thread::Builder::new().stack_size(2 << 20).spawn(run).unwrap().join().unwrap();
-    assert!(check(&"a+".repeat(MOST_TOKENS)).is_err());
+    assert!(check(&"a+".repeat(MAX_TOKENS)).is_err());
 }
 
 proptest! {

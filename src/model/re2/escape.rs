@@ -85,7 +85,7 @@ pub(super) fn character(reader: &mut Reader<'_>, start: &str) -> Result<char, Re
     };
     let part = || start[..start.len() - reader.rest.len()].to_owned();
     let number = number.ok_or_else(|| Reason::Escape(part()))?;
-    // No text holds a surrogate: it may as well be the character that stands for what is none.
+    // No text contains a surrogate, so the replacement character will do for one.
     Ok(char::from_u32(number).unwrap_or(char::REPLACEMENT_CHARACTER))
 }
 

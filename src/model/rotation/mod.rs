@@ -1,4 +1,4 @@
-//! Who is on call at an instant, or on a day. Pure: all nodes choose the same person, whenever they ask.
+//! Who is on call at an instant, or on a day. Pure, so all nodes choose the same person at any time.
 //!
 //! ```text
 //!            09:00        09:00        09:00
@@ -21,16 +21,15 @@ use jiff::{
 };
 use std::collections::BTreeSet;
 
-/// Most contacts.
-const MOST_CONTACTS: usize = 100;
-/// Most entries of `swaps`, and of `away`.
-const MOST_DAYS: usize = 1_000;
+const MAX_CONTACTS: usize = 100;
+/// The limit for `swaps`, and for `away`.
+const MAX_PERIODS: usize = 1_000;
 /// How far ahead the end of a shift is looked for.
 const HORIZON_MS: u64 = 400 * 86_400_000;
 
 static UTC: TimeZone = TimeZone::UTC;
 
-/// A rotation that was read.
+/// A validated rotation.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rotation {
     /// Never empty.
@@ -56,7 +55,7 @@ struct Period {
 /// One day of a rotation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Day<'a> {
-    /// As clocks there show it at the handover.
+    /// The local date of its handover.
     pub date: Date,
     /// The handover.
     pub from: UnixMs,
@@ -68,7 +67,7 @@ pub struct Day<'a> {
     pub regular: &'a str,
 }
 
-/// Somebody on call without a break.
+/// An unbroken time on call of one contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OnCallShift<'a> {
     /// Empty = nobody.
@@ -77,48 +76,48 @@ pub struct OnCallShift<'a> {
     pub until: Option<UnixMs>,
 }
 
-/// Somebody who may be asked.
+/// A contact who may be notified.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Candidate<'a> {
     pub contact: &'a str,
-    /// They said that they cannot.
+    /// They are declared away at that time.
     pub is_away: bool,
 }
 
-/// Reads it.
+/// Validates a declared rotation.
 ///
 /// # Errors
-/// All that is wrong with it, each with its path below the spec; never empty.
+/// All errors, each with its path in the spec; never empty.
 pub fn read(declared: &spec::Rotation) -> Result<Rotation, Vec<(String, String)>> {
-    let mut wrong: Vec<(String, String)> = Vec::new();
-    let mut bad = |path: &str, message: &str| wrong.push((path.to_owned(), message.to_owned()));
+    let mut errors: Vec<(String, String)> = Vec::new();
+    let mut report = |path: &str, message: &str| errors.push((path.to_owned(), message.to_owned()));
     match declared.contacts.len() {
-        0 => bad("contacts", "at least one contact is required"),
-        1..=MOST_CONTACTS => {}
-        _ => bad("contacts", "at most 100"),
+        0 => report("contacts", "at least one contact is required"),
+        1..=MAX_CONTACTS => {}
+        _ => report("contacts", "at most 100"),
     }
     let starts = wall_clock::date(&declared.starts);
     if starts.is_none() {
-        bad("starts", "write it like 2026-01-05");
+        report("starts", "write it like 2026-01-05");
     }
     let handover = wall_clock::time(&declared.handover);
     if handover.is_none() {
-        bad("handover", "write it like 09:00");
+        report("handover", "write it like 09:00");
     }
     let zone = wall_clock::zone(&declared.zone);
     if let Err(message) = &zone {
-        bad("zone", message);
+        report("zone", message);
     }
     let length = declared.length.unwrap_or(1);
     if !(1..=365).contains(&length) {
-        bad("length", "1 to 365");
+        report("length", "1 to 365");
     }
     // Stand-ins for invalid fields, so that the errors of the periods are found as well.
     let clock = (zone.as_ref().unwrap_or(&UTC), handover.unwrap_or(Time::midnight()));
-    let swaps = periods("swaps", &declared.swaps, clock, &mut bad);
-    let away = periods("away", &declared.away, clock, &mut bad);
+    let swaps = periods("swaps", &declared.swaps, clock, &mut report);
+    let away = periods("away", &declared.away, clock, &mut report);
     match (starts, handover, zone) {
-        (Some(starts), Some(handover), Ok(zone)) if wrong.is_empty() => Ok(Rotation {
+        (Some(starts), Some(handover), Ok(zone)) if errors.is_empty() => Ok(Rotation {
             contacts: declared.contacts.clone(),
             unit: declared.every,
             length: length.into(),
@@ -129,7 +128,7 @@ pub fn read(declared: &spec::Rotation) -> Result<Rotation, Vec<(String, String)>
             swaps,
             away,
         }),
-        _ => Err(wrong),
+        _ => Err(errors),
     }
 }
 
@@ -137,16 +136,16 @@ fn periods(
     field: &str,
     declared: &[OnCallDays],
     clock: (&TimeZone, Time),
-    bad: &mut impl FnMut(&str, &str),
+    report: &mut impl FnMut(&str, &str),
 ) -> Vec<Period> {
-    if declared.len() > MOST_DAYS {
-        bad(field, "at most 1000; remove those that are over");
+    if declared.len() > MAX_PERIODS {
+        report(field, "at most 1000; remove those that are over");
     }
     let mut periods = Vec::new();
     for (position, days) in declared.iter().enumerate() {
         match window(days, clock) {
             Ok(window) => periods.push(Period { contact: days.contact.clone(), window }),
-            Err((name, message)) => bad(&format!("{field}/{position}/{name}"), message),
+            Err((name, message)) => report(&format!("{field}/{position}/{name}"), message),
         }
     }
     periods
@@ -212,7 +211,7 @@ impl Rotation {
         OnCallShift { contact, until: changes.find(|change| self.contact(*change) != contact) }
     }
 
-    /// Who is on call when, from `from` to `to` without a break; an empty contact is nobody.
+    /// The shifts that cover the time from `from` to `to`. An empty contact means nobody.
     #[must_use]
     pub fn shifts(&self, from: UnixMs, to: UnixMs) -> Vec<(&str, Window)> {
         self.runs(from, to, |at| self.contact(at))
@@ -257,7 +256,7 @@ impl Rotation {
         std::iter::successors(Some(from), next).take_while(move |at| *at < to)
     }
 
-    /// So many days from `first` on. A date that the zone never had is left out.
+    /// `count` days from `first` on. A date that the zone skipped is left out.
     pub fn days(&self, first: Date, count: usize) -> impl Iterator<Item = Day<'_>> {
         let dates = std::iter::successors(Some(first), |date| date.tomorrow().ok());
         let days = dates.take(count).filter_map(move |date| {

@@ -1,4 +1,4 @@
-//! Turns against the calendar.
+//! Shifts against the calendar.
 
 use super::*;
 use proptest::prelude::*;
@@ -179,18 +179,18 @@ fn a_day_that_a_zone_never_had_is_nobodys() {
 }
 
 #[test]
-fn everything_that_is_wrong_is_said_at_its_place() {
-    let wrong = rotation(&json!({
+fn all_errors_are_reported_with_their_paths() {
+    let errors = rotation(&json!({
         "contacts": [], "starts": "5 January", "handover": "9", "zone": "Mars",
         "swaps": [{"contact": "ann", "from": "2026-01-15", "to": "2026-01-14"}],
         "away": [{"contact": "ann", "from": "2026-02-30"}],
     }));
-    let paths: Vec<String> = wrong.unwrap_err().into_iter().map(|(path, _)| path).collect();
+    let paths: Vec<String> = errors.unwrap_err().into_iter().map(|(path, _)| path).collect();
     assert_eq!(paths, ["contacts", "starts", "handover", "zone", "swaps/0/to", "away/0/from"]);
     let backwards =
         json!({"contact": "ann", "from": "2026-01-15", "to": "2026-01-15", "to_time": "08:00"});
-    let wrong = rotation(&json!({"length": 0, "swaps": [backwards]})).unwrap_err();
-    assert_eq!([wrong[0].0.as_str(), wrong[1].0.as_str()], ["length", "swaps/0/to_time"]);
+    let errors = rotation(&json!({"length": 0, "swaps": [backwards]})).unwrap_err();
+    assert_eq!([errors[0].0.as_str(), errors[1].0.as_str()], ["length", "swaps/0/to_time"]);
 }
 
 fn any_days() -> impl Strategy<Value = Value> {
@@ -203,10 +203,9 @@ fn any_days() -> impl Strategy<Value = Value> {
 }
 
 proptest! {
-    /// Around a change of clocks: there is exactly one at any time, and lists of days and single questions
-    /// agree on who.
+    /// Around a change of clocks, the list of days and the lookup by instant agree on who is on call.
     #[test]
-    fn somebody_is_on_call_at_any_time_and_nobody_else(
+    fn exactly_one_contact_is_on_call_at_any_time(
         contacts in 1..4_usize,
         daily in any::<bool>(),
         minute in 0..1_440_u32,

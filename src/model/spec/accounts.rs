@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 pub enum RoleName {
     /// Reads.
     Viewer,
-    /// Reads, and changes the rules of projects and who is told of them.
+    /// Reads, and changes the rules of projects and who is notified of them.
     Developer,
     /// Changes everything but accounts and settings.
     Operator,
@@ -24,7 +24,7 @@ impl RoleName {
     /// Lowest first.
     pub const ALL: [Self; 4] = [Self::Viewer, Self::Developer, Self::Operator, Self::Admin];
 
-    /// As people write it.
+    /// As in JSON.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -48,7 +48,7 @@ impl RoleName {
 pub struct RoleRef(#[schemars(with = "String")] Name);
 
 impl RoleRef {
-    /// The built-in role; `None` = a declared one, if there is one of that name.
+    /// The built-in role; `None` if the name refers to a declared role.
     #[must_use]
     pub fn built_in(&self) -> Option<RoleName> {
         RoleName::of(self.0.as_str())
@@ -68,14 +68,14 @@ impl From<RoleName> for RoleRef {
     }
 }
 
-/// Spec of a `role`: what a built-in role may do, and changing objects of some kinds more.
+/// Spec of a `role`: the rights of a built-in role, and the right to change some further kinds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Role {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// What may be done at least: `viewer`, `developer` or `operator`.
+    /// The built-in role that it extends: `viewer`, `developer` or `operator`.
     pub base: RoleName,
     /// Kinds whose objects may be changed, too; never accounts, roles,
     /// settings, secrets, channels, exporters, packs, remote storages, sources or projects.
@@ -85,10 +85,9 @@ pub struct Role {
 }
 
 impl Role {
-    /// Whether a role may give the right to change objects of a kind: what would let its holder
-    /// become more than the role says is the base role's alone. Projects, because where a role
-    /// holds is said by their dimensions; channels, exporters and remote storages, because they say
-    /// who is shown a password; packs, because they declare exporters.
+    /// Whether a role may grant write access to a kind. Kinds that would let its holder gain more rights are left to the
+    /// base role: projects, because scopes are defined by their dimensions; channels, exporters and remote storages, because
+    /// they decide where a password is sent; and packs, because they declare exporters.
     #[must_use]
     pub const fn may_give(kind: Kind) -> bool {
         !matches!(
@@ -113,7 +112,7 @@ impl Role {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct User {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// What it may do.
@@ -155,7 +154,7 @@ pub struct Token {
     /// RFC 3339; none = never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires: Option<String>,
-    /// It is the link of a screen on a wall, and opens that page alone.
+    /// Set if it is the link of a screen on a wall. It then opens only that page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wall: Option<Wall>,
 }
@@ -164,18 +163,18 @@ pub struct Token {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Wall {
-    /// `overview`, `dashboard/NAME` or, of one that comes with the product, `built-in/NAME`.
+    /// `overview`, `dashboard/NAME`, or `built-in/NAME` for a built-in dashboard.
     #[schemars(with = "String")]
     pub page: WallPage,
-    /// Who made the link: the screen never shows more than they may show by now.
+    /// Who made the link. The screen never shows more than they may currently see.
     pub maker: String,
-    /// When that account, or that token, was made; another one of the same name is somebody else.
+    /// When that account or token was created, to tell it from a later one with the same name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<String>")]
     pub since: Option<UnixMs>,
 }
 
-/// A page that can hang on a wall.
+/// A page that a screen on a wall can show.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum WallPage {

@@ -1,27 +1,27 @@
-//! What is told once a day.
+//! Settings of the daily summary.
 
 use crate::{language::Language, wall_clock};
 use jiff::{civil::Time, tz::TimeZone};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Part of [`super::Settings`]: once a day a receiver is told what was critical since the day before,
-/// for how long, and who took it.
+/// Part of [`super::Settings`]: a daily message that lists the critical alerts of the last day,
+/// how long they fired, and who acknowledged them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DailySummary {
     /// Name of a receiver.
     pub receiver: String,
-    /// When: `08:00`.
+    /// Time of day: `08:00`.
     #[serde(default = "morning")]
     pub time: String,
     /// Time zone of `time`: `Asia/Shanghai`. None = UTC.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub location: String,
-    /// Also on days on which nothing was critical.
+    /// Send it also on days without critical alerts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub always: bool,
-    /// What it is written in.
+    /// Language of the message.
     #[serde(default, skip_serializing_if = "Language::is_default")]
     pub language: Language,
 }
@@ -31,18 +31,12 @@ pub(super) fn morning() -> String {
 }
 
 impl DailySummary {
-    /// `time` as one.
-    ///
-    /// # Errors
-    /// What would be right.
+    /// Parses `time`. The error is a hint for the user.
     pub fn clock(&self) -> Result<Time, String> {
         Time::strptime("%H:%M", &self.time).map_err(|_| "write it like 08:00".to_owned())
     }
 
-    /// `location` as a zone.
-    ///
-    /// # Errors
-    /// What would be right.
+    /// Parses `location`. The error is a hint for the user.
     pub fn zone(&self) -> Result<TimeZone, String> {
         wall_clock::zone(&self.location)
     }
@@ -54,19 +48,19 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_receiver_is_enough_and_times_and_zones_are_judged() {
+    fn only_the_receiver_is_required_and_time_and_zone_are_validated() {
         let of = |spec| serde_json::from_value::<DailySummary>(spec).unwrap();
-        let least = of(json!({"receiver": "managers"}));
-        assert_eq!(least.clock().unwrap().to_string(), "08:00:00");
-        assert_eq!(least.zone().unwrap(), TimeZone::UTC);
-        for (time, location, is_good) in [
+        let minimal = of(json!({"receiver": "managers"}));
+        assert_eq!(minimal.clock().unwrap().to_string(), "08:00:00");
+        assert_eq!(minimal.zone().unwrap(), TimeZone::UTC);
+        for (time, location, is_valid) in [
             ("17:30", "Asia/Shanghai", [true, true]),
             ("24:00", "Shanghai", [false, false]),
             ("8", "Local", [false, false]),
             ("08:00 ", "asia/shanghai", [false, false]),
         ] {
             let it = of(json!({"receiver": "managers", "time": time, "location": location}));
-            assert_eq!([it.clock().is_ok(), it.zone().is_ok()], is_good, "{time} {location}");
+            assert_eq!([it.clock().is_ok(), it.zone().is_ok()], is_valid, "{time} {location}");
         }
     }
 }

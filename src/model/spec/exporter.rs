@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Programs that are part of the agent. Each runs the check that a file on the host defines; they differ in their packs.
+/// Programs built into the agent. Each runs a check defined by a file on the host; they differ only in their packs.
 pub const AGENT_PROGRAMS: [&str; 2] = ["agent_check", "agent_containers"];
 /// Their one parameter: the name of that file, without `.toml`.
 pub const CHECK_PARAMETER: &str = "check";
@@ -16,7 +16,7 @@ pub const CHECK_PARAMETER: &str = "check";
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Exporter {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Which program: `mysqld_exporter`.
@@ -28,8 +28,8 @@ pub struct Exporter {
     /// name: `host=~"db-.*"`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matchers: Vec<String>,
-    /// It runs on the nodes, too, beside each Prometheus: for what nothing may be installed on. Its series have
-    /// the object's name as `instance`.
+    /// Also run it on the nodes, next to each Prometheus, for systems on which nothing can be installed. Its series
+    /// have the object's name as `instance`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub central: bool,
     /// Port on the host's loopback; none = a free one.
@@ -39,18 +39,18 @@ pub struct Exporter {
     /// on the host can read them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub parameters: BTreeMap<String, String>,
-    /// Variables of its environment.
+    /// Environment variables.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub environment: BTreeMap<String, String>,
-    /// Passwords and the like: never in its arguments.
+    /// Passwords and other secrets. They are never passed as arguments.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub secrets: Vec<ExporterSecret>,
-    /// Other machines that it asks, for a program that does: devices that speak SNMP, say. Each becomes a
-    /// target of its own, with its address as `instance`, the host that asks as `host` and this object as
+    /// Remote machines to query, for programs that do so, such as the SNMP exporter. Each becomes a
+    /// target of its own, with its address as `instance`, the querying host as `host` and this object as
     /// `via`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asks: Option<RemoteTargets>,
-    /// Name of the project that it is about: its series carry that project's labels.
+    /// Name of its project. Its series carry that project's labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
     /// Labels put on its series; none of the dimensions a project sets.
@@ -58,7 +58,7 @@ pub struct Exporter {
     pub labels: Labels,
 }
 
-/// A secret that an exporter is given: by a file, or in its environment.
+/// A secret that is passed to an exporter in a file or an environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExporterSecret {
@@ -77,7 +77,7 @@ pub struct ExporterSecret {
 #[schemars(rename = "Asked")]
 #[serde(deny_unknown_fields)]
 pub struct RemoteTargets {
-    /// Where it answers for one of them: `/snmp`, `/probe`.
+    /// The exporter's path for querying a remote target: `/snmp`, `/probe`.
     pub path: String,
     /// Their addresses, each passed as the parameter `target`.
     pub targets: Vec<String>,
@@ -87,7 +87,7 @@ pub struct RemoteTargets {
 }
 
 impl RemoteTargets {
-    /// What an agent calls the exporter `name` where it answers for others. No object can have this name.
+    /// The agent's name for the remote-target endpoint of exporter `name`. No object can have this name.
     #[must_use]
     pub fn place(name: &str) -> String {
         format!("{name}:asked")

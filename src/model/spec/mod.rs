@@ -1,6 +1,6 @@
-//! The content of each kind, as types. Unknown fields are errors. Where Prometheus or
-//! Alertmanager has a format its own field names are used and its deeper parts stay open JSON,
-//! which the program's own checker judges; our own fields are snake_case.
+//! The spec of each kind, as types. Unknown fields are errors. Where Prometheus or Alertmanager has
+//! a format, its field names are used and nested parts stay untyped JSON, which that program's
+//! checker validates. Our own fields are snake_case.
 
 mod accounts;
 mod backups;
@@ -65,6 +65,6 @@ const fn yes() -> bool {
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-const fn is_yes(said: &bool) -> bool {
-    *said
+const fn is_yes(value: &bool) -> bool {
+    *value
 }

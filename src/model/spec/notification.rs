@@ -1,4 +1,4 @@
-//! Who is told over which channels, and what channels keep to themselves.
+//! Receivers, and the secrets that channels use.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,37 +7,37 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Receiver {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Name of the project it belongs to: its own people change it, and only its own routes and
-    /// policies use it. None = shared.
+    /// Name of its project, whose members may change it. Only that project's routes and policies may
+    /// use it. None = shared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
     /// Names of channels; each gets every notification. At least one, unless there is a `rotation`.
     #[serde(default)]
     pub channels: Vec<String>,
-    /// Names of channels that take over, one after the other, where one of `channels` refuses a notification or
-    /// has not taken it after five minutes.
+    /// Names of channels that are tried in order if one of `channels` rejects a notification or has not
+    /// accepted it within five minutes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fallback: Vec<String>,
-    /// Name of a rotation: whoever is on call is notified, too, over their own channels.
+    /// Name of a rotation. The person on call is notified as well, over their own channels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rotation: Option<String>,
-    /// What messages say of an alert below its name, in place of summary, description and labels: a
+    /// Text shown below an alert's name in messages, instead of summary, description and labels: a
     /// template with `status`, `since`, `labels.NAME` and `annotations.NAME`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub template: Option<String>,
 }
 
-/// Spec of a `secret`. Its value is not part of it: it is set apart and never read back.
+/// Spec of a `secret`. The value is not part of it: it is set separately and cannot be read back.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Secret {
     /// What it is for.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Name of the project it belongs to: its own people change it, and only its own channels use
+    /// Name of its project, whose members may change it. Only that project's channels may use
     /// it. None = shared, and for shared channels and scrape jobs only.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,

@@ -1,4 +1,4 @@
-//! Who is on call when, and when people want to sleep.
+//! On-call rotations and quiet hours.
 
 use super::Weekday;
 use schemars::JsonSchema;
@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Rotation {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Name of the project it belongs to: its own people change it, and only its own receivers and
-    /// policies use it. None = shared.
+    /// Name of its project, whose members may change it. Only that project's receivers and policies
+    /// may use it. None = shared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// Names of contacts in the order of their turns, at least one.
+    /// Names of contacts in the order of their shifts, at least one.
     pub contacts: Vec<String>,
     /// The unit of a shift's length.
     #[serde(default)]
@@ -27,9 +27,9 @@ pub struct Rotation {
     /// days do not count them. None = all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub weekdays: Vec<Weekday>,
-    /// A day on which a turn of the first contact begins: `2026-01-05`.
+    /// A day on which a shift of the first contact begins: `2026-01-05`.
     pub starts: String,
-    /// When one hands over to the next: `09:00`, which is the default.
+    /// Time of day at which shifts change. Default: `09:00`.
     #[serde(default = "nine")]
     pub handover: String,
     /// Time zone of `handover`, such as `Europe/Berlin`. None = UTC.
@@ -43,18 +43,18 @@ pub struct Rotation {
     pub away: Vec<OnCallDays>,
 }
 
-/// How long a turn lasts.
+/// The unit of a shift's length.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum TurnLength {
     /// From one handover to the next.
     Day,
-    /// Seven times as long.
+    /// Seven days.
     #[default]
     Week,
 }
 
-/// Days of somebody in a rotation. A day goes from its handover to the next.
+/// A period for one contact in a rotation. A day lasts from its handover to the next.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OnCallDays {
@@ -62,7 +62,7 @@ pub struct OnCallDays {
     pub contact: String,
     /// The first day: `2026-01-15`.
     pub from: String,
-    /// The last day, if it is another one.
+    /// The last day, if it differs from the first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
     /// When it starts on the first day: `18:00`. None = at the handover.
@@ -74,7 +74,7 @@ pub struct OnCallDays {
     pub to_time: Option<String>,
 }
 
-/// Hours in which somebody is left in peace, unless it is bad: what waits comes together at their end.
+/// Hours in which less severe notifications to a person are held back. They are sent together at the end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QuietHours {
@@ -85,18 +85,18 @@ pub struct QuietHours {
     /// Their time zone, such as `Europe/Berlin`. None = UTC.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub zone: String,
-    /// The worst severity that waits. What is `critical` waits only if this says so.
+    /// The highest severity that is held back.
     #[serde(default)]
     pub up_to: QuietSeverity,
 }
 
-/// A severity that may wait.
+/// The highest severity that quiet hours hold back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum QuietSeverity {
-    /// Good to know.
+    /// Only `info`.
     Info,
-    /// And warnings.
+    /// `info` and `warning`.
     #[default]
     Warning,
     /// Everything.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Department {
-    /// For people.
+    /// Display name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Name of a contact.
@@ -20,7 +20,7 @@ pub struct Department {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Contact {
-    /// For people.
+    /// Display name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Mail address.
@@ -29,12 +29,12 @@ pub struct Contact {
     /// Telephone number, E.164.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
-    /// Names of channels that reach them in person, the preferred one first: whoever is on call is
-    /// notified over the first, and over the next where that fails. Mail and text messages go to the
-    /// address above, whomever the channel reaches otherwise.
+    /// Names of their personal channels, the preferred one first. When on call they are notified over
+    /// the first, and over the next if that fails. Mail and text messages go to `mail` and `phone`,
+    /// not to the channel's own recipients.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub channels: Vec<String>,
-    /// When what is not urgent waits for the morning.
+    /// Hours in which notifications that are not urgent are held back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietHours>,
 }
@@ -43,13 +43,13 @@ pub struct Contact {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Team {
-    /// For people.
+    /// Display name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Names of contacts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub members: Vec<String>,
-    /// Name of the receiver that is told of its projects' alerts which no route or policy takes.
+    /// Name of the receiver for those alerts of its projects that match no route or policy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub receiver: Option<String>,
 }
@@ -58,7 +58,7 @@ pub struct Team {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Project {
-    /// For people.
+    /// Display name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Name of a department.

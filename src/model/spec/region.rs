@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Region {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Addresses of its portal, one a node: `https://mon1.eu.example:8420`. They are tried in turn.
+    /// Addresses of its portal, one per node: `https://mon1.eu.example:8420`. They are tried in order.
     pub servers: Vec<String>,
     /// Name of the secret that holds an API token of that cluster. The role `viewer` is enough.
     pub token_secret: String,
@@ -18,18 +18,18 @@ pub struct Region {
     /// rules there record under names that begin with `region:`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub federate: Vec<String>,
-    /// How often they are copied; Prometheus duration, 30s where nothing is said.
+    /// How often they are copied; Prometheus duration. Default: 30s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
 }
 
 impl Region {
-    /// `federate` where nothing is said.
+    /// Default of `federate`.
     const RECORDED: &str = r#"{__name__=~"region:.+"}"#;
 
-    /// Selectors of what is copied, at least one.
+    /// Selectors of the series to copy, at least one.
     pub fn selectors(&self) -> impl Iterator<Item = &str> {
-        let usual = self.federate.is_empty().then_some(Self::RECORDED);
-        self.federate.iter().map(String::as_str).chain(usual)
+        let default = self.federate.is_empty().then_some(Self::RECORDED);
+        self.federate.iter().map(String::as_str).chain(default)
     }
 }

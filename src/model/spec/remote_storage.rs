@@ -1,4 +1,4 @@
-//! Storage elsewhere: Mimir, Cortex, VictoriaMetrics, Thanos Receive, another Prometheus.
+//! Remote storage: Mimir, Cortex, VictoriaMetrics, Thanos Receive, another Prometheus.
 
 use super::yes;
 use schemars::JsonSchema;
@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// Spec of a `remote-storage`: where every Prometheus sends its series to as well, and may read old ones
-/// from. Fields that Prometheus' `remote_write` has, too, are called as there.
+/// Spec of a `remote-storage`: a store to which every Prometheus also writes its series, and from which it
+/// may read old ones. Fields that exist in Prometheus' `remote_write` have the same names.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoteStorage {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Where series are sent to: `https://mimir.example/api/v1/push`.
@@ -32,19 +32,19 @@ pub struct RemoteStorage {
     /// A token, in place of `basic_auth`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authorization: Option<TokenLogin>,
-    /// Whom to believe, where the public certificate authorities do not vouch for it.
+    /// TLS settings, if the server's certificate is not from a public authority.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls_config: Option<RemoteTls>,
-    /// Version of the remote write protocol: 1, which every storage takes, or 2.
+    /// Version of the remote write protocol: 1, which every storage supports, or 2.
     #[serde(default = "first", skip_serializing_if = "is_first")]
     pub protocol: u8,
-    /// How long an answer is waited for; Prometheus duration, 30s where nothing is said.
+    /// Request timeout; Prometheus duration. Default: 30s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remote_timeout: Option<String>,
-    /// Limits of what waits to be sent. What is not said is chosen for a storage of usual size.
+    /// Limits of the send queue. The defaults suit a storage of ordinary size.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue_config: Option<RemoteQueue>,
-    /// Reads series back that the Prometheus here do not have any more. Without Thanos only.
+    /// Reads series that the local Prometheus no longer have. Without Thanos only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read: Option<RemoteRead>,
 }
@@ -53,7 +53,7 @@ pub struct RemoteStorage {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BasicLogin {
-    /// Who signs in.
+    /// User name.
     pub username: String,
     /// Name of the secret that holds the password.
     pub password_secret: String,
@@ -63,14 +63,14 @@ pub struct BasicLogin {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TokenLogin {
-    /// What stands before it; `Bearer` where nothing is said.
+    /// The scheme before the token. Default: `Bearer`.
     #[serde(default, rename = "type", skip_serializing_if = "Option::is_none")]
     pub scheme: Option<String>,
     /// Name of the secret that holds the token.
     pub credentials_secret: String,
 }
 
-/// How the storage proves who it is.
+/// How the storage's certificate is verified.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoteTls {
@@ -82,33 +82,32 @@ pub struct RemoteTls {
     pub server_name: Option<String>,
 }
 
-/// Limits of what waits to be sent, for each Prometheus.
+/// Limits of the send queue of each Prometheus.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoteQueue {
-    /// Samples that wait for each connection: 10000 where nothing is said.
+    /// Samples queued per connection. Default: 10000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub capacity: Option<u32>,
-    /// Connections at the same time, at most: 20 where nothing is said.
+    /// Maximum number of concurrent connections. Default: 20.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_shards: Option<u32>,
-    /// Connections at the same time, at least.
+    /// Minimum number of concurrent connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_shards: Option<u32>,
-    /// Samples in one request: 2000 where nothing is said.
+    /// Samples per request. Default: 2000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_samples_per_send: Option<u32>,
-    /// After so long a request is sent that is not full; Prometheus duration.
+    /// Time after which a partial batch is sent; Prometheus duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub batch_send_deadline: Option<String>,
-    /// First wait before a request is repeated; Prometheus duration.
+    /// Delay before the first retry; Prometheus duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_backoff: Option<String>,
-    /// Longest one; Prometheus duration.
+    /// Longest delay between retries; Prometheus duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_backoff: Option<String>,
-    /// Whether samples are kept and sent again that the storage takes no more of for now (status 429).
-    /// They are, unless `false` is said.
+    /// Whether to retry when the storage responds with status 429. Default: true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retry_on_http_429: Option<bool>,
     /// Samples that are older are not sent any more; Prometheus duration.
@@ -117,22 +116,22 @@ pub struct RemoteQueue {
 }
 
 impl RemoteQueue {
-    /// `max_shards` where nothing is said: enough for 400,000 samples a second at a tenth of a second a
-    /// request, and a bound for the memory that a storage costs which does not answer.
+    /// Default of `max_shards`: enough for 400,000 samples a second at 100 ms per request, and a bound on
+    /// the memory used while a storage does not respond.
     pub const MAX_SHARDS: u32 = 20;
 }
 
-/// Where and how series are read back, with the login, headers and TLS of sending.
+/// Remote read settings. Login, headers and TLS are the same as for writing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoteRead {
     /// `https://mimir.example/prometheus/api/v1/read`
     pub url: String,
-    /// Ask for times, too, of which the Prometheus here have everything.
+    /// Also query time ranges for which the local Prometheus have complete data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub read_recent: bool,
-    /// Only series with the labels `cluster` and `replica` of the Prometheus that asks, and without these
-    /// labels. `false` where the storage has taken one of them away.
+    /// Read only series with the querying Prometheus' `cluster` and `replica` labels, and strip these
+    /// labels. Set it to `false` if the storage has dropped one of them.
     #[serde(default = "yes", skip_serializing_if = "is_yes")]
     pub filter_external_labels: bool,
 }
@@ -147,6 +146,6 @@ const fn is_first(version: &u8) -> bool {
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-const fn is_yes(said: &bool) -> bool {
-    *said
+const fn is_yes(value: &bool) -> bool {
+    *value
 }

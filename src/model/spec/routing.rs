@@ -1,4 +1,4 @@
-//! Who is told of what, when, and what is held back.
+//! Routing of alerts: routes, policies, time intervals, inhibitions and silences.
 
 use super::yes;
 use crate::Kind;
@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Route {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Shorthand for the matcher `project="…"`.
@@ -39,10 +39,10 @@ pub struct Route {
     /// Alertmanager duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat_interval: Option<String>,
-    /// Names of time intervals: it tells only within them.
+    /// Names of time intervals. It notifies only within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub active_time_intervals: Vec<String>,
-    /// Names of time intervals: it does not tell within them.
+    /// Names of time intervals. It does not notify within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mute_time_intervals: Vec<String>,
 }
@@ -51,12 +51,12 @@ const fn hundred() -> i32 {
     100
 }
 
-/// Spec of a `policy`: who is told of a part of the organisation. One branch below the root of
+/// Spec of a `policy`: who is notified for a part of the organisation. One branch below the root of
 /// Alertmanager's tree; its lines are the branches below it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Policy {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Lower goes first, routes and policies together; equal ones by name. Default 100.
@@ -71,15 +71,15 @@ pub struct Policy {
     /// Alertmanager matchers, all of which must hold: `severity="critical"`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matchers: Vec<String>,
-    /// Name of the receiver of what no line takes.
+    /// Name of the receiver for alerts that match no line.
     pub receiver: String,
     /// Tried in this order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lines: Vec<PolicyLine>,
-    /// Names of time intervals: it tells only within them.
+    /// Names of time intervals. It notifies only within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub active_time_intervals: Vec<String>,
-    /// Names of time intervals: it does not tell within them.
+    /// Names of time intervals. It does not notify within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mute_time_intervals: Vec<String>,
     /// Goes on to the next route or policy after a match.
@@ -103,7 +103,7 @@ pub struct Policy {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyLine {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Values of the label `severity`; none = all.
@@ -114,13 +114,13 @@ pub struct PolicyLine {
     pub matchers: Vec<String>,
     /// Name of a receiver.
     pub receiver: String,
-    /// Who is told next, one after the other, while nobody has taken the alert.
+    /// Escalation steps, followed in order until the alert is acknowledged.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<PolicyStep>,
-    /// Names of time intervals: it tells only within them.
+    /// Names of time intervals. It notifies only within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub active_time_intervals: Vec<String>,
-    /// Names of time intervals: it does not tell within them.
+    /// Names of time intervals. It does not notify within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mute_time_intervals: Vec<String>,
     /// Goes on to the next line after a match.
@@ -140,22 +140,22 @@ pub struct PolicyLine {
     pub repeat_interval: Option<String>,
 }
 
-/// Who else is told of an alert that nobody takes.
+/// An escalation step for an alert that has not been acknowledged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyStep {
-    /// So long after whoever was told before; at least `1m`.
+    /// Delay after the previous notification; at least `1m`.
     pub after: String,
     /// Name of a receiver, unless there is a `rotation`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub receiver: String,
-    /// Name of a rotation: whoever is on call by then is told, over their own channels.
+    /// Name of a rotation. The person on call at that time is notified over their own channels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rotation: Option<String>,
 }
 
 impl PolicyStep {
-    /// What it names.
+    /// The receiver or rotation that the step refers to.
     #[must_use]
     pub fn names(&self) -> (Kind, &str) {
         match &self.rotation {
@@ -164,7 +164,7 @@ impl PolicyStep {
         }
     }
 
-    /// Whom it tells, as notifications have it: the name of a receiver, or `rotation/NAME`.
+    /// The recipient as recorded in notifications: the name of a receiver, or `rotation/NAME`.
     #[must_use]
     pub fn addressee(&self) -> String {
         match self.names() {
@@ -178,11 +178,11 @@ impl PolicyStep {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TimeInterval {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Name of the project it belongs to: its own people change it, and only its own routes and
-    /// policies use it. None = shared.
+    /// Name of its project, whose members may change it. Only that project's routes and policies may
+    /// use it. None = shared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
     /// Alertmanager's own (`times`, `weekdays`, `days_of_month`, `months`, `years`, `location`);
@@ -194,20 +194,20 @@ pub struct TimeInterval {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Inhibition {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Alertmanager matchers of the alert that holds others back.
+    /// Alertmanager matchers for the inhibiting alert.
     pub source_matchers: Vec<String>,
-    /// Alertmanager matchers of those held back.
+    /// Alertmanager matchers for the inhibited alerts.
     pub target_matchers: Vec<String>,
-    /// Labels that must be equal in both. `project` is one of them in any case, unless
-    /// `source_matchers` name projects: no project's alerts hold back those of another.
+    /// Labels that must be equal in both. `project` is always among them, unless `source_matchers`
+    /// name projects, so that one project's alerts cannot inhibit another's.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub equal: Vec<String>,
 }
 
-/// Spec of a `silence`, in Alertmanager's words.
+/// Spec of a `silence`, with Alertmanager's field names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Silence {

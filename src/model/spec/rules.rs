@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleGroup {
-    /// For people; the group's own name where it came from a rule file and is no object name.
+    /// Display name; the group's own name where it came from a rule file and is no object name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Name of the project that owns it. Its rules read that project's series only, and their results
@@ -75,7 +75,7 @@ const fn is_false(value: &bool) -> bool {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleTest {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
     /// Names of the rule groups under test, at least one.

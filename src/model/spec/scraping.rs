@@ -63,7 +63,7 @@ pub struct Host {
     /// The nodes cannot connect to it, as behind NAT: they scrape it through connections that it opens.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub outbound: bool,
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
 }

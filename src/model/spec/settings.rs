@@ -12,20 +12,18 @@ pub struct Settings {
     /// Name of the site, shown in the portal.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub site: String,
-    /// Address of the portal as people reach it: `https://monitoring.example`. Links in messages
-    /// begin with it; none = with the address of the node that sends.
+    /// Public address of the portal: `https://monitoring.example`. Links in messages begin with it;
+    /// none = they use the address of the sending node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_url: Option<String>,
-    /// The language of people who have chosen none: `en` or `zh`; none = what their
-    /// browser asks for.
+    /// Default language for users who have not chosen one: `en` or `zh`; none = the browser's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<Language>,
     /// The site's time zone, as `Asia/Shanghai`: of times in messages, and of summaries and reports
     /// that name none. Empty = UTC.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub time_zone: String,
-    /// One more address for people and agents, which the leader has; none = there is none. Only an
-    /// admin can change it.
+    /// An additional address for users and agents, held by the leader. Only an admin can change it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub virtual_ip: Option<VirtualIp>,
     /// Prometheus.
@@ -36,7 +34,7 @@ pub struct Settings {
     pub storage: Option<StorageSettings>,
     /// Alertmanager.
     pub alertmanager: AlertmanagerSettings,
-    /// An address outside that is called every minute while alerts reach people; none = nobody is.
+    /// An external address that is called every minute as long as notifications work; none = no heartbeat.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub heartbeat: Option<HeartbeatSettings>,
     /// The daily summary; none = it is not sent.
@@ -45,18 +43,18 @@ pub struct Settings {
     /// Reports that are sent every week or month.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reports: Vec<ScheduledReport>,
-    /// Packs that monitor by themselves what hosts say runs there: `redis`, `nginx`. One that needs a password
-    /// cannot.
+    /// Packs that are applied automatically to services discovered on hosts: `redis`, `nginx`. Not possible
+    /// for packs that need a password.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub monitor: Vec<String>,
-    /// Where the notifier may go besides the open network.
+    /// Outgoing connections of the notifier.
     pub outgoing: OutgoingSettings,
-    /// Which bundles of components are taken.
+    /// Which component bundles are accepted.
     pub bundles: BundleSettings,
     /// Backups on a schedule; none = only by hand.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupSettings>,
-    /// When a change undoes itself.
+    /// When a change is undone automatically.
     pub safety: SafetySettings,
     /// How long the audit is kept.
     pub audit: AuditSettings,
@@ -65,7 +63,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Those of a cluster; the defaults where none are declared, or they cannot be read.
+    /// The cluster's settings, or the defaults if they are missing or unreadable.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok()).unwrap_or_default()
@@ -111,11 +109,11 @@ impl Default for PrometheusSettings {
     }
 }
 
-/// Part of [`Settings`]: an address that goes from node to node.
+/// Part of [`Settings`]: an address that moves between nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct VirtualIp {
-    /// With the length of its network: `10.0.0.10/24`. Nothing else may have it.
+    /// Address with prefix length: `10.0.0.10/24`. No other machine may use it.
     pub address: String,
     /// Network interface that gets it; none = the one in the same network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -126,7 +124,7 @@ pub struct VirtualIp {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct AlertmanagerSettings {
-    /// Receiver of alerts that no route takes; none = they are shown, and nobody is notified.
+    /// Receiver of alerts that match no route; none = they are shown, and nobody is notified.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_receiver: Option<String>,
     /// Labels that make a group.
@@ -180,14 +178,14 @@ pub struct OutgoingSettings {
     /// `address:port` of loopback, link-local or cluster addresses that channels may reach all
     /// the same. Only an admin can change it.
     pub allow: Vec<String>,
-    /// Proxy through which channels reach services over HTTP: `http://proxy.example:3128`. It must refuse
-    /// what nobody may be led to.
+    /// Proxy through which channels reach services over HTTP: `http://proxy.example:3128`. The proxy itself
+    /// must block destinations that are off limits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
-    /// Names, with all below them, and addresses that are reached without the proxy.
+    /// Domains (including subdomains) and addresses that are reached without the proxy.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub direct: Vec<String>,
-    /// PEM of certificate authorities that vouch for such services, in addition to the usual ones.
+    /// PEM of further certificate authorities to trust for these services.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
 }
@@ -196,7 +194,7 @@ pub struct OutgoingSettings {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct BundleSettings {
-    /// Public keys (`wkpub1.…`) whose bundles every node takes, besides the release keys and those
+    /// Public keys (`wkpub1.…`) whose bundles every node accepts, besides the release keys and those
     /// of the node's own `--trust`.
     pub trusted_keys: Vec<String>,
     /// Nodes download the programs that the cluster needs from their projects, as with `--online`.
@@ -207,15 +205,15 @@ pub struct BundleSettings {
     pub download: Option<Vec<String>>,
 }
 
-/// Part of [`Settings`]: a change that a program refuses, or after which targets fall, is undone.
+/// Part of [`Settings`]: a change is undone if a program rejects it or if targets go down after it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct SafetySettings {
-    /// Whether changes undo themselves.
+    /// Whether changes are undone automatically.
     pub undo: bool,
-    /// Share of a change's own targets that must have fallen, in percent: 1 to 100.
+    /// Share of the affected targets that must have gone down, in percent: 1 to 100.
     pub drop_percent: u32,
-    /// How many of them must have fallen, at least 1.
+    /// How many of them must have gone down, at least 1.
     pub drop_targets: u32,
     /// How long after a change its targets are watched, in seconds: 10 to 600.
     pub watch_seconds: u32,
@@ -227,7 +225,7 @@ impl Default for SafetySettings {
     }
 }
 
-/// Part of [`Settings`]. Whichever is reached first.
+/// Part of [`Settings`]: retention of the audit log. The limit that is reached first applies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct AuditSettings {

@@ -1,4 +1,4 @@
-//! Settings of signing in through somebody else: an OpenID provider, a directory.
+//! Settings for external sign-in: an OpenID Connect provider or an LDAP directory.
 
 use super::RoleRef;
 use schemars::JsonSchema;
@@ -11,14 +11,14 @@ pub struct SignInSettings {
     /// Whom to ask for a role, shown to people who have none: a name, an address.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub contact: String,
-    /// Hours after which people whom a provider or directory vouched for sign in again, 1 to 168:
-    /// for so long at most somebody who was removed there still has access.
+    /// Length of sessions from a provider or directory, in hours: 1 to 168. A person who was removed
+    /// there keeps access for at most this long.
     #[schemars(range(min = 1, max = 168))]
     pub session_hours: u32,
     /// An OpenID Connect provider; none = not offered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub oidc: Option<OidcSettings>,
-    /// An LDAP directory, asked for names that are no accounts here; none = not asked.
+    /// An LDAP directory, used for names that are not local accounts; none = not used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ldap: Option<LdapSettings>,
 }
@@ -37,14 +37,14 @@ pub struct OidcSettings {
     /// On the button of the sign-in page; none = "Single sign-on".
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// As the provider writes it; `/.well-known/openid-configuration` is read below it.
+    /// The provider's issuer URL, exactly; `/.well-known/openid-configuration` is read below it.
     pub issuer: String,
-    /// What the provider calls us.
+    /// The client ID registered with the provider.
     pub client_id: String,
     /// Name of the `secret` with the client secret; none = a public client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_secret: Option<String>,
-    /// Asked of the provider; `openid` is always among them.
+    /// Scopes to request; `openid` is always included.
     #[serde(default = "scopes")]
     pub scopes: Vec<String>,
     /// Claim with the name that history shows; it must belong to one person only, for ever.
@@ -60,7 +60,7 @@ pub struct OidcSettings {
     /// proxy): `https://monitoring.example`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_url: Option<String>,
-    /// What members of which group may do. Whoever is in none of them is refused.
+    /// Roles by group. People in none of these groups are refused.
     #[serde(default)]
     pub grants: Vec<GroupGrant>,
 }
@@ -74,7 +74,7 @@ pub struct LdapSettings {
     /// PEM of the authorities that its certificate may come from; none = the system's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
-    /// Whom to search as; none = anonymously.
+    /// DN to bind as for searches; none = anonymous.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bind_dn: Option<String>,
     /// Name of the `secret` with the password of `bind_dn`.
@@ -95,8 +95,8 @@ pub struct LdapSettings {
     /// names the person.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_base: Option<String>,
-    /// What members of which group may do; a group is its DN or its `cn`. Whoever is in none of
-    /// them is refused.
+    /// Roles by group; a group is given by its DN or its `cn`. People in none of these groups are
+    /// refused.
     #[serde(default)]
     pub grants: Vec<GroupGrant>,
 }
@@ -105,9 +105,9 @@ pub struct LdapSettings {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GroupGrant {
-    /// As the provider writes it.
+    /// Name of the group, exactly as the provider spells it.
     pub group: String,
-    /// What they may do.
+    /// The role of its members.
     pub role: RoleRef,
     /// Where: matchers over the dimensions of projects, all of which must hold. None = everywhere.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -1,24 +1,23 @@
-//! Other systems that say which targets there are.
+//! Sources: external systems from which targets are discovered.
 
 use super::{BasicLogin, is_yes, yes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Spec of a `source`: another system is asked again and again which targets there are, and they become
-/// `target` objects here.
+/// Spec of a `source`: an external system that is polled for targets, which become `target` objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Source {
-    /// For people.
+    /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// What is asked.
+    /// Type of the system.
     #[serde(rename = "type")]
     pub system: SourceType,
-    /// Where it is: `http://consul.example:8500`, `https://cmdb.example/hosts.csv`. Not for `dns`.
+    /// Its URL: `http://consul.example:8500`, `https://cmdb.example/hosts.csv`. Not for `dns`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// Consul: its datacentre; none = that of the agent that is asked.
+    /// Consul: the datacenter; none = that of the queried agent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub datacenter: Option<String>,
     /// Consul: names of services; none = all but Consul itself.
@@ -33,13 +32,13 @@ pub struct Source {
     /// DNS: names that are looked up: `_http._tcp.example.com`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
-    /// DNS: which records; `SRV` where nothing is said.
+    /// DNS: the record type. Default: `SRV`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<RecordType>,
     /// Port of addresses that have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// Name of the secret with a token: shown to Consul as its own, to others as `Authorization: Bearer`.
+    /// Name of the secret with a token. It is sent to Consul as a Consul token, to others as `Authorization: Bearer`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token_secret: Option<String>,
     /// User and password, in place of a token.
@@ -48,22 +47,22 @@ pub struct Source {
     /// Certificates of its authority as PEM text; none = the public ones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
-    /// From one pull to the next; Prometheus duration, at least 5s.
+    /// Time between pulls; Prometheus duration, at least 5s.
     #[serde(default = "minute", skip_serializing_if = "is_minute")]
     pub interval: String,
-    /// Project of what is found; none = each entry says it, in a column or label `project`.
+    /// Project of the discovered targets; none = taken from each entry's column or label `project`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// Scrape job of what is found; none = each entry says it, and a service of Consul is its own. One
-    /// that is missing is made.
+    /// Scrape job of the discovered targets; none = taken from each entry, or for Consul the name of the
+    /// service. A missing job is created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job: Option<String>,
-    /// Whether targets go that it does not say any more.
+    /// Whether to delete targets that the source no longer lists.
     #[serde(default = "yes", skip_serializing_if = "is_yes")]
     pub prune: bool,
-    /// Percent of its targets that may go at once: 0 to 100. More than that, and nothing changes until
-    /// somebody lets it pass.
-    #[serde(default = "share", skip_serializing_if = "is_share")]
+    /// Percentage of its targets that one pull may delete: 0 to 100. Above that, nothing changes until
+    /// a user confirms it.
+    #[serde(default = "max_removed_default", skip_serializing_if = "is_max_removed_default")]
     pub max_removed: u8,
 }
 
@@ -73,7 +72,7 @@ pub struct Source {
 pub enum SourceType {
     /// The catalogue of a Consul.
     Consul,
-    /// Records of names.
+    /// DNS records.
     Dns,
     /// Prometheus' HTTP service discovery.
     HttpSd,
@@ -98,7 +97,7 @@ pub enum RecordType {
 }
 
 impl Source {
-    /// Percent of its targets that may go at once, unless somebody says otherwise.
+    /// Default of `max_removed`.
     pub const MAX_REMOVED: u8 = 20;
 }
 
@@ -110,11 +109,11 @@ fn is_minute(text: &str) -> bool {
     text == "1m"
 }
 
-const fn share() -> u8 {
+const fn max_removed_default() -> u8 {
     Source::MAX_REMOVED
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
-const fn is_share(percent: &u8) -> bool {
+const fn is_max_removed_default(percent: &u8) -> bool {
     *percent == Source::MAX_REMOVED
 }

@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StorageSettings {
-    /// Where they are.
+    /// Where the blocks are stored.
     pub place: StoragePlace,
     /// How long they are kept there.
     #[serde(default)]
     pub retention: StorageRetention,
-    /// How long Prometheus keeps what is there, too: a Prometheus duration of at least 12 hours. It
-    /// counts for a Prometheus once all that it has is there; none = `prometheus.retention_time`.
+    /// Retention in Prometheus: a Prometheus duration of at least 12 hours. It applies to a Prometheus
+    /// once all its blocks are uploaded; none = `prometheus.retention_time`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local_retention: Option<String>,
 }
@@ -22,7 +22,7 @@ pub struct StorageSettings {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type")]
 pub enum StoragePlace {
-    /// A bucket of S3, or of what speaks like it: `MinIO`, Ceph, Garage.
+    /// A bucket in S3 or a compatible service: `MinIO`, Ceph, Garage.
     #[serde(rename = "s3")]
     S3(S3Place),
     /// A folder that all nodes see: for a lab on one machine.
@@ -43,7 +43,7 @@ pub struct S3Place {
     /// Folder in the bucket, for one that is used for other things, too.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub prefix: String,
-    /// Region of the bucket; services of one's own mostly take any.
+    /// Region of the bucket; most self-hosted services accept any.
     #[serde(default = "us_east_1")]
     pub region: String,
     /// Id of the access key.
@@ -53,24 +53,24 @@ pub struct S3Place {
     /// PEM of the authorities that the service's certificate may come from; none = the system's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
-    /// How the service encrypts what it keeps; none = as the bucket says.
+    /// Server-side encryption; none = the bucket's default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encryption: Option<S3Encryption>,
     /// Id of the key of `sse-kms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kms_key: Option<String>,
-    /// Plain HTTP: everybody on the way can read all series.
+    /// Use plain HTTP. Anyone on the network path can read all series.
     #[serde(default)]
     pub insecure: bool,
 }
 
-/// How a service encrypts what it keeps.
+/// Server-side encryption of a bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum S3Encryption {
-    /// With keys of its own.
+    /// With keys managed by the service.
     #[serde(rename = "sse-s3")]
     S3,
-    /// With a key of its key management.
+    /// With a key from its key management service.
     #[serde(rename = "sse-kms")]
     Kms,
 }
@@ -79,7 +79,7 @@ pub enum S3Encryption {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryPlace {
-    /// Its absolute path, the same on every node; made where it is missing.
+    /// Its absolute path, the same on every node; created if missing.
     pub directory: String,
 }
 
@@ -87,14 +87,14 @@ pub struct DirectoryPlace {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SitePlace {
-    /// How much of its disk each node gives, in GiB.
+    /// Disk space that each node contributes, in GiB.
     pub size_gib: u32,
-    /// On how many nodes everything is: 3, which needs as many, or 1 on a single node.
+    /// Number of copies: 3, which needs three nodes, or 1 on a single node.
     #[serde(default = "three")]
     pub copies: u8,
 }
 
-/// How long samples are kept, by how far they are apart: Prometheus durations; none = for ever.
+/// Retention by resolution, as Prometheus durations; none = for ever.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageRetention {

@@ -1,8 +1,8 @@
 //! Alertmanager's time intervals: office hours, weekends, the last days of a month, each in a time
-//! zone. Read with Alertmanager's own rules and asked about an instant. Pure.
+//! zone. Parsed by Alertmanager's rules and evaluated at an instant. Pure.
 //!
-//! Stricter than Alertmanager where it takes what can only be a mistake: an empty list and a month
-//! 13 never hold, `Local` is another zone on each node.
+//! Stricter than Alertmanager about obvious mistakes: an empty list and month 13 never match, and
+//! `Local` can be a different zone on each node.
 
 mod holds;
 pub mod read;
@@ -24,7 +24,7 @@ pub struct Interval {
     zone: TimeZone,
 }
 
-/// From `first` to `last`, both included (of times the last one not).
+/// An inclusive range, except for times of day, where `last` is excluded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Range {
     first: i32,
@@ -36,26 +36,26 @@ struct Range {
 pub struct IntervalError {
     /// Below the spec: `time_intervals/0/weekdays/1`.
     pub path: String,
-    /// What would be right.
+    /// A hint for the user.
     pub message: String,
 }
 
 /// Reads all intervals of a `time-interval`.
 ///
 /// # Errors
-/// Everything that is wrong with it; never empty.
+/// All errors found; never empty.
 pub fn read(declared: &spec::TimeInterval) -> Result<Vec<Interval>, Vec<IntervalError>> {
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     let mut intervals = Vec::new();
     for (position, fields) in declared.time_intervals.iter().enumerate() {
         let base = format!("time_intervals/{position}");
-        intervals.extend(read::interval(fields, &base, &mut wrong));
+        intervals.extend(read::interval(fields, &base, &mut errors));
     }
     if declared.time_intervals.is_empty() {
         let message = "at least one interval is required".to_owned();
-        wrong.push(IntervalError { path: "time_intervals".to_owned(), message });
+        errors.push(IntervalError { path: "time_intervals".to_owned(), message });
     }
-    if wrong.is_empty() { Ok(intervals) } else { Err(wrong) }
+    if errors.is_empty() { Ok(intervals) } else { Err(errors) }
 }
 
 #[cfg(test)]

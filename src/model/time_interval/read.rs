@@ -23,19 +23,19 @@ const MONTHS: [&str; 12] = [
 ];
 const FIELDS: [&str; 6] = ["times", "weekdays", "days_of_month", "months", "years", "location"];
 
-/// `None` when something was wrong, which is in `wrong` then.
+/// Returns `None` after appending to `errors`.
 pub(super) fn interval(
     fields: &Map<String, Value>,
     base: &str,
-    wrong: &mut Vec<IntervalError>,
+    errors: &mut Vec<IntervalError>,
 ) -> Option<Interval> {
-    let before = wrong.len();
+    let before = errors.len();
     for field in fields.keys().filter(|field| !FIELDS.contains(&field.as_str())) {
         let message = format!("unknown field; known fields: {}", FIELDS.join(", "));
-        wrong.push(IntervalError { path: format!("{base}/{field}"), message });
+        errors.push(IntervalError { path: format!("{base}/{field}"), message });
     }
-    let mut list = |field: &str, read: fn(&Value) -> Result<Range, Trouble>| {
-        ranges(fields.get(field), &format!("{base}/{field}"), read, wrong)
+    let mut list = |field: &str, read: fn(&Value) -> Result<Range, ItemError>| {
+        ranges(fields.get(field), &format!("{base}/{field}"), read, errors)
     };
     let mut interval = Interval {
         times: list("times", time),
@@ -47,35 +47,35 @@ pub(super) fn interval(
     };
     match zone(fields.get("location")) {
         Ok(zone) => interval.zone = zone,
-        Err(message) => wrong.push(IntervalError { path: format!("{base}/location"), message }),
+        Err(message) => errors.push(IntervalError { path: format!("{base}/location"), message }),
     }
-    (wrong.len() == before).then_some(interval)
+    (errors.len() == before).then_some(interval)
 }
 
-/// What is wrong, below the item: `start_time` or nothing.
-type Trouble = (&'static str, String);
+/// An error in a list item: the field within it (such as `start_time`, or empty) and the message.
+type ItemError = (&'static str, String);
 
-fn here(message: impl Into<String>) -> Trouble {
+fn item_error(message: impl Into<String>) -> ItemError {
     ("", message.into())
 }
 
 fn ranges(
     value: Option<&Value>,
     path: &str,
-    read: fn(&Value) -> Result<Range, Trouble>,
-    wrong: &mut Vec<IntervalError>,
+    read: fn(&Value) -> Result<Range, ItemError>,
+    errors: &mut Vec<IntervalError>,
 ) -> Option<Vec<Range>> {
     let items = match value {
         None | Some(Value::Null) => return None,
         Some(Value::Array(items)) if !items.is_empty() => items,
         Some(Value::Array(_)) => {
             let message = "an empty list never matches; omit it for no limit".to_owned();
-            wrong.push(IntervalError { path: path.to_owned(), message });
+            errors.push(IntervalError { path: path.to_owned(), message });
             return None;
         }
         Some(_) => {
             let message = "must be a list".to_owned();
-            wrong.push(IntervalError { path: path.to_owned(), message });
+            errors.push(IntervalError { path: path.to_owned(), message });
             return None;
         }
     };
@@ -83,10 +83,10 @@ fn ranges(
     for (position, item) in items.iter().enumerate() {
         match read(item) {
             Ok(range) => ranges.push(range),
-            Err((below, message)) => {
-                let separator = if below.is_empty() { "" } else { "/" };
-                wrong.push(IntervalError {
-                    path: format!("{path}/{position}{separator}{below}"),
+            Err((field, message)) => {
+                let separator = if field.is_empty() { "" } else { "/" };
+                errors.push(IntervalError {
+                    path: format!("{path}/{position}{separator}{field}"),
                     message,
                 });
             }
@@ -95,12 +95,14 @@ fn ranges(
     Some(ranges)
 }
 
-fn time(value: &Value) -> Result<Range, Trouble> {
+fn time(value: &Value) -> Result<Range, ItemError> {
     let fields = value
         .as_object()
-        .ok_or_else(|| here("write it like {start_time: \"09:00\", end_time: \"17:00\"}"))?;
+        .ok_or_else(|| item_error("write it like {start_time: \"09:00\", end_time: \"17:00\"}"))?;
     if let Some(field) = fields.keys().find(|key| !["start_time", "end_time"].contains(&&***key)) {
-        return Err(here(format!("unknown field `{field}`; there are start_time and end_time")));
+        return Err(item_error(format!(
+            "unknown field `{field}`; there are start_time and end_time"
+        )));
     }
     let minute = |field: &'static str| {
         let text = fields.get(field).and_then(Value::as_str).unwrap_or_default();
@@ -129,34 +131,36 @@ fn minute(text: &str) -> Option<i32> {
 }
 
 /// `a` or `a:b`, as text or as a number.
-fn span(value: &Value, read: fn(&str) -> Result<i32, String>) -> Result<Range, Trouble> {
+fn span(value: &Value, read: fn(&str) -> Result<i32, String>) -> Result<Range, ItemError> {
     let text = match value {
         Value::String(text) => text.to_ascii_lowercase(),
         Value::Number(number) if number.is_i64() => number.to_string(),
-        _ => return Err(here("must be a text like \"1:5\" or a number")),
+        _ => return Err(item_error("must be a text like \"1:5\" or a number")),
     };
     let (first, last) = text.split_once(':').unwrap_or((&text, &text));
-    Ok(Range { first: read(first).map_err(here)?, last: read(last).map_err(here)? })
+    Ok(Range { first: read(first).map_err(item_error)?, last: read(last).map_err(item_error)? })
 }
 
-fn ordered(range: Range) -> Result<Range, Trouble> {
+fn ordered(range: Range) -> Result<Range, ItemError> {
     if range.first > range.last {
-        return Err(here("ends before it begins; write two ranges instead"));
+        return Err(item_error("ends before it begins; write two ranges instead"));
     }
     Ok(range)
 }
 
 /// In the shortest month a range must not end before it begins.
-fn days(range: Range) -> Result<Range, Trouble> {
+fn days(range: Range) -> Result<Range, ItemError> {
     if [range.first, range.last].iter().any(|day| *day == 0 || day.abs() > 31) {
-        return Err(here("a day of the month is 1 to 31, or -1 to -31 from its end"));
+        return Err(item_error("a day of the month is 1 to 31, or -1 to -31 from its end"));
     }
     if range.first < 0 && range.last > 0 {
-        return Err(here("if the first day counts from the end of the month, the last must, too"));
+        return Err(item_error(
+            "if the first day counts from the end of the month, the last must, too",
+        ));
     }
     let of_shortest = |day: i32| if day < 0 { 28 + day } else { day };
     if of_shortest(range.first) > of_shortest(range.last) {
-        return Err(here("ends before it begins, in February at least"));
+        return Err(item_error("ends before it begins, in February at least"));
     }
     Ok(range)
 }

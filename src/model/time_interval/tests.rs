@@ -1,4 +1,4 @@
-//! Intervals against the calendar, as Alertmanager holds them.
+//! Time intervals match the same instants as in Alertmanager.
 
 use super::*;
 use crate::UnixMs;
@@ -13,7 +13,8 @@ fn intervals(value: Value) -> Result<Vec<Interval>, Vec<IntervalError>> {
 }
 
 fn holds(interval: &Value, at: &str) -> bool {
-    let read = intervals(json!([interval])).unwrap_or_else(|wrong| panic!("{interval}: {wrong:?}"));
+    let read =
+        intervals(json!([interval])).unwrap_or_else(|errors| panic!("{interval}: {errors:?}"));
     read[0].holds(UnixMs::parse(at).unwrap())
 }
 
@@ -115,7 +116,7 @@ fn several_ranges_of_a_part_are_alternatives_and_parts_must_all_hold() {
 }
 
 #[test]
-fn what_alertmanager_refuses_and_what_never_holds_is_refused_with_its_place() {
+fn invalid_and_never_matching_intervals_are_rejected_with_their_path() {
     for (interval, path) in [
         (json!({"days_of_month": ["28:-1"]}), "days_of_month/0"),
         (json!({"days_of_month": ["1:-28"]}), "days_of_month/0"),
@@ -148,8 +149,8 @@ fn what_alertmanager_refuses_and_what_never_holds_is_refused_with_its_place() {
         (json!({"location": "+02:00"}), "location"),
         (json!({"hours": []}), "hours"),
     ] {
-        let wrong = intervals(json!([interval])).unwrap_err();
-        let paths: Vec<&str> = wrong.iter().map(|wrong| wrong.path.as_str()).collect();
+        let errors = intervals(json!([interval])).unwrap_err();
+        let paths: Vec<&str> = errors.iter().map(|error| error.path.as_str()).collect();
         assert_eq!(paths, [format!("time_intervals/0/{path}")], "{interval}");
     }
     assert_eq!(intervals(json!([])).unwrap_err()[0].path, "time_intervals");

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 settings! {
     /// Text messages by Aliyun's service.
-    speaking AliyunSms {
+    localized AliyunSms {
         /// Id of the access key.
         pub key_id: String,
         /// Name of the secret that holds the access key's secret.
@@ -14,7 +14,7 @@ settings! {
         pub sign_name: String,
         /// Code of the approved template (`SMS_…`).
         pub template: String,
-        /// What stands in the template's variables, by their names: `host: instance`.
+        /// The values of the template's variables, by name: `host: instance`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub params: BTreeMap<String, TemplateWord>,
         /// Telephone numbers. Each has a delivery of its own.

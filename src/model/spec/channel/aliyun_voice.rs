@@ -5,20 +5,20 @@ use std::collections::BTreeMap;
 
 settings! {
     /// Calls by Aliyun's service, which reads a text out.
-    calling AliyunVoice {
+    voice AliyunVoice {
         /// Id of the access key.
         pub key_id: String,
         /// Name of the secret that holds the access key's secret.
         pub key_secret: String,
         /// Code of the approved text (`TTS_…`).
         pub template: String,
-        /// What stands in the text's variables, by their names: `host: instance`.
+        /// The values of the text's variables, by name: `host: instance`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub params: BTreeMap<String, TemplateWord>,
         /// The number that the telephone shows; without it one that Aliyun's customers share.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub from: Option<String>,
-        /// Telephone numbers. Each is called by itself.
+        /// Telephone numbers. Each is called separately.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub to: Vec<String>,
         /// Names of contacts with a telephone number.

@@ -4,11 +4,11 @@ use super::{Endpoint, Faults};
 
 settings! {
     /// The app Bark on an iPhone.
-    speaking Bark {
+    localized Bark {
         /// Name of the secret that holds the device's key, as the app shows it.
         pub token_secret: String,
-        /// Name of the secret that holds the key of 16, 24 or 32 characters under which the app decrypts
-        /// (AES, CBC, PKCS#7): the server and Apple read nothing then.
+        /// Name of the secret that holds the app's decryption key, of 16, 24 or 32 characters (AES, CBC, PKCS#7).
+        /// With it, neither the server nor Apple can read the messages.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub encrypt_secret: Option<String>,
         /// Address of a server of one's own.

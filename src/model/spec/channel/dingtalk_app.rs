@@ -2,14 +2,14 @@
 
 use super::{Endpoint, Faults, is_id, recipients};
 
-/// Listens for work notifications.
+/// The server for work notifications.
 const NOTICES: &str = "https://oapi.dingtalk.com";
-/// Listens for messages of robots.
+/// The server for messages of robots.
 const ROBOTS: &str = "https://api.dingtalk.com";
 
 settings! {
     /// An application of a company in DingTalk, which writes to people.
-    speaking DingtalkApp {
+    localized DingtalkApp {
         /// Key of the application (`ding…`), which DingTalk also calls Client ID.
         pub app_id: String,
         /// Name of the secret that holds the application's secret.
@@ -17,10 +17,10 @@ settings! {
         /// Number of the application, which DingTalk calls AgentId: messages are work notifications.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub agent_id: Option<u64>,
-        /// Code of the application's robot, in place of `agent_id`: messages stand in the chat with it.
+        /// Code of the application's robot, instead of `agent_id`: messages appear in the chat with the robot.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub robot_code: Option<String>,
-        /// User ids of those whom it writes to. Each has a delivery of its own.
+        /// User ids of the recipients. Each has a delivery of its own.
         pub to: Vec<String>,
         /// Another address for a private deployment.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -29,7 +29,7 @@ settings! {
 }
 
 impl DingtalkApp {
-    /// Who is called: work notifications and robots have a server each.
+    /// The server to call. Work notifications and robots have different ones.
     #[must_use]
     pub fn server(&self) -> &str {
         let usual = if self.agent_id.is_some() { NOTICES } else { ROBOTS };
@@ -42,9 +42,9 @@ impl DingtalkApp {
 
     pub(super) fn faults(&self) -> Faults {
         let mut faults = recipients(&self.to, is_id, "must be a DingTalk user ID");
-        let mut check = |holds: bool, path: &str, right| {
+        let mut check = |holds: bool, path: &str, hint| {
             if !holds {
-                faults.push((path.to_owned(), right));
+                faults.push((path.to_owned(), hint));
             }
         };
         let robot = self.robot_code.as_deref();

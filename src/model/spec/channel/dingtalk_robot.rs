@@ -4,14 +4,14 @@ use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A robot of a DingTalk group.
-    speaking DingtalkRobot {
+    localized DingtalkRobot {
         /// Name of the secret that holds the robot's access token: what follows `access_token=` in the
         /// address that DingTalk shows.
         pub token_secret: String,
         /// Name of the secret that messages are signed with (`SEC…`), where the robot asks for that.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub sign_secret: Option<String>,
-        /// In every message, where the robot asks for a keyword.
+        /// Added to every message, if the robot requires a keyword.
         #[serde(default, skip_serializing_if = "String::is_empty")]
         pub keyword: String,
         /// Who is mentioned when something fires: phone numbers or user ids as DingTalk has them, or
@@ -38,7 +38,7 @@ impl DingtalkRobot {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let right = "must be a phone number or DingTalk user ID, or `all`";
-        mentioned(&self.mention, is_id, right)
+        let hint = "must be a phone number or DingTalk user ID, or `all`";
+        mentioned(&self.mention, is_id, hint)
     }
 }

@@ -17,16 +17,16 @@ impl Exec {
 
     pub(super) fn faults(&self) -> Faults {
         let mut faults = Faults::new();
-        let mut check = |holds: bool, path: &str, right| {
+        let mut check = |holds: bool, path: &str, hint| {
             if !holds {
-                faults.push((path.to_owned(), right));
+                faults.push((path.to_owned(), hint));
             }
         };
-        let good = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
+        let is_valid = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
         let name = self.program.as_bytes();
         check(
             (1..=64).contains(&name.len())
-                && name.iter().copied().all(good)
+                && name.iter().copied().all(is_valid)
                 && name[0].is_ascii_alphanumeric(),
             "program",
             "must be the name of a file in the folder `programs` of the nodes' conf file, without a path",

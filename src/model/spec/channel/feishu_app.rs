@@ -4,17 +4,16 @@ use super::{Endpoint, Faults, is_id, recipients};
 
 settings! {
     /// An application of a company in Feishu or Lark, which writes to people and groups.
-    drawing FeishuApp {
+    with_pictures FeishuApp {
         /// Id of the application (`cli_…`).
         pub app_id: String,
         /// Name of the secret that holds the application's secret.
         pub app_secret: String,
-        /// Whom it writes to: ids of groups (`oc_…`) and people (`ou_…`), mail addresses or user ids. Each
-        /// has a delivery of its own.
+        /// The recipients: ids of groups (`oc_…`) and people (`ou_…`), mail addresses or user ids. Each has a
+        /// delivery of its own.
         pub to: Vec<String>,
-        /// Name of the secret that holds the application's verification token, and after a blank its `Encrypt
-        /// Key` if it has one: the button of a message then acknowledges the alert where it stands. None = it
-        /// opens a page for that.
+        /// Name of the secret that holds the application's verification token and, after a space, its `Encrypt Key`
+        /// if it has one. With it, a message's button acknowledges the alert directly; without it, the button opens a page.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
         /// Another address: `https://open.larksuite.com` for Lark.
@@ -37,9 +36,9 @@ impl FeishuApp {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let right =
+        let hint =
             "must be the ID of a group (`oc_…`) or person (`ou_…`), a mail address or a user ID";
-        let mut faults = recipients(&self.to, is_id, right);
+        let mut faults = recipients(&self.to, is_id, hint);
         if !is_id(&self.app_id) {
             faults.push((
                 "app_id".to_owned(),

@@ -4,7 +4,7 @@ use super::{Endpoint, Faults};
 
 settings! {
     /// An application of a Gotify server.
-    speaking Gotify {
+    localized Gotify {
         /// Address of the server.
         pub url: String,
         /// Name of the secret that holds the application's token.

@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 
 settings! {
     /// Mail over SMTP; each recipient has a delivery of its own.
-    drawing Mail {
+    with_pictures Mail {
         /// Name or address of the mail server.
         pub host: String,
-        /// 587 unless said otherwise.
+        /// 587 by default.
         #[serde(default = "submission")]
         pub port: u16,
         /// How the connection is protected.
@@ -31,7 +31,7 @@ settings! {
         /// ID of that application.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub client_id: Option<String>,
-        /// What its tokens are for.
+        /// The OAuth scope of its tokens.
         #[serde(default = "microsoft", skip_serializing_if = "is_microsoft")]
         pub token_scope: String,
         /// Sender: `Watchkeep <alerts@example.org>`.
@@ -75,7 +75,7 @@ impl Mail {
         Endpoint::Server(&self.host, self.port)
     }
 
-    /// Its fields are judged by admission, which knows the contacts.
+    /// Admission validates its fields, since that needs the contacts.
     pub(super) const fn faults(&self) -> Faults {
         Faults::new()
     }

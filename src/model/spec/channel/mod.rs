@@ -1,8 +1,7 @@
-//! Ways to reach people: the settings of each kind in a file, and one list of all kinds.
+//! The specs of channels: one file for the settings of each kind, and one list of all kinds.
 //!
-//! Whoever asks something of channels in general (who is told, where it leads, what is wrong with
-//! it) asks [`Channel`] and looks at no kind. How a kind is added is said in the manual,
-//! `assets/manual/channel.md`.
+//! Code that handles channels in general (recipients, endpoint, validation) uses [`Channel`], and does not match on the
+//! kind. `assets/manual/channel.md` says how to add a kind.
 
 #[macro_use]
 mod settings;
@@ -105,7 +104,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// What every channel says of itself.
+            /// The fields that all kinds have.
             #[must_use]
             pub fn common(&self) -> Common<'_> {
                 match self {
@@ -113,7 +112,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// Where it leads.
+            /// Where it sends to.
             #[must_use]
             pub fn end(&self) -> Endpoint<'_> {
                 match self {
@@ -121,7 +120,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// Time zone of those who read it, where that is said.
+            /// The readers' time zone, if it is set.
             #[must_use]
             pub fn location(&self) -> Option<&str> {
                 match self {
@@ -129,8 +128,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// What is wrong with fields of its kind alone: the path below the spec, and what would
-            /// be right.
+            /// Validates the fields that are specific to its kind.
             #[must_use]
             pub fn faults(&self) -> Faults {
                 match self {
@@ -152,7 +150,7 @@ kinds! {
     WecomRobot = "wecom-robot",
     /// A custom bot of a Feishu or Lark group.
     FeishuRobot = "feishu-robot",
-    /// An incoming webhook of Slack, or of what speaks like it: Mattermost, Rocket.Chat.
+    /// An incoming webhook of Slack, or of a compatible service: Mattermost, Rocket.Chat.
     Slack = "slack",
     /// A Telegram bot.
     Telegram = "telegram",
@@ -186,16 +184,16 @@ kinds! {
     TencentSms = "tencent-sms",
     /// Text messages by Twilio; each number has a delivery of its own.
     TwilioSms = "twilio-sms",
-    /// Calls by Aliyun; each number is called by itself.
+    /// Calls by Aliyun; each number is called separately.
     AliyunVoice = "aliyun-voice",
-    /// Calls by Tencent Cloud; each number is called by itself.
+    /// Calls by Tencent Cloud; each number is called separately.
     TencentVoice = "tencent-voice",
-    /// Calls by Twilio; each number is called by itself.
+    /// Calls by Twilio; each number is called separately.
     TwilioVoice = "twilio-voice",
 }
 
 impl ChannelKind {
-    /// By `spec.type`; `None` for what a newer binary may know.
+    /// Parses `spec.type`; `None` for an unknown kind, which may be a newer binary's.
     #[must_use]
     pub fn of(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|kind| kind.as_str() == name)
@@ -203,7 +201,7 @@ impl ChannelKind {
 }
 
 impl Channel {
-    /// In which language its pictures name their times; `None` = its messages have none.
+    /// The language of the times in its pictures; `None` if it sends no pictures.
     #[must_use]
     pub const fn pictures(&self) -> Option<Language> {
         let (wanted, language) = match self {
@@ -212,7 +210,7 @@ impl Channel {
             Self::FeishuApp(app) => (app.picture, app.language),
             Self::Telegram(bot) => (bot.picture, bot.language),
             Self::Discord(webhook) => (webhook.picture, webhook.language),
-            // A webhook takes none.
+            // Slack's webhooks take no pictures, only its bots do.
             Self::Slack(bot) if bot.token_secret.is_some() => (bot.picture, bot.language),
             _ => return None,
         };
@@ -220,22 +218,22 @@ impl Channel {
     }
 }
 
-/// What every channel says of itself.
+/// The fields that all kinds of channels have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Common<'a> {
-    /// For people; may be empty.
+    /// Display name; may be empty.
     pub title: &'a str,
-    /// Whose it is; `None` = shared.
+    /// The project that owns it; `None` = shared.
     pub project: Option<&'a str>,
-    /// Whether it is told that an alert is over.
+    /// Whether it sends a message when an alert ends.
     pub send_resolved: bool,
-    /// For a whole exchange.
+    /// For a whole request with its response.
     pub timeout_seconds: u32,
     /// The most messages or calls in 24 hours; `None` = the default of its kind.
     pub daily_limit: Option<u32>,
 }
 
-/// Where a channel leads.
+/// Where a channel sends to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Endpoint<'a> {
     /// To `url` of its spec.
@@ -244,36 +242,35 @@ pub enum Endpoint<'a> {
     Secret(&'a str),
     /// To a server that connections are made to: its host and port.
     Server(&'a str, u16),
-    /// To one that answers nothing, so that nobody knows whether it is in reach.
+    /// To a server that never responds (UDP), so its reachability cannot be checked.
     Silent(&'a str, u16),
     /// To a program of the node itself.
     Here,
 }
 
-/// Paths below a spec with what would be right there.
+/// Invalid fields: each with its path in the spec, and a hint.
 pub type Faults = Vec<(String, &'static str)>;
 
-/// Most people that one message mentions.
-const MOST_MENTIONED: usize = 20;
+const MAX_MENTIONS: usize = 20;
 
-/// What is wrong with a list of people to mention, each of which has to be `good`.
-fn mentioned(mention: &[String], good: impl Fn(&str) -> bool, right: &'static str) -> Faults {
-    let bad = mention.iter().enumerate().filter(|(_, who)| !good(who));
-    let mut faults: Faults = bad.map(|(n, _)| (format!("mention/{n}"), right)).collect();
-    if mention.len() > MOST_MENTIONED {
+/// Validates a list of people to mention. `hint` is the message for each that is not valid.
+fn mentioned(mention: &[String], is_valid: impl Fn(&str) -> bool, hint: &'static str) -> Faults {
+    let bad = mention.iter().enumerate().filter(|(_, who)| !is_valid(who));
+    let mut faults: Faults = bad.map(|(n, _)| (format!("mention/{n}"), hint)).collect();
+    if mention.len() > MAX_MENTIONS {
         faults.push(("mention".to_owned(), "at most 20 are allowed; use a group instead"));
     }
     faults
 }
 
-/// Whether `text` is an identifier of somebody else's: short, and nothing that could be markup.
+/// Whether `text` can be an id at another service: short, and without markup characters.
 fn is_id(text: &str) -> bool {
-    let good =
+    let is_valid =
         |c: char| c.is_ascii_alphanumeric() || matches!(c, '+' | '-' | '_' | '.' | '$' | ':' | '@');
-    !text.is_empty() && text.len() <= 64 && text.chars().all(good)
+    !text.is_empty() && text.len() <= 64 && text.chars().all(is_valid)
 }
 
-/// What need not be said.
+/// For `skip_serializing_if`.
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }

@@ -4,7 +4,7 @@ use super::{Endpoint, Faults};
 
 settings! {
     /// A topic of ntfy.
-    speaking Ntfy {
+    localized Ntfy {
         /// What people subscribe to.
         pub topic: String,
         /// Name of the secret that holds an access token (`tk_…`), where the server asks for one.
@@ -30,8 +30,8 @@ impl Ntfy {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let good = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_');
-        if (1..=64).contains(&self.topic.len()) && self.topic.bytes().all(good) {
+        let is_valid = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_');
+        if (1..=64).contains(&self.topic.len()) && self.topic.bytes().all(is_valid) {
             return Faults::new();
         }
         vec![("topic".to_owned(), "1 to 64 letters, digits, `-` and `_`")]

@@ -7,8 +7,8 @@ settings! {
     Pagerduty {
         /// Name of the secret that holds the integration key of the service.
         pub token_secret: String,
-        /// Name of the secret of a webhook in PagerDuty: who acknowledges an incident there then has its alert
-        /// here, too.
+        /// Name of the secret of a webhook in PagerDuty. With it, acknowledging an incident there acknowledges its
+        /// alert here.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
         /// Another address: `https://events.eu.pagerduty.com` in Europe.

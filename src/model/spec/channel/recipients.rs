@@ -1,144 +1,153 @@
-//! Channels that reach people one by one: whom, and what may be said where a service has approved the words.
+//! Channels that reach each person separately: their recipients, and the variables of pre-approved templates.
 
 use super::{Channel, Faults};
 use crate::spec::Contact;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Most recipients of one channel.
-const MOST: usize = 1_000;
+const MAX_RECIPIENTS: usize = 1_000;
 
-/// Who has a delivery each.
+/// The recipients of a channel. Each has a delivery of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct People<'a> {
-    /// As the service has them.
+    /// Addresses in the service's own form.
     pub to: &'a [String],
     /// Names of contacts.
     pub contacts: &'a [String],
-    by: By,
+    by: AddressKind,
 }
 
-/// What is needed of a contact.
+/// The kind of address that a channel sends to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum By {
+enum AddressKind {
     Mail,
     Phone,
-    /// Services that know nothing of ours.
-    Nothing,
+    /// An id at the service, which our contacts do not have.
+    ServiceId,
 }
 
 impl People<'_> {
-    /// Where a contact is reached; `None` = not by this channel.
+    /// A contact's address for this channel; `None` if it has none.
     #[must_use]
     pub fn address_of(&self, contact: Contact) -> Option<String> {
         match self.by {
-            By::Mail => contact.mail,
-            By::Phone => contact.phone,
-            By::Nothing => None,
+            AddressKind::Mail => contact.mail,
+            AddressKind::Phone => contact.phone,
+            AddressKind::ServiceId => None,
         }
     }
 
-    /// What a contact needs for that.
+    /// The address that a contact needs, for error messages.
     #[must_use]
     pub const fn wanted(&self) -> &'static str {
         match self.by {
-            By::Mail => "mail address",
-            By::Phone | By::Nothing => "telephone number",
+            AddressKind::Mail => "mail address",
+            AddressKind::Phone | AddressKind::ServiceId => "telephone number",
         }
     }
 }
 
 impl Channel {
-    /// How it reaches one contact alone: at which address, or at none where all that it sends is for
-    /// them.
+    /// The address at which it reaches just this contact. Empty for a channel without separate recipients, which is
+    /// taken to be the contact's own.
     ///
     /// # Errors
-    /// What is in the way, for people.
+    /// Why it cannot, for the user.
     pub fn in_person(&self, contact: &Contact) -> Result<String, String> {
         match self.people() {
             None => Ok(String::new()),
-            Some(People { by: By::Nothing, to: [only], .. }) => Ok(only.clone()),
-            Some(People { by: By::Nothing, .. }) => Err("it is for several people".to_owned()),
+            Some(People { by: AddressKind::ServiceId, to: [only], .. }) => Ok(only.clone()),
+            Some(People { by: AddressKind::ServiceId, .. }) => {
+                Err("it is for several people".to_owned())
+            }
             Some(people) => people
                 .address_of(contact.clone())
                 .ok_or_else(|| format!("the contact has no {}", people.wanted())),
         }
     }
 
-    /// Who has a delivery each; `None` where everybody reads the same message.
+    /// Its recipients; `None` if all read the same message.
     #[must_use]
     pub fn people(&self) -> Option<People<'_>> {
         match self {
-            Self::Mail(it) => people(&it.to, &it.contacts, By::Mail),
-            Self::AliyunSms(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::TencentSms(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::TwilioSms(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::AliyunVoice(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::TencentVoice(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::TwilioVoice(it) => people(&it.to, &it.contacts, By::Phone),
-            Self::DingtalkApp(it) => people(&it.to, &[], By::Nothing),
-            Self::FeishuApp(it) => people(&it.to, &[], By::Nothing),
-            Self::Wechat(it) => people(&it.to, &[], By::Nothing),
+            Self::Mail(it) => people(&it.to, &it.contacts, AddressKind::Mail),
+            Self::AliyunSms(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::TencentSms(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::TwilioSms(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::AliyunVoice(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::TencentVoice(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::TwilioVoice(it) => people(&it.to, &it.contacts, AddressKind::Phone),
+            Self::DingtalkApp(it) => people(&it.to, &[], AddressKind::ServiceId),
+            Self::FeishuApp(it) => people(&it.to, &[], AddressKind::ServiceId),
+            Self::Wechat(it) => people(&it.to, &[], AddressKind::ServiceId),
             _ => None,
         }
     }
 }
 
-const fn people<'a>(to: &'a [String], contacts: &'a [String], by: By) -> Option<People<'a>> {
+const fn people<'a>(
+    to: &'a [String],
+    contacts: &'a [String],
+    by: AddressKind,
+) -> Option<People<'a>> {
     Some(People { to, contacts, by })
 }
 
-/// What stands in a variable of a template that a service has approved.
+/// The value for a variable of a template that the service has approved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum TemplateWord {
-    /// That something fires, or is over.
+    /// Whether the alert fires or has ended.
     Status,
     /// Name of the worst alert, and how many others there are.
     Name,
-    /// How bad it is.
+    /// The alert's severity.
     Severity,
     /// Where it fires: its label `host`, or else `instance`.
     Instance,
-    /// What its rule says of it.
+    /// The alert's annotation `summary`.
     Summary,
     /// How many alerts there are.
     Count,
     /// When it began, in China's time.
     Time,
-    /// Who is told.
+    /// The receiver that is notified.
     Receiver,
     /// Name of the cluster.
     Cluster,
 }
 
-/// What is wrong with a list of recipients, each of which has to be `good`.
+/// Validates a list of recipients. `hint` is the message for each that is not valid.
 pub(super) fn recipients(
     to: &[String],
-    good: impl Fn(&str) -> bool,
-    right: &'static str,
+    is_valid: impl Fn(&str) -> bool,
+    hint: &'static str,
 ) -> Faults {
-    let bad = to.iter().enumerate().filter(|(_, who)| !good(who));
-    let mut faults: Faults = bad.map(|(n, _)| (format!("to/{n}"), right)).collect();
+    let bad = to.iter().enumerate().filter(|(_, who)| !is_valid(who));
+    let mut faults: Faults = bad.map(|(n, _)| (format!("to/{n}"), hint)).collect();
     match to.len() {
         0 => faults.push(("to".to_owned(), "at least one recipient is required")),
-        1..=MOST => {}
+        1..=MAX_RECIPIENTS => {}
         _ => faults.push(("to".to_owned(), "at most 1000")),
     }
     faults
 }
 
-/// The same of telephone numbers, where contacts are recipients, too.
-pub(super) fn phones(to: &[String], contacts: &[String], good: impl Fn(&str) -> bool) -> Faults {
-    let right = "must be a phone number such as +8613800000000";
-    let mut faults = recipients(to, good, right);
+/// Validates a list of telephone numbers. It may be empty if there are contacts.
+pub(super) fn phones(
+    to: &[String],
+    contacts: &[String],
+    is_valid: impl Fn(&str) -> bool,
+) -> Faults {
+    let hint = "must be a phone number such as +8613800000000";
+    let mut faults = recipients(to, is_valid, hint);
     if to.is_empty() && !contacts.is_empty() {
         faults.clear();
     }
     faults
 }
 
-/// With the country before it, or one of China.
+/// A number with its country code, or a Chinese one without.
 pub(super) fn is_phone(text: &str) -> bool {
     let digits = text.strip_prefix('+').unwrap_or(text);
     (6..=15).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())

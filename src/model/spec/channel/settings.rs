@@ -1,13 +1,13 @@
 //! The fields that the settings of all kinds have, written once.
 
-/// Declares the settings of a kind: its own fields between those that all kinds have. One that is
-/// `speaking` writes messages, in a language; one that is `drawing` shows pictures in them, too. One that is
-/// `calling` lets people sleep when an alert is over, unless somebody wants to hear of it.
+/// Declares the settings of a kind: its own fields, and those that all kinds have. A `localized` kind also has `language`
+/// and `location`, and one `with_pictures` has these and `picture`. A `voice` kind is `localized`, but by default does not
+/// call anybody when an alert ends.
 macro_rules! settings {
-    ($(#[$about:meta])* drawing $Name:ident { $($own:tt)* }) => {
+    ($(#[$about:meta])* with_pictures $Name:ident { $($own:tt)* }) => {
         settings! {
             $(#[$about])*
-            speaking $Name {
+            localized $Name {
                 $($own)*
                 /// Whether messages have a picture of the graph of what the alert watches.
                 #[serde(
@@ -18,14 +18,14 @@ macro_rules! settings {
             }
         }
     };
-    ($(#[$about:meta])* speaking $Name:ident { $($own:tt)* }) => {
-        settings! { speaks "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
+    ($(#[$about:meta])* localized $Name:ident { $($own:tt)* }) => {
+        settings! { with_language "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
     };
-    ($(#[$about:meta])* calling $Name:ident { $($own:tt)* }) => {
-        settings! { speaks "crate::spec::channel::no" $(#[$about])* $Name { $($own)* } }
+    ($(#[$about:meta])* voice $Name:ident { $($own:tt)* }) => {
+        settings! { with_language "crate::spec::channel::no" $(#[$about])* $Name { $($own)* } }
     };
     ($(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
-        settings! { told "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
+        settings! { common "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
 
         impl $Name {
             pub(super) const fn location(&self) -> Option<&str> {
@@ -33,19 +33,19 @@ macro_rules! settings {
             }
         }
     };
-    (speaks $resolved:tt $(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
+    (with_language $resolved:tt $(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
         settings! {
-            told $resolved
+            common $resolved
             $(#[$about])*
             $Name {
                 $($own)*
-                /// What the message is written in, around the alerts' own texts.
+                /// The language of the message, apart from the alerts' own texts.
                 #[serde(
                     default,
                     skip_serializing_if = "crate::language::Language::is_default"
                 )]
                 pub language: crate::language::Language,
-                /// Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time.
+                /// The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub location: Option<String>,
             }
@@ -57,25 +57,25 @@ macro_rules! settings {
             }
         }
     };
-    (told $resolved:tt $(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
+    (common $resolved:tt $(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
         $(#[$about])*
         #[derive(
             Debug, Clone, PartialEq, serde::Serialize, serde::Deserialize, schemars::JsonSchema,
         )]
         #[serde(deny_unknown_fields)]
         pub struct $Name {
-            /// For people.
+            /// Display name.
             #[serde(default, skip_serializing_if = "String::is_empty")]
             pub title: String,
-            /// Name of the project it belongs to: its own people change it, and only its own routes
-            /// and policies use it. None = shared.
+            /// The project that owns it: its members may change it, and only its routes and policies may use it.
+            /// None = shared.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub project: Option<String>,
             $($own)*
             /// Whether resolved alerts are sent too.
             #[serde(default = $resolved)]
             pub send_resolved: bool,
-            /// Whole exchange, in seconds: 1 to 120.
+            /// Timeout for a whole request with its response, in seconds: 1 to 120.
             #[serde(default = "crate::spec::channel::thirty")]
             pub timeout_seconds: u32,
             /// The most messages or calls that this channel sends in 24 hours; for channels that

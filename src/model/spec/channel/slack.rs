@@ -3,13 +3,13 @@
 use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
-    /// An incoming webhook of Slack, or of what speaks like it: Mattermost, Rocket.Chat. Or a bot.
-    drawing Slack {
+    /// An incoming webhook of Slack or a compatible service (Mattermost, Rocket.Chat), or a bot in Slack.
+    with_pictures Slack {
         /// Name of the secret that holds the webhook's address, whole as Slack shows it. Empty for a bot.
         #[serde(default, skip_serializing_if = "String::is_empty")]
         pub address_secret: String,
-        /// Name of the secret that holds the token of a bot (`xoxb-…`), in place of an address: its messages say
-        /// later who has taken their alert.
+        /// Name of the secret that holds the token of a bot (`xoxb-…`), instead of an address. A bot's messages are
+        /// updated to show who has acknowledged the alert.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub token_secret: Option<String>,
         /// Id of the channel that the bot writes to (`C…`).
@@ -22,8 +22,8 @@ settings! {
         /// `channel`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub mention: Vec<String>,
-        /// Name of the secret that holds the signing secret of the Slack app: the button of a message then acknowledges the alert where it
-        /// stands. None = it opens a page for that.
+        /// Name of the secret that holds the Slack app's signing secret. With it, a message's button acknowledges the
+        /// alert directly; without it, the button opens a page.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
     }
@@ -51,14 +51,13 @@ impl Slack {
                 && (2..=30).contains(&who.len())
                 && who.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit())
         };
-        let right = "must be the ID of a member (`U…`) or group (`S…`), `here` or `channel`";
-        let good = |who: &str| matches!(who, "here" | "channel" | "everyone") || is_member(who);
-        let mut faults = mentioned(&self.mention, good, right);
+        let hint = "must be the ID of a member (`U…`) or group (`S…`), `here` or `channel`";
+        let is_valid = |who: &str| matches!(who, "here" | "channel" | "everyone") || is_member(who);
+        let mut faults = mentioned(&self.mention, is_valid, hint);
         match (&self.token_secret, self.address_secret.as_str()) {
             (None, "") => {
-                let right =
-                    "must name the secret with the webhook's address, unless there is a bot";
-                faults.push(("address_secret".to_owned(), right));
+                let hint = "must name the secret with the webhook's address, unless there is a bot";
+                faults.push(("address_secret".to_owned(), hint));
             }
             (Some(_), _) if !is_id(&self.chat) => {
                 faults.push(("chat".to_owned(), "must be the ID of a channel, such as C012AB3CD"));

@@ -6,16 +6,16 @@ use serde::{Deserialize, Serialize};
 
 settings! {
     /// A syslog server; each alert is a message of its own.
-    speaking Syslog {
+    localized Syslog {
         /// Name or address of the server.
         pub host: String,
-        /// 514 unless said otherwise, and 6514 with TLS.
+        /// 514 by default, or 6514 with TLS.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub port: Option<u16>,
         /// How messages get there.
         #[serde(default, skip_serializing_if = "is_default")]
         pub transport: SyslogTransport,
-        /// What they are filed under there.
+        /// The syslog facility of the messages.
         #[serde(default, skip_serializing_if = "is_default")]
         pub facility: SyslogFacility,
         /// The server's CA or its own certificate as PEM; without it the public authorities count.
@@ -37,7 +37,7 @@ pub enum SyslogTransport {
     Udp,
 }
 
-/// What a syslog server files messages under.
+/// A syslog facility.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SyslogFacility {
@@ -45,22 +45,22 @@ pub enum SyslogFacility {
     User,
     /// Services.
     Daemon,
-    /// For the site to say.
+    /// For local use.
     #[default]
     Local0,
-    /// For the site to say.
+    /// For local use.
     Local1,
-    /// For the site to say.
+    /// For local use.
     Local2,
-    /// For the site to say.
+    /// For local use.
     Local3,
-    /// For the site to say.
+    /// For local use.
     Local4,
-    /// For the site to say.
+    /// For local use.
     Local5,
-    /// For the site to say.
+    /// For local use.
     Local6,
-    /// For the site to say.
+    /// For local use.
     Local7,
 }
 
@@ -99,7 +99,7 @@ impl Syslog {
         }
     }
 
-    /// Host and certificates are judged by admission.
+    /// Admission validates the host and the certificates.
     pub(super) fn faults(&self) -> Faults {
         let mut faults = Faults::new();
         if self.ca.is_some() && self.transport != SyslogTransport::Tls {

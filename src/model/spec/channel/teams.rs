@@ -4,7 +4,7 @@ use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A workflow of Microsoft Teams that takes webhooks.
-    speaking Teams {
+    localized Teams {
         /// Name of the secret that holds the workflow's address, whole as Teams shows it.
         pub address_secret: String,
         /// Who is mentioned when something fires: the names they sign in with, like
@@ -20,7 +20,7 @@ impl Teams {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let right = "must be a sign-in name such as ann@corp.example";
-        mentioned(&self.mention, |who| is_id(who) && who.contains('@'), right)
+        let hint = "must be a sign-in name such as ann@corp.example";
+        mentioned(&self.mention, |who| is_id(who) && who.contains('@'), hint)
     }
 }

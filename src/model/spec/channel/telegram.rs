@@ -4,7 +4,7 @@ use super::{Endpoint, Faults, mentioned};
 
 settings! {
     /// A Telegram bot.
-    drawing Telegram {
+    with_pictures Telegram {
         /// Name of the secret that holds the bot's token, as `@BotFather` gives it.
         pub token_secret: String,
         /// Where it writes: the id of a chat (of groups it begins with `-`), or `@name` of a public
@@ -16,8 +16,8 @@ settings! {
         /// Who is mentioned when something fires: user names without `@`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub mention: Vec<String>,
-        /// Name of the secret that holds the `secret_token` that the bot's webhook was set with: the button of a message then acknowledges the alert where it
-        /// stands. None = it opens a page for that.
+        /// Name of the secret that holds the `secret_token` of the bot's webhook. With it, a message's button
+        /// acknowledges the alert directly; without it, the button opens a page.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
         /// Another address for a Bot API server of one's own.
@@ -50,9 +50,9 @@ impl Telegram {
             None => self.chat.parse::<i64>().is_ok(),
         };
         if !is_chat {
-            let right =
+            let hint =
                 "must be the ID of a chat, such as -1001234567890, or @name of a public channel";
-            faults.push(("chat".to_owned(), right));
+            faults.push(("chat".to_owned(), hint));
         }
         faults
     }

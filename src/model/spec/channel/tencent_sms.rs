@@ -4,7 +4,7 @@ use super::{Endpoint, Faults, TemplateWord, is_phone, phones};
 
 settings! {
     /// Text messages by Tencent Cloud's service.
-    speaking TencentSms {
+    localized TencentSms {
         /// Id of the API key (`AKID…`).
         pub key_id: String,
         /// Name of the secret that holds the API key's secret.
@@ -15,7 +15,7 @@ settings! {
         pub sign_name: String,
         /// Number of the approved template.
         pub template: String,
-        /// What stands in the template's variables, in their order.
+        /// The values of the template's variables, in order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub params: Vec<TemplateWord>,
         /// Telephone numbers. Each has a delivery of its own.

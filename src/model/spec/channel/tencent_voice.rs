@@ -7,7 +7,7 @@ use super::{
 
 settings! {
     /// Calls by Tencent Cloud's service, which reads a text out.
-    calling TencentVoice {
+    voice TencentVoice {
         /// Id of the API key (`AKID…`).
         pub key_id: String,
         /// Name of the secret that holds the API key's secret.
@@ -16,10 +16,10 @@ settings! {
         pub app_id: String,
         /// Number of the approved text.
         pub template: String,
-        /// What stands in the text's variables, in their order.
+        /// The values of the text's variables, in order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub params: Vec<TemplateWord>,
-        /// Telephone numbers. Each is called by itself.
+        /// Telephone numbers. Each is called separately.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub to: Vec<String>,
         /// Names of contacts with a telephone number.

@@ -1,8 +1,7 @@
 use super::*;
 use serde_json::{Value, json};
 
-/// The least that each kind needs.
-fn least(kind: ChannelKind) -> Value {
+fn minimal_spec(kind: ChannelKind) -> Value {
     let mut spec = match kind {
         ChannelKind::Webhook => json!({"url": "http://x/y"}),
         ChannelKind::Mail => json!({"host": "mx", "from": "a@b"}),
@@ -52,10 +51,10 @@ fn least(kind: ChannelKind) -> Value {
 #[test]
 fn every_kind_is_read_by_its_name_and_written_as_it_was() {
     for kind in ChannelKind::ALL.iter().copied() {
-        let channel: Channel = serde_json::from_value(least(kind)).unwrap();
+        let channel: Channel = serde_json::from_value(minimal_spec(kind)).unwrap();
         assert_eq!((channel.kind(), ChannelKind::of(kind.as_str())), (kind, Some(kind)));
         assert_eq!(channel.faults(), Faults::new(), "{kind:?}");
-        let mut whole = least(kind);
+        let mut whole = minimal_spec(kind);
         let calls = [ChannelKind::AliyunVoice, ChannelKind::TencentVoice, ChannelKind::TwilioVoice];
         whole["send_resolved"] = (!calls.contains(&kind)).into();
         whole["timeout_seconds"] = 30.into();
@@ -64,7 +63,7 @@ fn every_kind_is_read_by_its_name_and_written_as_it_was() {
             whole["tls"] = "starttls".into();
         }
         assert_eq!(serde_json::to_value(&channel).unwrap(), whole);
-        let mut odd = least(kind);
+        let mut odd = minimal_spec(kind);
         odd["colour"] = "red".into();
         let refused = serde_json::from_value::<Channel>(odd).unwrap_err().to_string();
         assert!(refused.starts_with("unknown field `colour`"), "{refused}");
@@ -73,9 +72,9 @@ fn every_kind_is_read_by_its_name_and_written_as_it_was() {
 }
 
 #[test]
-fn pictures_are_there_where_a_service_takes_them_unless_somebody_wants_none() {
+fn pictures_are_on_by_default_where_a_service_takes_them() {
     let pictures = |kind, more: &[(&str, Value)]| {
-        let mut spec = least(kind);
+        let mut spec = minimal_spec(kind);
         more.iter().for_each(|(field, value)| spec[*field] = value.clone());
         serde_json::from_value::<Channel>(spec).unwrap().pictures()
     };
@@ -96,7 +95,7 @@ fn pictures_are_there_where_a_service_takes_them_unless_somebody_wants_none() {
 }
 
 #[test]
-fn somebody_is_reached_and_named_as_the_service_has_them() {
+fn recipients_and_ids_are_validated_for_each_service() {
     for (kind, field, good, bad) in [
         (ChannelKind::Exec, "program", json!("a_1.sh"), json!("../sh")),
         (ChannelKind::Exec, "project", json!(null), json!("shop")),
@@ -120,7 +119,7 @@ fn somebody_is_reached_and_named_as_the_service_has_them() {
         ),
     ] {
         for (value, is_good) in [(good, true), (bad, false)] {
-            let mut spec = least(kind);
+            let mut spec = minimal_spec(kind);
             spec[field] = value;
             let channel: Channel = serde_json::from_value(spec).unwrap();
             assert_eq!(channel.faults().is_empty(), is_good, "{kind:?} {field}");
@@ -129,7 +128,7 @@ fn somebody_is_reached_and_named_as_the_service_has_them() {
 }
 
 #[test]
-fn who_is_mentioned_is_named_as_the_service_has_them() {
+fn mentions_are_validated_for_each_service() {
     for (kind, good, bad) in [
         (ChannelKind::DingtalkRobot, "+86-13800000000", "a b"),
         (ChannelKind::WecomRobot, "zhang.san", "<@all>"),
@@ -140,7 +139,7 @@ fn who_is_mentioned_is_named_as_the_service_has_them() {
         (ChannelKind::Discord, "&80351110224678912", "ann"),
     ] {
         for (who, is_good) in [(good, true), (bad, false)] {
-            let mut spec = least(kind);
+            let mut spec = minimal_spec(kind);
             spec["mention"] = json!(["all", who]);
             if !matches!(
                 kind,

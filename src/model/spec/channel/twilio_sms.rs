@@ -4,7 +4,7 @@ use super::{Endpoint, Faults, is_phone, phones};
 
 settings! {
     /// Text messages by Twilio.
-    speaking TwilioSms {
+    localized TwilioSms {
         /// Id of the account (`AC…`).
         pub account: String,
         /// Name of the secret that holds the account's auth token.
@@ -54,9 +54,9 @@ impl TwilioSms {
         let is_name = (1..=11).contains(&from.len())
             && from.bytes().all(|b| b.is_ascii_alphanumeric() || b == b' ');
         if !from.starts_with("MG") && !is_phone(from) && !is_name {
-            let right =
+            let hint =
                 "must be a phone number, a name of up to 11 letters, or a messaging service (MG…)";
-            faults.push(("from".to_owned(), right));
+            faults.push(("from".to_owned(), hint));
         }
         faults
     }

@@ -7,14 +7,14 @@ use super::{
 
 settings! {
     /// Calls by Twilio, which reads the alert out.
-    calling TwilioVoice {
+    voice TwilioVoice {
         /// Id of the account (`AC…`).
         pub account: String,
         /// Name of the secret that holds the account's auth token.
         pub token_secret: String,
         /// The number that calls come from.
         pub from: String,
-        /// Telephone numbers. Each is called by itself.
+        /// Telephone numbers. Each is called separately.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub to: Vec<String>,
         /// Names of contacts with a telephone number.
@@ -38,8 +38,8 @@ impl TwilioVoice {
         let mut faults = phones(&self.to, &self.contacts, is_phone);
         faults.extend(account(&self.account));
         if !is_phone(&self.from) {
-            let right = "must be a phone number such as +15551234567";
-            faults.push(("from".to_owned(), right));
+            let hint = "must be a phone number such as +15551234567";
+            faults.push(("from".to_owned(), hint));
         }
         faults
     }

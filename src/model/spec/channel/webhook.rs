@@ -1,4 +1,4 @@
-//! Any address that takes JSON, or whatever else a template makes.
+//! Generic webhooks: JSON, or any body that a template produces.
 
 use super::{Endpoint, Faults, is_default};
 use schemars::JsonSchema;
@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 settings! {
-    /// A generic webhook. Its language is that of the texts that a template has.
-    speaking Webhook {
+    /// A generic webhook. `language` applies to the texts that are passed to its template.
+    localized Webhook {
         /// `http://` or `https://`.
         pub url: String,
         /// Sent with every request. Not for secrets.
@@ -16,20 +16,20 @@ settings! {
         /// Further headers, each with the name of the secret that holds its whole value.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub secret_headers: BTreeMap<String, String>,
-        /// What the body looks like.
+        /// Format of the body.
         #[serde(default, skip_serializing_if = "is_default")]
         pub format: WebhookFormat,
-        /// The body in Jinja's language, for an address that takes another one. If it cannot be filled in,
-        /// the body of `format` is sent.
+        /// A Jinja template for the body, for services that need another format. If it fails to render,
+        /// the body is sent in `format`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub template: Option<String>,
-        /// Of the template's body; JSON unless it says something else.
+        /// Content type of the template's body. Default: JSON.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub content_type: Option<String>,
         /// Name of the secret that requests are signed with.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub sign_secret: Option<String>,
-        /// How an answer says that the message was taken, where its status does not.
+        /// How to recognize success in the response body, for services whose status code does not show it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub success: Option<WebhookSuccess>,
     }
@@ -42,21 +42,21 @@ pub enum WebhookFormat {
     /// Watchkeep's own, in the shape of Standard Webhooks.
     #[default]
     Watchkeep,
-    /// Alertmanager's, version 4: for receivers that are there already.
+    /// Alertmanager's, version 4, for existing receivers.
     Alertmanager,
 }
 
-/// What the JSON of a good answer says.
+/// A condition that the JSON body of a successful response meets.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WebhookSuccess {
     /// Name of the field; `data.code` is `code` within `data`.
     pub field: String,
-    /// What it is then.
+    /// Its value on success.
     pub equals: WebhookValue,
 }
 
-/// A plain value of JSON.
+/// A JSON scalar.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged)]
 pub enum WebhookValue {
@@ -73,7 +73,7 @@ impl Webhook {
         Endpoint::Url(&self.url)
     }
 
-    /// Its headers and its template are judged by admission.
+    /// Headers and template are validated by admission.
     pub(super) fn faults(&self) -> Faults {
         let mut faults = Faults::new();
         if self.content_type.is_some() && self.template.is_none() {

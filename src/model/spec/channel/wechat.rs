@@ -5,23 +5,23 @@ use std::collections::BTreeMap;
 
 settings! {
     /// A WeChat official account that sends template messages to its followers.
-    speaking Wechat {
+    localized Wechat {
         /// Id of the account (`wx…`).
         pub app_id: String,
         /// Name of the secret that holds the account's secret.
         pub app_secret: String,
         /// Id of the template.
         pub template: String,
-        /// What stands in the fields of the template, by their names: `thing1: name`.
+        /// Content of the template's fields, by field name: `thing1: name`.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub params: BTreeMap<String, TemplateWord>,
         /// Open ids of followers. Each has a delivery of its own.
         pub to: Vec<String>,
-        /// Name of the secret that holds the token of the account's server configuration: WeChat then says which
-        /// followers did not get a message, and another channel takes over.
+        /// Name of the secret that holds the token of the account's server configuration. With it, WeChat reports
+        /// failed deliveries, and a fallback channel takes over.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
-        /// Another address.
+        /// Base URL of the API.
         #[serde(default = "wechat", skip_serializing_if = "is_wechat")]
         pub url: String,
     }

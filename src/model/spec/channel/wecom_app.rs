@@ -3,8 +3,8 @@
 use super::{Endpoint, Faults, is_id};
 
 settings! {
-    /// An application of a company in WeCom, which writes to its members.
-    speaking WecomApp {
+    /// A WeCom application, which sends messages to members of a company.
+    localized WecomApp {
         /// Id of the company (`ww…`).
         pub corp_id: String,
         /// Number of the application, which WeCom calls AgentId.
@@ -25,7 +25,7 @@ settings! {
         /// not shown to those who read in WeChat. None = text with links.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub callback_secret: Option<String>,
-        /// Another address for a private deployment.
+        /// Base URL of the API, for private deployments.
         #[serde(default = "wecom", skip_serializing_if = "is_wecom")]
         pub url: String,
     }
@@ -45,12 +45,12 @@ impl WecomApp {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let bad = self.users.iter().enumerate().filter(|(_, who)| !is_id(who));
-        let right = "must be a WeCom user ID, or `all`";
-        let mut faults: Faults = bad.map(|(n, _)| (format!("users/{n}"), right)).collect();
-        let mut check = |holds: bool, path: &str, right| {
+        let bad = self.users.iter().enumerate().filter(|(_, user)| !is_id(user));
+        let hint = "must be a WeCom user ID, or `all`";
+        let mut faults: Faults = bad.map(|(n, _)| (format!("users/{n}"), hint)).collect();
+        let mut check = |holds: bool, path: &str, hint| {
             if !holds {
-                faults.push((path.to_owned(), right));
+                faults.push((path.to_owned(), hint));
             }
         };
         check(
@@ -58,15 +58,15 @@ impl WecomApp {
             "corp_id",
             "must be the company's ID, such as ww0123456789abcdef",
         );
-        let whom = [self.users.len(), self.departments.len(), self.tags.len()];
-        check(whom != [0; 3], "users", "at least one user, department or tag is required");
+        let counts = [self.users.len(), self.departments.len(), self.tags.len()];
+        check(counts != [0; 3], "users", "at least one user, department or tag is required");
         check(
-            whom[0] <= 1_000,
+            counts[0] <= 1_000,
             "users",
             "at most 1000 are allowed; use a department or a tag instead",
         );
-        check(whom[1] <= 100, "departments", "at most 100");
-        check(whom[2] <= 100, "tags", "at most 100");
+        check(counts[1] <= 100, "departments", "at most 100");
+        check(counts[2] <= 100, "tags", "at most 100");
         faults
     }
 }

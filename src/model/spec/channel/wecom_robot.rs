@@ -4,7 +4,7 @@ use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A robot of a WeCom group.
-    drawing WecomRobot {
+    with_pictures WecomRobot {
         /// Name of the secret that holds the robot's address, whole as WeCom shows it.
         pub address_secret: String,
         /// Who is mentioned when something fires: phone numbers or user ids as WeCom has them, or
@@ -20,7 +20,7 @@ impl WecomRobot {
     }
 
     pub(super) fn faults(&self) -> Faults {
-        let right = "must be a phone number or WeCom user ID, or `all`";
-        mentioned(&self.mention, is_id, right)
+        let hint = "must be a phone number or WeCom user ID, or `all`";
+        mentioned(&self.mention, is_id, hint)
     }
 }
