@@ -1,4 +1,4 @@
-//! The few calls the demo makes to its own cluster, through the same API as everybody.
+//! The demo's client for its own cluster, over the public API.
 
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use serde_json::{Value, json};
@@ -17,17 +17,17 @@ pub struct Api {
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ApiError {
-    /// No answer.
+    /// The request failed.
     #[error("{url} does not answer")]
-    NoAnswer {
-        /// What was asked.
+    NoResponse {
+        /// The requested URL.
         url: String,
         source: reqwest::Error,
     },
-    /// A refusal.
+    /// The response has an error status.
     #[error("{url} answered {status}: {problem}")]
     Refused {
-        /// What was asked.
+        /// The requested URL.
         url: String,
         /// HTTP status.
         status: u16,
@@ -37,10 +37,10 @@ pub enum ApiError {
 }
 
 impl Api {
-    /// Speaks to `base` (`http://127.0.0.1:8420`) without being signed in.
+    /// A client for `base` (`http://127.0.0.1:8420`) that is not signed in.
     ///
     /// # Errors
-    /// A setting that the client does not take: a bug.
+    /// The HTTP client cannot be built, which is a bug.
     pub fn new(base: &str) -> Result<Self, reqwest::Error> {
         let client = http_client::local_builder()
             .no_proxy()
@@ -57,17 +57,14 @@ impl Api {
         self
     }
 
-    /// The same client with the password of a node's programs, for those programs.
+    /// The same client with the basic auth header that a node's own programs require.
     #[must_use]
     pub fn with_login(mut self, login: Option<HeaderValue>) -> Self {
         self.login = login;
         self
     }
 
-    /// Signs in as `user` and makes an API token of role admin named `name`; returns its secret.
-    ///
-    /// # Errors
-    /// [`ApiError`].
+    /// Signs in as `user`, creates an admin API token named `name`, and returns its secret.
     pub async fn make_token(
         &self,
         user: &str,
@@ -76,21 +73,21 @@ impl Api {
     ) -> Result<String, ApiError> {
         let url = format!("{}/api/v1/session", self.base);
         let body = json!({"user": user, "password": password});
-        let answer = self
+        let response = self
             .client
             .post(&url)
             .json(&body)
             .send()
             .await
-            .map_err(|source| ApiError::NoAnswer { url: url.clone(), source })?;
-        let cookie = answer
+            .map_err(|source| ApiError::NoResponse { url: url.clone(), source })?;
+        let cookie = response
             .headers()
             .get(reqwest::header::SET_COOKIE)
             .and_then(|value| value.to_str().ok())
             .and_then(|value| value.split(';').next())
             .unwrap_or_default()
             .to_owned();
-        read(url, answer).await?;
+        read(url, response).await?;
         let url = format!("{}/api/v1/tokens", self.base);
         let body = json!({"name": name, "title": "Made by the demo", "role": "admin"});
         let request = self
@@ -100,18 +97,13 @@ impl Api {
             .header("X-WK-Request", "1")
             .header("Origin", &self.base)
             .json(&body);
-        let made = self.send(request, url.clone()).await?;
-        made.get("token").and_then(Value::as_str).map(ToOwned::to_owned).ok_or(ApiError::Refused {
-            url,
-            status: 200,
-            problem: "the answer has no `token`".into(),
-        })
+        let created = self.send(request, url.clone()).await?;
+        created.get("token").and_then(Value::as_str).map(ToOwned::to_owned).ok_or(
+            ApiError::Refused { url, status: 200, problem: "the answer has no `token`".into() },
+        )
     }
 
     /// `GET path` as JSON.
-    ///
-    /// # Errors
-    /// [`ApiError`].
     pub async fn get(&self, path: &str) -> Result<Value, ApiError> {
         let url = format!("{}{path}", self.base);
         self.send(self.client.get(&url), url).await
@@ -130,9 +122,6 @@ impl Api {
     }
 
     /// Applies a YAML document stream.
-    ///
-    /// # Errors
-    /// [`ApiError`].
     pub async fn apply(&self, yaml: String) -> Result<Value, ApiError> {
         let url = format!("{}/api/v1/apply", self.base);
         let request = self.client.post(&url).header("Content-Type", "application/yaml").body(yaml);
@@ -148,18 +137,20 @@ impl Api {
             Some(login) => request.header(AUTHORIZATION, login),
             None => request,
         };
-        let answer = request
+        let response = request
             .send()
             .await
-            .map_err(|source| ApiError::NoAnswer { url: url.clone(), source })?;
-        read(url, answer).await
+            .map_err(|source| ApiError::NoResponse { url: url.clone(), source })?;
+        read(url, response).await
     }
 }
 
-async fn read(url: String, answer: reqwest::Response) -> Result<Value, ApiError> {
-    let status = answer.status();
-    let text =
-        answer.text().await.map_err(|source| ApiError::NoAnswer { url: url.clone(), source })?;
+async fn read(url: String, response: reqwest::Response) -> Result<Value, ApiError> {
+    let status = response.status();
+    let text = response
+        .text()
+        .await
+        .map_err(|source| ApiError::NoResponse { url: url.clone(), source })?;
     let value: Value = serde_json::from_str(&text).unwrap_or(Value::Null);
     if status.is_success() {
         return Ok(value);

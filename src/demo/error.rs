@@ -8,19 +8,19 @@ use watchkeep_supervise::SuperviseError;
 /// Why the demo did not come up.
 #[derive(Debug, thiserror::Error)]
 pub enum DemoError {
-    /// Files.
+    /// A file operation failed.
     #[error("cannot use {path}")]
     File { path: PathBuf, source: io::Error },
-    /// The inbox or the shop.
+    /// The inbox or the shop cannot bind its address.
     #[error("cannot listen on {address}: is another demo running?")]
     Listen { address: SocketAddr, source: io::Error },
     /// The bundle.
     #[error(transparent)]
     Bundle(#[from] BundleError),
-    /// The bundle is not for demos.
+    /// The bundle lacks a program that the demo needs.
     #[error("the bundle {0} has no {1}: `scripts/demo` makes one that has")]
     NoProgram(PathBuf, &'static str),
-    /// What promtool or the parser says.
+    /// promtool or the YAML parser failed.
     #[error("cannot make the sample data: {0}")]
     SampleData(String),
     /// Processes.
@@ -32,23 +32,23 @@ pub enum DemoError {
     /// The HTTP client.
     #[error("cannot make an HTTP client")]
     Client(#[from] reqwest::Error),
-    /// Something did not happen.
+    /// A startup step timed out.
     #[error("waited {seconds} s for {what}; the nodes' logs are in {logs}")]
-    Patience {
+    Timeout {
         what: String,
         /// How long.
         seconds: u64,
-        /// Where to look.
+        /// The folder with the nodes' logs.
         logs: PathBuf,
     },
-    /// A node ended by itself.
+    /// A node keeps exiting.
     #[error("{node} does not start: {reason}")]
     Node {
         node: String,
-        /// Its last words.
+        /// Its last error.
         reason: String,
     },
-    /// Asked to stop while starting.
+    /// Shutdown was requested during startup.
     #[error("stopped")]
     Stopped,
 }

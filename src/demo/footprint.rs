@@ -1,5 +1,5 @@
-//! What a demo leaves on the disk, and its removal. Made before anything is written, so that a
-//! demo that fails at any step takes everything of its own away again, and nothing else.
+//! The files that a demo creates, and their removal. They are recorded before anything is written, so
+//! that a demo that fails at any step removes all of its own files and nothing else.
 
 use super::{error::DemoError, plan::DemoNode};
 use std::{
@@ -7,8 +7,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Names the demo makes in its folder besides the nodes' own.
-const MADE: [&str; 6] = ["hosts", "run", "logs", "library", "history", "formation.token"];
+/// Entries that the demo creates in its folder, besides the nodes' folders.
+const ENTRIES: [&str; 6] = ["hosts", "run", "logs", "library", "history", "formation.token"];
 
 /// The paths of one demo, each removed by [`Footprint::remove`].
 pub(super) struct Footprint {
@@ -16,7 +16,7 @@ pub(super) struct Footprint {
 }
 
 impl Footprint {
-    /// Makes `dir`; it goes at the end only if it, or a folder above it, was not there before.
+    /// Creates `dir`. It and its parents are removed at the end only if they did not exist before.
     pub(super) fn begin(
         dir: &Path,
         nodes: &[DemoNode],
@@ -27,14 +27,14 @@ impl Footprint {
         let failed = |source| DemoError::File { path: dir.to_owned(), source };
         fs::create_dir_all(dir).map_err(failed)?;
         let mut paths: Vec<PathBuf> = nodes.iter().map(|node| node.dir.clone()).collect();
-        paths.extend(MADE.map(|name| dir.join(name)));
+        paths.extend(ENTRIES.map(|name| dir.join(name)));
         paths.extend(ready_file.map(Path::to_owned));
         // Deepest first.
         paths.extend(missing);
         Ok(Self { paths })
     }
 
-    /// Removes all of it; what cannot be removed is reported.
+    /// Removes all paths, and logs those that cannot be removed.
     pub(super) fn remove(self) {
         for path in self.paths {
             let removed =
@@ -56,7 +56,7 @@ mod tests {
     use watchkeep_base::atomic_file;
 
     #[test]
-    fn a_folder_that_was_there_keeps_what_is_not_the_demos() {
+    fn an_existing_folder_keeps_its_other_files() {
         let dir = tempfile::tempdir().unwrap();
         let own = dir.path().join("notes.txt");
         atomic_file::write(&own, b"mine", 0o644).unwrap();
@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn folders_made_on_the_way_go_too() {
+    fn parent_folders_that_were_created_are_removed() {
         let dir = tempfile::tempdir().unwrap();
         let deep = dir.path().join("a/b");
         let footprint = Footprint::begin(&deep, &[], None).unwrap();

@@ -28,7 +28,7 @@ enum Shape {
 
 /// `None` for a series that gets no past.
 fn shape(metric: &str, labels: &str) -> Option<Shape> {
-    let is_wire = !labels.contains(r#"device="lo""#);
+    let is_external = !labels.contains(r#"device="lo""#);
     Some(match (metric, labels) {
         ("up", _) => Shape::Up,
         ("probe_success", _) => Shape::Probe,
@@ -38,7 +38,7 @@ fn shape(metric: &str, labels: &str) -> Option<Shape> {
             Shape::Counter(|load| load.mul_add(-0.6, 1.0))
         }
         ("node_cpu_seconds_total", r#"cpu="0",mode="user""#) => Shape::Counter(|load| load * 0.6),
-        ("node_network_receive_bytes_total", _) if is_wire => Shape::Counter(|load| load * 2e5),
+        ("node_network_receive_bytes_total", _) if is_external => Shape::Counter(|load| load * 2e5),
         ("node_memory_MemAvailable_bytes", _) => {
             Shape::Gauge(|now, load| now * load.mul_add(-0.3, 1.0))
         }

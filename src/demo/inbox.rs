@@ -2,11 +2,11 @@
 //!
 //! | request | does |
 //! | --- | --- |
-//! | `POST /hook/RECEIVER` | takes a message; answers as the mode says |
-//! | `POST /hook/RECEIVER?answer=JSON` | the same with this body: chat services refuse in words, under 200 |
+//! | `POST /hook/RECEIVER` | stores a message; responds according to the mode |
+//! | `POST /hook/RECEIVER?answer=JSON` | the same with this response body: chat services report errors under status 200 |
 //! | `GET /messages?after=N` | `{messages:[{n, at, receiver, headers, body}]}`, those above `N` |
-//! | `DELETE /messages` | empties it; numbers go on |
-//! | `PUT /mode {status, delay_ms}` | makes it fail or slow; a message answered with an error is not kept |
+//! | `DELETE /messages` | empties it; numbering continues |
+//! | `PUT /mode {status, delay_ms}` | makes it fail or slow; a message that gets an error status is not stored |
 //! | `GET /` | the newest messages for a browser |
 
 use axum::{
@@ -31,11 +31,9 @@ use watchkeep_base::html;
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
 use watchkeep_model::UnixMs;
 
-/// Kept messages; older ones go.
-const KEPT: usize = 10_000;
-/// Shown on the page.
-const SHOWN: usize = 200;
-/// Largest body.
+/// Older messages are dropped.
+const MAX_STORED: usize = 10_000;
+const MAX_ON_PAGE: usize = 200;
 const BODY_LIMIT: usize = 8 << 20;
 
 /// One message as it arrived.
@@ -49,18 +47,18 @@ pub struct Message {
     pub receiver: String,
     /// Lower-case names; credentials left out.
     pub headers: BTreeMap<String, String>,
-    /// The JSON, or the text where it is none.
+    /// The body as JSON, or as text if it is not JSON.
     pub body: Value,
 }
 
-/// How hooks are answered.
+/// How the inbox responds to hooks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mode {
     /// HTTP status, 200 to 599; messages are kept with a 2xx only.
     #[serde(default = "ok")]
     pub status: u16,
-    /// Wait before answering, in milliseconds, at most 120 000.
+    /// Delay before responding, in milliseconds, at most 120 000.
     #[serde(default)]
     pub delay_ms: u64,
 }
@@ -100,10 +98,10 @@ impl Inbox {
             mode: watch::Sender::new(Mode { status: 200, delay_ms: 0 }),
         });
         let stop = Shutdown::new();
-        let ended = stop.clone().cancelled_owned();
+        let stopped = stop.clone().cancelled_owned();
         let router = router(shared.clone());
         let task = tokio::spawn(async move {
-            let serve = axum::serve(listener, router).with_graceful_shutdown(ended);
+            let serve = axum::serve(listener, router).with_graceful_shutdown(stopped);
             if let Err(error) = serve.await {
                 tracing::error!(%error, "inbox stopped");
             }
@@ -123,14 +121,14 @@ impl Inbox {
         self.shared.after(after)
     }
 
-    /// Changes how hooks are answered.
+    /// Changes how the inbox responds to hooks.
     pub fn set_mode(&self, mode: Mode) {
         self.shared.mode.send_replace(mode);
     }
 
     /// Waits until message `n` has arrived.
     pub async fn arrived(&self, n: u64) {
-        // The sender lives as long as we do.
+        // Cannot fail: `self` owns the sender.
         let _ = self.shared.newest.subscribe().wait_for(|newest| *newest >= n).await;
     }
 }
@@ -148,26 +146,26 @@ impl Shared {
         messages.iter().filter(|message| message.n > after).cloned().collect()
     }
 
-    fn keep(&self, receiver: String, headers: &HeaderMap, body: &[u8]) {
+    fn store(&self, receiver: String, headers: &HeaderMap, body: &[u8]) {
         let message = |n| Message {
             n,
             at: UnixMs(now_unix_ms()),
             receiver,
-            headers: shown_headers(headers),
+            headers: without_credentials(headers),
             body: serde_json::from_slice(body)
                 .unwrap_or_else(|_| Value::String(String::from_utf8_lossy(body).into_owned())),
         };
         let mut messages = self.messages.lock().unwrap_or_else(PoisonError::into_inner);
         let n = *self.newest.borrow() + 1;
         messages.push_back(message(n));
-        if messages.len() > KEPT {
+        if messages.len() > MAX_STORED {
             messages.pop_front();
         }
         self.newest.send_replace(n);
     }
 }
 
-fn shown_headers(headers: &HeaderMap) -> BTreeMap<String, String> {
+fn without_credentials(headers: &HeaderMap) -> BTreeMap<String, String> {
     headers
         .iter()
         .filter(|(name, _)| **name != header::AUTHORIZATION && **name != header::COOKIE)
@@ -179,15 +177,15 @@ fn router(shared: Arc<Shared>) -> Router {
     Router::new()
         .route("/", get(page))
         .route("/hook/{receiver}", post(hook))
-        .route("/messages", get(list).delete(empty))
+        .route("/messages", get(list).delete(clear))
         .route("/mode", put(set_mode))
         .layer(DefaultBodyLimit::max(BODY_LIMIT))
         .with_state(shared)
 }
 
-/// What a hook answers.
+/// Query of a hook: the response body to return.
 #[derive(Deserialize)]
-struct Words {
+struct HookQuery {
     #[serde(default)]
     answer: String,
 }
@@ -195,7 +193,7 @@ struct Words {
 async fn hook(
     State(shared): State<Arc<Shared>>,
     Path(receiver): Path<String>,
-    Query(Words { answer }): Query<Words>,
+    Query(HookQuery { answer }): Query<HookQuery>,
     headers: HeaderMap,
     body: Bytes,
 ) -> Response {
@@ -205,7 +203,7 @@ async fn hook(
     }
     let status = StatusCode::from_u16(mode.status).unwrap_or(StatusCode::OK);
     if status.is_success() {
-        shared.keep(receiver, &headers, &body);
+        shared.store(receiver, &headers, &body);
     }
     (status, [(header::CONTENT_TYPE, "application/json")], answer).into_response()
 }
@@ -225,7 +223,7 @@ async fn list(State(shared): State<Arc<Shared>>, Query(query): Query<After>) -> 
     Json(Messages { messages: shared.after(query.after) })
 }
 
-async fn empty(State(shared): State<Arc<Shared>>) -> StatusCode {
+async fn clear(State(shared): State<Arc<Shared>>) -> StatusCode {
     shared.messages.lock().unwrap_or_else(PoisonError::into_inner).clear();
     StatusCode::NO_CONTENT
 }
@@ -241,7 +239,7 @@ async fn set_mode(State(shared): State<Arc<Shared>>, Json(mode): Json<Mode>) -> 
 async fn page(State(shared): State<Arc<Shared>>) -> Response {
     let messages = shared.after(0);
     let mut rows = String::new();
-    for message in messages.iter().rev().take(SHOWN) {
+    for message in messages.iter().rev().take(MAX_ON_PAGE) {
         let body = serde_json::to_string_pretty(&message.body).unwrap_or_default();
         rows.push_str(&format!(
             "<article><h2>{} · {} · {}</h2><pre>{}</pre></article>\n",
@@ -282,8 +280,8 @@ mod tests {
 
     async fn listed(client: &reqwest::Client, inbox: &Inbox, after: u64) -> Vec<Message> {
         let url = format!("{}/messages?after={after}", inbox.url());
-        let answer: Value = client.get(url).send().await.unwrap().json().await.unwrap();
-        serde_json::from_value(answer["messages"].clone()).unwrap()
+        let response: Value = client.get(url).send().await.unwrap().json().await.unwrap();
+        serde_json::from_value(response["messages"].clone()).unwrap()
     }
 
     #[tokio::test]
@@ -300,9 +298,9 @@ mod tests {
         assert!(!all[0].headers.contains_key("authorization"));
         let rest = listed(&client, &inbox, 1).await;
         assert_eq!((rest.len(), rest[0].n, rest[0].receiver.as_str()), (1, 2, "ops"));
-        let words = format!("{}/hook/ops?answer=%7B%22errcode%22%3A0%7D", inbox.url());
-        let answer = client.post(words).body("{}").send().await.unwrap();
-        assert_eq!(answer.text().await.unwrap(), "{\"errcode\":0}");
+        let url_with_body = format!("{}/hook/ops?answer=%7B%22errcode%22%3A0%7D", inbox.url());
+        let response = client.post(url_with_body).body("{}").send().await.unwrap();
+        assert_eq!(response.text().await.unwrap(), "{\"errcode\":0}");
         let page = client.get(inbox.url()).send().await.unwrap().text().await.unwrap();
         assert!(page.contains("plain &lt;b&gt;") && !page.contains("plain <b>"));
         let url = format!("{}/messages", inbox.url());
@@ -311,7 +309,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn fails_when_told_to_and_keeps_nothing_meanwhile() {
+    async fn stores_nothing_while_the_mode_is_an_error() {
         let (inbox, client) = started().await;
         let mode = format!("{}/mode", inbox.url());
         let put = |body: &'static str| {

@@ -1,4 +1,4 @@
-//! What only the demo and tests need.
+//! `watchkeep demo`: a local cluster with sample data. Tests also use its API client and its inbox.
 
 pub mod api;
 pub mod error;

@@ -1,4 +1,4 @@
-//! What the demo tells: progress, where to look, and a file for scripts.
+//! The demo's output: progress, the addresses to open, and a ready file for scripts.
 
 use super::{
     error::DemoError,
@@ -7,34 +7,36 @@ use super::{
 use serde_json::{Value, json};
 use watchkeep_bundle::{catalog, manifest::ItemKind};
 
-/// Of the first account, and a token that was made with it.
+/// The first account's password, and an API token created with it.
 pub(super) struct Credentials {
     pub(super) user_password: String,
     pub(super) token: String,
 }
 
-/// The programs that nodes can have, as people call them.
+/// The programs that nodes can run, by their display names.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Programs {
     /// With their versions.
     running: Vec<String>,
-    /// Components that no bundle has brought.
+    /// Components that are in no bundle.
     missing: Vec<String>,
 }
 
 impl Programs {
-    /// From what `/api/v1/status` says.
+    /// From the response of `/api/v1/status`.
     pub(super) fn of(status: &Value) -> Result<Self, DemoError> {
         let components = status.get("components").and_then(Value::as_array);
-        let text = |one: &Value, field: &str| {
-            one.get(field).and_then(Value::as_str).unwrap_or_default().to_owned()
+        let text = |component: &Value, field: &str| {
+            component.get(field).and_then(Value::as_str).unwrap_or_default().to_owned()
         };
         let (mut running, mut missing) = (Vec::new(), Vec::new());
         for entry in catalog::entries()? {
-            // One build may be several: `thanos_query`.
+            // One build may run as several components, such as `thanos_query`.
             let mut all = components.into_iter().flatten();
-            match all.find(|one| text(one, "name").starts_with(entry.name.as_str())) {
-                Some(one) => running.push(format!("{} {}", entry.title, text(one, "version"))),
+            match all.find(|component| text(component, "name").starts_with(entry.name.as_str())) {
+                Some(component) => {
+                    running.push(format!("{} {}", entry.title, text(component, "version")))
+                }
                 None if entry.kind == ItemKind::Component => missing.push(entry.title),
                 None => {}
             }
@@ -42,8 +44,8 @@ impl Programs {
         Ok(Self { running, missing })
     }
 
-    /// The lines about them.
-    fn told(&self) -> String {
+    /// The lines for the terminal.
+    fn summary(&self) -> String {
         let running = format!("  runs      {}\n", self.running.join(", "));
         if self.missing.is_empty() {
             return running;
@@ -54,7 +56,7 @@ impl Programs {
 }
 
 impl Demo {
-    pub(super) fn announce(
+    pub(super) fn write_ready_file(
         &self,
         ready: &[Value],
         admin: &Credentials,
@@ -84,13 +86,13 @@ impl Demo {
             self.website()
         );
         let showcase = if self.options.is_minimal { "" } else { &showcase };
-        say(&format!(
+        progress(&format!(
             "ready\n\n  portal    {}\n  sign in   admin / {password}\n  inbox     {}\n  data      {}\n{showcase}{}\n  \
              Kill a node and watch nothing stop:  kill -9 {}\n  Ctrl-C stops everything and cleans up.\n",
             urls.join("  "),
             self.inbox.url(),
             self.options.dir.display(),
-            programs.told(),
+            programs.summary(),
             ready.last().and_then(|node| node.get("pid")).unwrap_or(&Value::Null),
         ));
     }
@@ -100,9 +102,9 @@ pub(super) fn url_of(node: Option<&Value>) -> &str {
     node.and_then(|node| node.get("url")).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Progress for the person in front of it.
+/// Prints a progress message.
 #[expect(clippy::print_stderr, reason = "the demo speaks to a person")]
-pub(super) fn say(text: &str) {
+pub(super) fn progress(text: &str) {
     eprintln!("demo: {text}");
 }
 
@@ -111,19 +113,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_runs_is_told_and_what_a_bundle_could_add() {
-        let one = |name: &str, version: &str| json!({"name": name, "version": version});
+    fn the_summary_lists_running_and_missing_programs() {
+        let component = |name: &str, version: &str| json!({"name": name, "version": version});
         let status = json!({"components": [
-            one("prometheus", "3.5.0"), one("alertmanager", "0.28.1"), one("prometheus", "3.5.0"),
-            one("node_exporter", "1.9.1"), one("thanos_query", "0.42.4"),
+            component("prometheus", "3.5.0"), component("alertmanager", "0.28.1"), component("prometheus", "3.5.0"),
+            component("node_exporter", "1.9.1"), component("thanos_query", "0.42.4"),
         ]});
         let programs = Programs::of(&status).unwrap();
         let running =
             ["Alertmanager 0.28.1", "Node exporter 1.9.1", "Prometheus 3.5.0", "Thanos 0.42.4"];
         assert_eq!(programs.running, running);
         assert_eq!(programs.missing, ["Garage", "Grafana"]);
-        assert!(programs.told().contains("could run Garage, Grafana, too"));
-        let whole = Programs { missing: Vec::new(), ..programs };
-        assert_eq!(whole.told().lines().count(), 1);
+        assert!(programs.summary().contains("could run Garage, Grafana, too"));
+        let complete = Programs { missing: Vec::new(), ..programs };
+        assert_eq!(complete.summary().lines().count(), 1);
     }
 }

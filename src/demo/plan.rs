@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Where a demo is unless it is told otherwise: everything has an address that differs in the last number.
+/// The default network. The demo's addresses differ only in the last octet.
 pub const NETWORK: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 0);
 /// First of the addresses of the sample hosts: 127.0.0.11.
 const FIRST_HOST: u8 = 11;
@@ -67,7 +67,7 @@ impl DemoNode {
     }
 }
 
-/// The address in `network` with this last number.
+/// The address in `network` with this last octet.
 #[must_use]
 pub const fn address(network: Ipv4Addr, last: u8) -> IpAddr {
     let [a, b, c, _] = network.octets();
@@ -97,8 +97,8 @@ pub(super) const fn shop(network: Ipv4Addr) -> SocketAddr {
     SocketAddr::new(address(network, SHOP), 8080)
 }
 
-/// Documents with the addresses of this demo.
-pub(super) fn filled(documents: &str, network: Ipv4Addr, inbox: SocketAddr) -> String {
+/// Puts this demo's addresses into `documents`.
+pub(super) fn with_addresses(documents: &str, network: Ipv4Addr, inbox: SocketAddr) -> String {
     let [a, b, c, _] = network.octets();
     documents.replace("127.0.0.", &format!("{a}.{b}.{c}.")).replace("INBOX", &inbox.to_string())
 }
@@ -117,7 +117,7 @@ mod tests {
         let inbox = SocketAddr::new(address(network, 1), 8480);
         let all = nodes(3, Path::new("/tmp/x"), network);
         let conf = all[0].conf(&all, Path::new("/t"), Path::new("/b"));
-        let text = filled(SAMPLE, network, inbox) + &conf;
+        let text = with_addresses(SAMPLE, network, inbox) + &conf;
         assert!(text.contains("127.0.1.12:9100") && text.contains("127.0.1.1:8480/hook"), "{text}");
         assert!(!text.contains("127.0.0."), "{text}");
     }

@@ -45,7 +45,7 @@ pub(super) fn sample_hosts(
         .collect()
 }
 
-/// A node of the cluster: `program`, started as its user would.
+/// A node of the cluster, started with `up` as a user would.
 pub(super) fn node(program: &Path, node: &DemoNode) -> ProcessSpec {
     let text = |path: PathBuf| path.display().to_string();
     ProcessSpec {

@@ -1,4 +1,4 @@
-//! What the demo waits for until everything really works.
+//! The conditions that the demo waits for before it reports that it is ready.
 
 use super::{
     api::{Api, ApiError},
@@ -13,10 +13,9 @@ use tokio::time::{Instant, sleep};
 use watchkeep_base::{basic_auth, redact::Secret};
 use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 
-/// How long the cluster may take to be there.
-const PATIENCE: Duration = Duration::from_secs(180);
-/// How often a condition is looked at.
-const LOOK: Duration = Duration::from_millis(200);
+/// Timeout of each startup step.
+const STEP_TIMEOUT: Duration = Duration::from_secs(180);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 impl Demo {
     /// The ready files of all nodes.
@@ -31,7 +30,7 @@ impl Demo {
         .await
     }
 
-    /// A node that ends at its start again and again will not come up.
+    /// The error of a node that keeps exiting at startup, if there is one.
     fn failed_node(&self) -> Option<DemoError> {
         self.supervisor.statuses().borrow().values().find(|status| status.restarts > 2).map(
             |status| DemoError::Node {
@@ -58,7 +57,7 @@ impl Demo {
                     Ok(token) => Ok(Some(token)),
                     // The password is on disk a moment before the account is in the store.
                     Err(
-                        ApiError::NoAnswer { .. } | ApiError::Refused { status: 401 | 503, .. },
+                        ApiError::NoResponse { .. } | ApiError::Refused { status: 401 | 503, .. },
                     ) => Ok(None),
                     Err(error) => Err(error.into()),
                 }
@@ -75,7 +74,7 @@ impl Demo {
             c.get("state").and_then(Value::as_str).is_some_and(|state| state == "ready")
         };
         // Two Prometheus, an Alertmanager on each node; exporters come on top.
-        let wanted = 2.min(self.nodes.len()) + self.nodes.len();
+        let expected = 2.min(self.nodes.len()) + self.nodes.len();
         let n_main = components
             .iter()
             .filter(|c| {
@@ -83,7 +82,7 @@ impl Demo {
             })
             .filter(ready)
             .count();
-        Ok((n_main == wanted && components.iter().all(|c| ready(&c))).then_some(()))
+        Ok((n_main == expected && components.iter().all(|c| ready(&c))).then_some(()))
     }
 
     pub(super) async fn scraped(&self, api: &Api) -> Result<Option<()>, DemoError> {
@@ -93,16 +92,16 @@ impl Demo {
         for node in &self.nodes {
             let local = Api::new(&format!("http://{}:9090", node.address))?.with_login(login(node));
             let query = "/api/v1/query?query=count(up%7Bjob%3D%22node%22%7D%20%3D%3D%201)";
-            let Ok(answer) = local.get(query).await else { continue };
-            let count = answer.pointer("/data/result/0/value/1").and_then(Value::as_str);
+            let Ok(response) = local.get(query).await else { continue };
+            let count = response.pointer("/data/result/0/value/1").and_then(Value::as_str);
             seen += usize::from(count.is_some_and(|count| count == n_hosts.to_string()));
         }
-        // And through the port that people use.
+        // Also check the query proxy on the public port.
         let public = api.get("/prometheus/api/v1/query?query=up").await.is_ok();
         Ok((seen == n_replicas && public).then_some(()))
     }
 
-    /// Looks until `condition` gives something.
+    /// Polls `condition` until it returns a value.
     pub(super) async fn wait<T, F>(
         &self,
         what: &str,
@@ -111,27 +110,27 @@ impl Demo {
     where
         F: Future<Output = Result<Option<T>, DemoError>>,
     {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + STEP_TIMEOUT;
         loop {
             if let Some(found) = condition().await? {
                 return Ok(found);
             }
             if Instant::now() >= deadline {
-                return Err(DemoError::Patience {
+                return Err(DemoError::Timeout {
                     what: what.to_owned(),
-                    seconds: PATIENCE.as_secs(),
+                    seconds: STEP_TIMEOUT.as_secs(),
                     logs: self.options.dir.join("logs"),
                 });
             }
             tokio::select! {
-                () = sleep(LOOK) => {}
+                () = sleep(POLL_INTERVAL) => {}
                 () = self.shutdown.cancelled() => return Err(DemoError::Stopped),
             }
         }
     }
 }
 
-/// What the programs of a node are shown; `None` before it has started.
+/// The basic auth header for a node's programs; `None` before the node has started.
 fn login(node: &DemoNode) -> Option<http::HeaderValue> {
     let password = fs::read_to_string(node.data_dir().join(LOGIN_FILE)).ok()?;
     basic_auth::header(LOGIN_USER, &Secret::new(password.trim().to_owned()))

@@ -1,12 +1,12 @@
 //! The demo: real node processes with the standard ports on 127.0.0.1 and up, sample hosts, an
-//! inbox; declares the sample resources through the API, waits until everything really works,
-//! says where to look, and cleans up all of it at the end.
+//! inbox. It applies the sample resources through the API, waits until everything works, prints
+//! the addresses, and cleans up at the end.
 
 use super::{
     error::DemoError,
     footprint::Footprint,
     inbox::Inbox,
-    output::{Programs, say},
+    output::{Programs, progress},
     plan::{self, DemoNode},
     processes, shop,
 };
@@ -24,18 +24,18 @@ use watchkeep_supervise::{self as supervise, Supervisor};
 
 /// Where the inbox listens.
 pub const INBOX: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8480);
-/// What the command line gives.
+/// Options from the command line.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// 1 or 3.
     pub nodes: u8,
-    /// Everything goes below; made if missing, and removed at the end if made.
+    /// The demo's folder. If it is missing, it is created, and removed at the end.
     pub dir: PathBuf,
     /// Written once everything works.
     pub ready_file: Option<PathBuf>,
     /// Bundle with the components, signed or not.
     pub bundle: PathBuf,
-    /// Loopback network of nodes and sample hosts; two demos beside each other have one each.
+    /// Loopback network of nodes and sample hosts. Two demos on one machine need different ones.
     pub network: Ipv4Addr,
     /// Where the inbox listens: [`INBOX`].
     pub inbox: SocketAddr,
@@ -62,18 +62,18 @@ pub(super) struct Demo {
 /// # Errors
 /// [`DemoError`]; everything is cleaned up then too.
 pub async fn run(options: Options, shutdown: Shutdown) -> Result<(), DemoError> {
-    // First of all: who holds this port holds the folder too, should another demo be running.
+    // Bind first: the port acts as a lock on the folder, in case another demo is running.
     let address = options.inbox;
     let started = Inbox::start(address).await;
     let inbox = started.map_err(|source| DemoError::Listen { address, source })?;
     let nodes = plan::nodes(options.nodes, &options.dir, options.network);
     let footprint = Footprint::begin(&options.dir, &nodes, options.ready_file.as_deref())?;
-    let outcome = live(options, nodes, inbox, shutdown).await;
+    let outcome = start_and_wait(options, nodes, inbox, shutdown).await;
     footprint.remove();
     outcome
 }
 
-async fn live(
+async fn start_and_wait(
     options: Options,
     nodes: Vec<DemoNode>,
     inbox: Inbox,
@@ -86,7 +86,7 @@ async fn live(
     let is_minimal = options.is_minimal;
     let unpacked = tokio::task::spawn_blocking(move || unpack(&bundle, &library, is_minimal)).await;
     let unpacked =
-        unpacked.unwrap_or_else(|ended| std::panic::resume_unwind(ended.into_panic()))?;
+        unpacked.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic()))?;
     let config = supervise::Config::new(demo_owner(&options.dir), &options.dir);
     let supervisor = Supervisor::open(config).await?;
     let demo = Demo { options, nodes, supervisor, inbox, shutdown };
@@ -101,7 +101,7 @@ async fn live(
     outcome
 }
 
-/// What the demo runs itself.
+/// The builds that the demo runs itself.
 struct Unpacked {
     node_exporter: Installed,
     /// For its promtool; a minimal demo needs none.
@@ -130,7 +130,7 @@ impl Demo {
         let hosts = plan::hosts(network, is_minimal);
         let mut specs = processes::sample_hosts(&unpacked.node_exporter, &self.options.dir, hosts)?;
         if let Some(prometheus) = &unpacked.prometheus {
-            say("making up a day of sample data");
+            progress("making up a day of sample data");
             self.supervisor.apply(specs.clone())?;
             self.backfill(prometheus).await?;
         }
@@ -141,32 +141,32 @@ impl Demo {
             specs.push(processes::node(&self.options.program, node));
         }
         self.supervisor.apply(specs)?;
-        say("starting the nodes");
+        progress("starting the nodes");
         let ready = self.nodes_ready().await?;
-        let (password, api) = self.sign_in(&ready).await?;
-        say("declaring the sample projects, targets, rules and routes");
+        let (credentials, api) = self.sign_in(&ready).await?;
+        progress("declaring the sample projects, targets, rules and routes");
         if is_minimal {
-            api.apply(plan::filled(plan::SAMPLE, network, self.inbox.addr)).await?;
+            api.apply(plan::with_addresses(plan::SAMPLE, network, self.inbox.addr)).await?;
         } else {
             self.declare_showcase(&api).await?;
         }
         self.wait("all components to be ready", || self.components_ready(&api)).await?;
         self.wait("both Prometheus to have scraped the sample hosts", || self.scraped(&api))
             .await?;
-        self.announce(&ready, &password, false)?;
+        self.write_ready_file(&ready, &credentials, false)?;
         let status = api.get("/api/v1/status").await?;
-        self.print(&ready, &password.user_password, &Programs::of(&status)?);
+        self.print(&ready, &credentials.user_password, &Programs::of(&status)?);
         tokio::select! {
-            () = self.inbox.arrived(1) => self.announce(&ready, &password, true)?,
+            () = self.inbox.arrived(1) => self.write_ready_file(&ready, &credentials, true)?,
             () = self.shutdown.cancelled() => {}
         }
-        say("the first alert has been delivered to the inbox");
+        progress("the first alert has been delivered to the inbox");
         Ok(())
     }
 
     /// Stops everything, also the programs of a node that was killed and did not come back.
     async fn stop(self) {
-        say("stopping");
+        progress("stopping");
         if let Err(error) = self.supervisor.stop_all().await {
             tracing::warn!(error = %ErrorChain(&error), "not everything was stopped");
         }
@@ -180,13 +180,13 @@ impl Demo {
     }
 }
 
-/// Tells the processes of this demo from those of another one.
+/// The supervisor's owner name, which distinguishes this demo's processes from another's.
 fn demo_owner(dir: &Path) -> String {
     let hash = Sha256::digest(dir.as_os_str().as_encoded_bytes());
     format!("demo-{}", data_encoding::HEXLOWER.encode(&hash[..8]))
 }
 
-/// Under which name a node supervises; see `app::node`.
+/// The owner name of a node's supervisor; see `app::node`.
 fn owner(data_dir: &Path) -> Option<String> {
     let node: Value = serde_json::from_slice(&fs::read(data_dir.join("node.json")).ok()?).ok()?;
     Some(format!("node-{}", node.get("node_id")?.as_str()?))

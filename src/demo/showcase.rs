@@ -31,7 +31,7 @@ const PROBE: &str = "probe_success 1\nprobe_duration_seconds 0.002";
 /// `sample.yaml` with `showcase.yaml` merged into it.
 fn documents(network: Ipv4Addr, inbox: SocketAddr) -> Result<Vec<Value>, DemoError> {
     let parse = |text: &str| {
-        serde_saphyr::from_multiple::<Value>(&plan::filled(text, network, inbox))
+        serde_saphyr::from_multiple::<Value>(&plan::with_addresses(text, network, inbox))
             .map_err(|error| DemoError::SampleData(error.to_string()))
     };
     let mut all = parse(plan::SAMPLE)?;
