@@ -163,9 +163,9 @@ pub(crate) struct ImportedPanel {
 
 impl From<PanelReport> for ImportedPanel {
     fn from(panel: PanelReport) -> Self {
-        let PanelReport { id, title, kind, hindrance } = panel;
-        let drawn = hindrance.is_none();
-        let reason = hindrance.map(|why| why.to_string()).unwrap_or_default();
+        let PanelReport { id, title, kind, unsupported } = panel;
+        let drawn = unsupported.is_none();
+        let reason = unsupported.map(|why| why.to_string()).unwrap_or_default();
         Self { id, title, kind, drawn, reason }
     }
 }

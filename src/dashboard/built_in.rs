@@ -1,9 +1,8 @@
 //! The dashboards that come with the product: `assets/dashboards/*.json`, compiled in.
 //!
-//! One file has both languages: whatever is a text for people is `{"en": "…", "zh": "…"}` there, and
-//! becomes one of the two when it is served. With a file a language every query and place would be said
-//! twice. They are not declared objects, so that a release can mend them without asking whose version
-//! counts; whoever wants one otherwise declares a copy.
+//! One file holds both languages, so that queries and layout are not duplicated: each display text is
+//! `{"en": "…", "zh": "…"}`, and is resolved when the dashboard is served. They are not declared objects,
+//! so that a release can fix them without conflicting with a user's edits. To change one, declare a copy.
 
 use serde_json::Value;
 use std::sync::LazyLock;
@@ -17,7 +16,7 @@ const FILES: [(&str, &str); 5] = [
     ("watchkeep", include_str!("../../assets/dashboards/watchkeep.json")),
 ];
 
-/// One that comes with the product.
+/// A dashboard that comes with the product.
 #[derive(Debug)]
 pub struct BuiltIn {
     /// Unique among them.
@@ -37,10 +36,10 @@ impl BuiltIn {
 /// All of them, in the order in which they are shown.
 #[must_use]
 pub fn all() -> &'static [BuiltIn] {
-    static READ: LazyLock<Vec<BuiltIn>> = LazyLock::new(|| {
-        // A test reads each of them.
+    static PARSED: LazyLock<Vec<BuiltIn>> = LazyLock::new(|| {
+        // A test makes sure that each of them parses.
         let read = |(name, text)| Some(BuiltIn { name, model: serde_json::from_str(text).ok()? });
         FILES.into_iter().filter_map(read).collect()
     });
-    &READ
+    &PARSED
 }

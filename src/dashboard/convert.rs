@@ -1,4 +1,4 @@
-//! Whatever a dashboard was exported as → the classic model.
+//! Converts any export format of a dashboard to the classic model.
 
 use super::{Fields, inputs, layout, newer, source};
 use serde_json::Value;
@@ -6,16 +6,16 @@ use serde_json::Value;
 /// A dashboard in the classic model.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Classic {
-    /// All of it. `panels` is a list in which each panel has a place and a number of its own.
+    /// The whole model. Each panel in `panels` has a position and a unique id.
     pub model: Fields,
-    /// What could not be taken over, for whoever sent it.
+    /// Notes for the user about what could not be converted.
     pub notes: Vec<String>,
 }
 
-/// Why something becomes no dashboard.
+/// Why an export cannot be converted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConvertError {
-    /// None of its fields is one of a dashboard.
+    /// It has none of the fields of a dashboard.
     #[error("this is not a dashboard: it has neither `panels` nor a `title`")]
     NoDashboard,
     /// A dashboard in a format that cannot be read.
@@ -23,38 +23,35 @@ pub enum ConvertError {
         "dashboards in the format {format} are not supported: export it as Grafana's classic JSON"
     )]
     Format {
-        /// How it calls itself.
+        /// Name of the format.
         format: String,
     },
 }
 
-/// Makes the classic model of an export of Grafana, of its API or of its newer formats. What is one
-/// already stays as it is, but for the names of datasources.
-///
-/// # Errors
-/// [`ConvertError`].
+/// Converts an export from Grafana's UI, its API or its newer formats to the classic model. A classic
+/// model stays as it is, except for the names of datasources.
 pub fn convert(export: Value) -> Result<Classic, ConvertError> {
-    let mut model = unwrapped(export)?;
+    let mut model = unwrap_export(export)?;
     let mut notes = Vec::new();
-    if newer::is_one(&model) {
+    if newer::is_newer_format(&model) {
         model = newer::to_classic(model, &mut notes);
     }
     if !["title", "panels", "rows"].iter().any(|field| model.contains_key(*field)) {
         return Err(ConvertError::NoDashboard);
     }
     inputs::resolve(&mut model);
-    layout::settle(&mut model);
-    source::name_ours(&mut model);
-    // Its number in the database that it comes from.
+    layout::normalize(&mut model);
+    source::rename_prometheus(&mut model);
+    // The id belongs to the Grafana database that it was exported from.
     model.retain(|field, _| field != "id");
     Ok(Classic { model, notes })
 }
 
-/// The dashboard itself, out of what Grafana's API and Kubernetes put around it.
-fn unwrapped(export: Value) -> Result<Fields, ConvertError> {
+/// Removes the wrappers that Grafana's API and Kubernetes put around a dashboard.
+fn unwrap_export(export: Value) -> Result<Fields, ConvertError> {
     let Value::Object(mut object) = export else { return Err(ConvertError::NoDashboard) };
     if let Some(inner) = object.get_mut("dashboard").filter(|inner| inner.is_object()) {
-        return unwrapped(inner.take());
+        return unwrap_export(inner.take());
     }
     let text = |field: &str| object.get(field).and_then(Value::as_str).unwrap_or_default();
     let (kind, version) = (text("kind").to_owned(), text("apiVersion").to_owned());
@@ -65,7 +62,7 @@ fn unwrapped(export: Value) -> Result<Fields, ConvertError> {
     if kind == "GrafanaDashboard" {
         let json = spec["json"].as_str().and_then(|text| serde_json::from_str(text).ok());
         let format = "GrafanaDashboard without `json`".to_owned();
-        return unwrapped(json.ok_or(ConvertError::Format { format })?);
+        return unwrap_export(json.ok_or(ConvertError::Format { format })?);
     }
     let is_known = ["v0", "v1", "v2"]
         .iter()
@@ -84,5 +81,5 @@ fn unwrapped(export: Value) -> Result<Fields, ConvertError> {
     if let (Some(uid), Value::Object(model)) = (uid.filter(Value::is_string), &mut model) {
         model.entry("uid").or_insert(uid);
     }
-    unwrapped(model)
+    unwrap_export(model)
 }

@@ -119,10 +119,10 @@ fn lists(words: &str, word: &str) -> bool {
 
 /// `24h` becomes `#h`.
 fn without_digits(word: &str) -> String {
-    let mut signs: Vec<char> =
-        word.chars().map(|sign| if sign.is_ascii_digit() { '#' } else { sign }).collect();
-    signs.dedup_by(|a, b| *a == '#' && *b == '#');
-    signs.into_iter().collect()
+    let mut chars: Vec<char> =
+        word.chars().map(|c| if c.is_ascii_digit() { '#' } else { c }).collect();
+    chars.dedup_by(|a, b| *a == '#' && *b == '#');
+    chars.into_iter().collect()
 }
 
 fn is_off(value: &Value) -> bool {

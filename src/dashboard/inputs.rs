@@ -1,44 +1,44 @@
-//! What an export leaves open: inputs (`__inputs`), for which Grafana asks, and library panels
-//! (`__elements`), which stand beside the dashboard.
+//! Resolves the placeholders of an export: inputs (`__inputs`), which Grafana would prompt for, and
+//! library panels (`__elements`), which are stored apart from the panels that use them.
 
-use super::{Fields, LARGEST, each, list, source};
+use super::{Fields, MAX_BYTES, for_each_panel, list, source};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Fields that mean nothing any more once an export is read.
-const OF_EXPORTS: [&str; 3] = ["__inputs", "__requires", "__elements"];
+/// Fields that are dropped once an export is resolved.
+const EXPORT_FIELDS: [&str; 3] = ["__inputs", "__requires", "__elements"];
 
-/// Gives every input its value and puts library panels where they are used.
+/// Substitutes the inputs and inlines the library panels.
 pub(super) fn resolve(model: &mut Fields) {
-    // What is put in can be long and be asked for often: all of it together is no longer than a
-    // dashboard may be.
-    let mut room = LARGEST;
+    // A long value can be referenced many times, so limit all substitutions together to the size of a
+    // dashboard.
+    let mut budget = MAX_BYTES;
     let values = model.get("__inputs").map(values).unwrap_or_default();
     if !values.is_empty() {
-        model.values_mut().for_each(|value| fill(value, &values, &mut room));
+        model.values_mut().for_each(|value| substitute(value, &values, &mut budget));
     }
     let library = model.get_mut("__elements").map(Value::take).unwrap_or_default();
     let library = library_panels(&library);
-    each(model.get_mut("panels"), &mut |panel| {
+    for_each_panel(model.get_mut("panels"), &mut |panel| {
         let uid = panel.get("libraryPanel").and_then(|it| it["uid"].as_str());
-        let known = uid.and_then(|uid| library.get(uid)).filter(|(_, bytes)| *bytes <= room);
-        let Some((whole, bytes)) = known else { return };
-        room -= bytes;
-        for (field, value) in *whole {
+        let known = uid.and_then(|uid| library.get(uid)).filter(|(_, bytes)| *bytes <= budget);
+        let Some((library_panel_fields, bytes)) = known else { return };
+        budget -= bytes;
+        for (field, value) in *library_panel_fields {
             if !panel.contains_key(field) {
                 panel.insert(field.clone(), value.clone());
             }
         }
     });
-    model.retain(|field, _| !OF_EXPORTS.contains(&field.as_str()));
+    model.retain(|field, _| !EXPORT_FIELDS.contains(&field.as_str()));
 }
 
-/// The inputs with their values: a datasource is what it is called here, a constant comes with its own.
+/// The value of each input: our name for a datasource, or the constant's own value.
 fn values(inputs: &Value) -> BTreeMap<String, String> {
     let value = |input: &Value| {
         let text = |field: &str| input[field].as_str().unwrap_or_default();
         let value = match text("type") {
-            "datasource" => source::called(text("pluginId")),
+            "datasource" => source::local_name(text("pluginId")),
             _ => text("value"),
         };
         (text("name").to_owned(), value.to_owned())
@@ -46,39 +46,41 @@ fn values(inputs: &Value) -> BTreeMap<String, String> {
     list(inputs).iter().map(value).collect()
 }
 
-fn fill(value: &mut Value, values: &BTreeMap<String, String>, room: &mut usize) {
+fn substitute(value: &mut Value, values: &BTreeMap<String, String>, budget: &mut usize) {
     match value {
-        Value::String(text) if text.contains("${") => *text = filled(text, values, room),
-        Value::Array(items) => items.iter_mut().for_each(|item| fill(item, values, room)),
-        Value::Object(fields) => fields.values_mut().for_each(|field| fill(field, values, room)),
+        Value::String(text) if text.contains("${") => *text = substitute_text(text, values, budget),
+        Value::Array(items) => items.iter_mut().for_each(|item| substitute(item, values, budget)),
+        Value::Object(fields) => {
+            fields.values_mut().for_each(|field| substitute(field, values, budget))
+        }
         _ => {}
     }
 }
 
-/// A text with the values of inputs in place of `${NAME}`. Variables of the dashboard look the same and
-/// stay.
-fn filled(text: &str, values: &BTreeMap<String, String>, room: &mut usize) -> String {
-    let mut filled = String::with_capacity(text.len());
+/// Replaces `${NAME}` with the value of that input. Dashboard variables have the same syntax and are
+/// left alone.
+fn substitute_text(text: &str, values: &BTreeMap<String, String>, budget: &mut usize) -> String {
+    let mut output = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(start) = rest.find("${") {
         let (before, name) = rest.split_at(start + 2);
         let end = name.find(['}', '$', '{']).filter(|end| name[*end..].starts_with('}'));
         let value = end.and_then(|end| Some((end, values.get(&name[..end])?)));
-        match value.filter(|(_, value)| value.len() <= *room) {
+        match value.filter(|(_, value)| value.len() <= *budget) {
             Some((end, value)) => {
-                *room -= value.len();
-                filled.push_str(&before[..start]);
-                filled.push_str(value);
+                *budget -= value.len();
+                output.push_str(&before[..start]);
+                output.push_str(value);
                 rest = &name[end + 1..];
             }
             None => {
-                filled.push_str(before);
+                output.push_str(before);
                 rest = name;
             }
         }
     }
-    filled.push_str(rest);
-    filled
+    output.push_str(rest);
+    output
 }
 
 /// Library panels by uid, each with its size in bytes.

@@ -1,28 +1,28 @@
-//! Where panels stand: 24 columns, and lines of 38 pixels with the gap between them. Each panel gets a
-//! place and a number of its own; those that have one keep it.
+//! The grid of a dashboard: 24 columns, and lines of 38 pixels including the gap. Gives each panel a
+//! position and a unique id, unless it has them.
 
-use super::{Fields, each, list};
+use super::{Fields, for_each_panel, list};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 pub(super) const COLUMNS: u64 = 24;
 const LINE_PIXELS: u64 = 38;
-/// No length is larger, so that sums of them do not overflow.
-const LONGEST: u64 = 1 << 20;
-/// Numbers of panels that every reader of JSON keeps exactly.
-const IDS: u64 = 1 << 50;
+/// Lengths are capped, so that their sums do not overflow.
+const MAX_LENGTH: u64 = 1 << 20;
+/// Panel ids below this are exact in every JSON parser.
+const ID_LIMIT: u64 = 1 << 50;
 
 /// `gridPos`, in columns and lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct GridPos {
     pub(super) x: u64,
     pub(super) y: u64,
     pub(super) width: u64,
     pub(super) height: u64,
 }
 
-impl Place {
-    /// Of a panel that says how large it is. Where it stands may be left out if that is 0.
+impl GridPos {
+    /// Reads a panel's `gridPos`. The size is required; `x` and `y` default to 0.
     fn of(panel: &Fields) -> Option<Self> {
         let at = panel.get("gridPos")?;
         let [x, y, width, height] = ["x", "y", "w", "h"].map(|part| length(&at[part]));
@@ -36,7 +36,7 @@ impl Place {
     }
 }
 
-/// Panels side by side, and below where there is no room.
+/// Places panels left to right, wrapping at the end of a line.
 #[derive(Debug, Default)]
 pub(super) struct Flow {
     x: u64,
@@ -45,31 +45,31 @@ pub(super) struct Flow {
 }
 
 impl Flow {
-    pub(super) fn next(&mut self, width: u64, height: u64) -> Place {
+    pub(super) fn next(&mut self, width: u64, height: u64) -> GridPos {
         let width = width.clamp(1, COLUMNS);
         if self.x + width > COLUMNS {
             self.y += self.tallest;
             (self.x, self.tallest) = (0, 0);
         }
-        let place = Place { x: self.x, y: self.y, width, height };
+        let place = GridPos { x: self.x, y: self.y, width, height };
         self.x += width;
         self.tallest = self.tallest.max(height);
         place
     }
 }
 
-/// Panels that stand together. With a title they are below a row.
+/// A group of panels. If it has a title, it becomes a row.
 #[derive(Debug, Default)]
 pub(super) struct Section {
     pub(super) title: Option<String>,
     pub(super) collapsed: bool,
-    /// The variable for each of whose values there is one; null = there is one.
+    /// The variable over whose values the section is repeated; null = not repeated.
     pub(super) repeat: Value,
-    /// With their places among themselves.
-    pub(super) panels: Vec<(Place, Fields)>,
+    /// With their positions within the section.
+    pub(super) panels: Vec<(GridPos, Fields)>,
 }
 
-/// Panels of sections one below the other, from line `y` on. A collapsed row holds its panels.
+/// Stacks sections vertically, starting at line `y`. The panels of a collapsed row are nested in it.
 pub(super) fn stack(sections: Vec<Section>, mut y: u64) -> Vec<Value> {
     let mut stacked = Vec::new();
     for Section { title, collapsed, repeat, panels } in sections {
@@ -86,7 +86,7 @@ pub(super) fn stack(sections: Vec<Section>, mut y: u64) -> Vec<Value> {
         let first = panels.iter().map(|(place, _)| place.y).min().unwrap_or_default();
         let end = panels.iter().map(|(place, _)| place.y + place.height).max().unwrap_or_default();
         let panels = panels.into_iter().map(|(place, mut panel)| {
-            Place { y: y + place.y - first, ..place }.put(&mut panel);
+            GridPos { y: y + place.y - first, ..place }.put(&mut panel);
             Value::Object(panel)
         });
         let panels: Vec<Value> = panels.collect();
@@ -104,8 +104,8 @@ pub(super) fn stack(sections: Vec<Section>, mut y: u64) -> Vec<Value> {
     stacked
 }
 
-/// Makes panels of the rows of old, and gives places and numbers to those without.
-pub(super) fn settle(model: &mut Fields) {
+/// Converts legacy `rows` to panels, and assigns missing positions and ids.
+pub(super) fn normalize(model: &mut Fields) {
     let rows = model.get_mut("rows").map(Value::take).unwrap_or_default();
     model.retain(|field, _| field != "rows");
     let panels = model.entry("panels").or_insert(Value::Null);
@@ -127,9 +127,11 @@ pub(super) fn settle(model: &mut Fields) {
         place_rest(panels, 0);
     }
     let mut highest = 0;
-    each(model.get_mut("panels"), &mut |panel| highest = highest.max(id(panel).unwrap_or(0)));
+    for_each_panel(model.get_mut("panels"), &mut |panel| {
+        highest = highest.max(id(panel).unwrap_or(0))
+    });
     let mut taken = BTreeSet::new();
-    each(model.get_mut("panels"), &mut |panel| {
+    for_each_panel(model.get_mut("panels"), &mut |panel| {
         if id(panel).is_none_or(|id| !taken.insert(id)) {
             highest += 1;
             panel.insert("id".to_owned(), highest.into());
@@ -137,18 +139,18 @@ pub(super) fn settle(model: &mut Fields) {
     });
 }
 
-/// Takes out the copies of repeated panels that Grafana saves with them: whoever draws makes them anew.
+/// Removes the copies of repeated panels that Grafana saves, because the renderer creates them again.
 fn drop_copies(panels: &mut Vec<Value>) {
     panels.retain(|panel| panel["repeatPanelId"].is_null());
     for panel in panels {
-        if let Some(Value::Array(within)) = panel.get_mut("panels") {
-            drop_copies(within);
+        if let Some(Value::Array(nested)) = panel.get_mut("panels") {
+            drop_copies(nested);
         }
     }
 }
 
 fn id(panel: &Fields) -> Option<u64> {
-    panel.get("id")?.as_u64().filter(|id| *id < IDS)
+    panel.get("id")?.as_u64().filter(|id| *id < ID_LIMIT)
 }
 
 /// Reads a row of a dashboard below version 16, unless it is a copy of a repeated one.
@@ -172,43 +174,43 @@ fn section(row: &Value, is_titled: bool) -> Option<Section> {
     })
 }
 
-/// Gives the panel at the top left its place: Grafana leaves the usual one out of what it saves.
+/// Restores the position of the top left panel: Grafana omits a `gridPos` that equals its default.
 fn place_first(panels: &mut [Value]) {
-    const USUAL: Place = Place { x: 0, y: 0, width: 6, height: 3 };
-    let places: Vec<Place> =
-        panels.iter().filter_map(|panel| Place::of(panel.as_object()?)).collect();
-    let is_taken = places.iter().any(|place| place.x < USUAL.width && place.y < USUAL.height);
+    const DEFAULT: GridPos = GridPos { x: 0, y: 0, width: 6, height: 3 };
+    let places: Vec<GridPos> =
+        panels.iter().filter_map(|panel| GridPos::of(panel.as_object()?)).collect();
+    let is_taken = places.iter().any(|place| place.x < DEFAULT.width && place.y < DEFAULT.height);
     if places.is_empty() || is_taken {
         return;
     }
     let mut all = panels.iter_mut().filter_map(Value::as_object_mut);
-    let is_meant = |panel: &&mut Fields| {
-        Place::of(panel).is_none() && panel.get("type").is_none_or(|kind| kind != "row")
+    let is_unplaced = |panel: &&mut Fields| {
+        GridPos::of(panel).is_none() && panel.get("type").is_none_or(|kind| kind != "row")
     };
-    if let Some(panel) = all.find(is_meant) {
-        USUAL.put(panel);
+    if let Some(panel) = all.find(is_unplaced) {
+        DEFAULT.put(panel);
     }
 }
 
-/// Puts panels that have no place below those that have one.
+/// Puts panels without a position below all others.
 fn place_rest(panels: &mut [Value], top: u64) {
     let mut flow = Flow { y: end(panels).max(top), ..Flow::default() };
     for panel in panels.iter_mut().filter_map(Value::as_object_mut) {
-        let place = Place::of(panel).unwrap_or_else(|| {
+        let place = GridPos::of(panel).unwrap_or_else(|| {
             let is_row = panel.get("type").is_some_and(|kind| kind == "row");
             let place = if is_row { flow.next(COLUMNS, 1) } else { flow.next(12, 8) };
             place.put(panel);
             place
         });
-        if let Some(Value::Array(within)) = panel.get_mut("panels") {
-            place_rest(within, place.y + 1);
+        if let Some(Value::Array(nested)) = panel.get_mut("panels") {
+            place_rest(nested, place.y + 1);
         }
     }
 }
 
-/// The first line below all panels that have a place.
+/// The first line below all panels that have a position.
 fn end(panels: &[Value]) -> u64 {
-    let places = panels.iter().filter_map(|panel| Place::of(panel.as_object()?));
+    let places = panels.iter().filter_map(|panel| GridPos::of(panel.as_object()?));
     places.map(|place| place.y + place.height).max().unwrap_or_default()
 }
 
@@ -226,5 +228,5 @@ pub(super) fn length(value: &Value) -> Option<u64> {
         _ => return None,
     };
     let whole: u64 = text.split('.').next()?.trim().parse().ok()?;
-    Some(whole.min(LONGEST))
+    Some(whole.min(MAX_LENGTH))
 }

@@ -1,14 +1,14 @@
-//! Dashboards in Grafana's classic JSON model: what people have becomes one, and which of its panels
-//! the portal draws.
+//! Dashboards in Grafana's classic JSON model: conversion from other export formats, and a report of
+//! which panels the portal can draw.
 //!
 //! ```text
-//! any export ─► wrappers ─► newer formats ─► inputs ─► rows, places ─► datasources ─► classic model
+//! any export ─► wrappers ─► newer formats ─► inputs ─► rows, layout ─► datasources ─► classic model
 //! classic model ─► report: panel by panel, drawn or why not
 //! ```
 //!
-//! What nobody here knows stays as it was. Variables, `$__rate_interval` and its kin are resolved by
-//! whoever draws; nothing here asks Prometheus. Pure. `admission` reads files with it, `web` lists and
-//! serves.
+//! Unknown fields are preserved. Variables such as `$__rate_interval` are resolved by the renderer;
+//! nothing here queries Prometheus. Pure. `admission` reads files with this crate, and the API lists and
+//! serves the dashboards.
 
 pub mod built_in;
 pub mod convert;
@@ -31,34 +31,33 @@ pub use report::{PanelReport, Unsupported, report};
 
 use serde_json::{Map, Value};
 
-/// An object of JSON.
+/// A JSON object.
 pub type Fields = Map<String, Value>;
 
-/// A dashboard is at most this large, in bytes of JSON: the body of a request that changes it is
-/// little more.
-pub const LARGEST: usize = 1_000_000;
+/// Largest dashboard, in bytes of JSON. The limit on request bodies is only slightly higher.
+pub const MAX_BYTES: usize = 1_000_000;
 
-/// Kinds of Kubernetes' form that hold a dashboard: Grafana's own, and its operator's.
+/// Kubernetes resource kinds that hold a dashboard: Grafana's own, and its operator's.
 pub const RESOURCES: [&str; 2] = ["Dashboard", "GrafanaDashboard"];
 
-/// Whether what has these fields is a dashboard without anything around it, in whatever format.
-pub fn is_like_one(has: impl Fn(&str) -> bool) -> bool {
+/// Whether an object with these fields is a bare dashboard, in any format.
+pub fn has_dashboard_fields(has: impl Fn(&str) -> bool) -> bool {
     has("panels")
         || (has("elements") && has("layout"))
         || (has("title") && ["rows", "templating", "schemaVersion"].into_iter().any(has))
 }
 
-/// Whether JSON is a dashboard, or something around one.
+/// Whether `value` is a dashboard, bare or wrapped.
 #[must_use]
-pub fn is_one(value: &Value) -> bool {
-    let is_like = |value: &Value| is_like_one(|field| value.get(field).is_some());
+pub fn is_dashboard(value: &Value) -> bool {
+    let is_bare = |value: &Value| has_dashboard_fields(|field| value.get(field).is_some());
     match value["kind"].as_str() {
         Some(kind) => RESOURCES.contains(&kind),
-        None => is_like(value) || is_like(&value["dashboard"]),
+        None => is_bare(value) || is_bare(&value["dashboard"]),
     }
 }
 
-/// Every panel but rows; those within rows, too.
+/// All panels except rows, including those nested in rows.
 #[must_use]
 pub fn panels(model: &Value) -> Vec<&Value> {
     let mut found = Vec::new();
@@ -66,28 +65,28 @@ pub fn panels(model: &Value) -> Vec<&Value> {
     found
 }
 
-fn gather<'m>(holder: &'m Value, found: &mut Vec<&'m Value>) {
-    for panel in list(&holder["panels"]) {
+fn gather<'m>(parent: &'m Value, found: &mut Vec<&'m Value>) {
+    for panel in list(&parent["panels"]) {
         if panel["type"] == "row" {
             gather(panel, found);
         } else {
             found.push(panel);
         }
     }
-    // Below version 16.
-    list(&holder["rows"]).iter().for_each(|row| gather(row, found));
+    // Schema versions before 16 have `rows`.
+    list(&parent["rows"]).iter().for_each(|row| gather(row, found));
 }
 
-/// Does something to every panel, to rows and to what is within them.
-fn each(panels: Option<&mut Value>, act: &mut dyn FnMut(&mut Fields)) {
+/// Calls `visit` on every panel, including rows and the panels nested in them.
+fn for_each_panel(panels: Option<&mut Value>, visit: &mut dyn FnMut(&mut Fields)) {
     let panels = panels.and_then(Value::as_array_mut).into_iter().flatten();
     for panel in panels.filter_map(Value::as_object_mut) {
-        act(panel);
-        each(panel.get_mut("panels"), act);
+        visit(panel);
+        for_each_panel(panel.get_mut("panels"), visit);
     }
 }
 
-/// The items of a list; none of what is no list.
+/// The items of an array; empty for any other value.
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }

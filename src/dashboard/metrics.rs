@@ -1,9 +1,9 @@
-//! What a dashboard asks for: the metrics that it names. Whoever may see one dashboard and nothing else
-//! may ask for these.
+//! The metrics that a dashboard names. A viewer who has access to only that dashboard may query
+//! these and no others.
 //!
-//! Variables are filled in where it is drawn, so its expressions cannot be compared as a whole. A metric
-//! is named by a word that stands anywhere in the dashboard. Where a variable makes the names of metrics,
-//! any may be meant.
+//! Variables are substituted in the browser, so whole expressions cannot be compared. Instead, a metric
+//! is allowed if its name occurs as a word anywhere in the dashboard. If a variable is part of a metric
+//! name, all metrics are allowed.
 
 use promql_parser::{
     label::MatchOp,
@@ -14,22 +14,21 @@ use serde_json::Value;
 use std::{collections::BTreeSet, convert::Infallible};
 use watchkeep_model::promql;
 
-/// The label that a metric's name is.
-const NAME: &str = "__name__";
+const NAME_LABEL: &str = "__name__";
 
 /// The words of a dashboard.
 #[derive(Debug)]
 pub struct Metrics<'m> {
     words: BTreeSet<&'m str>,
-    /// A variable makes names of metrics.
+    /// Metric names depend on a variable, so any metric is allowed.
     any: bool,
 }
 
 impl<'m> Metrics<'m> {
-    /// Of a classic model.
+    /// Collects the words of a classic model.
     #[must_use]
     pub fn of(model: &'m Value) -> Self {
-        // Whoever draws one asks how often there are values.
+        // The portal queries `up` to find the scrape interval.
         let mut metrics = Self { words: BTreeSet::from(["up"]), any: false };
         metrics.read(model);
         metrics
@@ -38,9 +37,11 @@ impl<'m> Metrics<'m> {
     fn read(&mut self, value: &'m Value) {
         match value {
             Value::String(text) => {
-                self.any |= text.contains(NAME) || text.starts_with("metrics(") || is_made(text);
+                self.any |= text.contains(NAME_LABEL)
+                    || text.starts_with("metrics(")
+                    || has_variable_in_word(text);
                 self.words
-                    .extend(text.split(|c: char| !is_of_name(c)).filter(|word| !word.is_empty()));
+                    .extend(text.split(|c: char| !is_name_char(c)).filter(|word| !word.is_empty()));
             }
             Value::Array(items) => items.iter().for_each(|item| self.read(item)),
             Value::Object(fields) => fields.values().for_each(|field| self.read(field)),
@@ -48,13 +49,13 @@ impl<'m> Metrics<'m> {
         }
     }
 
-    /// Whether it has a word: a metric, a label.
+    /// Whether the dashboard contains this metric or label name.
     #[must_use]
     pub fn names(&self, word: &str) -> bool {
         self.any || self.words.contains(word)
     }
 
-    /// Whether an expression asks for nothing else; one that nobody can read does not.
+    /// Whether an expression selects only allowed metrics. False if it does not parse.
     #[must_use]
     pub fn cover(&self, expression: &str) -> bool {
         let covers = |tree: &Expr| walk_expr(&mut Selectors(self), tree) == Ok(true);
@@ -68,14 +69,14 @@ impl<'m> Metrics<'m> {
         }
         matchers.or_matchers.is_empty()
             && matchers.matchers.iter().any(|matcher| {
-                matcher.name == NAME
+                matcher.name == NAME_LABEL
                     && matcher.op == MatchOp::Equal
                     && self.words.contains(matcher.value.as_str())
             })
     }
 }
 
-/// Stops at the first selector of something else.
+/// Stops at the first selector that is not allowed.
 struct Selectors<'a>(&'a Metrics<'a>);
 
 impl ExprVisitor for Selectors<'_> {
@@ -83,7 +84,7 @@ impl ExprVisitor for Selectors<'_> {
 
     fn pre_visit(&mut self, expr: &Expr) -> Result<bool, Infallible> {
         match expr {
-            // The number of `topk` is not among the children that are walked.
+            // `walk_expr` does not visit an aggregation's parameter, such as the count of `topk`.
             Expr::Aggregate(AggregateExpr { param: Some(param), .. }) => walk_expr(self, param),
             Expr::VectorSelector(selector) => Ok(self.0.has(selector)),
             Expr::MatrixSelector(matrix) => Ok(self.0.has(&matrix.vs)),
@@ -92,22 +93,22 @@ impl ExprVisitor for Selectors<'_> {
     }
 }
 
-/// Of the name of a metric or a label.
-const fn is_of_name(c: char) -> bool {
+/// Whether `c` can be part of a metric or label name.
+const fn is_name_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | ':')
 }
 
-/// Whether a variable of the dashboard is a part of a word: `node_${what}_bytes`. Those of Grafana, which
-/// begin with two underscores, are times.
-fn is_made(text: &str) -> bool {
+/// Whether a variable is part of a longer word: `node_${what}_bytes`. Grafana's own variables, which
+/// begin with two underscores, are time values and do not count.
+fn has_variable_in_word(text: &str) -> bool {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
     text.match_indices('$').any(|(at, _)| {
         let (before, after) = (&text[..at], &text[at + 1..]);
         let braced = after.strip_prefix('{').and_then(|rest| rest.split_once('}'));
-        let (name, behind) = braced.unwrap_or((after, ""));
+        let (name, suffix) = braced.unwrap_or((after, ""));
         name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
             && !name.starts_with("__")
-            && (before.ends_with(is_part) || behind.starts_with(is_part))
+            && (before.ends_with(is_part) || suffix.starts_with(is_part))
     })
 }
 
@@ -121,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dashboard_covers_what_it_names_and_nothing_else() {
+    fn only_metrics_named_in_the_dashboard_are_covered() {
         let model = dashboard(r#"sum by (job) (rate(hits_total{job=~"$job"}[$__rate_interval]))"#);
         let metrics = Metrics::of(&model);
         for good in [
@@ -150,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn where_variables_make_names_any_metric_may_be_meant() {
+    fn a_variable_in_a_metric_name_allows_all_metrics() {
         for any in ["node_${what}_bytes", "node_$what", "${what}_total", "count by (__name__) (up)"]
         {
             assert!(Metrics::of(&dashboard(any)).cover("secrets_total"), "{any}");

@@ -1,16 +1,16 @@
-//! Grafana's newer format (`dashboard.grafana.app/v2…`), elements and a layout, → the classic model.
+//! Converts Grafana's newer format (`dashboard.grafana.app/v2…`: elements and a layout) to the classic model.
 //!
 //! Its schemas are `apps/dashboard/kinds/v2*/dashboard_spec.cue` in Grafana's repository. The first of
-//! them, v2alpha1, says a plugin as `kind` and its instance beside the query; later ones say `group`.
+//! them, v2alpha1, has the plugin in `kind` and the datasource next to the query; later ones use `group`.
 
 use super::{
     Fields,
-    layout::{COLUMNS, Flow, Place, Section, length, stack},
+    layout::{COLUMNS, Flow, GridPos, Section, length, stack},
     list,
 };
 use serde_json::{Value, json};
 
-/// Fields that the classic model has otherwise; all others stay.
+/// Fields that differ in the classic model; all others are copied.
 const CHANGED: [&str; 6] =
     ["annotations", "cursorSync", "elements", "layout", "timeSettings", "variables"];
 const VARIABLES: [(&str, &str); 9] = [
@@ -24,7 +24,7 @@ const VARIABLES: [(&str, &str); 9] = [
     ("AdhocVariable", "adhoc"),
     ("SwitchVariable", "switch"),
 ];
-/// Fields of variables that were numbers, with the words for 0, 1, ….
+/// Variable fields that are numbers in the classic model, with the names for 0, 1, ….
 const NUMBERED: [(&str, &[&str]); 3] = [
     ("hide", &["dontHide", "hideLabel", "hideVariable", "inControlsMenu"]),
     ("refresh", &["never", "onDashboardLoad", "onTimeRangeChanged"]),
@@ -43,10 +43,10 @@ const NUMBERED: [(&str, &[&str]); 3] = [
         ],
     ),
 ];
-/// Titles of rows within rows say both, at most so long.
-const TITLE: usize = 80;
+/// Longest title of a row. Titles of nested rows are joined, and cut to this length.
+const MAX_TITLE: usize = 80;
 
-pub(super) fn is_one(model: &Fields) -> bool {
+pub(super) fn is_newer_format(model: &Fields) -> bool {
     ["elements", "layout"].iter().all(|field| model.get(*field).is_some_and(Value::is_object))
 }
 
@@ -73,9 +73,9 @@ pub(super) fn to_classic(newer: Fields, notes: &mut Vec<String>) -> Fields {
     let time = &changed["timeSettings"];
     let mut picker = Fields::new();
     let fields = "refresh_intervals:autoRefreshIntervals hidden:hideTimepicker nowDelay quick_ranges:quickRanges";
-    carry(time, fields, &mut picker);
-    carry(time, "timezone refresh:autoRefresh weekStart fiscalYearStartMonth", &mut classic);
-    let of_time = |field: &str, usual: &str| time[field].as_str().unwrap_or(usual).to_owned();
+    copy_fields(time, fields, &mut picker);
+    copy_fields(time, "timezone refresh:autoRefresh weekStart fiscalYearStartMonth", &mut classic);
+    let of_time = |field: &str, default: &str| time[field].as_str().unwrap_or(default).to_owned();
     let tooltip = match changed["cursorSync"].as_str() {
         Some("Crosshair") => 1,
         Some("Tooltip") => 2,
@@ -97,9 +97,9 @@ pub(super) fn to_classic(newer: Fields, notes: &mut Vec<String>) -> Fields {
     classic
 }
 
-/// Takes over fields that are there: `title refresh:autoRefresh` are `title`, and `autoRefresh` as
-/// `refresh`.
-fn carry(from: &Value, fields: &str, into: &mut Fields) {
+/// Copies the listed fields if they are set. `title refresh:autoRefresh` copies `title`, and
+/// `autoRefresh` as `refresh`.
+fn copy_fields(from: &Value, fields: &str, into: &mut Fields) {
     for field in fields.split(' ') {
         let (to, field) = field.split_once(':').unwrap_or((field, field));
         if let Some(value) = from.get(field).filter(|value| !value.is_null()) {
@@ -108,30 +108,31 @@ fn carry(from: &Value, fields: &str, into: &mut Fields) {
     }
 }
 
-/// The plugin that something is for: `group` where its `kind` is a general one.
-fn plugin<'v>(part: &'v Value, general: &str) -> &'v str {
-    let field = if part["kind"] == general { "group" } else { "kind" };
+/// The plugin of `part`: its `group` if its `kind` is the generic one, else its `kind`.
+fn plugin<'v>(part: &'v Value, generic: &str) -> &'v str {
+    let field = if part["kind"] == generic { "group" } else { "kind" };
     part[field].as_str().unwrap_or_default()
 }
 
 fn sections(layout: &Value, elements: &mut Fields) -> Vec<Section> {
     let spec = &layout["spec"];
     match layout["kind"].as_str().unwrap_or_default() {
-        "RowsLayout" => {
-            list(&spec["rows"]).iter().flat_map(|row| below(row, false, elements)).collect()
-        }
-        // One tab was seen at a time: of rows, too, the first is open.
+        "RowsLayout" => list(&spec["rows"])
+            .iter()
+            .flat_map(|row| nested_sections(row, false, elements))
+            .collect(),
+        // Only one tab is visible at a time, so only the first tab's rows are expanded.
         "TabsLayout" => {
             let tabs = list(&spec["tabs"]).iter().enumerate();
-            tabs.flat_map(|(at, tab)| below(tab, at > 0, elements)).collect()
+            tabs.flat_map(|(at, tab)| nested_sections(tab, at > 0, elements)).collect()
         }
         "AutoGridLayout" => vec![auto_grid(spec, elements)],
         _ => grid(spec, elements),
     }
 }
 
-/// What stands in a row or a tab. There are no rows within rows: their titles say both.
-fn below(part: &Value, is_closed: bool, elements: &mut Fields) -> Vec<Section> {
+/// The sections of a row or tab. The classic model has no nested rows, so their titles are joined.
+fn nested_sections(part: &Value, is_closed: bool, elements: &mut Fields) -> Vec<Section> {
     let spec = &part["spec"];
     let outer = spec["title"].as_str().unwrap_or_default();
     let mut sections = sections(&spec["layout"], elements);
@@ -142,7 +143,7 @@ fn below(part: &Value, is_closed: bool, elements: &mut Fields) -> Vec<Section> {
             Some(inner) if outer.is_empty() => Some(inner),
             Some(inner) => Some(format!("{outer} · {inner}")),
         };
-        section.title = title.map(|title| title.chars().take(TITLE).collect());
+        section.title = title.map(|title| title.chars().take(MAX_TITLE).collect());
         section.collapsed |= is_closed || spec["collapse"] == true;
         if section.repeat.is_null() {
             section.repeat = repeat(spec);
@@ -153,7 +154,7 @@ fn below(part: &Value, is_closed: bool, elements: &mut Fields) -> Vec<Section> {
 
 /// The variable that a row is repeated for.
 fn repeat(spec: &Value) -> Value {
-    let name = spec["repeat"]["value"].as_str().filter(|name| name.len() <= TITLE);
+    let name = spec["repeat"]["value"].as_str().filter(|name| name.len() <= MAX_TITLE);
     name.map_or(Value::Null, Into::into)
 }
 
@@ -166,34 +167,34 @@ fn grid(spec: &Value, elements: &mut Fields) -> Vec<Section> {
             let title = spec["title"].as_str().unwrap_or_default();
             let panels = list(&spec["elements"]).iter();
             sections.push(Section {
-                title: Some(title.chars().take(TITLE).collect()),
+                title: Some(title.chars().take(MAX_TITLE).collect()),
                 collapsed: spec["collapsed"] == true,
                 repeat: repeat(spec),
-                panels: panels.filter_map(|item| placed(&item["spec"], elements)).collect(),
+                panels: panels.filter_map(|item| placed_panel(&item["spec"], elements)).collect(),
             });
             continue;
         }
-        let Some(panel) = placed(spec, elements) else { continue };
+        let Some(panel) = placed_panel(spec, elements) else { continue };
         match sections.last_mut() {
             Some(section) => section.panels.push(panel),
             None => sections.push(Section { panels: vec![panel], ..Section::default() }),
         }
     }
-    // A row without panels is a row.
+    // Keep a row even if it has no panels.
     if sections.is_empty() {
         sections.push(Section::default());
     }
     sections
 }
 
-fn placed(spec: &Value, elements: &mut Fields) -> Option<(Place, Fields)> {
-    let panel = taken(spec, elements)?;
-    let at = |field: &str, usual: u64| length(&spec[field]).unwrap_or(usual);
+fn placed_panel(spec: &Value, elements: &mut Fields) -> Option<(GridPos, Fields)> {
+    let panel = take_panel(spec, elements)?;
+    let at = |field: &str, default: u64| length(&spec[field]).unwrap_or(default);
     let (x, y) = (at("x", 0), at("y", 0));
-    Some((Place { x, y, width: at("width", 12), height: at("height", 8) }, panel))
+    Some((GridPos { x, y, width: at("width", 12), height: at("height", 8) }, panel))
 }
 
-/// A grid that finds places by itself.
+/// A grid that positions its panels automatically.
 fn auto_grid(spec: &Value, elements: &mut Fields) -> Section {
     let columns = length(&spec["maxColumnCount"]).unwrap_or(3).clamp(1, 8);
     let height = match spec["rowHeightMode"].as_str() {
@@ -202,26 +203,26 @@ fn auto_grid(spec: &Value, elements: &mut Fields) -> Section {
         _ => 9,
     };
     let mut flow = Flow::default();
-    let panels = list(&spec["items"]).iter().filter_map(|item| taken(&item["spec"], elements));
+    let panels = list(&spec["items"]).iter().filter_map(|item| take_panel(&item["spec"], elements));
     let placed = panels.map(|panel| (flow.next(COLUMNS / columns, height), panel));
     Section { panels: placed.collect(), ..Section::default() }
 }
 
-/// The panel that an item of a layout shows. Each has one place.
-fn taken(spec: &Value, elements: &mut Fields) -> Option<Fields> {
+/// Takes the panel of a layout item out of `elements`, so that each is placed only once.
+fn take_panel(spec: &Value, elements: &mut Fields) -> Option<Fields> {
     let mut panel = panel(&elements.remove(spec["element"]["name"].as_str()?)?);
-    carry(&spec["repeat"], "repeat:value repeatDirection:direction maxPerRow", &mut panel);
+    copy_fields(&spec["repeat"], "repeat:value repeatDirection:direction maxPerRow", &mut panel);
     Some(panel)
 }
 
 fn panel(element: &Value) -> Fields {
     let (spec, mut panel) = (&element["spec"], Fields::new());
-    carry(spec, "id title description links transparent libraryPanel", &mut panel);
-    let drawing = &spec["vizConfig"];
-    if drawing.is_object() {
-        panel.insert("type".to_owned(), plugin(drawing, "VizConfig").into());
-        carry(drawing, "pluginVersion:version", &mut panel);
-        carry(&drawing["spec"], "pluginVersion options fieldConfig", &mut panel);
+    copy_fields(spec, "id title description links transparent libraryPanel", &mut panel);
+    let viz = &spec["vizConfig"];
+    if viz.is_object() {
+        panel.insert("type".to_owned(), plugin(viz, "VizConfig").into());
+        copy_fields(viz, "pluginVersion:version", &mut panel);
+        copy_fields(&viz["spec"], "pluginVersion options fieldConfig", &mut panel);
     }
     let data = &spec["data"]["spec"];
     if data.is_object() {
@@ -230,7 +231,7 @@ fn panel(element: &Value) -> Fields {
         let steps: Vec<Value> = list(&data["transformations"]).iter().map(transformation).collect();
         panel.insert("transformations".to_owned(), steps.into());
         let fields = "interval maxDataPoints timeFrom timeShift timeCompare hideTimeOverride cacheTimeout queryCachingTTL";
-        carry(&data["queryOptions"], fields, &mut panel);
+        copy_fields(&data["queryOptions"], fields, &mut panel);
     }
     panel
 }
@@ -238,7 +239,7 @@ fn panel(element: &Value) -> Fields {
 fn query(query: &Value) -> Value {
     let spec = &query["spec"];
     let mut target = spec["query"]["spec"].as_object().cloned().unwrap_or_default();
-    carry(spec, "refId hide:hidden", &mut target);
+    copy_fields(spec, "refId hide:hidden", &mut target);
     target.insert("datasource".to_owned(), datasource(&spec["query"], spec));
     Value::Object(target)
 }
@@ -249,9 +250,9 @@ fn transformation(step: &Value) -> Value {
     Value::Object(classic)
 }
 
-/// Whom a query asks. `holder` is what the query is a part of.
-fn datasource(query: &Value, holder: &Value) -> Value {
-    let instance = [&query["datasource"]["name"], &holder["datasource"]["uid"]];
+/// The datasource of a query. `parent` is the object that contains the query.
+fn datasource(query: &Value, parent: &Value) -> Value {
+    let instance = [&query["datasource"]["name"], &parent["datasource"]["uid"]];
     let instance = instance.into_iter().find_map(Value::as_str);
     json!({"type": plugin(query, "DataQuery"), "uid": instance})
 }
@@ -271,12 +272,12 @@ fn variable(variable: &Value) -> Option<Value> {
     match *classic_kind {
         "query" => {
             let query = &spec["query"];
-            // A text, where an older dashboard was converted.
-            let asked = query["spec"].get("__legacyStringValue").unwrap_or(&query["spec"]);
-            classic.insert("query".to_owned(), asked.clone());
+            // A plain string if the dashboard was converted from an older format.
+            let classic_query = query["spec"].get("__legacyStringValue").unwrap_or(&query["spec"]);
+            classic.insert("query".to_owned(), classic_query.clone());
             classic.insert("datasource".to_owned(), datasource(query, spec));
         }
-        "datasource" => carry(spec, "query:pluginId", &mut classic),
+        "datasource" => copy_fields(spec, "query:pluginId", &mut classic),
         _ if variable["group"].is_string() => {
             let datasource =
                 json!({"type": variable["group"], "uid": variable["datasource"]["name"]});
@@ -292,6 +293,6 @@ fn annotation(annotation: &Value) -> Value {
     let mut classic = spec.as_object().cloned().unwrap_or_default();
     classic.retain(|field, _| field != "query");
     classic.insert("datasource".to_owned(), datasource(&spec["query"], spec));
-    carry(&spec["query"], "target:spec", &mut classic);
+    copy_fields(&spec["query"], "target:spec", &mut classic);
     Value::Object(classic)
 }

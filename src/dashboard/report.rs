@@ -1,4 +1,4 @@
-//! What the portal makes of a dashboard, panel by panel: nothing is left out in silence.
+//! Reports for each panel whether the portal draws it, so that nothing is dropped silently.
 
 use super::{
     ignored, list, panels,
@@ -7,25 +7,25 @@ use super::{
 use serde_json::Value;
 use std::{collections::BTreeMap, fmt};
 
-/// What becomes of one panel.
+/// The report on one panel.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PanelReport {
-    /// Its number in the dashboard.
+    /// Its id in the dashboard.
     pub id: Option<u64>,
     /// May be empty.
     pub title: String,
     /// Its type: `timeseries`, ….
     pub kind: String,
     /// Why it is not drawn as in Grafana; `None` = it is.
-    pub hindrance: Option<Unsupported>,
+    pub unsupported: Option<Unsupported>,
 }
 
 /// Why a panel is not drawn as in Grafana.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unsupported {
-    /// Panels of this type are not; empty = it says none.
+    /// This panel type is not supported; empty = the panel has no type.
     Type(String),
-    /// A query asks this, which is not Prometheus.
+    /// A query uses this datasource, which is not Prometheus.
     Source(String),
     /// It shows the result of another panel.
     OtherPanel,
@@ -50,24 +50,24 @@ impl fmt::Display for Unsupported {
     }
 }
 
-/// Variables that choose a datasource → the plugin whose sources they choose among.
+/// The plugin of each datasource variable.
 type Plugins<'m> = BTreeMap<&'m str, &'m str>;
 
-/// Says of every panel of a classic model, but for rows, whether it is drawn.
+/// Reports on every panel of a classic model, except rows.
 #[must_use]
 pub fn report(model: &Value) -> Vec<PanelReport> {
     let variables = list(&model["templating"]["list"]).iter();
     let plugins: Plugins<'_> = variables.filter_map(plugin).collect();
-    let judge = |panel: &Value| {
+    let report_panel = |panel: &Value| {
         let text = |field: &str| panel[field].as_str().unwrap_or_default().to_owned();
         PanelReport {
             id: panel["id"].as_u64(),
             title: text("title"),
             kind: text("type"),
-            hindrance: hindrance(panel, &plugins),
+            unsupported: unsupported(panel, &plugins),
         }
     };
-    panels(model).into_iter().map(judge).collect()
+    panels(model).into_iter().map(report_panel).collect()
 }
 
 fn plugin(variable: &Value) -> Option<(&str, &str)> {
@@ -75,7 +75,7 @@ fn plugin(variable: &Value) -> Option<(&str, &str)> {
     Some((variable["name"].as_str()?, plugin))
 }
 
-fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
+fn unsupported(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
     let kind = panel["type"].as_str().unwrap_or_default();
     if kind.is_empty() && panel["libraryPanel"].is_object() {
         return Some(Unsupported::Library);
@@ -87,19 +87,19 @@ fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
         return Some(Unsupported::Type(kind.to_owned()));
     }
     let own = &panel["datasource"];
-    let shown = list(&panel["targets"]).iter().filter(|query| query["hide"] != true);
-    let mut sources = shown.map(|query| match &query["datasource"] {
+    let visible = list(&panel["targets"]).iter().filter(|query| query["hide"] != true);
+    let mut sources = visible.map(|query| match &query["datasource"] {
         Value::Null => own,
         source => source,
     });
-    sources.find_map(|source| foreign(source, plugins)).or_else(|| {
+    sources.find_map(|source| unsupported_source(source, plugins)).or_else(|| {
         let paths = ignored::settings(panel);
         (!paths.is_empty()).then_some(Unsupported::Settings(paths))
     })
 }
 
-/// What stands in the place of Prometheus.
-fn foreign(source: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
+/// The reason why `source` is unsupported, if it is not Prometheus.
+fn unsupported_source(source: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
     match Source::of(source) {
         Source::Prometheus | Source::Mixed => None,
         Source::Panel => Some(Unsupported::OtherPanel),

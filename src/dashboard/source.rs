@@ -1,13 +1,12 @@
-//! Where panels get their data. There is one Prometheus here, whatever it was called where a dashboard
-//! comes from.
+//! Datasources of panels. Every Prometheus datasource is mapped to ours, whatever its original name.
 
-use super::{Fields, each};
+use super::{Fields, for_each_panel};
 use serde_json::{Value, json};
 
 /// What our Prometheus is called in dashboards, as `type` and as `uid`.
 const PROMETHEUS: &str = "prometheus";
 
-/// Plugins of Grafana that are asked in `PromQL`.
+/// Grafana plugins that are queried in `PromQL`.
 const SPEAK_PROMQL: [&str; 5] = [
     PROMETHEUS,
     "grafana-amazonprometheus-datasource",
@@ -16,7 +15,7 @@ const SPEAK_PROMQL: [&str; 5] = [
     "victoriametrics-metrics-datasource",
 ];
 
-/// Parts of names that people give to other sources. Old dashboards say a name and no plugin.
+/// Typical parts of the names of other datasources. Old dashboards give only a name, not a plugin.
 const OTHERS: [&str; 12] = [
     "loki",
     "elastic",
@@ -32,14 +31,14 @@ const OTHERS: [&str; 12] = [
     "clickhouse",
 ];
 
-/// What a field `datasource` says.
+/// The meaning of a `datasource` field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Source<'m> {
-    /// Prometheus, or nothing in particular.
+    /// Prometheus, or unspecified.
     Prometheus,
-    /// What the variable of this name says.
+    /// Chosen by the variable of this name.
     Variable(&'m str),
-    /// Each query says its own.
+    /// Each query has its own datasource.
     Mixed,
     /// The result of another panel.
     Panel,
@@ -72,8 +71,8 @@ pub(super) fn speaks_promql(plugin: &str) -> bool {
     SPEAK_PROMQL.contains(&plugin)
 }
 
-/// What a source of this plugin is called here.
-pub(super) fn called(plugin: &str) -> &str {
+/// Our name for a datasource of this plugin.
+pub(super) fn local_name(plugin: &str) -> &str {
     if plugin.is_empty() || speaks_promql(plugin) { PROMETHEUS } else { plugin }
 }
 
@@ -82,28 +81,28 @@ fn is_other(name: &str) -> bool {
     !name.contains("prom") && OTHERS.iter().any(|other| name.contains(other))
 }
 
-/// The variable that a text is: `$name`, `${name}`, `${name:format}`, `[[name]]`.
+/// The variable's name if `text` is `$name`, `${name}`, `${name:format}` or `[[name]]`.
 fn variable(text: &str) -> Option<&str> {
     let within = |start: &str, end: &str| text.strip_prefix(start)?.strip_suffix(end);
     let inner = within("[[", "]]").or_else(|| within("${", "}")).or_else(|| within("$", ""))?;
     inner.split(':').next()
 }
 
-/// Calls every Prometheus that a dashboard asks by the name of ours.
-pub(super) fn name_ours(model: &mut Fields) {
-    each(model.get_mut("panels"), &mut |panel| {
-        settle(panel);
+/// Points every Prometheus datasource of a dashboard to ours.
+pub(super) fn rename_prometheus(model: &mut Fields) {
+    for_each_panel(model.get_mut("panels"), &mut |panel| {
+        rename_in(panel);
         let queries = panel.get_mut("targets").and_then(Value::as_array_mut);
-        queries.into_iter().flatten().filter_map(Value::as_object_mut).for_each(settle);
+        queries.into_iter().flatten().filter_map(Value::as_object_mut).for_each(rename_in);
     });
     for part in ["templating", "annotations"] {
         let list = model.get_mut(part).and_then(|part| part.get_mut("list")?.as_array_mut());
-        list.into_iter().flatten().filter_map(Value::as_object_mut).for_each(settle);
+        list.into_iter().flatten().filter_map(Value::as_object_mut).for_each(rename_in);
     }
 }
 
-fn settle(holder: &mut Fields) {
-    let Some(field) = holder.get_mut("datasource") else { return };
+fn rename_in(parent: &mut Fields) {
+    let Some(field) = parent.get_mut("datasource") else { return };
     if !field.is_null() && Source::of(field) == Source::Prometheus {
         *field = json!({"type": PROMETHEUS, "uid": PROMETHEUS});
     }

@@ -14,10 +14,10 @@ const TEXTS: &str = "row graph stat text prometheus loki ${DS} $ds [[ds]] DS con
     TabsLayout AutoGridLayout GridLayoutRow Panel QueryVariable VizConfig DataQuery 250px -1 1e3 null yes \
     李娜";
 
-/// Numbers that are the same in every run.
-pub struct Chance(pub u64);
+/// A seeded random generator, so that runs are repeatable.
+pub struct Rng(pub u64);
 
-impl Chance {
+impl Rng {
     fn below(&mut self, end: usize) -> usize {
         // Steele and Vigna's splitmix.
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -27,16 +27,16 @@ impl Chance {
         usize::try_from((mixed ^ (mixed >> 31)) % end as u64).unwrap()
     }
 
-    fn of<'a>(&mut self, all: &[&'a str]) -> &'a str {
+    fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
         all[self.below(all.len())]
     }
 
     fn word(&mut self, words: &str) -> String {
         let words: Vec<&str> = words.split_whitespace().collect();
-        self.of(&words).to_owned()
+        self.pick(&words).to_owned()
     }
 
-    /// JSON in which fields of dashboards stand where they belong and where they do not.
+    /// Random JSON with dashboard field names in arbitrary places.
     pub fn value(&mut self, depth: usize) -> Value {
         match self.below(if depth == 0 { 6 } else { 12 }) {
             0 => Value::Null,
@@ -50,7 +50,7 @@ impl Chance {
         }
     }
 
-    /// An object of such.
+    /// A random object of such values.
     pub fn fields(&mut self, depth: usize) -> Fields {
         (0..self.below(7)).map(|_| (self.word(FIELDS), self.value(depth))).collect()
     }

@@ -1,8 +1,8 @@
-//! Exports as Grafana and people make them.
+//! Conversion of realistic exports.
 
 mod built_in;
-mod chance;
 mod ignored;
+mod random;
 
 use super::{ConvertError, convert, panels, report};
 use serde_json::{Value, json};
@@ -12,13 +12,13 @@ fn classic(export: Value) -> Value {
 }
 
 /// `title: why` of the panels that are not drawn.
-fn hindered(model: &Value) -> Vec<String> {
+fn unsupported_panels(model: &Value) -> Vec<String> {
     let panels = report(model).into_iter();
-    panels.filter_map(|panel| Some(format!("{}: {}", panel.title, panel.hindrance?))).collect()
+    panels.filter_map(|panel| Some(format!("{}: {}", panel.title, panel.unsupported?))).collect()
 }
 
 #[test]
-fn whatever_is_around_a_dashboard_is_taken_off() {
+fn wrappers_are_removed() {
     let model = json!({"title": "A", "uid": "a", "panels": [], "version": 3});
     let resource = |version: &str, spec: Value| json!({"apiVersion": version, "kind": "Dashboard", "metadata": {"name": "a"}, "spec": spec});
     let without_uid = json!({"title": "A", "panels": [], "version": 3});
@@ -31,7 +31,7 @@ fn whatever_is_around_a_dashboard_is_taken_off() {
         json!({"apiVersion": "grafana.integreatly.org/v1beta1", "kind": "GrafanaDashboard",
                "spec": {"json": model.to_string()}}),
     ] {
-        assert!(super::is_one(&export), "{export}");
+        assert!(super::is_dashboard(&export), "{export}");
         assert_eq!(classic(export.clone()), model, "{export}");
     }
     let refused = |export: Value| convert(export).unwrap_err();
@@ -43,13 +43,13 @@ fn whatever_is_around_a_dashboard_is_taken_off() {
         (json!({"kind": "Dashboard", "spec": {"layouts": [], "panels": {}}}), "Perses"),
         (json!({"kind": "GrafanaDashboard", "spec": {"url": "x"}}), "GrafanaDashboard without"),
     ] {
-        let said = refused(export).to_string();
-        assert!(said.contains(format), "{said}");
+        let message = refused(export).to_string();
+        assert!(message.contains(format), "{message}");
     }
 }
 
 #[test]
-fn inputs_get_their_values_and_every_prometheus_is_ours() {
+fn inputs_are_substituted_and_prometheus_datasources_renamed() {
     let model = classic(json!({
         "__inputs": [
             {"name": "DS_PROM", "type": "datasource", "pluginId": "prometheus"},
@@ -89,7 +89,7 @@ fn inputs_get_their_values_and_every_prometheus_is_ours() {
         assert!(model.get(gone).is_none(), "{gone}");
     }
     assert_eq!(
-        hindered(&model),
+        unsupported_panels(&model),
         [
             "logs: it queries `loki`, not Prometheus",
             "chosen logs: it queries `loki`, not Prometheus"
@@ -98,7 +98,7 @@ fn inputs_get_their_values_and_every_prometheus_is_ours() {
 }
 
 #[test]
-fn inputs_that_would_make_a_text_endless_are_left_alone() {
+fn substitution_stops_at_the_size_limit() {
     let value = "x".repeat(900_000);
     let model = classic(json!({
         "__inputs": [{"name": "A", "type": "constant", "value": value}],
@@ -108,7 +108,7 @@ fn inputs_that_would_make_a_text_endless_are_left_alone() {
 }
 
 #[test]
-fn rows_of_old_become_panels_in_24_columns() {
+fn legacy_rows_become_panels_in_24_columns() {
     let panel = |title: &str, span: Value| json!({"type": "graph", "title": title, "span": span});
     let rows = json!([
         {"title": "One", "height": "250px", "panels":
@@ -144,7 +144,7 @@ fn rows_of_old_become_panels_in_24_columns() {
     assert_eq!(model["panels"][5]["repeat"], "job");
     assert!(model.get("rows").is_none() && model["panels"][1].get("span").is_none());
     assert_eq!(panels(&model).len(), 4);
-    // Nobody saw these titles.
+    // Grafana hid these row titles.
     let plain = classic(json!({"rows": [{"title": "One", "panels": [panel("a", json!(6))]}]}));
     assert_eq!(
         (plain["panels"].as_array().unwrap().len(), &plain["panels"][0]["id"]),
@@ -153,7 +153,7 @@ fn rows_of_old_become_panels_in_24_columns() {
 }
 
 #[test]
-fn panels_get_numbers_of_their_own_and_places_below_the_others() {
+fn panels_get_unique_ids_and_missing_positions() {
     let model = classic(json!({"panels": [
         {"id": 4, "type": "stat", "gridPos": {"x": 0, "y": 0, "w": 4, "h": 8}},
         {"id": 4, "type": "stat"},
@@ -167,7 +167,7 @@ fn panels_get_numbers_of_their_own_and_places_below_the_others() {
 }
 
 #[test]
-fn a_panel_at_the_top_left_has_the_place_that_grafana_does_not_save() {
+fn the_top_left_panel_gets_the_default_position_that_grafana_omits() {
     let beside = json!({"x": 6, "w": 6, "h": 3});
     let model = classic(json!({"panels": [
         {"type": "stat"}, {"type": "stat", "gridPos": beside}, {"type": "stat"}]}));
@@ -188,7 +188,7 @@ fn saved_copies_of_repeated_panels_are_not_repeated_again() {
 }
 
 #[test]
-fn library_panels_come_out_of_the_export_or_are_named() {
+fn library_panels_are_inlined_or_reported() {
     let of = |uid: &str| json!({"libraryPanel": {"uid": uid, "name": uid}, "title": uid});
     let model = classic(json!({
         "__elements": {"cpu": {"uid": "cpu", "model": {"type": "stat", "title": "x", "options": {}}}},
@@ -198,11 +198,11 @@ fn library_panels_come_out_of_the_export_or_are_named() {
         (&model["panels"][0]["type"], &model["panels"][0]["title"]),
         (&json!("stat"), &json!("cpu"))
     );
-    assert_eq!(hindered(&model), ["gone: it is a library panel that is not in the file"]);
+    assert_eq!(unsupported_panels(&model), ["gone: it is a library panel that is not in the file"]);
 }
 
 #[test]
-fn what_is_not_drawn_is_said_with_its_reason() {
+fn unsupported_panels_are_reported_with_a_reason() {
     let panel = |title: &str, kind: &str, source: Value, targets: Value| json!({"title": title, "type": kind, "datasource": source, "targets": targets});
     let model = json!({"panels": [
         panel("fine", "timeseries", json!(null), json!([{"expr": "up"}])),
@@ -217,7 +217,7 @@ fn what_is_not_drawn_is_said_with_its_reason() {
         {"type": "row", "title": "row", "panels": [panel("news", "news", json!(null), json!(null))]},
     ]});
     assert_eq!(
-        hindered(&model),
+        unsupported_panels(&model),
         [
             "map: panels of type `geomap` are not supported",
             "none: it has no type",
@@ -230,8 +230,8 @@ fn what_is_not_drawn_is_said_with_its_reason() {
 }
 
 /// One query and one variable as v2beta1 has them, and as v2alpha1 had them.
-fn newer(is_first: bool) -> Value {
-    let (query, drawing, variable) = if is_first {
+fn newer(is_v2alpha1: bool) -> Value {
+    let (query, viz, variable) = if is_v2alpha1 {
         (
             json!({"refId": "A", "hidden": false, "datasource": {"type": "prometheus", "uid": "P1"},
                    "query": {"kind": "prometheus", "spec": {"expr": "up"}}}),
@@ -247,7 +247,7 @@ fn newer(is_first: bool) -> Value {
             json!({"kind": "DataQuery", "group": "prometheus", "spec": {"query": "label_values(up, job)"}}),
         )
     };
-    let panel = json!({"kind": "Panel", "spec": {"id": 3, "title": "Up", "vizConfig": drawing, "data":
+    let panel = json!({"kind": "Panel", "spec": {"id": 3, "title": "Up", "vizConfig": viz, "data":
         {"kind": "QueryGroup", "spec": {"queries": [{"kind": "PanelQuery", "spec": query}],
             "transformations": [], "queryOptions": {"interval": "1m"}}}}});
     let text = json!({"kind": "Panel", "spec": {"id": 4, "title": "Note",
@@ -295,9 +295,9 @@ fn elements_and_a_layout_become_panels() {
                 "gridPos": {"x": 0, "y": 10, "w": 12, "h": 8}}]},
         ],
     });
-    for is_first in [true, false] {
-        let read = convert(newer(is_first)).unwrap();
-        assert_eq!(Value::Object(read.model), expected, "{is_first}");
+    for is_v2alpha1 in [true, false] {
+        let read = convert(newer(is_v2alpha1)).unwrap();
+        assert_eq!(Value::Object(read.model), expected, "{is_v2alpha1}");
         assert_eq!(read.notes, ["panels that are not in the layout are left out: 1"]);
     }
     let tabs = json!({"elements": {}, "layout": {"kind": "TabsLayout", "spec": {"tabs": [

@@ -1,21 +1,21 @@
-//! By what Grafana knows each declared dashboard. Links between dashboards name that; so one that a
-//! dashboard came with is kept.
+//! The Grafana uid of each declared dashboard. Links between dashboards use uids, so a dashboard keeps
+//! the uid that it was imported with.
 
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 use watchkeep_model::{Name, Resource};
 
-/// Grafana takes no longer ones.
-const LONGEST: usize = 40;
+/// Grafana's limit.
+const MAX_LEN: usize = 40;
 
-/// The uid of each dashboard, with its name. `declared` are all of them, sorted by name: of two that came
-/// with the same uid the first one has it.
+/// Maps uids to dashboard names. `declared` must be all dashboards, sorted by name. If two have the
+/// same uid, the first one keeps it.
 #[must_use]
 pub fn uids<'r>(declared: impl Iterator<Item = &'r Resource>) -> BTreeMap<String, Name> {
     let mut uids = BTreeMap::new();
     let mut others = Vec::new();
     for dashboard in declared {
-        match dashboard.spec["uid"].as_str().filter(|uid| is_one(uid)) {
+        match dashboard.spec["uid"].as_str().filter(|uid| is_valid(uid)) {
             Some(uid) if !uids.contains_key(uid) => {
                 uids.insert(uid.to_owned(), dashboard.name.clone());
             }
@@ -23,27 +23,27 @@ pub fn uids<'r>(declared: impl Iterator<Item = &'r Resource>) -> BTreeMap<String
         }
     }
     for name in others {
-        let own = Some(name.as_str()).filter(|name| is_one(name) && !uids.contains_key(*name));
+        let own = Some(name.as_str()).filter(|name| is_valid(name) && !uids.contains_key(*name));
         uids.insert(own.map_or_else(|| of_name(name.as_str()), str::to_owned), name.clone());
     }
     uids
 }
 
-/// Of a [dashboard that comes with the product](super::built_in). Whoever saves one there declares a copy that has
-/// this uid, and takes its place.
+/// The uid of a [built-in dashboard](super::built_in). Saving that dashboard in Grafana declares a copy with
+/// this uid, which replaces it.
 #[must_use]
 pub fn of_built_in(name: &str) -> String {
     format!("watchkeep-{name}")
 }
 
-/// Whether Grafana takes it.
+/// Whether Grafana accepts `text` as a uid.
 #[must_use]
-pub fn is_one(text: &str) -> bool {
+pub fn is_valid(text: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
-    (1..=LONGEST).contains(&text.len()) && text.bytes().all(allowed)
+    (1..=MAX_LEN).contains(&text.len()) && text.bytes().all(allowed)
 }
 
-/// One for a name that is none itself.
+/// A uid for a name that is not a valid uid itself.
 #[must_use]
 pub fn of_name(name: &str) -> String {
     let digest = data_encoding::HEXLOWER.encode(&Sha256::digest(name));
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dashboard_keeps_the_uid_that_it_came_with_and_shares_it_with_none() {
+    fn dashboards_keep_their_uids_unless_they_collide() {
         let found = of(&[("a", Some("Xy_1")), ("b", Some("Xy_1")), ("c", None), ("d", Some("c"))]);
         let uid = |name: &str| found.iter().find(|(it, _)| it == name).unwrap().1.as_str();
         assert_eq!((uid("a"), uid("b"), uid("d")), ("Xy_1", "b", "c"));
@@ -75,10 +75,10 @@ mod tests {
     }
 
     #[test]
-    fn any_name_has_a_uid_that_grafana_takes() {
+    fn every_name_gets_a_valid_uid() {
         let long = "x".repeat(200);
         for (name, uid) in of(&[("10.0.0.1", None), (&long, None), ("web", Some("no good"))]) {
-            assert!(is_one(&uid), "{name}: {uid}");
+            assert!(is_valid(&uid), "{name}: {uid}");
         }
     }
 }

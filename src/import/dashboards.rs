@@ -25,7 +25,7 @@ pub(super) fn is_meant(text: &str) -> bool {
 /// A dashboard in JSON. YAML would read most of them, but not every escape, and slower.
 pub(super) fn of_json(text: &str) -> Option<Value> {
     let value = is_meant(text).then(|| serde_json::from_str(text).ok())??;
-    dashboard::is_one(&value).then_some(value)
+    dashboard::is_dashboard(&value).then_some(value)
 }
 
 /// The same of a document in YAML.
@@ -129,7 +129,7 @@ fn text<'m>(model: &'m Fields, field: &str) -> Option<&'m str> {
 
 /// Which panels are not drawn, and why.
 fn not_drawn(panels: &[PanelReport]) -> Option<String> {
-    let hindered = panels.iter().filter_map(|panel| Some((panel, panel.hindrance.as_ref()?)));
+    let hindered = panels.iter().filter_map(|panel| Some((panel, panel.unsupported.as_ref()?)));
     let told: Vec<String> =
         hindered.map(|(panel, why)| format!("\"{}\" ({why})", panel.title)).collect();
     let more = match told.len().saturating_sub(NAMED) {

@@ -72,7 +72,7 @@ fn of_map(document: &Raw) -> Form {
 }
 
 fn is_dashboard(value: &Raw) -> bool {
-    dashboard::is_like_one(|key| find(value, key).is_some())
+    dashboard::has_dashboard_fields(|key| find(value, key).is_some())
 }
 
 /// What a broken text was meant as.

@@ -88,7 +88,7 @@ fn every_kind_has_a_schema_that_knows_its_fields() {
 #[test]
 fn a_dashboard_comes_back_from_yaml_as_it_was() {
     for seed in 0..500 {
-        let mut chance = watchkeep_dashboard::testing::Chance(seed);
+        let mut chance = watchkeep_dashboard::testing::Rng(seed);
         let mut state = watchkeep_model::fixture::empty();
         let spec = json!({"title": "T", "panels": [chance.fields(6)], "own": chance.value(6)});
         watchkeep_model::fixture::put(&mut state, Kind::Dashboard, "d", spec.clone());

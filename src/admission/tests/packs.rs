@@ -88,7 +88,7 @@ fn every_pack_has_a_dashboard_that_is_drawn_whole() {
         };
         assert_eq!(dashboard.name, pack.name, "where the portal looks for it");
         let hindered =
-            dashboard::report(&dashboard.spec).into_iter().find(|it| it.hindrance.is_some());
+            dashboard::report(&dashboard.spec).into_iter().find(|it| it.unsupported.is_some());
         assert_eq!(hindered, None, "{}", pack.name);
         let mut n_expressions = 0;
         walk(&dashboard.spec, "", &mut |field, value| {

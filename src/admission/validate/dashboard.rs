@@ -3,7 +3,7 @@
 
 use super::{Code, Findings};
 use serde_json::Value;
-use watchkeep_dashboard::{LARGEST, is_like_one};
+use watchkeep_dashboard::{MAX_BYTES, has_dashboard_fields};
 
 const MOST_PANELS: usize = 500;
 /// Lists and objects within each other. YAML is read a little deeper.
@@ -20,7 +20,7 @@ pub(super) fn check(spec: &Value, findings: &mut Findings) {
         }
     }
     let has = |field: &str| fields.contains_key(field);
-    let is_export = |inner: &Value| is_like_one(|field| inner.get(field).is_some());
+    let is_export = |inner: &Value| has_dashboard_fields(|field| inner.get(field).is_some());
     if (has("elements") && has("layout"))
         || is_export(&spec["dashboard"])
         || is_export(&spec["spec"])
@@ -42,8 +42,8 @@ pub(super) fn check(spec: &Value, findings: &mut Findings) {
         findings.spec(path, Code::BadValue, format!("is nested more than {DEEPEST} levels deep"));
     }
     let bytes = spec.to_string().len();
-    if bytes > LARGEST {
-        let message = format!("{bytes} bytes are too many; the limit is {LARGEST}");
+    if bytes > MAX_BYTES {
+        let message = format!("{bytes} bytes are too many; the limit is {MAX_BYTES}");
         findings.spec("", Code::BadValue, message);
     }
 }

@@ -130,7 +130,7 @@ pub(super) async fn resource(
 async fn declare(front: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
-        uid if uid::is_one(uid) => saved.uid,
+        uid if uid::is_valid(uid) => saved.uid,
         _ => return Err(Problem::malformed("this is not the uid of a dashboard")),
     };
     let wanted = match &saved.folder {
@@ -176,7 +176,7 @@ async fn project(front: &AppState, call: &Call, folder: &str) -> Result<Option<S
     if ["", "general"].contains(&folder) {
         return Ok(None);
     }
-    if !uid::is_one(folder) {
+    if !uid::is_valid(folder) {
         return Err(Problem::malformed("this is not the uid of a folder"));
     }
     let answer = call.read(front, &format!("/api/folders/{folder}")).await?;

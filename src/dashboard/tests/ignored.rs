@@ -1,6 +1,6 @@
 //! Settings that the portal does not apply.
 
-use super::hindered;
+use super::unsupported_panels;
 use crate::{ignored, list};
 use serde_json::{Value, json};
 
@@ -21,5 +21,5 @@ fn a_panel_with_an_ignored_setting_does_not_count_as_drawn() {
     let model = json!({"panels": [{"type": "table", "title": "T", "transformations": steps}]});
     let reason = "T: its values may differ from Grafana's: `transformation.histogram`, \
                   `transformation.transpose` ignored";
-    assert_eq!(hindered(&model), [reason]);
+    assert_eq!(unsupported_panels(&model), [reason]);
 }

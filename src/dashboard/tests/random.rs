@@ -1,17 +1,17 @@
-//! Exports such as chance makes them.
+//! Conversion of random exports.
 
 use super::classic;
-use crate::{convert, panels, report, testing::Chance};
+use crate::{convert, panels, report, testing::Rng};
 use serde_json::{Value, json};
 
 #[test]
-fn no_export_breaks_the_reader_and_what_was_read_stays_as_it_is() {
+fn conversion_never_panics_and_is_idempotent() {
     let mut n_read = 0;
     for seed in 0..10_000 {
-        let mut chance = Chance(seed);
-        let mut fields = chance.fields(6);
+        let mut rng = Rng(seed);
+        let mut fields = rng.fields(6);
         if seed % 2 == 0 {
-            let panels = (0..4).map(|_| Value::Object(chance.fields(4)));
+            let panels = (0..4).map(|_| Value::Object(rng.fields(4)));
             fields.insert("panels".to_owned(), panels.collect());
         }
         let export = Value::Object(fields);
@@ -27,10 +27,10 @@ fn no_export_breaks_the_reader_and_what_was_read_stays_as_it_is() {
 }
 
 #[test]
-fn what_nobody_here_knows_stays_as_it_was() {
+fn unknown_fields_are_preserved() {
     for seed in 0..2_000 {
-        let mut chance = Chance(seed);
-        let mut any = || chance.value(5);
+        let mut rng = Rng(seed);
+        let mut any = || rng.value(5);
         let panel = json!({"id": 1, "type": "x", "gridPos": {"x": 0, "y": 0, "w": 1, "h": 1, "static": any()},
             "fieldConfig": any(), "options": any(), "x-own": any()});
         let model = json!({"title": "T", "panels": [panel], "x-own": any(), "links": any(), "version": any()});
