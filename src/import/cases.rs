@@ -1,9 +1,9 @@
-//! Files from outside of the tree: the folder that `WATCHKEEP_TEST_CASES` names. What each of them
-//! must become stands here; a file that is not listed must be read without a panic.
+//! Test files outside the repository, in the folder `WATCHKEEP_TEST_CASES`. The expected results are
+//! listed here; a file that is not listed only has to be read without a panic.
 
 use super::{
     FileKind, ImportOptions, Source, read,
-    tests::{one, shop},
+    tests::{import_one, shop},
 };
 use std::path::{Path, PathBuf};
 use watchkeep_admission::{Request, plan};
@@ -40,13 +40,13 @@ const RULES: [(&str, &str); 6] = [
 ];
 
 #[test]
-fn files_from_outside_become_what_they_mean() {
+fn external_cases_give_the_expected_objects() {
     let folder = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
     let state = shop();
     for path in files(&folder) {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         let bytes = std::fs::read(&path).unwrap();
-        let file = one(&name, &bytes, &state);
+        let file = import_one(&name, &bytes, &state);
         if let Some((_, expected)) = TARGETS.iter().find(|(known, _)| *known == name) {
             assert_eq!((file.kind, &file.problems), (FileKind::Targets, &Vec::new()), "{name}");
             assert_eq!(targets(&state, &file.puts), *expected, "{name}");
@@ -55,7 +55,7 @@ fn files_from_outside_become_what_they_mean() {
             assert_eq!((file.kind, &file.problems), (FileKind::Rules, &Vec::new()), "{name}");
             assert_eq!(file.puts[0].declared.spec["rules"][0]["alert"], *alert, "{name}");
         }
-        let said = |word: &str| {
+        let assert_reported = |word: &str| {
             let planned = plan(&state, &Request { puts: file.puts.clone(), ..Request::default() });
             let errors = planned.errors.iter().map(ToString::to_string);
             let problems = file.problems.iter().map(|it| it.message.clone());
@@ -64,10 +64,10 @@ fn files_from_outside_become_what_they_mean() {
         };
         match name.as_str() {
             "15-colon.yml" => {
-                ["JobMissing", "description", "quotes"].iter().for_each(|it| said(it))
+                ["JobMissing", "description", "quotes"].iter().for_each(|it| assert_reported(it))
             }
             "job-interval.yaml" => {
-                ["ping", "scrape_interval", "15s"].iter().for_each(|it| said(it))
+                ["ping", "scrape_interval", "15s"].iter().for_each(|it| assert_reported(it))
             }
             "mail-465.yaml" | "probe.yaml" | "alertmanager.yml" => {
                 let planned =
@@ -106,7 +106,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
-fn columns_the_other_way_round_and_names_on_wish() {
+fn by_name_scrapes_the_host_name_instead_of_the_address() {
     let state = shop();
     let text = "ip,port,hostname\n10.0.0.5,9100,web01\n";
     let source = Source { name: "x".into(), bytes: text.into() };
@@ -114,7 +114,7 @@ fn columns_the_other_way_round_and_names_on_wish() {
     let puts = read(&[source], &options, &state).remove(0).puts;
     assert_eq!(targets(&state, &puts), ["web01:9100 ip=10.0.0.5"]);
     assert_eq!(
-        targets(&state, &one("x", text.as_bytes(), &state).puts),
+        targets(&state, &import_one("x", text.as_bytes(), &state).puts),
         ["10.0.0.5:9100 hostname=web01"]
     );
 }

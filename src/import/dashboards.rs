@@ -1,5 +1,4 @@
-//! Dashboards of Grafana → `dashboard` objects. What they look like in which format is
-//! [`watchkeep_dashboard`]'s to know.
+//! Grafana dashboards → `dashboard` objects. [`watchkeep_dashboard`] handles the export formats.
 
 use super::{ImportOptions, names, report::FileRead};
 use serde_json::Value;
@@ -12,23 +11,24 @@ use watchkeep_admission::{
 use watchkeep_dashboard::{self as dashboard, Fields, PanelReport};
 use watchkeep_model::{Kind, Name, Resource, Revision, cluster::DeclaredState, resource::Declared};
 
-/// Fields that JSON has only where it is a dashboard.
-const TELLING: [&str; 4] = ["\"panels\"", "\"templating\"", "\"schemaVersion\"", "\"elements\""];
-/// Panels that are named in a note.
-const NAMED: usize = 10;
+/// Keys that indicate a dashboard.
+const DASHBOARD_KEYS: [&str; 4] =
+    ["\"panels\"", "\"templating\"", "\"schemaVersion\"", "\"elements\""];
+/// How many unsupported panels a note lists.
+const MAX_LISTED: usize = 10;
 
-/// Whether a text looks like a dashboard in JSON, read or not.
-pub(super) fn is_meant(text: &str) -> bool {
-    text.trim_start().starts_with('{') && TELLING.iter().any(|field| text.contains(field))
+/// Whether a text looks like a dashboard in JSON, even if it does not parse.
+pub(super) fn looks_like_dashboard(text: &str) -> bool {
+    text.trim_start().starts_with('{') && DASHBOARD_KEYS.iter().any(|field| text.contains(field))
 }
 
-/// A dashboard in JSON. YAML would read most of them, but not every escape, and slower.
+/// Parses a dashboard as JSON. The YAML parser is slower, and does not support every JSON escape.
 pub(super) fn of_json(text: &str) -> Option<Value> {
-    let value = is_meant(text).then(|| serde_json::from_str(text).ok())??;
+    let value = looks_like_dashboard(text).then(|| serde_json::from_str(text).ok())??;
     dashboard::is_dashboard(&value).then_some(value)
 }
 
-/// The same of a document in YAML.
+/// Converts a YAML document to JSON.
 pub(super) fn of_document(document: Raw) -> Value {
     match document.value {
         RawValue::Null => Value::Null,
@@ -52,7 +52,7 @@ pub(super) fn read(
 ) {
     let classic = match dashboard::convert(export) {
         Ok(classic) => classic,
-        Err(refused) => return file.problem(line, Code::NotSupported, refused.to_string()),
+        Err(error) => return file.problem(line, Code::NotSupported, error.to_string()),
     };
     let mut model = classic.model;
     let Some(project) = owner(&model, options, state) else {
@@ -76,22 +76,21 @@ pub(super) fn read(
     file.puts.push(put);
 }
 
-/// The project that a dashboard is to belong to; empty = it is for everybody. `None` = nobody can
-/// tell.
+/// The dashboard's project; empty if it is shared, `None` if it cannot be determined.
 fn owner(model: &Fields, options: &ImportOptions, state: &DeclaredState) -> Option<String> {
     let named = options.project.as_deref();
-    // A project of another site gives way to one that was named.
-    let is_there = |name: &&str| named.is_none() || state.get(Kind::Project, name).is_some();
-    let said = text(model, "project").filter(is_there).or(named);
-    if said.is_some() || options.may_share {
-        return Some(said.unwrap_or_default().to_owned());
+    // The requested project replaces one in the file that does not exist here.
+    let exists = |name: &&str| named.is_none() || state.get(Kind::Project, name).is_some();
+    let project = text(model, "project").filter(exists).or(named);
+    if project.is_some() || options.may_share {
+        return Some(project.unwrap_or_default().to_owned());
     }
     let mut all = state.of(Kind::Project);
     let only = all.next().filter(|_| all.next().is_none())?;
     Some(only.name.to_string())
 }
 
-/// What it is called: as before where the same one is declared, else after its title.
+/// The name of its earlier version if one is declared, else a name derived from its title.
 pub(super) fn name(
     model: &Fields,
     options: &ImportOptions,
@@ -108,53 +107,59 @@ pub(super) fn name(
     names::free(&slugs.next().into_iter().collect::<Vec<_>>(), is_free)
 }
 
-/// Whether a declared dashboard is an earlier state of this one: it has the same uid, or both have none
-/// and the same title. Of those that came along with it only one that says the same is: the others
-/// would be lost.
+/// Whether `declared` is an earlier version of this dashboard: it has the same uid, or both have none
+/// and the same title. One from the same import counts only if it is identical, because it would
+/// otherwise be overwritten.
 fn is_same(declared: &Resource, model: &Fields) -> bool {
-    let Some(there) = declared.spec.as_object() else { return false };
-    let same = |field: &str| text(there, field) == text(model, field);
+    let Some(declared_model) = declared.spec.as_object() else { return false };
+    let same = |field: &str| text(declared_model, field) == text(model, field);
     let is_alike = match text(model, "uid") {
         Some(_) => same("uid"),
         None => same("uid") && same("title"),
     };
     let is_stored = declared.revision != Revision::default();
-    is_alike && same("project") && (is_stored || there == model)
+    is_alike && same("project") && (is_stored || declared_model == model)
 }
 
-/// A text that is there and not empty.
+/// A non-empty string field.
 fn text<'m>(model: &'m Fields, field: &str) -> Option<&'m str> {
     model.get(field)?.as_str().filter(|text| !text.is_empty())
 }
 
 /// Which panels are not drawn, and why.
 fn not_drawn(panels: &[PanelReport]) -> Option<String> {
-    let hindered = panels.iter().filter_map(|panel| Some((panel, panel.unsupported.as_ref()?)));
-    let told: Vec<String> =
-        hindered.map(|(panel, why)| format!("\"{}\" ({why})", panel.title)).collect();
-    let more = match told.len().saturating_sub(NAMED) {
+    let unsupported_panels =
+        panels.iter().filter_map(|panel| Some((panel, panel.unsupported.as_ref()?)));
+    let descriptions: Vec<String> =
+        unsupported_panels.map(|(panel, why)| format!("\"{}\" ({why})", panel.title)).collect();
+    let more = match descriptions.len().saturating_sub(MAX_LISTED) {
         0 => String::new(),
         more => format!(" and {more} more"),
     };
-    let named = told.iter().take(NAMED).map(String::as_str).collect::<Vec<_>>().join(", ");
-    let (n_told, n_panels) = (told.len(), panels.len());
-    (n_told > 0).then(|| {
-        format!("{n_told} of {n_panels} panels are not drawn as in Grafana: {named}{more}")
+    let named =
+        descriptions.iter().take(MAX_LISTED).map(String::as_str).collect::<Vec<_>>().join(", ");
+    let (n_unsupported, n_panels) = (descriptions.len(), panels.len());
+    (n_unsupported > 0).then(|| {
+        format!("{n_unsupported} of {n_panels} panels are not drawn as in Grafana: {named}{more}")
     })
 }
 
-/// Gives names of their own to dashboards of one file that are different and would have the same.
-pub(super) fn tell_apart(file: &mut FileRead, options: &ImportOptions, state: &DeclaredState) {
-    let mut given: BTreeMap<Name, Value> = BTreeMap::new();
+/// Renames dashboards of one file that differ but would get the same name.
+pub(super) fn make_names_unique(
+    file: &mut FileRead,
+    options: &ImportOptions,
+    state: &DeclaredState,
+) {
+    let mut used: BTreeMap<Name, Value> = BTreeMap::new();
     for put in file.puts.iter_mut().filter(|put| put.declared.kind == Kind::Dashboard) {
         let it = &mut put.declared;
-        if given.get(&it.name).is_some_and(|other| *other != it.spec) {
+        if used.get(&it.name).is_some_and(|other| *other != it.spec) {
             let is_free = |text: &str| {
-                options.is_free(state, Kind::Dashboard, text) && !given.contains_key(text)
+                options.is_free(state, Kind::Dashboard, text) && !used.contains_key(text)
             };
             it.name = names::free(&[it.name.to_string()], is_free);
         }
-        given.insert(it.name.clone(), it.spec.clone());
+        used.insert(it.name.clone(), it.spec.clone());
     }
 }
 

@@ -1,19 +1,19 @@
-//! Addresses that a job has twice.
+//! Addresses that occur twice in a job.
 
 use super::report::FileRead;
 use std::collections::BTreeMap;
 use watchkeep_model::{Kind, Name, cluster::DeclaredState};
 
-/// Notes each address of the file that its job has in another target, too: it is scraped twice, and
-/// its series are two.
-pub(super) fn say(state: &DeclaredState, file: &mut FileRead) {
-    let mut then = state.clone();
-    file.puts.iter().for_each(|put| then.suppose(&put.declared));
+/// Notes each address of the file that is also in another target of its job, because it will be
+/// scraped twice and have duplicate series.
+pub(super) fn note(state: &DeclaredState, file: &mut FileRead) {
+    let mut after = state.clone();
+    file.puts.iter().for_each(|put| after.suppose(&put.declared));
     let mut known: BTreeMap<(String, String), &Name> = BTreeMap::new();
     let mut notes = Vec::new();
     let targets = file.puts.iter().filter(|put| put.declared.kind == Kind::Target);
     let own: BTreeMap<&Name, _> = targets.map(|put| (&put.declared.name, put)).collect();
-    for target in then.of(Kind::Target) {
+    for target in after.of(Kind::Target) {
         let job = target.spec["job"].as_str().unwrap_or_default();
         for address in target.spec["targets"].as_array().into_iter().flatten() {
             let address = address.as_str().unwrap_or_default();

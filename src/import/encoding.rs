@@ -1,42 +1,42 @@
-//! Bytes to text. What is not UTF-8 is recognised, and always said: never guessed in silence.
+//! Decodes files. An encoding other than UTF-8 is detected, and a guess is always reported.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{BIG5, EUC_JP, EUC_KR, Encoding, GB18030, GBK, UTF_8, WINDOWS_1252};
 use icu_normalizer::ComposingNormalizerBorrowed;
 use watchkeep_base::text_file::utf16_without_mark;
 
-/// A text, and how it was written.
+/// A text and its original encoding.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DecodedText {
     pub(super) text: String,
     pub(super) encoding: String,
-    /// Nothing in the file says it: it was recognised by its letters.
+    /// The encoding was guessed from the content.
     pub(super) is_guess: bool,
 }
 
-/// Reads bytes in the encoding that is `wanted`, or else in the one that they are in.
+/// Decodes `bytes` with the `requested` encoding, or else with the detected one.
 ///
 /// # Errors
-/// What stands against it, for the one who sent them, and in which line.
-pub(super) fn decode(bytes: &[u8], wanted: Option<&str>) -> Result<DecodedText, (u32, String)> {
-    if let Some(label) = wanted {
+/// The line and a message for the user.
+pub(super) fn decode(bytes: &[u8], requested: Option<&str>) -> Result<DecodedText, (u32, String)> {
+    if let Some(label) = requested {
         let encoding = Encoding::for_label(label.trim().as_bytes())
             .ok_or_else(|| (1, format!("unknown encoding `{label}`")))?;
-        return with(bytes, encoding, false);
+        return decode_as(bytes, encoding, false);
     }
     if let Some((encoding, _)) = Encoding::for_bom(bytes) {
-        return with(bytes, encoding, false);
+        return decode_as(bytes, encoding, false);
     }
     if let Some(encoding) = utf16_without_mark(bytes) {
-        return with(bytes, encoding, true);
+        return decode_as(bytes, encoding, true);
     }
     if std::str::from_utf8(bytes).is_ok() {
-        return with(bytes, UTF_8, false);
+        return decode_as(bytes, UTF_8, false);
     }
-    with(bytes, recognised(bytes), true)
+    decode_as(bytes, detect(bytes), true)
 }
 
-fn with(
+fn decode_as(
     bytes: &[u8],
     encoding: &'static Encoding,
     is_guess: bool,
@@ -67,7 +67,7 @@ fn with(
     Ok(DecodedText { text, encoding: name, is_guess })
 }
 
-/// As people call it.
+/// The encoding's common name.
 fn name_of(encoding: &'static Encoding, bytes: &[u8]) -> String {
     let has_controls = bytes.iter().any(|byte| (0x80..0xa0).contains(byte));
     match encoding {
@@ -77,21 +77,21 @@ fn name_of(encoding: &'static Encoding, bytes: &[u8]) -> String {
     }
 }
 
-/// The one that the letters are most likely in. Pairs of high bytes are Chinese, Japanese or Korean
-/// alike where there are few of them, and here they are rather Chinese.
-fn recognised(bytes: &[u8]) -> &'static Encoding {
+/// The most likely encoding. Short texts in Chinese, Japanese and Korean encodings look alike, so
+/// Chinese is preferred among them.
+fn detect(bytes: &[u8]) -> &'static Encoding {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
     let mut guess = detector.guess(None, Utf8Detection::Deny);
     if [EUC_JP, EUC_KR, BIG5].contains(&guess) {
         guess = detector.guess(Some(b"cn"), Utf8Detection::Deny);
     }
-    // The larger one holds the smaller.
+    // GB18030 is a superset of GBK.
     if guess == GBK { GB18030 } else { guess }
 }
 
-/// A text in which the same name is the same characters: macOS keeps letters and their accents apart,
-/// and web pages leave signs that nobody sees.
+/// Normalizes to NFC and removes invisible characters, so that equal names compare equal. macOS stores
+/// accents decomposed, and text from web pages has zero-width characters.
 pub(super) fn composed(text: String) -> String {
     if text.is_ascii() {
         return text;
@@ -100,7 +100,7 @@ pub(super) fn composed(text: String) -> String {
     text.replace(['\u{200b}', '\u{2060}', '\u{feff}'], "")
 }
 
-/// Colours that a terminal had.
+/// Removes ANSI colour codes.
 fn without_colours(text: String) -> String {
     if !text.contains("\u{1b}[") {
         return text;
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_the_same_with_its_accents_apart() {
+    fn decomposed_accents_are_composed() {
         for (apart, whole) in [
             ("Mu\u{308}ller", "M\u{fc}ller"),
             ("Andre\u{301}", "Andr\u{e9}"),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_refused_and_the_wish_comes_first() {
+    fn binary_data_is_rejected_and_a_requested_encoding_wins() {
         assert!(decode(b"ab\n\0\0\x01cdefgh", None).is_err());
         assert_eq!(decode(b"a\n\xff\xff", Some("utf-8")).unwrap_err().0, 2);
         assert_eq!(decode(b"M\xfcller", Some("latin1")).unwrap().text, "Müller");

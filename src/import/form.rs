@@ -1,10 +1,10 @@
-//! What a document of YAML or JSON is, told by its keys.
+//! Detects the type of a YAML or JSON document by its keys.
 
 use super::{FileKind, dashboards};
 use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_dashboard as dashboard;
 
-/// What a document is.
+/// The type of a document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     /// `groups:`, a list of rules or groups, one of them alone.
@@ -75,12 +75,12 @@ fn is_dashboard(value: &Raw) -> bool {
     dashboard::has_dashboard_fields(|key| find(value, key).is_some())
 }
 
-/// What a broken text was meant as.
-pub(super) fn meant(text: &str) -> FileKind {
+/// Guesses the type of a text that does not parse.
+pub(super) fn guess_kind(text: &str) -> FileKind {
     let begins = |key: &str| {
         text.lines().any(|line| line.trim_start().trim_start_matches("- ").starts_with(key))
     };
-    if dashboards::is_meant(text) {
+    if dashboards::looks_like_dashboard(text) {
         FileKind::Dashboard
     } else if begins("scrape_configs:") {
         FileKind::Prometheus

@@ -1,6 +1,5 @@
-//! What people have already → declared objects: lists of hosts, rule files, the configuration of a
-//! monitoring that is there, dashboards. Pure: what comes out is planned and checked like anything that is
-//! declared.
+//! Converts existing files to declared objects: lists of hosts, rule files, Prometheus and Alertmanager
+//! configurations, dashboards. Pure: the result is planned and validated like any other change.
 //!
 //! ```text
 //! bytes ─► encoding ─► recognise ─┬─► targets
@@ -12,8 +11,8 @@
 //!
 //! [`verify`] then has the real programs compare the old configuration with the new one.
 //!
-//! A file is told by what it holds. Everything in it becomes an object, a problem with its line, or
-//! a note; nothing that is declared is taken for something else because of its name.
+//! A file's type is detected from its content. Everything in it becomes an object, a problem with a line
+//! number, or a note. An existing object is never overwritten just because it has the same name.
 
 mod alertmanager;
 #[cfg(test)]
@@ -40,11 +39,11 @@ pub mod verify;
 #[cfg(test)]
 mod cases;
 #[cfg(test)]
-mod lost;
+mod golden;
 #[cfg(test)]
 mod move_in;
 #[cfg(test)]
-mod posted;
+mod random_lists;
 #[cfg(test)]
 mod tests;
 
@@ -70,13 +69,13 @@ use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Key};
 /// A file as it was sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Source {
-    /// Its name or path; for people, and for names of objects that have none.
+    /// Its name or path, for messages and for naming objects that have no name.
     pub name: String,
-    /// All of it.
+    /// Its content.
     pub bytes: Vec<u8>,
 }
 
-/// What holds where a file does not say it.
+/// Defaults and limits of an import.
 #[derive(Debug, Clone, Default)]
 pub struct ImportOptions {
     /// Project of targets, rules and dashboards.
@@ -91,18 +90,18 @@ pub struct ImportOptions {
     pub by_name: bool,
     /// The machine that `localhost` means in a `prometheus.yml`.
     pub old_host: Option<String>,
-    /// Lists are refused once the import has more hosts than these.
+    /// The most hosts that the lists of one import may have.
     pub max_hosts: Option<usize>,
     /// The author may declare rules that belong to no project.
     pub may_share: bool,
     /// Objects that the author cannot see: their names are not free.
     pub hidden: Arc<BTreeSet<Key>>,
-    /// What is known of the files that came together; [`read`] fills it in.
+    /// The other files of the import; [`read`] fills it in.
     pub upload: Upload,
 }
 
 impl ImportOptions {
-    /// Whether an object may be called so.
+    /// Whether `name` is available for a new object.
     fn is_free(&self, state: &DeclaredState, kind: Kind, name: &str) -> bool {
         let is_hidden = || {
             let name = name.parse().ok();
@@ -112,16 +111,16 @@ impl ImportOptions {
     }
 }
 
-/// What a dashboard is called that is brought: as before where the same one is declared, else after its title.
+/// The name for an imported dashboard: that of its earlier version, else one derived from its title.
 #[must_use]
 pub fn dashboard_name(model: &Fields, state: &DeclaredState) -> Name {
     dashboards::name(model, &ImportOptions::default(), state, "")
 }
 
-/// Reads files, each in the light of those before it.
+/// Reads the files in order. Each sees the objects of those before it.
 #[must_use]
 pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) -> Vec<FileRead> {
-    let decode = |source: &Source| match spreadsheet::is_one(&source.bytes) {
+    let decode = |source: &Source| match spreadsheet::is_zip(&source.bytes) {
         true => Err((0, String::new())),
         false => encoding::decode(&source.bytes, options.encoding.as_deref())
             .map(|it| DecodedText { text: composed(it.text), ..it }),
@@ -157,8 +156,8 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
                 in_use(file, None, unnamed_by, &options)
             }
             (None, _) => {
-                let file = book(&sources[at], &options, &state);
-                let file = file.unwrap_or_else(|| one(name, &texts[at], &options, &state));
+                let file = read_binary(&sources[at], &options, &state);
+                let file = file.unwrap_or_else(|| read_decoded(name, &texts[at], &options, &state));
                 in_use(file, plain[at], configuration.filter(|_| uses[at].is_empty()), &options)
             }
         };
@@ -169,7 +168,7 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
         for (named, usage) in std::mem::take(&mut file.uses) {
             uses[named].push(usage);
         }
-        // Each list declares the projects and jobs that it needs: another may not be taken.
+        // Each list declares its own projects and jobs, because the other lists may not be applied.
         let is_own =
             |put: &&Put| file.kind != FileKind::Targets || put.declared.kind == Kind::Target;
         for put in file.puts.iter().filter(is_own) {
@@ -183,7 +182,7 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
     files.into_values().collect()
 }
 
-/// A `prometheus.yml` alone says which lists and rule files count. `unnamed_by` is one that does not name this file.
+/// A `prometheus.yml` decides which lists and rule files are imported. `unnamed_by` is one that does not name this file.
 fn in_use(
     mut file: FileRead,
     text: Option<&str>,
@@ -203,22 +202,28 @@ fn in_use(
     file
 }
 
-/// How files begin that are neither a text nor a spreadsheet, and what to do with them.
-const FOREIGN: [(&[u8], &str); 4] = [
+/// Signatures of unsupported binary formats, with advice for the user.
+const UNSUPPORTED_FORMATS: [(&[u8], &str); 4] = [
     (b"\xd0\xcf\x11\xe0", "this is a file of an old Excel or Word: save it as .xlsx or CSV"),
     (b"%PDF", "this is a PDF: save what it was made from as .xlsx, CSV or text"),
     (b"{\\rtf", "this is a text with fonts (RTF): save it as plain text"),
     (b"\x1f\x8b", "this file is compressed: unpack it"),
 ];
 
-/// Reads what is no text, if it is that.
-fn book(source: &Source, options: &ImportOptions, state: &DeclaredState) -> Option<FileRead> {
-    if let Some((_, message)) = FOREIGN.iter().find(|(begin, _)| source.bytes.starts_with(begin)) {
+/// Reads a spreadsheet or another binary file; `None` for text.
+fn read_binary(
+    source: &Source,
+    options: &ImportOptions,
+    state: &DeclaredState,
+) -> Option<FileRead> {
+    if let Some((_, message)) =
+        UNSUPPORTED_FORMATS.iter().find(|(begin, _)| source.bytes.starts_with(begin))
+    {
         let mut file = FileRead::new(&source.name, FileKind::Targets, "binary");
         file.problem(0, Code::NotSupported, *message);
         return Some(file);
     }
-    if !spreadsheet::is_one(&source.bytes) {
+    if !spreadsheet::is_zip(&source.bytes) {
         return other_formats::image(&source.name, &source.bytes);
     }
     let mut file = FileRead::new(&source.name, FileKind::Targets, "XLSX");
@@ -238,7 +243,7 @@ fn book(source: &Source, options: &ImportOptions, state: &DeclaredState) -> Opti
     Some(file)
 }
 
-fn one(
+fn read_decoded(
     name: &str,
     decoded: &Result<DecodedText, (u32, String)>,
     options: &ImportOptions,
@@ -258,7 +263,7 @@ fn one(
              as UTF-8",
             decoded.encoding
         );
-        file.reading(0, message);
+        file.interpretation(0, message);
     }
     file.encoding.clone_from(&decoded.encoding);
     if passwords::is_pem(&decoded.text) {
@@ -267,7 +272,7 @@ fn one(
     }
     text(&recognise::unwrapped(&decoded.text), options, state, &mut file);
     if file.kind == FileKind::Dashboard {
-        dashboards::tell_apart(&mut file, options, state);
+        dashboards::make_names_unique(&mut file, options, state);
     }
     if file.puts.is_empty() && file.problems.is_empty() && file.notes.is_empty() {
         file.note(0, "there is nothing in this file");
@@ -275,7 +280,7 @@ fn one(
     file
 }
 
-/// Reads a text into `file`, which says from then on what it is.
+/// Reads a text into `file`, and sets its kind.
 fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) {
     if let Some(dashboard) = dashboards::of_json(text) {
         file.kind = FileKind::Dashboard;
@@ -289,7 +294,7 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
         Content::Plain => targets::of_text(text, options, state, file),
         Content::Values(documents) => values::read(text, documents, options, state, file),
         Content::Broken(error) => {
-            file.kind = form::meant(text);
+            file.kind = form::guess_kind(text);
             file.problems.push(error.into());
         }
         Content::FirstRules(line) => {
@@ -301,7 +306,7 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
     }
 }
 
-/// What an `alertmanager.yml` became.
+/// The result of importing an `alertmanager.yml`.
 #[derive(Debug, Clone, Default)]
 pub struct RoutingImport {
     /// The objects; those that are referred to come first.
@@ -310,15 +315,15 @@ pub struct RoutingImport {
     pub values: Vec<SecretValue>,
     /// Notes, in the order of the file.
     pub to_do: Vec<Omission>,
-    /// What the program that the file is for would refuse. Nothing should be written then.
+    /// Errors for which Alertmanager would reject the file. If there are any, nothing should be written.
     pub errors: Vec<FieldError>,
-    /// What it would take and Watchkeep cannot say, in the order of the file.
+    /// Valid parts that Watchkeep does not support, in the order of the file.
     pub left_out: Vec<Omission>,
-    /// What its routes are compared by; none where the file has errors.
+    /// The input for comparing its routes; none if the file has errors.
     pub probe: Option<RouteProbe>,
 }
 
-/// A part of a file that was not taken over.
+/// A part of a file that was not imported.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Omission {
     /// Where: `receivers/0/slack_configs/0`.
@@ -327,6 +332,6 @@ pub struct Omission {
     pub line: Option<u32>,
     /// Column in that line, from 1.
     pub column: Option<u32>,
-    /// What it means that it is missing.
+    /// What is missing, and the consequence.
     pub message: String,
 }

@@ -1,4 +1,4 @@
-//! Whole set-ups, imported and then judged by the real promtool: the cases in `WATCHKEEP_TEST_CASES`, and generated
+//! Whole set-ups, imported and then checked by the real promtool: the cases in `WATCHKEEP_TEST_CASES`, and generated
 //! ones.
 
 use super::{
@@ -133,7 +133,7 @@ impl Import {
     }
 
     /// Changes an object as a wrong import would have.
-    fn spoil(&mut self, kind: Kind, name: &str, field: &str, value: Value) {
+    fn corrupt(&mut self, kind: Kind, name: &str, field: &str, value: Value) {
         let mut spec = self.spec(kind, name).clone();
         *spec.pointer_mut(field).unwrap() = value;
         fixture::put(&mut self.after, kind, name, spec);
@@ -193,29 +193,29 @@ async fn the_cases_arrive_with_the_same_targets() {
 #[tokio::test]
 async fn the_comparison_finds_what_earlier_releases_made_of_the_cases() {
     let mut moved = Import::case("01-same-address-two-jobs.yml");
-    moved.spoil(Kind::Target, "192-0-2-11-9000", "/job", json!("store-buckets"));
+    moved.corrupt(Kind::Target, "192-0-2-11-9000", "/job", json!("store-buckets"));
     assert_eq!(moved.differences().await, ["job store: 192.0.2.11:9000 will no longer be scraped"]);
 
     let mut with_port = Import::case("03-ping-static.yml");
-    with_port.spoil(Kind::Target, "192-0-2-1", "/targets/0", json!("192.0.2.1:80"));
+    with_port.corrupt(Kind::Target, "192-0-2-1", "/targets/0", json!("192.0.2.1:80"));
     assert_eq!(with_port.compare().await.summary(), "1 of 2 targets are the same; 1 difference");
 
     let mut plain = Import::case("04-job-label-in-list");
-    plain.spoil(Kind::ScrapeJob, "apps-orders", "", json!({}));
+    plain.corrupt(Kind::ScrapeJob, "apps-orders", "", json!({}));
     let expected = "job apps: 192.0.2.21:8443 will have the path `/metrics` instead of `/actuator/prometheus`, the \
                     scheme `http` instead of `https`, the interval `15s` instead of `30s`, the label job \
                     `apps-orders` instead of `orders`";
     assert_eq!(plain.differences().await, [expected]);
 
     let mut changed = Import::case("08-files-not-in-use");
-    changed.spoil(Kind::RuleGroup, "disks", "/rules/0/expr", json!("up"));
+    changed.corrupt(Kind::RuleGroup, "disks", "/rules/0/expr", json!("up"));
     let expected =
         r#"rule DiskLow: `expr` will be "up" instead of "node_filesystem_avail_bytes < 1e9""#;
     assert_eq!(changed.differences().await, [expected]);
 }
 
 #[tokio::test]
-async fn the_configuration_says_which_files_count() {
+async fn only_files_that_the_configuration_names_are_imported() {
     let import = Import::case("08-files-not-in-use");
     import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
     assert_eq!(import.targets(), ["machines 192.0.2.101:9100"]);
@@ -323,7 +323,7 @@ async fn a_discovery_keeps_its_relabelling_and_is_not_called_the_same() {
     let mut import = Import::case("21-consul-meta.yml");
     import.assert_same("no target, rule or route was compared; 1 part was not compared").await;
     assert_eq!(import.spec(Kind::Source, "services")["job"], "services");
-    import.spoil(Kind::ScrapeJob, "services", "/relabel_configs", json!([]));
+    import.corrupt(Kind::ScrapeJob, "services", "/relabel_configs", json!([]));
     let expected = "job services: a discovered target will have no label team (it was `sample`)";
     assert_eq!(import.differences().await, [expected]);
 }

@@ -1,9 +1,9 @@
-//! Names of objects from texts that may be anything.
+//! Derives object names from arbitrary text.
 
 use std::collections::HashMap;
 use watchkeep_model::Name;
 
-/// The letters that a name may have; the rest becomes single hyphens. Empty where nothing stays.
+/// Keeps the characters that a name may have, and replaces runs of others with a hyphen. May be empty.
 pub(super) fn slug(text: &str) -> String {
     let mut slug = String::new();
     for c in text.to_lowercase().chars().take(200) {
@@ -16,31 +16,30 @@ pub(super) fn slug(text: &str) -> String {
     slug.trim_end_matches(['.', '-']).to_owned()
 }
 
-/// Longest beginning of a name with a number behind.
+/// Longest prefix of a name that gets a numeric suffix.
 const STEM_MAX: usize = 230;
 
-/// The first of these texts, and then of the last one with a number behind, that is a name and free.
+/// The first candidate that is a valid, free name; else the last one with a numeric suffix.
 pub(super) fn free(candidates: &[String], is_free: impl Fn(&str) -> bool) -> Name {
     Numbers::default().free(candidates, is_free)
 }
 
-/// Numbers that were given behind names: in a list where all hosts are called alike, each one goes on from the
-/// last.
+/// The next suffix for each prefix, so that a list of many equal names is numbered in linear time.
 #[derive(Default)]
 pub(super) struct Numbers(HashMap<String, u64>);
 
 impl Numbers {
-    /// As [`free`], where what was given once is taken from then on.
+    /// Like [`free`], but does not try a suffix twice.
     pub(super) fn free(&mut self, candidates: &[String], is_free: impl Fn(&str) -> bool) -> Name {
-        let good = |text: &str| text.parse::<Name>().ok().filter(|_| is_free(text));
-        if let Some(name) = candidates.iter().find_map(|text| good(text)) {
+        let available = |text: &str| text.parse::<Name>().ok().filter(|_| is_free(text));
+        if let Some(name) = candidates.iter().find_map(|text| available(text)) {
             return name;
         }
         let last = candidates.last().map_or("object", String::as_str);
         let stem = last.get(..STEM_MAX).unwrap_or(last);
         let next = self.0.entry(stem.to_owned()).or_insert(2);
         loop {
-            let name = good(&format!("{stem}-{next}"));
+            let name = available(&format!("{stem}-{next}"));
             *next += 1;
             if let Some(name) = name {
                 return name;
@@ -71,17 +70,17 @@ mod tests {
     }
 
     #[test]
-    fn hosts_that_are_called_alike_are_numbered_without_counting_anew() {
-        let (mut numbers, looked_at) = (Numbers::default(), Cell::new(0));
+    fn equal_names_are_numbered_in_linear_time() {
+        let (mut numbers, attempts) = (Numbers::default(), Cell::new(0));
         let mut taken = BTreeSet::from(["web".to_owned(), "web-3".to_owned()]);
         for _ in 0..1_000 {
             let name = numbers.free(&["web".to_owned()], |text| {
-                looked_at.set(looked_at.get() + 1);
+                attempts.set(attempts.get() + 1);
                 !taken.contains(text)
             });
             assert!(taken.insert(name.to_string()));
         }
-        assert!(taken.contains("web-1002") && looked_at.get() < 3_000, "{}", looked_at.get());
+        assert!(taken.contains("web-1002") && attempts.get() < 3_000, "{}", attempts.get());
         let long = "a".repeat(250);
         assert!(free(std::slice::from_ref(&long), |text| text != long).as_str().ends_with("a-2"));
     }

@@ -2,7 +2,7 @@
 
 use super::{
     FileKind, ImportOptions,
-    form::{Form, form_of, meant},
+    form::{Form, form_of, guess_kind},
     report::{FileRead, Finding},
     values::take,
 };
@@ -12,13 +12,13 @@ use watchkeep_admission::{
 };
 use watchkeep_model::cluster::DeclaredState;
 
-/// Maps within maps are looked into so deep.
-const DEEPEST: u8 = 3;
+/// How deep nested maps are searched.
+const MAX_DEPTH: u8 = 3;
 
 /// Reads each file of a ConfigMap.
 pub(super) fn config_map(
     document: Raw,
-    wishes: &ImportOptions,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -28,45 +28,45 @@ pub(super) fn config_map(
         return;
     };
     for (name, value) in entries {
-        inner(&name, &value, wishes, state, file);
+        read_embedded(&name, &value, options, state, file);
     }
 }
 
-/// What is a file in a document that is something else.
+/// The files embedded in a document of another type.
 pub(super) fn parts(document: &Raw) -> Vec<(&str, &Raw)> {
-    below(document, DEEPEST)
+    find_parts(document, MAX_DEPTH)
 }
 
-fn below(document: &Raw, depth: u8) -> Vec<(&str, &Raw)> {
+fn find_parts(document: &Raw, depth: u8) -> Vec<(&str, &Raw)> {
     let RawValue::Map(pairs) = &document.value else { return Vec::new() };
     let mut found = Vec::new();
     // Zabbix has groups of hosts, which look like groups of rules.
     for (name, value) in pairs.iter().filter(|(name, _)| name != "zabbix_export") {
         let is_file = match &value.value {
-            RawValue::Text(text) => text.contains('\n') && meant(text) != FileKind::Targets,
+            RawValue::Text(text) => text.contains('\n') && guess_kind(text) != FileKind::Targets,
             _ => matches!(form_of(value), Form::Rules | Form::Prometheus | Form::Alertmanager),
         };
         if is_file {
             found.push((name.as_str(), value));
         } else if depth > 0 {
-            found.extend(below(value, depth - 1));
+            found.extend(find_parts(value, depth - 1));
         }
     }
     found
 }
 
-/// A text that is a file: what is said of it gets the lines of the whole.
-pub(super) fn inner(
+/// Reads an embedded text file. Its findings get the line numbers of the outer file.
+pub(super) fn read_embedded(
     name: &str,
     value: &Raw,
-    wishes: &ImportOptions,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
     let RawValue::Text(text) = &value.value else { return };
     let mut part = FileRead::new(name, file.kind, &file.encoding);
-    super::text(text, wishes, state, &mut part);
-    // Its place is that of its first line.
+    super::text(text, options, state, &mut part);
+    // The value's position is that of its first line.
     let shift = |finding: Finding| Finding {
         line: finding.line.map(|line| line + value.place.0.saturating_sub(1)),
         message: format!("{name}: {}", finding.message),

@@ -100,7 +100,7 @@ fn extension(name: &str) -> &str {
     name.rsplit_once('.').map_or("", |(_, extension)| extension)
 }
 
-/// These have no syntax to know them by, or quote that of other files.
+/// Formats that have no distinctive syntax, or that quote other formats, are detected by file name.
 fn by_name(path: &str, text: &str) -> Option<&'static str> {
     let name = base_name(path);
     let extension = extension(&name);

@@ -1,5 +1,5 @@
-//! Passwords and tokens that stand in a file, or in one that it names: they become values of secrets.
-//! They travel beside the objects, and are in no object, note or message.
+//! Passwords and tokens in a configuration, or in files that it names, become values of secrets.
+//! They are kept apart from the objects, and never appear in an object, note or message.
 
 use super::{
     form::find,
@@ -10,16 +10,16 @@ use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::Name;
 
-/// What configurations shown by Prometheus and Alertmanager have in their place.
-const HIDDEN: &str = "<secret>";
-/// Ends the keys of files that configurations name.
-const FILE: &str = "_file";
+/// The placeholder for secrets in configurations that Prometheus and Alertmanager display.
+const REDACTED: &str = "<secret>";
+/// Suffix of the keys whose value is a path.
+const FILE_SUFFIX: &str = "_file";
 
 /// The value of a secret that a file declares.
 #[derive(Debug, Clone)]
 pub struct SecretValue {
     pub secret: Name,
-    /// Where it stands, from 1.
+    /// Its line, from 1.
     pub line: Option<u32>,
     /// Never printed.
     pub value: Secret<String>,
@@ -29,58 +29,59 @@ pub struct SecretValue {
 #[derive(Debug, Clone, Default)]
 pub(super) struct CredentialFiles(Arc<Vec<(String, Secret<String>)>>);
 
-/// What is shown to a target, as its job says it.
+/// A password, token or key of a job.
 pub(super) enum Credential {
     Value(Secret<String>),
-    /// It stands somewhere else: in this file, or it was hidden before the file was saved.
+    /// The value is not available. Says where it is: in a file, or in the unredacted original.
     Elsewhere(String),
 }
 
 impl CredentialFiles {
-    /// Picks them from the files `names` with `texts`, by what `configurations` say.
+    /// Selects the uploaded files that `configurations` refer to.
     pub(super) fn of<'r>(
         names: &[String],
         texts: &[Option<&str>],
         configurations: impl Iterator<Item = &'r Raw>,
     ) -> Self {
         let mut named = Vec::new();
-        configurations.for_each(|document| files(document, &mut named));
-        let is_named = |(name, _): &(&String, _)| named.iter().any(|path| is_meant(path, name));
+        configurations.for_each(|document| collect_paths(document, &mut named));
+        let is_named = |(name, _): &(&String, _)| named.iter().any(|path| is_same_file(path, name));
         let value = |(name, text): (&String, &Option<&str>)| {
             (name.clone(), Secret::new(text.unwrap_or_default().trim().to_owned()))
         };
         Self(Arc::new(names.iter().zip(texts).filter(is_named).map(value).collect()))
     }
 
-    /// What is said of a file that is one of them: nothing of what it holds.
+    /// The report on a credential file, which reveals nothing of its content.
     pub(super) fn read(&self, name: &str) -> Option<FileRead> {
         self.0.iter().find(|(known, _)| known == name)?;
         let note = "a password, key or certificate that another of these files names";
         Some(FileRead::with_note(name, FileKind::Prometheus, note))
     }
 
-    /// What a job says as `field` or by the name of a file.
-    pub(super) fn shown(&self, field: &str, text: String) -> Option<Credential> {
+    /// The credential in `field`, given directly or as the path of a file.
+    pub(super) fn resolve(&self, field: &str, text: String) -> Option<Credential> {
         if text.is_empty() {
             return None;
         }
         if is_hidden(&text) {
             return Some(Credential::Elsewhere("what the file was made from".to_owned()));
         }
-        if !field.ends_with(FILE) {
+        if !field.ends_with(FILE_SUFFIX) {
             return Some(Credential::Value(Secret::new(text)));
         }
-        let there =
-            self.0.iter().find(|(name, value)| is_meant(&text, name) && !value.expose().is_empty());
+        let file = self
+            .0
+            .iter()
+            .find(|(name, value)| is_same_file(&text, name) && !value.expose().is_empty());
         Some(
-            there
-                .map_or(Credential::Elsewhere(text), |(_, value)| Credential::Value(value.clone())),
+            file.map_or(Credential::Elsewhere(text), |(_, value)| Credential::Value(value.clone())),
         )
     }
 }
 
-/// Whether an uploaded file is the one at `path`: its folder may be another place now, but not another folder.
-fn is_meant(path: &str, file: &str) -> bool {
+/// Whether an uploaded file is the one at `path`: the names must match, and the parent folders if both are known.
+fn is_same_file(path: &str, file: &str) -> bool {
     fn parts(path: &str) -> (Option<&str>, Option<&str>) {
         let mut parts = path.rsplit('/');
         (parts.next(), parts.next().filter(|folder| !["", ".", "prometheus"].contains(folder)))
@@ -89,15 +90,15 @@ fn is_meant(path: &str, file: &str) -> bool {
     name == own_name && (folder.is_none() || own_folder.is_none() || folder == own_folder)
 }
 
-/// All files that a document names by a key of their own.
-fn files(value: &Raw, named: &mut Vec<String>) {
+/// Collects the values of all `*_file` keys.
+fn collect_paths(value: &Raw, named: &mut Vec<String>) {
     match &value.value {
-        RawValue::List(items) => items.iter().for_each(|item| files(item, named)),
+        RawValue::List(items) => items.iter().for_each(|item| collect_paths(item, named)),
         RawValue::Map(pairs) => {
             for (key, value) in pairs {
                 match &value.value {
-                    RawValue::Text(path) if key.ends_with(FILE) => named.push(path.clone()),
-                    _ => files(value, named),
+                    RawValue::Text(path) if key.ends_with(FILE_SUFFIX) => named.push(path.clone()),
+                    _ => collect_paths(value, named),
                 }
             }
         }
@@ -105,12 +106,12 @@ fn files(value: &Raw, named: &mut Vec<String>) {
     }
 }
 
-/// Whether a text only stands in the place of a secret.
+/// Whether a text is the placeholder of a redacted secret.
 pub(super) fn is_hidden(text: &str) -> bool {
-    text == HIDDEN
+    text == REDACTED
 }
 
-/// Whether a text is a certificate or a key, which nothing here has a use for.
+/// Whether a text is a certificate or key in PEM format.
 pub(super) fn is_pem(text: &str) -> bool {
     text.trim_start().starts_with("-----BEGIN ")
 }

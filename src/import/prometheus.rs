@@ -1,5 +1,5 @@
-//! A `prometheus.yml` → scrape jobs, their targets and sources, and storage elsewhere. What has no
-//! counterpart is named with its line, and never dropped in silence.
+//! A `prometheus.yml` → scrape jobs, their targets and sources, and remote storage. Anything unsupported
+//! is reported with its line.
 
 mod discovery;
 mod external_labels;
@@ -33,7 +33,7 @@ use watchkeep_admission::{
 };
 use watchkeep_model::{Name, cluster::DeclaredState};
 
-/// Sections that are Watchkeep's own matter.
+/// Sections that Watchkeep manages itself, with the note for each.
 const OWN: [(&str, &str); 5] = [
     ("alerting", "alerts go to Watchkeep's own Alertmanager"),
     ("otlp", "Watchkeep's Prometheus does not receive OTLP"),

@@ -1,4 +1,4 @@
-//! What a text is, told by what it holds and not by its name.
+//! Detects the format of a text from its content, not from its file name.
 
 use super::targets::may_be_inventory;
 use std::net::Ipv6Addr;
@@ -8,7 +8,7 @@ use watchkeep_admission::{
     field_error::FieldError,
 };
 
-/// Keys that say that a text is meant as YAML, whether or not it can be read as such.
+/// Keys that show that a text is meant as YAML, even if it does not parse.
 const STRUCTURED: [&str; 24] = [
     "alert",
     "alerting",
@@ -36,13 +36,13 @@ const STRUCTURED: [&str; 24] = [
     "templating",
 ];
 
-/// What a text holds.
+/// The format of a text.
 pub(super) enum Content {
-    /// A list of hosts, or something that nobody knows.
+    /// A list of hosts, or an unknown format.
     Plain,
     /// YAML or JSON, one value a document.
     Values(Vec<Raw>),
-    /// Meant as YAML or JSON, and none.
+    /// Meant as YAML or JSON, but it does not parse.
     Broken(FieldError),
     /// Rules of Prometheus 1, from this line on.
     FirstRules(u32),
@@ -55,7 +55,7 @@ pub fn begins_with_ipv6(text: &str) -> bool {
     host.is_some_and(|(host, _)| host.parse::<Ipv6Addr>().is_ok())
 }
 
-/// The text without what chats and web pages put around it; its lines keep their numbers.
+/// Blanks out code fences and `//` comments, so that line numbers stay the same.
 pub(super) fn unwrapped(text: &str) -> String {
     let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default().trim();
     let is_fenced = first.starts_with("```") || first.starts_with("~~~");
@@ -63,12 +63,12 @@ pub(super) fn unwrapped(text: &str) -> String {
     if !is_fenced && !is_json {
         return text.to_owned();
     }
-    let is_around = |line: &str| {
+    let is_wrapper = |line: &str| {
         let line = line.trim();
         (is_fenced && (line.starts_with("```") || line.starts_with("~~~")))
             || line.starts_with("//")
     };
-    let lines = text.lines().map(|line| if is_around(line) { "" } else { line });
+    let lines = text.lines().map(|line| if is_wrapper(line) { "" } else { line });
     lines.collect::<Vec<_>>().join("\n")
 }
 
@@ -90,9 +90,9 @@ pub(super) fn content(text: &str) -> Content {
         Ok(documents) if documents.iter().any(|it| is_value(&it.value)) => {
             Content::Values(documents)
         }
-        // Blanks that a web page does not break lines at are none to YAML.
+        // Text copied from web pages has no-break spaces, which YAML does not treat as white space.
         Err(_) if text.contains('\u{a0}') => content(&text.replace('\u{a0}', " ")),
-        Err(error) if is_structured => Content::Broken(with_way_out(text, error)),
+        Err(error) if is_structured => Content::Broken(with_advice(text, error)),
         _ => Content::Plain,
     }
 }
@@ -109,8 +109,8 @@ fn names_key(line: &str) -> bool {
     STRUCTURED.contains(&key) && (rest.is_empty() || rest.starts_with([' ', '\t', '[', '{', '"']))
 }
 
-/// What YAML's own message leaves out: which object and field, and how it is written right.
-fn with_way_out(text: &str, error: FieldError) -> FieldError {
+/// Adds to a YAML error the object and field, and advice on how to fix it.
+fn with_advice(text: &str, error: FieldError) -> FieldError {
     let Some(line) = error.line else { return error };
     let at = usize::try_from(line).unwrap_or(1).saturating_sub(1);
     let lines: Vec<&str> = text.lines().collect();
@@ -158,7 +158,7 @@ fn advice(line: &str) -> Option<String> {
     Some(format!("`{key}`: {reason}; put the text into quotes: {key}: '…'"))
 }
 
-/// The object that a line begins.
+/// The name of the object that begins in this line.
 fn name(line: &str) -> Option<String> {
     let line = line.trim().trim_start_matches("- ");
     let (key, name) = line.split_once(": ")?;

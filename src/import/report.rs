@@ -1,4 +1,4 @@
-//! What became of one file: its objects, and everything that somebody has to know of it.
+//! The result of importing one file: its objects, problems and notes.
 
 use super::{RouteProbe, SecretValue, upload::FileUse, verify::Baseline};
 use serde::Serialize;
@@ -25,16 +25,16 @@ pub enum FileKind {
     Other,
 }
 
-/// One thing to say about a file.
+/// A problem or note about a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
     /// Line in the file, from 1.
     pub line: Option<u32>,
-    /// Which kind of thing.
+    /// Its category.
     pub code: Code,
     /// What it is, and what to do about it.
     pub message: String,
-    /// It says how the file was understood, whatever is declared.
+    /// It explains how the file was interpreted, regardless of the declared state.
     #[serde(skip)]
     pub is_reading: bool,
 }
@@ -46,18 +46,17 @@ pub struct FileRead {
     pub file: String,
     /// What it is.
     pub kind: FileKind,
-    /// How its text was written: `UTF-8`, `GB18030`, …
+    /// Its encoding: `UTF-8`, `GB18030`, …
     pub encoding: String,
-    /// What it becomes, what is referred to first. One that is declared already as it is here is
-    /// among them, too.
+    /// Its objects, each before those that refer to it. Includes objects that are already declared.
     pub puts: Vec<Put>,
     /// Values of secrets among them.
     pub values: Vec<SecretValue>,
-    /// What is wrong with it, or cannot be held.
+    /// Errors and unsupported parts.
     pub problems: Vec<Finding>,
-    /// What was decided for the one who sent it.
+    /// Decisions that the import made for the user.
     pub notes: Vec<Finding>,
-    /// Of an `alertmanager.yml`: what its routes are compared by.
+    /// For an `alertmanager.yml`: the input for comparing its routes.
     pub routing: Option<RouteProbe>,
     /// The other files that it names, by their position in the import.
     pub(crate) uses: Vec<(usize, FileUse)>,
@@ -104,7 +103,7 @@ impl FileRead {
         file
     }
 
-    /// Adds an object that stands at `place` in the file.
+    /// Adds an object that is defined at `place` in the file.
     pub(super) fn declare(
         &mut self,
         kind: Kind,
@@ -117,7 +116,7 @@ impl FileRead {
         self.puts.push(put);
     }
 
-    /// Takes what a part of the file became.
+    /// Merges the result of an embedded file or sheet, and applies `change` to its findings.
     pub(super) fn add(&mut self, part: Self, change: impl Fn(Finding) -> Finding) {
         self.puts.extend(part.puts);
         self.routing = part.routing.or(self.routing.take());
@@ -137,8 +136,8 @@ impl FileRead {
         self.notes.push(Finding::new(line, Code::Choice, message));
     }
 
-    /// Notes how the file was understood.
-    pub(super) fn reading(&mut self, line: u32, message: impl Into<String>) {
+    /// Notes how the file was interpreted.
+    pub(super) fn interpretation(&mut self, line: u32, message: impl Into<String>) {
         let note = Finding::new(line, Code::Choice, message);
         self.notes.push(Finding { is_reading: true, ..note });
     }

@@ -1,5 +1,5 @@
-//! Rule files → `rule-group` objects, beside the groups that are declared already.
-//! Whose they are is [`home`]'s to say.
+//! Rule files → `rule-group` objects, next to those that are already declared.
+//! [`home`] decides which project they belong to.
 
 use super::{ImportOptions, form::find, names, report::FileRead, values::take};
 use std::collections::BTreeSet;
@@ -23,7 +23,7 @@ pub(super) fn read(
 ) {
     let (groups, errors) = rules::read(documents);
     file.problems.extend(errors.into_iter().map(Into::into));
-    let mut given = BTreeSet::new();
+    let mut used_names = BTreeSet::new();
     for mut group in groups {
         if let Some(globals) = &options.upload.globals {
             globals.apply_to_rule_group(&mut group.spec);
@@ -34,13 +34,13 @@ pub(super) fn read(
             file.problem(line, Code::MissingReference, message);
             continue;
         };
-        let put = declare(group, &home, options, state, &given, file);
-        given.insert(put.declared.name.clone());
+        let put = declare(group, &home, options, state, &used_names, file);
+        used_names.insert(put.declared.name.clone());
         file.puts.push(put);
     }
 }
 
-/// The project that a group is to belong to; empty = none of its own. `None` = nobody can tell.
+/// The group's project; empty if it is shared, `None` if it cannot be determined.
 fn owner(group: &Group, options: &ImportOptions, state: &DeclaredState) -> Option<String> {
     let named = options.project.as_deref();
     if options.may_share {
@@ -56,12 +56,13 @@ fn declare(
     home: &str,
     options: &ImportOptions,
     state: &DeclaredState,
-    given: &BTreeSet<Name>,
+    used_names: &BTreeSet<Name>,
     file: &mut FileRead,
 ) -> Put {
     let line = group.place.0;
-    let of_home =
-        || state.of(Kind::RuleGroup).filter(|it| belongs(it, home) && !given.contains(&it.name));
+    let of_home = || {
+        state.of(Kind::RuleGroup).filter(|it| belongs(it, home) && !used_names.contains(&it.name))
+    };
     if let Some(same) = of_home().find(|it| is_same(it, &group)) {
         file.note(line, format!("`{}` already exists as rule-group/{}", group.name, same.name));
         let declared = Declared {
@@ -96,7 +97,7 @@ fn declare(
         format!("{stem}-{slug}")
     };
     let is_free =
-        |text: &str| options.is_free(state, Kind::RuleGroup, text) && !given.contains(text);
+        |text: &str| options.is_free(state, Kind::RuleGroup, text) && !used_names.contains(text);
     let name = names::free(&[slug.clone(), longer], is_free);
     if name.as_str() != slug {
         let message =
@@ -109,8 +110,8 @@ fn declare(
     group.into_put(name, home, state)
 }
 
-/// Bare rules and groups as the file that Prometheus would have them in.
-pub(super) fn whole(document: Raw, name: &str) -> Raw {
+/// Wraps bare rules or groups into a complete rule file.
+pub(super) fn as_rule_file(document: Raw, name: &str) -> Raw {
     let place = document.place;
     let at = |value: RawValue| Raw { value, place };
     let map = |key: &str, value: Raw| at(RawValue::Map(vec![(key.to_owned(), value)]));

@@ -1,5 +1,5 @@
-//! Excel's own files: their rows, as far as they have values. Read cell by cell, since a file of a
-//! few bytes may say that its last cell is the millionth of the millionth row.
+//! Reads the non-empty rows of Excel files. It goes cell by cell, because a tiny file can claim
+//! dimensions of a million rows and columns.
 
 use super::{encoding::composed, targets::Row};
 use calamine::{DataRef, Dimensions, ExcelDateTime, Reader as _, Xlsx, XlsxError};
@@ -10,25 +10,25 @@ use std::{
 
 /// Largest content once unpacked, in bytes.
 const UNPACKED_MAX: u64 = 128 << 20;
-/// Columns further right hold nothing that anybody has of a host.
+/// Further columns are ignored.
 const COLUMNS_MAX: u32 = 512;
-/// Cells that take the value of a merged one: more is no list of hosts.
+/// Limit on the cells that are filled from merged cells.
 const MERGED_MAX: usize = 1 << 20;
 
 /// Rows by their number from 0, each with its cells by their column.
 type Cells = BTreeMap<u32, BTreeMap<u32, String>>;
 
-/// Whether bytes are a file of this kind, or an archive at least.
-pub(super) fn is_one(bytes: &[u8]) -> bool {
+/// Whether the bytes are a ZIP archive, as XLSX files are.
+pub(super) fn is_zip(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04")
 }
 
 /// The sheets that have rows, each with its name.
 ///
 /// # Errors
-/// Why it cannot be read, for people.
+/// A message for the user.
 pub(super) fn sheets(bytes: &[u8]) -> Result<Vec<(String, Vec<Row>)>, String> {
-    is_bounded(bytes)?;
+    check_size(bytes)?;
     let broken = |error: XlsxError| format!("this spreadsheet cannot be read: {error}");
     let mut book: Xlsx<_> = Xlsx::new(Cursor::new(bytes)).map_err(broken)?;
     let mut sheets = Vec::new();
@@ -46,15 +46,15 @@ pub(super) fn sheets(bytes: &[u8]) -> Result<Vec<(String, Vec<Row>)>, String> {
             }
         }
         if !rows.is_empty() {
-            spread(&mut rows, &book.merge_cells_by_sheet_name(&name).unwrap_or_default());
+            fill_merged(&mut rows, &book.merge_cells_by_sheet_name(&name).unwrap_or_default());
             sheets.push((name, rows.into_iter().map(row).collect()));
         }
     }
     Ok(sheets)
 }
 
-/// The value of merged cells stands in the first of them, and holds for each row that they span.
-fn spread(rows: &mut Cells, merged: &[Dimensions]) {
+/// Copies the value of each merged cell, which only its first row has, to all rows that it spans.
+fn fill_merged(rows: &mut Cells, merged: &[Dimensions]) {
     let mut left = MERGED_MAX;
     for Dimensions { start: (first, column), end: (last, _) } in merged {
         let value = rows.get(first).and_then(|row| row.get(column)).cloned();
@@ -66,8 +66,8 @@ fn spread(rows: &mut Cells, merged: &[Dimensions]) {
     }
 }
 
-/// Unpacks once without keeping it: what an archive says of its size may be a lie.
-fn is_bounded(bytes: &[u8]) -> Result<(), String> {
+/// Checks the unpacked size by unpacking, because an archive's declared sizes may be false.
+fn check_size(bytes: &[u8]) -> Result<(), String> {
     let broken = |error: zip::result::ZipError| format!("this archive cannot be read: {error}");
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(broken)?;
     if archive.index_for_name("xl/workbook.xml").is_none() {
@@ -93,7 +93,7 @@ fn row((at, cells): (u32, BTreeMap<u32, String>)) -> Row {
     Row { line: at.saturating_add(1), cells: cells.collect() }
 }
 
-/// Whole numbers without a point: a port is one.
+/// A cell as text. Whole numbers have no decimal point, so that ports parse.
 fn text(value: &DataRef<'_>) -> String {
     match value {
         DataRef::Int(number) => number.to_string(),
@@ -108,13 +108,13 @@ fn text(value: &DataRef<'_>) -> String {
     }
 }
 
-/// As people read it: what Excel keeps is the number of days since 1900.
+/// Formats a date, which Excel stores as days since 1900.
 fn date(moment: &ExcelDateTime) -> String {
     let (year, month, day, hour, minute, second, _) = moment.to_ymd_hms_milli();
     let (date, time) =
         (format!("{year}-{month:02}-{day:02}"), format!("{hour:02}:{minute:02}:{second:02}"));
     match moment.as_f64() {
-        // `[h]:mm`: so long, and at no time.
+        // `[h]:mm` is a duration, not a point in time.
         _ if moment.is_duration() => moment.to_string(),
         days if days < 1.0 => time,
         _ if time == "00:00:00" => date,
@@ -220,7 +220,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn the_last_cell_of_all_costs_nothing_and_no_workbook_is_none() {
+    fn a_far_cell_is_cheap_and_a_broken_archive_is_rejected() {
         let far = r#"<row r="1048576"><c r="XFD1048576"><v>1</v></c></row>"#;
         assert_eq!(sheets(&book(far)).unwrap(), []);
         assert!(sheets(b"PK\x03\x04rubbish").is_err());

@@ -20,13 +20,16 @@ pub(super) fn options() -> ImportOptions {
     }
 }
 
-pub(super) fn one(name: &str, bytes: &[u8], state: &DeclaredState) -> FileRead {
+pub(super) fn import_one(name: &str, bytes: &[u8], state: &DeclaredState) -> FileRead {
     let source = Source { name: name.into(), bytes: bytes.into() };
     read(&[source], &options(), state).remove(0)
 }
 
-/// What a good file does, and the state after it.
-pub(super) fn done(file: &FileRead, state: &DeclaredState) -> (Vec<ObjectPlan>, DeclaredState) {
+/// Plans a file that must have no problems, and returns the plans and the resulting state.
+pub(super) fn plan_file(
+    file: &FileRead,
+    state: &DeclaredState,
+) -> (Vec<ObjectPlan>, DeclaredState) {
     let planned = plan(state, &Request { puts: file.puts.clone(), ..Request::default() });
     assert!(
         file.problems.is_empty() && planned.errors.is_empty(),
@@ -53,16 +56,19 @@ const MYSQL: &str =
 fn two_files_with_a_group_of_the_same_name_both_live() {
     let state = shop();
     let redis = MYSQL.replace("Mysql", "Redis").replace("mysql", "redis");
-    let (first, state) = done(&one("a-mysql.yml", MYSQL.as_bytes(), &state), &state);
+    let (first, state) = plan_file(&import_one("a-mysql.yml", MYSQL.as_bytes(), &state), &state);
     assert_eq!(changes(&first), ["Create rule-group/alerts"]);
-    let (second, state) = done(&one("b-redis.yml", redis.as_bytes(), &state), &state);
+    let (second, state) = plan_file(&import_one("b-redis.yml", redis.as_bytes(), &state), &state);
     assert_eq!(changes(&second), ["Create rule-group/b-redis-alerts"]);
     // Each is recognised again, and a changed rule changes its own group.
     for text in [MYSQL, &redis] {
-        assert_eq!(changes(&done(&one("x.yml", text.as_bytes(), &state), &state).0), [""; 0]);
+        assert_eq!(
+            changes(&plan_file(&import_one("x.yml", text.as_bytes(), &state), &state).0),
+            [""; 0]
+        );
     }
     let changed = redis.replace("== 0", "< 1");
-    let (third, _) = done(&one("b-redis.yml", changed.as_bytes(), &state), &state);
+    let (third, _) = plan_file(&import_one("b-redis.yml", changed.as_bytes(), &state), &state);
     assert_eq!(changes(&third), ["Update rule-group/b-redis-alerts"]);
     let both = [("a.yml", MYSQL), ("b.yml", redis.as_str())];
     let sources = both.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
@@ -90,25 +96,25 @@ fn rules_are_found_in_whatever_holds_them() {
         r#"{"groups":[{"name":"own","rules":[{"alert":"A","expr":"up == 0"}]}]}"#.to_owned(),
     ] {
         let state = shop();
-        let file = one("disks.yml", text.as_bytes(), &state);
+        let file = import_one("disks.yml", text.as_bytes(), &state);
         assert_eq!(file.kind, FileKind::Rules, "{text}");
-        let (objects, _) = done(&file, &state);
+        let (objects, _) = plan_file(&file, &state);
         let name = if text.contains("own") { "own" } else { "disks" };
         assert_eq!(changes(&objects), [format!("Create rule-group/{name}")], "{text}");
     }
 }
 
 #[test]
-fn what_is_wrong_names_line_field_and_the_way_out() {
+fn errors_name_the_line_the_field_and_the_fix() {
     let state = shop();
     let colon = "groups:\n- name: a\n  rules:\n  - alert: JobMissing\n    expr: absent(up)\n    annotations:\n      description: A job has gone  VALUE: {{ $value }}\n";
-    let said = |text: &str| {
-        let file = one("x.yml", text.as_bytes(), &state);
+    let first_problem = |text: &str| {
+        let file = import_one("x.yml", text.as_bytes(), &state);
         assert_eq!(file.kind, FileKind::Rules, "{text}");
         let problem = file.problems.first().unwrap_or_else(|| panic!("{text}: {file:?}")).clone();
         (problem.line, problem.message)
     };
-    let (line, message) = said(colon);
+    let (line, message) = first_problem(colon);
     assert_eq!(line, Some(7));
     assert!(
         message.contains("JobMissing")
@@ -117,43 +123,43 @@ fn what_is_wrong_names_line_field_and_the_way_out() {
         "{message}"
     );
     let braces = colon.replace("A job has gone  VALUE: {{ $value }}", "{{ $value }} is high");
-    assert_eq!(said(&braces).0, Some(7));
-    let (line, message) = said("ALERT Down\n  IF up == 0\n  FOR 5m\n");
+    assert_eq!(first_problem(&braces).0, Some(7));
+    let (line, message) = first_problem("ALERT Down\n  IF up == 0\n  FOR 5m\n");
     assert!(line == Some(1) && message.contains("Prometheus 1"), "{message}");
     let map = "apiVersion: v1\nkind: ConfigMap\ndata:\n  a.yml: |\n    groups:\n    - name: a\n      rulez: []\n";
-    assert_eq!(said(map).0, Some(7));
+    assert_eq!(first_problem(map).0, Some(7));
 }
 
 #[test]
-fn watchkeeps_own_documents_and_what_nobody_knows() {
+fn native_documents_are_read_and_unknown_ones_rejected() {
     let state = shop();
     let own = "kind: project\nname: bank\nspec: {}\n";
-    let file = one("x.yaml", own.as_bytes(), &state);
+    let file = import_one("x.yaml", own.as_bytes(), &state);
     assert_eq!((file.kind, file.puts.len()), (FileKind::Resources, 1));
     for text in ["apiVersion: v1\nkind: Service\nspec: {}\n", "dashboard: 1\n", "labels: 1\n"] {
-        assert_eq!(one("x.yaml", text.as_bytes(), &state).problems.len(), 1, "{text}");
+        assert_eq!(import_one("x.yaml", text.as_bytes(), &state).problems.len(), 1, "{text}");
     }
-    assert!(one("x", b"", &state).problems.is_empty());
-    assert!(!one("x", b"\x7fELF\0\0\0\x01", &state).problems.is_empty());
+    assert!(import_one("x", b"", &state).problems.is_empty());
+    assert!(!import_one("x", b"\x7fELF\0\0\0\x01", &state).problems.is_empty());
 }
 
 #[test]
-fn names_with_accents_apart_are_the_same_names() {
-    let apart = |text: &str| text.replace('ü', "u\u{308}").replace('é', "e\u{301}");
+fn decomposed_accents_give_the_same_names() {
+    let decompose = |text: &str| text.replace('ü', "u\u{308}").replace('é', "e\u{301}");
     let state = shop();
     let list = "ip,owner\n10.0.0.5,André Müller\n";
-    let (_, after) = done(&one("a.csv", list.as_bytes(), &state), &state);
-    let again = one("b.csv", apart(list).as_bytes(), &after);
+    let (_, after) = plan_file(&import_one("a.csv", list.as_bytes(), &state), &state);
+    let again = import_one("b.csv", decompose(list).as_bytes(), &after);
     assert!(again.notes.iter().any(|it| it.message.contains("already monitored")), "{again:?}");
-    assert_eq!(changes(&done(&again, &after).0), [""; 0]);
+    assert_eq!(changes(&plan_file(&again, &after).0), [""; 0]);
     let rules = MYSQL.replace("alerts", "Büro");
-    let (_, after) = done(&one("büro.yml", rules.as_bytes(), &state), &state);
-    let again = one(&apart("büro.yml"), apart(&rules).as_bytes(), &after);
-    assert_eq!(changes(&done(&again, &after).0), [""; 0]);
-    // A file is found by its name, and called as it was sent.
+    let (_, after) = plan_file(&import_one("büro.yml", rules.as_bytes(), &state), &state);
+    let again = import_one(&decompose("büro.yml"), decompose(&rules).as_bytes(), &after);
+    assert_eq!(changes(&plan_file(&again, &after).0), [""; 0]);
+    // The file is matched by its normalized name, and reported under its original one.
     let jobs =
         "scrape_configs:\n- job_name: x\n  file_sd_configs: [{files: [targets/büro.json]}]\n";
-    let sent = apart("targets/büro.json");
+    let sent = decompose("targets/büro.json");
     let list = r#"[{"targets": ["10.0.0.5:9100"]}]"#;
     let sources = [(sent.as_str(), list), ("prometheus.yml", jobs)];
     let sources = sources.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
@@ -242,7 +248,7 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
 #[test]
 fn jobs_with_names_in_any_script_live_side_by_side() {
     let text = "scrape_configs:\n- job_name: 数据库\n- job_name: 网站\n- job_name: Bürö 1\n- job_name: Börö 1\n";
-    let file = one("prometheus.yml", text.as_bytes(), &shop());
+    let file = import_one("prometheus.yml", text.as_bytes(), &shop());
     assert_eq!(file.problems, []);
     let names: std::collections::BTreeSet<_> =
         file.puts.iter().map(|put| put.declared.name.to_string()).collect();
@@ -311,7 +317,7 @@ fn passwords_and_tokens_become_values_of_secrets_and_are_shown_nowhere() {
     let basic = json!({"username": "prom", "password_secret": "scrape-plain"});
     assert_eq!([login("plain", "basic_auth"), login("same", "basic_auth")], [basic.clone(), basic]);
     assert_eq!(login("token", "authorization"), json!({"credentials_secret": "scrape-token"}));
-    // Once more: the jobs have their secrets.
+    // A second import reuses the secrets.
     let again = read(&sources, &options(), &after.candidate);
     let puts = again[3].puts.clone();
     let again = plan(&after.candidate, &Request { puts, ..Request::default() });
@@ -323,9 +329,9 @@ fn a_spreadsheet_is_a_list() {
     use super::spreadsheet::tests::{HOSTS, book};
     let state = shop();
     for rows in [HOSTS.to_owned(), HOSTS[HOSTS.find("<row r=\"4").unwrap()..].to_owned()] {
-        let file = one("hosts.xlsx", &book(&rows), &state);
+        let file = import_one("hosts.xlsx", &book(&rows), &state);
         assert_eq!((file.kind, file.encoding.as_str()), (FileKind::Targets, "XLSX"));
-        let (_, after) = done(&file, &state);
+        let (_, after) = plan_file(&file, &state);
         assert_eq!(
             spec(&after, Kind::Target, "10-0-0-5-9100")["targets"],
             json!(["10.0.0.5:9100"])
@@ -336,32 +342,32 @@ fn a_spreadsheet_is_a_list() {
         (b"%PDF-1.7\n%\xe2\xe3", "PDF"),
         (b"{\\rtf1\\ansi 10.0.0.5}", "plain text"),
     ] {
-        let problems = one("hosts", bytes, &state).problems;
+        let problems = import_one("hosts", bytes, &state).problems;
         assert!(problems.len() == 1 && problems[0].message.contains(cause), "{problems:?}");
     }
 }
 
 #[test]
-fn a_general_rule_is_everybodys_and_a_confined_one_its_projects() {
+fn a_general_rule_is_shared_and_a_confined_one_belongs_to_its_project() {
     let state = shop();
     let shared = |text: &str, state: &DeclaredState| {
         let source = Source { name: "x.yml".into(), bytes: text.into() };
         read(&[source], &ImportOptions { may_share: true, ..options() }, state).remove(0)
     };
     let file = "groups:\n- name: hosts\n  rules:\n  - {alert: HostIsGone, expr: 'up == 0', labels: {environment: prod}}\n";
-    let (_, after) = done(&shared(file, &state), &state);
+    let (_, after) = plan_file(&shared(file, &state), &state);
     assert_eq!(spec(&after, Kind::RuleGroup, "hosts")["project"], "");
     let own = file.replace("up ==", "up{project=\"shop\"} ==");
-    let (_, after) = done(&shared(&own, &state), &state);
+    let (_, after) = plan_file(&shared(&own, &state), &state);
     assert_eq!(spec(&after, Kind::RuleGroup, "hosts")["project"], "shop");
-    // Whoever may not share keeps theirs.
+    // A user who may not share rules gets them in their project.
     let source = Source { name: "x.yml".into(), bytes: file.into() };
     let read = read(&[source], &options(), &state).remove(0);
     assert_eq!(read.puts[0].declared.spec["project"], "shop");
     // A second import adds nothing, into whatever project.
-    let (_, once) = done(&shared(file, &state), &state);
+    let (_, once) = plan_file(&shared(file, &state), &state);
     let again = ImportOptions { project: None, may_share: true, ..options() };
     let source = Source { name: "y.yml".into(), bytes: file.replace("hosts", "other").into() };
     let file = super::read(&[source], &again, &once).remove(0);
-    assert_eq!(changes(&done(&file, &once).0), [""; 0]);
+    assert_eq!(changes(&plan_file(&file, &once).0), [""; 0]);
 }

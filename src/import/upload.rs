@@ -74,7 +74,7 @@ impl UploadedFile {
             })?;
             Ok(first.into_iter().next().unwrap_or(Raw { value: RawValue::Null, place: (0, 0) }))
         };
-        let text = text.filter(|text| !dashboards::is_meant(text));
+        let text = text.filter(|text| !dashboards::looks_like_dashboard(text));
         let document = text.map_or_else(|| Err("it is not YAML or JSON".to_owned()), parse);
         Self { name: name.to_owned(), document }
     }

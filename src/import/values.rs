@@ -1,4 +1,4 @@
-//! Files of YAML and JSON: each document goes to whoever knows its form.
+//! Dispatches each document of a YAML or JSON file to the reader for its type.
 
 use super::{
     FileKind, ImportOptions, alertmanager, dashboards, document, duplicates,
@@ -29,15 +29,15 @@ pub(super) fn read(
         let parsed = document::parse_yaml(text);
         file.puts = parsed.puts;
         file.problems.extend(parsed.errors.into_iter().map(Finding::from));
-        duplicates::say(state, file);
+        duplicates::note(state, file);
         return;
     }
     for (document, form) in documents.into_iter().zip(forms) {
-        one(text, document, form, options, state, file);
+        read_document(text, document, form, options, state, file);
     }
 }
 
-fn one(
+fn read_document(
     text: &str,
     document: Raw,
     form: Form,
@@ -49,7 +49,12 @@ fn one(
     match form {
         Form::Rules => {
             file.kind = FileKind::Rules;
-            rule_files::read(vec![rule_files::whole(document, &file.file)], options, state, file);
+            rule_files::read(
+                vec![rule_files::as_rule_file(document, &file.file)],
+                options,
+                state,
+                file,
+            );
         }
         Form::RuleResource => {
             file.kind = FileKind::Rules;
@@ -65,7 +70,7 @@ fn one(
             };
             for item in items {
                 let form = form_of(&item);
-                one(text, item, form, options, state, file);
+                read_document(text, item, form, options, state, file);
             }
         }
         Form::Foreign => file.problem(line, Code::NotSupported, foreign(&document)),
@@ -84,8 +89,10 @@ fn one(
         Form::Unknown if !nested::parts(&document).is_empty() => {
             for (name, part) in nested::parts(&document) {
                 match (&part.value, form_of(part)) {
-                    (RawValue::Text(_), _) => nested::inner(name, part, options, state, file),
-                    (_, form) => one(text, part.clone(), form, options, state, file),
+                    (RawValue::Text(_), _) => {
+                        nested::read_embedded(name, part, options, state, file)
+                    }
+                    (_, form) => read_document(text, part.clone(), form, options, state, file),
                 }
             }
         }
@@ -95,7 +102,7 @@ fn one(
     }
 }
 
-/// Why an object of Kubernetes is not taken.
+/// Why a Kubernetes object is not imported.
 fn foreign(document: &Raw) -> String {
     let kind = get(document, "kind").unwrap_or_default();
     match kind.as_str() {

@@ -1,8 +1,8 @@
-//! `global`, `webhook_configs` and `email_configs`: what becomes a channel.
+//! Converts `global`, `webhook_configs` and `email_configs` to channels.
 
 use super::{
     login,
-    reader::{Reader, below},
+    reader::{Reader, child_path},
     receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
@@ -77,10 +77,10 @@ const MAIL: [&str; 18] = [
     "threading",
 ];
 
-/// What channels have in common.
+/// The `global` section: defaults for all channels.
 #[derive(Default)]
 pub(super) struct Global {
-    /// All of it.
+    /// All of its fields, unparsed.
     pub(super) fields: Map<String, Value>,
     smarthost: Option<String>,
     from: Option<String>,
@@ -111,14 +111,15 @@ pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
     if let Some(address) = smarthost.as_ref().filter(|address| !address.contains(':')) {
         reader.bad("global/smtp_smarthost", format!("address {address}: missing port in address"));
     }
-    let mut truth = |field: &str, default| reader.truth(&path(field), fields.get(field), default);
-    let require_tls = truth("smtp_require_tls", true);
-    let implicit_tls = truth("smtp_force_implicit_tls", false);
+    let mut boolean =
+        |field: &str, default| reader.boolean(&path(field), fields.get(field), default);
+    let require_tls = boolean("smtp_require_tls", true);
+    let implicit_tls = boolean("smtp_force_implicit_tls", false);
     let fields = fields.clone();
     Global { fields, smarthost, from, username, password, require_tls, implicit_tls }
 }
 
-/// `None`: it is wrong, or it cannot be said.
+/// The spec of a mail channel; `None` if the entry is invalid or unsupported.
 pub(super) fn mail(
     reader: &mut Reader,
     path: &str,
@@ -128,14 +129,14 @@ pub(super) fn mail(
 ) -> Option<Value> {
     reader.known_fields(path, fields, &MAIL);
     let mut text = |field: &str| {
-        let text = reader.text(&below(path, field), fields.get(field));
+        let text = reader.text(&child_path(path, field), fields.get(field));
         text.filter(|text| !text.is_empty())
     };
     let to = text("to");
     let from = text("from").or_else(|| global.from.clone());
     let smarthost = text("smarthost").or_else(|| global.smarthost.clone());
     let username = text("auth_username").or_else(|| global.username.clone());
-    // Its own one comes before that of all, also where it is in another file.
+    // The entry's own password overrides the global one, even if it is in a separate file.
     let common = global.password.clone().filter(|_| text("auth_password_file").is_none());
     let password = text("auth_password").map(Secret::new).or(common);
     for (missing, message) in [
@@ -156,29 +157,29 @@ pub(super) fn mail(
     let is_set = |field: &&str| fields.get(*field).is_some_and(|it| !it.is_null());
     // The recipients are those of `to`, whatever the headers say.
     for field in ["hello", "headers", "html", "text", "threading"].into_iter().filter(is_set) {
-        reader.note(&below(path, field), "not imported: Watchkeep writes its own emails");
+        reader.note(&child_path(path, field), "not imported: Watchkeep writes its own emails");
     }
     for field in ["tls_config", "auth_secret"].into_iter().filter(is_set) {
-        reader.left_out(&below(path, field), "not imported: check how the channel connects");
+        reader.left_out(&child_path(path, field), "not imported: check how the channel connects");
     }
     let tls = tls(reader, path, fields, global, port);
     let send_resolved = "send_resolved";
     let mut spec = json!({
         "type": "mail", "host": host, "port": port, "from": from, "tls": tls,
         "to": to.split(',').map(str::trim).filter(|to| !to.is_empty()).collect::<Vec<_>>(),
-        send_resolved: reader.truth(&below(path, send_resolved), fields.get(send_resolved), false),
+        send_resolved: reader.boolean(&child_path(path, send_resolved), fields.get(send_resolved), false),
     });
     if username.is_some() && tls == "none" {
         reader.left_out(path, "the account is not imported: passwords are not sent without TLS");
     } else if let Some(username) = username {
         let account = format!("{username} at {host}");
-        let wanted = ChannelSecret {
+        let request = ChannelSecret {
             name: format!("smtp-{username}"),
             title: format!("Mail: {account}"),
-            what: format!("the password of {account}"),
-            of: account,
+            description: format!("the password of {account}"),
+            identity: account,
         };
-        let secret = receivers.secret(reader, path, wanted, password);
+        let secret = receivers.secret(reader, path, request, password);
         spec["password_secret"] = json!(secret);
         spec["username"] = json!(username);
     }
@@ -193,17 +194,17 @@ fn tls(
     global: &Global,
     port: u16,
 ) -> &'static str {
-    let mut truth =
-        |field: &str, default| reader.truth(&below(path, field), fields.get(field), default);
-    let starttls = truth("require_tls", global.require_tls);
-    match (truth("force_implicit_tls", global.implicit_tls) || port == 465, starttls) {
+    let mut boolean =
+        |field: &str, default| reader.boolean(&child_path(path, field), fields.get(field), default);
+    let starttls = boolean("require_tls", global.require_tls);
+    match (boolean("force_implicit_tls", global.implicit_tls) || port == 465, starttls) {
         (true, _) => "tls",
         (false, true) => "starttls",
         (false, false) => "none",
     }
 }
 
-/// Host and port; services named by word and a missing host are not taken.
+/// Splits `smarthost` into host and port. Service names as ports and an empty host are not supported.
 fn server(reader: &mut Reader, path: &str, smarthost: &str) -> Option<(String, u16)> {
     let Some((host, port)) = smarthost.rsplit_once(':') else {
         reader.bad(path, format!("address {smarthost}: missing port in address"));
@@ -219,7 +220,7 @@ fn server(reader: &mut Reader, path: &str, smarthost: &str) -> Option<(String, u
     }
 }
 
-/// `None`: it is wrong, or it cannot be said.
+/// The spec of a webhook channel; `None` if the entry is invalid or unsupported.
 pub(super) fn webhook(
     reader: &mut Reader,
     (path, receiver): (&str, &str),
@@ -227,8 +228,8 @@ pub(super) fn webhook(
     receivers: &mut Receivers,
 ) -> Option<Value> {
     reader.known_fields(path, fields, &WEBHOOK);
-    let url = reader.text(&below(path, "url"), fields.get("url"));
-    let file = reader.text(&below(path, "url_file"), fields.get("url_file"));
+    let url = reader.text(&child_path(path, "url"), fields.get("url"));
+    let file = reader.text(&child_path(path, "url_file"), fields.get("url_file"));
     if url.is_some() == file.is_some() {
         reader.bad(path, "exactly one of url and url_file must be configured");
         return None;
@@ -245,19 +246,21 @@ pub(super) fn webhook(
             return None;
         }
         Err(message) => {
-            reader.error(&below(path, "url"), Code::Url, message);
+            reader.error(&child_path(path, "url"), Code::Url, message);
             return None;
         }
     }
     if fields.get("payload").is_some_and(|it| !it.is_null()) {
         let message = "the body is Alertmanager's usual one, not this template";
-        reader.left_out(&below(path, "payload"), message);
+        reader.left_out(&child_path(path, "payload"), message);
     }
     if fields.get("max_alerts").is_some_and(|it| it.as_u64() != Some(0)) {
-        reader.note(&below(path, "max_alerts"), "not imported: a notification lists all alerts");
+        reader
+            .note(&child_path(path, "max_alerts"), "not imported: a notification lists all alerts");
     }
-    let resolved = reader.truth(&below(path, "send_resolved"), fields.get("send_resolved"), true);
-    // Whoever listens there knows Alertmanager's body.
+    let resolved =
+        reader.boolean(&child_path(path, "send_resolved"), fields.get("send_resolved"), true);
+    // The existing endpoint expects Alertmanager's format.
     let mut spec = json!({
         "type": "webhook", "url": url, "format": "alertmanager", "send_resolved": resolved,
     });
@@ -266,7 +269,7 @@ pub(super) fn webhook(
     if let Some(secret) = login {
         spec["secret_headers"] = json!({"Authorization": secret});
     }
-    let timeout = reader.duration(&below(path, "timeout"), fields.get("timeout"));
+    let timeout = reader.duration(&child_path(path, "timeout"), fields.get("timeout"));
     let timeout = timeout.and_then(|text| parse_duration(&text).ok());
     if let Some(timeout) = timeout.filter(|timeout| !timeout.is_zero()) {
         spec["timeout_seconds"] = json!(timeout.as_secs().clamp(1, 120));

@@ -1,8 +1,8 @@
-//! How a webhook signs in, by `http_config`: a header whose value is that of a secret.
+//! Converts the credentials in a webhook's `http_config` to a secret for the `Authorization` header.
 
 use super::{
     super::passwords::is_hidden,
-    reader::{Reader, below},
+    reader::{Reader, child_path},
     receivers::{ChannelSecret, Receivers},
 };
 use data_encoding::BASE64;
@@ -12,47 +12,50 @@ use watchkeep_model::Name;
 
 /// Fields that are read here.
 const LOGINS: [&str; 4] = ["basic_auth", "authorization", "bearer_token", "bearer_token_file"];
-/// Fields that change nothing for a webhook that answers.
-const USUAL: [&str; 2] = ["follow_redirects", "enable_http2"];
+/// Fields that make no difference to a working webhook.
+const IGNORED: [&str; 2] = ["follow_redirects", "enable_http2"];
 
 /// Whether an `http_config` has a login, a proxy, TLS settings or the like.
 pub(super) fn changes_requests(config: Option<&Value>) -> bool {
     let mut fields = config.and_then(Value::as_object).into_iter().flatten();
-    fields.any(|(field, value)| !value.is_null() && !USUAL.contains(&field.as_str()))
+    fields.any(|(field, value)| !value.is_null() && !IGNORED.contains(&field.as_str()))
 }
 
-/// The secret with the value of `Authorization`, where there is a login. What else `http_config`
-/// says is left out by name.
+/// The secret for the `Authorization` header, if there are credentials. Other fields of `http_config`
+/// are reported as left out.
 pub(super) fn authorization(
     reader: &mut Reader,
     (path, receiver): (&str, &str),
     config: Option<&Value>,
     receivers: &mut Receivers,
 ) -> Option<Name> {
-    let path = below(path, "http_config");
+    let path = child_path(path, "http_config");
     let fields = reader.map(&path, config)?;
     let others =
         fields.iter().filter(|(_, value)| !value.is_null()).map(|(field, _)| field.as_str());
     let others: Vec<&str> =
-        others.filter(|field| !LOGINS.contains(field) && !USUAL.contains(field)).collect();
+        others.filter(|field| !LOGINS.contains(field) && !IGNORED.contains(field)).collect();
     if !others.is_empty() {
         reader.left_out(&path, format!("not imported: {}", others.join(", ")));
     }
     let value = header(reader, &path, fields)?;
-    let wanted = ChannelSecret {
-        of: if value.expose().is_empty() { path.clone() } else { value.expose().clone() },
+    let request = ChannelSecret {
+        identity: if value.expose().is_empty() { path.clone() } else { value.expose().clone() },
         name: format!("webhook-{receiver}"),
         title: format!("Webhook: {receiver}"),
-        what: "the header `Authorization`, such as `Bearer TOKEN`,".to_owned(),
+        description: "the header `Authorization`, such as `Bearer TOKEN`,".to_owned(),
     };
-    Some(receivers.secret(reader, &path, wanted, Some(value)))
+    Some(receivers.secret(reader, &path, request, Some(value)))
 }
 
-/// The whole header; empty where what it is made of is in another file.
+/// The value of the header; empty if the credentials are in a separate file.
 fn header(reader: &mut Reader, path: &str, fields: &Map<String, Value>) -> Option<Secret<String>> {
     let mut text = |within: &str, fields: &Map<String, Value>, field: &str| {
-        let path =
-            if within.is_empty() { below(path, field) } else { format!("{path}/{within}/{field}") };
+        let path = if within.is_empty() {
+            child_path(path, field)
+        } else {
+            format!("{path}/{within}/{field}")
+        };
         reader.text(&path, fields.get(field)).filter(|text| !text.is_empty() && !is_hidden(text))
     };
     let map = |field: &str| fields.get(field).and_then(Value::as_object);

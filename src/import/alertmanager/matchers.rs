@@ -1,5 +1,4 @@
-//! Matchers in every form that Alertmanager takes: its classic one with its leniency first, then
-//! the one with names of any letters.
+//! Parses matchers as Alertmanager does: first with its lenient classic syntax, then with the UTF-8 syntax.
 
 use watchkeep_model::{
     label::is_label_name,
@@ -7,19 +6,19 @@ use watchkeep_model::{
     re2,
 };
 
-/// What one entry of `matchers` says; it may hold several, or none.
+/// Parses one entry of `matchers`, which may hold any number of matchers.
 ///
 /// # Errors
 /// Why Alertmanager refuses it.
 pub(super) fn parse(text: &str) -> Result<Vec<Matcher>, String> {
-    let matchers = classic(text).or_else(|error| any_letters(text).ok_or(error))?;
+    let matchers = classic(text).or_else(|error| utf8(text).ok_or(error))?;
     for matcher in matchers.iter().filter(|matcher| matcher.op.is_regex()) {
         re2::check(&matcher.value).map_err(|error| error.to_string())?;
     }
     Ok(matchers)
 }
 
-/// Whether our matchers can say it: they take classic names only.
+/// Whether Watchkeep supports it: its matchers allow only classic label names.
 pub(super) fn expressible(matcher: &Matcher) -> bool {
     is_label_name(&matcher.name)
 }
@@ -30,10 +29,10 @@ fn classic(text: &str) -> Result<Vec<Matcher>, String> {
     let parts = split(text);
     let last = parts.len().saturating_sub(1);
     let filled = parts.iter().enumerate().filter(|(n, part)| *n < last || !part.is_empty());
-    filled.map(|(_, part)| one(part)).collect()
+    filled.map(|(_, part)| parse_classic_matcher(part)).collect()
 }
 
-/// At commas outside of quotes.
+/// Splits at commas outside of quotes.
 fn split(text: &str) -> Vec<String> {
     let (mut parts, mut quoted, mut escaped) = (vec![String::new()], false, false);
     for c in text.chars() {
@@ -53,7 +52,7 @@ fn split(text: &str) -> Vec<String> {
     parts
 }
 
-fn one(text: &str) -> Result<Matcher, String> {
+fn parse_classic_matcher(text: &str) -> Result<Matcher, String> {
     let bad = || format!("bad matcher format: {}", text.chars().take(80).collect::<String>());
     let trimmed = text.trim();
     let letters = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == ':';
@@ -74,7 +73,7 @@ fn operator(text: &str) -> Option<(Op, &str)> {
         .find_map(|op| Some((op, text.strip_prefix(op.as_str())?)))
 }
 
-/// Quotes are taken off, `\"`, `\\` and `\n` are read; another backslash means itself.
+/// Removes the quotes and resolves `\"`, `\\` and `\n`. Any other backslash is literal.
 fn unescaped(raw: &str) -> Option<String> {
     let quoted = raw.strip_prefix('"');
     let mut open = quoted.is_some();
@@ -96,8 +95,8 @@ fn unescaped(raw: &str) -> Option<String> {
     (!open).then_some(value)
 }
 
-/// `{"a.b"="c", ü=~"d"}`: names and values of any letters, quoted where they need it.
-fn any_letters(text: &str) -> Option<Vec<Matcher>> {
+/// The UTF-8 syntax, `{"a.b"="c", ü=~"d"}`: any characters in names and values, quoted where necessary.
+fn utf8(text: &str) -> Option<Vec<Matcher>> {
     let mut rest = text.trim();
     if let Some(inside) = rest.strip_prefix('{') {
         rest = inside.strip_suffix('}')?.trim();
@@ -142,12 +141,12 @@ fn token(text: &str) -> Option<(String, &str)> {
 mod tests {
     use super::*;
 
-    /// Each as amtool 0.33 reads it.
+    /// The expected values are amtool 0.33's.
     #[test]
     fn every_form_is_read() {
-        let said = |text: &str| {
-            let said: Vec<String> = parse(text)?.iter().map(ToString::to_string).collect();
-            Ok::<String, String>(said.join(" "))
+        let parsed = |text: &str| {
+            let parsed: Vec<String> = parse(text)?.iter().map(ToString::to_string).collect();
+            Ok::<String, String>(parsed.join(" "))
         };
         for (text, expected) in [
             ("a=b", r#"a="b""#),
@@ -167,10 +166,10 @@ mod tests {
             ("a=é", r#"a="é""#),
             ("a:b=c", r#"a:b="c""#),
         ] {
-            assert_eq!(said(text).as_deref(), Ok(expected), "{text}");
+            assert_eq!(parsed(text).as_deref(), Ok(expected), "{text}");
         }
         for bad in ["a", "a>1", r#"a="b"#, r#"a=b""#, "a=b,c", "5", r#"a=~"(""#, ",a=b"] {
-            assert!(said(bad).is_err(), "{bad}");
+            assert!(parsed(bad).is_err(), "{bad}");
         }
         assert!(!expressible(&parse("a.b=c").unwrap()[0]));
     }

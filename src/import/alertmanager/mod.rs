@@ -1,10 +1,10 @@
 //! An `alertmanager.yml` → routes, policies, receivers with channels, time intervals and
 //! inhibitions.
 //!
-//! The file is judged as Alertmanager 0.33 judges it. The tree keeps its meaning: a branch below
-//! the root becomes a route, or a policy where it has branches of its own, deeper ones becoming
-//! lines that say all of their way. Where that cannot be said the branch is left out and named,
-//! never bent.
+//! The file is validated as Alertmanager 0.33 validates it. The route tree keeps its meaning: a child of
+//! the root becomes a route, or a policy if it has children. Deeper routes become lines of that policy,
+//! with the matchers of all their ancestors. A branch that cannot be expressed exactly is left out and
+//! reported, never approximated.
 
 mod channels;
 mod inhibitions;
@@ -45,7 +45,7 @@ const FIELDS: [&str; 9] = [
     "event_recorder",
 ];
 
-/// Reads an `alertmanager.yml`. Of `state` the settings are kept, but for the root route's.
+/// Reads an `alertmanager.yml`. The settings in `state` are kept, except for those of the root route.
 #[must_use]
 pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
     let (value, places) = match document::parse_one(text) {
@@ -59,7 +59,7 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
         _ => &empty,
     };
     reader.known_fields("", fields, &FIELDS);
-    aside(&mut reader, fields);
+    note_ignored_settings(&mut reader, fields);
     let mut intervals = intervals::read(&mut reader, fields);
     let global = channels::global(&mut reader, fields.get("global"));
     let receivers = receivers::read(&mut reader, fields.get("receivers"), &global);
@@ -77,7 +77,7 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
         puts.extend(routes);
         puts.extend(inhibitions);
         // Objects of one kind keep the order of the file.
-        puts.sort_by_key(|put| place(put.declared.kind));
+        puts.sort_by_key(|put| kind_order(put.declared.kind));
         reader.puts = puts;
     }
     let Reader { puts, errors, left_out, to_do, values, .. } = reader;
@@ -85,7 +85,7 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
 }
 
 /// Settings that have no counterpart, and do not change who is notified.
-fn aside(reader: &mut Reader, fields: &Map<String, Value>) {
+fn note_ignored_settings(reader: &mut Reader, fields: &Map<String, Value>) {
     if !reader.texts("templates", fields.get("templates")).is_empty() {
         reader.note("templates", "not imported: Watchkeep writes its own text");
     }
@@ -100,8 +100,8 @@ fn aside(reader: &mut Reader, fields: &Map<String, Value>) {
     }
 }
 
-/// What is referred to comes first.
-const fn place(kind: Kind) -> u8 {
+/// Sort key by which objects come before those that refer to them.
+const fn kind_order(kind: Kind) -> u8 {
     match kind {
         Kind::Secret => 0,
         Kind::TimeInterval => 1,

@@ -1,17 +1,17 @@
-//! Names of objects from texts that may be anything.
+//! Derives object names from arbitrary text.
 
 use std::collections::BTreeSet;
 use watchkeep_model::Name;
 
-/// Names that were given away.
+/// The names allocated so far.
 #[derive(Default)]
 pub(super) struct Names(BTreeSet<Name>);
 
 impl Names {
-    /// A name like `text`, or `otherwise` where nothing of it can stay, and not given away yet.
-    pub(super) fn give(&mut self, text: &str, otherwise: &str) -> Name {
+    /// An unused name derived from `text`, or from `fallback` if `text` has no usable characters.
+    pub(super) fn allocate(&mut self, text: &str, fallback: &str) -> Name {
         let slug = slug(text);
-        let slug = if slug.is_empty() { otherwise.to_owned() } else { slug };
+        let slug = if slug.is_empty() { fallback.to_owned() } else { slug };
         let candidates = (1..).map(|n| if n == 1 { slug.clone() } else { format!("{slug}-{n}") });
         let free = candidates.filter_map(|text| text.parse::<Name>().ok());
         #[expect(clippy::expect_used, reason = "a slug is a name, and there are numbers enough")]
@@ -21,7 +21,7 @@ impl Names {
     }
 }
 
-/// The letters that a name may have; the rest becomes single hyphens.
+/// Keeps the characters that a name may have, and replaces runs of others with a hyphen.
 fn slug(text: &str) -> String {
     let mut slug = String::new();
     for c in text.to_lowercase().chars().take(200) {
@@ -39,11 +39,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_text_gives_a_name_and_each_name_once() {
+    fn any_text_gives_a_unique_name() {
         let mut names = Names::default();
         let given: Vec<String> = ["Web Team", "web/team", "web.hook", "值班", "值班", "_x-"]
             .iter()
-            .map(|text| names.give(text, "receiver").to_string())
+            .map(|text| names.allocate(text, "receiver").to_string())
             .collect();
         assert_eq!(given, ["web-team", "web-team-2", "web.hook", "receiver", "receiver-2", "x"]);
     }

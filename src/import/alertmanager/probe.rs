@@ -1,4 +1,4 @@
-//! What the routes of a file are compared by: a copy of its route tree for amtool, and sample alerts.
+//! The input for comparing a file's routes before and after the import: its route tree for amtool, and sample alerts.
 
 use super::{
     intervals::Intervals,
@@ -27,7 +27,7 @@ pub struct RouteProbe {
 }
 
 impl RouteProbe {
-    /// The copy is made from the text, so that it has none of the mistakes that `tree` may have.
+    /// The copy is made from the text, so that a bug in reading `tree` cannot affect both sides.
     pub(super) fn new(
         text: &str,
         reader: &Reader,

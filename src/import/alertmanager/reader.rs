@@ -1,4 +1,4 @@
-//! Gathers what is wrong with a file and what is left out of it, each with its place.
+//! Typed access to a file's values. Collects errors, omissions and notes with their positions.
 
 use super::super::{Omission, SecretValue};
 use serde_json::{Map, Value};
@@ -20,12 +20,12 @@ pub(super) struct Reader {
     pub(super) values: Vec<SecretValue>,
 }
 
-/// A path of the file with one step more.
-pub(super) fn below(path: &str, step: impl std::fmt::Display) -> String {
+/// Appends a step to a path in the file.
+pub(super) fn child_path(path: &str, step: impl std::fmt::Display) -> String {
     if path.is_empty() { step.to_string() } else { format!("{path}/{step}") }
 }
 
-/// A new object that stands in no text of its own.
+/// A new object without source positions.
 pub(super) fn put(kind: Kind, name: Name, spec: Value) -> Put {
     let declared = Declared { kind, name, labels: Labels::new(), spec };
     Put { declared, expect: Expect::Any, places: Positions::default() }
@@ -51,19 +51,19 @@ impl Reader {
     }
 
     pub(super) fn left_out(&mut self, path: &str, message: impl Into<String>) {
-        self.left_out.push(self.about(path, message.into()));
+        self.left_out.push(self.omission(path, message.into()));
     }
 
-    /// Something to know or to do that does not change who is notified.
+    /// Records a note that does not affect who is notified.
     pub(super) fn note(&mut self, path: &str, message: impl Into<String>) {
-        self.to_do.push(self.about(path, message.into()));
+        self.to_do.push(self.omission(path, message.into()));
     }
 
     pub(super) fn line(&self, path: &str) -> Option<u32> {
         self.places.at(path).map(|at| at.0)
     }
 
-    fn about(&self, path: &str, message: String) -> Omission {
+    fn omission(&self, path: &str, message: String) -> Omission {
         let place = self.places.at(path);
         let (line, column) = (place.map(|at| at.0), place.map(|at| at.1));
         Omission { path: path.to_owned(), line, column, message }
@@ -72,7 +72,7 @@ impl Reader {
     pub(super) fn known_fields(&mut self, path: &str, map: &Map<String, Value>, known: &[&str]) {
         for field in map.keys().filter(|field| !known.contains(&field.as_str())) {
             let message = format!("unknown field; known fields: {}", known.join(", "));
-            self.error(&below(path, field), Code::UnknownField, message);
+            self.error(&child_path(path, field), Code::UnknownField, message);
         }
     }
 
@@ -104,13 +104,13 @@ impl Reader {
         }
     }
 
-    /// A text; numbers and truth values count as how they are written.
+    /// A string. Numbers and booleans are converted to strings.
     pub(super) fn text(&mut self, path: &str, value: Option<&Value>) -> Option<String> {
         match value {
             None | Some(Value::Null) => None,
             Some(Value::String(text)) => Some(text.clone()),
             Some(Value::Number(number)) => Some(number.to_string()),
-            Some(Value::Bool(truth)) => Some(truth.to_string()),
+            Some(Value::Bool(boolean)) => Some(boolean.to_string()),
             Some(_) => {
                 self.bad(path, "must be a text");
                 None
@@ -121,15 +121,15 @@ impl Reader {
     pub(super) fn texts(&mut self, path: &str, value: Option<&Value>) -> Vec<String> {
         let items = self.list(path, value).iter().enumerate();
         let texts: Vec<_> = items
-            .map(|(n, item)| self.text(&below(path, n), Some(item)).unwrap_or_default())
+            .map(|(n, item)| self.text(&child_path(path, n), Some(item)).unwrap_or_default())
             .collect();
         texts
     }
 
-    pub(super) fn truth(&mut self, path: &str, value: Option<&Value>, default: bool) -> bool {
+    pub(super) fn boolean(&mut self, path: &str, value: Option<&Value>, default: bool) -> bool {
         match value {
             None | Some(Value::Null) => default,
-            Some(Value::Bool(truth)) => *truth,
+            Some(Value::Bool(boolean)) => *boolean,
             Some(Value::String(text)) if ["yes", "on", "no", "off"].contains(&text.as_str()) => {
                 ["yes", "on"].contains(&text.as_str())
             }

@@ -4,7 +4,7 @@ use super::{
     super::{SecretValue, passwords},
     channels::{self, Global},
     names::Names,
-    reader::{Reader, below, put},
+    reader::{Reader, child_path, put},
     services::{self, SERVICES},
 };
 use serde_json::{Map, Value, json};
@@ -14,7 +14,7 @@ use watchkeep_base::redact::Secret;
 use watchkeep_model::{Kind, Name};
 
 /// Services that there is no channel for.
-const OTHERS: [&str; 9] = [
+const UNSUPPORTED: [&str; 9] = [
     "incidentio_configs",
     "jira_configs",
     "msteams_configs",
@@ -29,10 +29,10 @@ const OTHERS: [&str; 9] = [
 const OLD_TEAMS: &str = "Microsoft has ended these connectors: make a workflow that takes webhooks, \
                          and a channel of the type `teams`";
 
-/// The receivers of a file under the names that routes know them by.
+/// The file's receivers, by the names that its routes use.
 #[derive(Default)]
 pub(super) struct Receivers {
-    /// `None`: it has no channel that can be said here, so it tells nobody.
+    /// `None` if it has no supported channel, and so notifies nobody.
     by_name: BTreeMap<String, Option<Name>>,
     /// The channels that the file has for each receiver.
     in_file: BTreeMap<String, Vec<FileChannel>>,
@@ -65,20 +65,20 @@ impl FileChannel {
 
 /// A secret that a channel needs.
 pub(super) struct ChannelSecret {
-    /// Its value, or what it opens: whoever needs the same gets the same one. Shown nowhere.
-    pub(super) of: String,
-    /// What it is to be called.
+    /// Identifies it, by its value or its account: channels with the same identity share a secret. Never shown.
+    pub(super) identity: String,
+    /// The preferred object name.
     pub(super) name: String,
-    /// For people.
+    /// Display name.
     pub(super) title: String,
-    /// What has to be in it.
-    pub(super) what: String,
+    /// What the value must be, for the note that asks the user to set it.
+    pub(super) description: String,
 }
 
 pub(super) fn read(reader: &mut Reader, value: Option<&Value>, global: &Global) -> Receivers {
     let mut receivers = Receivers::default();
     for (n, item) in reader.list("receivers", value).iter().enumerate() {
-        receivers.read_one(reader, &below("receivers", n), item, global);
+        receivers.read_one(reader, &child_path("receivers", n), item, global);
     }
     receivers
 }
@@ -88,12 +88,12 @@ impl Receivers {
         self.by_name.contains_key(name)
     }
 
-    /// The object for a name in the file; `None` where it tells nobody.
+    /// The object for a receiver of the file; `None` if it notifies nobody.
     pub(super) fn object(&self, name: &str) -> Option<&Name> {
         self.by_name.get(name)?.as_ref()
     }
 
-    /// Any of them, for a route that names one only for form's sake.
+    /// Any receiver, for a muted route that must name one.
     pub(super) fn any(&self) -> Option<&Name> {
         self.by_name.values().flatten().next()
     }
@@ -116,9 +116,9 @@ impl Receivers {
         let Some(fields) = reader.map(path, Some(item)) else { return };
         let services = SERVICES.iter().map(|service| service.list);
         let known = ["name", "webhook_configs", "email_configs"].into_iter().chain(services);
-        let known: Vec<&str> = known.chain(OTHERS).collect();
+        let known: Vec<&str> = known.chain(UNSUPPORTED).collect();
         reader.known_fields(path, fields, &known);
-        let name = reader.text(&below(path, "name"), fields.get("name")).unwrap_or_default();
+        let name = reader.text(&child_path(path, "name"), fields.get("name")).unwrap_or_default();
         if name.is_empty() {
             reader.bad(path, "missing name in receiver");
             return;
@@ -128,14 +128,14 @@ impl Receivers {
             return;
         }
         let mut channels = self.channels_of(reader, (path, &name), fields, global);
-        for field in OTHERS {
-            let path = below(path, field);
+        for field in UNSUPPORTED {
+            let path = child_path(path, field);
             for n in 0..reader.list(&path, fields.get(field)).len() {
                 let message = match field.trim_end_matches("_configs") {
                     "msteams" => OLD_TEAMS.to_owned(),
                     service => format!("there is no channel for {service} yet"),
                 };
-                reader.left_out(&below(&path, n), message);
+                reader.left_out(&child_path(&path, n), message);
                 channels.push(FileChannel::new(&name, field, None, false));
             }
         }
@@ -145,7 +145,7 @@ impl Receivers {
         self.by_name.insert(name, object);
     }
 
-    /// What it tells people over.
+    /// Converts the channels of one receiver.
     fn channels_of(
         &mut self,
         reader: &mut Reader,
@@ -158,9 +158,9 @@ impl Receivers {
             [("webhook_configs", None), ("email_configs", None)].into_iter().chain(services);
         let mut channels = Vec::new();
         for (list, service) in lists {
-            let path = below(path, list);
+            let path = child_path(path, list);
             for (n, item) in reader.list(&path, fields.get(list)).iter().enumerate() {
-                let path = below(&path, n);
+                let path = child_path(&path, n);
                 let Some(fields) = reader.map(&path, Some(item)) else { continue };
                 let (at, omissions) = ((path.as_str(), receiver), reader.left_out.len());
                 let spec = match service {
@@ -171,7 +171,7 @@ impl Receivers {
                     None => channels::webhook(reader, at, fields, self),
                 };
                 let imported = spec.map(|spec| {
-                    let channel = self.channels.give(receiver, "channel");
+                    let channel = self.channels.allocate(receiver, "channel");
                     self.puts.push(put(Kind::Channel, channel.clone(), spec));
                     channel
                 });
@@ -183,42 +183,44 @@ impl Receivers {
     }
 
     fn receiver(&mut self, name: &str, channels: &[Name]) -> Name {
-        let given = self.names.give(name, "receiver");
+        let object_name = self.names.allocate(name, "receiver");
         let mut spec = json!({ "channels": channels });
-        if given.as_str() != name {
+        if object_name.as_str() != name {
             spec["title"] = json!(name);
         }
-        self.puts.push(put(Kind::Receiver, given.clone(), spec));
-        given
+        self.puts.push(put(Kind::Receiver, object_name.clone(), spec));
+        object_name
     }
 
-    /// The secret that is wanted, with its value where the file has it.
+    /// Declares the requested secret unless it exists, with its value if the file has it.
     pub(super) fn secret(
         &mut self,
         reader: &mut Reader,
         path: &str,
-        wanted: ChannelSecret,
+        request: ChannelSecret,
         value: Option<Secret<String>>,
     ) -> Name {
-        let ChannelSecret { of, name, title, what } = wanted;
-        if let Some(known) = self.secrets.get(&of) {
+        let ChannelSecret { identity, name, title, description } = request;
+        if let Some(known) = self.secrets.get(&identity) {
             return known.clone();
         }
-        let name = self.secret_names.give(&name, "secret");
-        let is_there = |value: &Secret<String>| {
+        let name = self.secret_names.allocate(&name, "secret");
+        let is_present = |value: &Secret<String>| {
             !value.expose().is_empty() && !passwords::is_hidden(value.expose())
         };
-        match value.filter(is_there) {
+        match value.filter(is_present) {
             Some(value) => {
                 reader.values.push(SecretValue { secret: name.clone(), line: None, value })
             }
             None => reader.note(
                 path,
-                format!("{what} is not in this file: set it with `watchkeep secret set {name}`"),
+                format!(
+                    "{description} is not in this file: set it with `watchkeep secret set {name}`"
+                ),
             ),
         }
         self.puts.push(put(Kind::Secret, name.clone(), json!({ "title": title })));
-        self.secrets.insert(of, name.clone());
+        self.secrets.insert(identity, name.clone());
         name
     }
 }

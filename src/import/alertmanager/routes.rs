@@ -1,5 +1,5 @@
-//! The tree → settings, routes and policies. What cannot be said keeps nothing of itself: a
-//! branch that is left out is named, and alerts go on to what stands after it.
+//! Converts the route tree to settings, routes and policies. An unsupported branch is left out entirely
+//! and reported; its alerts then fall through to the following routes.
 
 use super::{
     intervals::Intervals,
@@ -38,7 +38,7 @@ struct Converter<'a> {
 }
 
 impl Converter<'_> {
-    /// What the root says, with Alertmanager's defaults where it says nothing.
+    /// The root route's settings, with Alertmanager's defaults.
     fn settings(&mut self, root: &Tree, state: &DeclaredState) {
         let declared = state.get(Kind::Settings, "default");
         let mut spec = declared.map_or_else(|| json!({}), |settings| (*settings.spec).clone());
@@ -70,12 +70,12 @@ impl Converter<'_> {
             (Kind::Policy, self.policy(branch, lines))
         };
         spec["order"] = json!((n + 1) * 10);
-        let name = self.names.give(&format!("route-{:03}-{}", n + 1, branch.receiver), "route");
+        let name = self.names.allocate(&format!("route-{:03}-{}", n + 1, branch.receiver), "route");
         self.puts.push(put(kind, name, spec));
     }
 
-    /// A policy's times would hold for its lines, too: where the branch has some, what it takes
-    /// itself becomes a last line.
+    /// A policy's time intervals also apply to its lines, unlike a route's to its children. So if the branch
+    /// has any, they move to a final catch-all line.
     fn policy(&mut self, branch: &Tree, mut lines: Vec<Value>) -> Value {
         let mut own = self.line(branch, &[], &Timing::default());
         if own.get("mute_time_intervals").or(own.get("active_time_intervals")).is_some() {
@@ -91,11 +91,11 @@ impl Converter<'_> {
         own
     }
 
-    /// All below a branch as lines, each before the one it hangs below. `None`: it cannot be said.
+    /// Flattens the descendants of a branch into lines, children before their parent. `None` if unsupported.
     fn lines(&mut self, branch: &Tree) -> Option<Vec<Value>> {
         let mut lines = Vec::new();
         for child in &branch.children {
-            if let Some(bad) = unsayable(child) {
+            if let Some(bad) = unsupported(child) {
                 let (path, message) = bad;
                 self.reader.left_out(&path, message);
                 self.reader.left_out(&branch.path, "this route and all below it, for that reason");
@@ -123,13 +123,13 @@ impl Converter<'_> {
         lines.push(self.line(tree, above, timing));
     }
 
-    /// A route or a line: the matchers of the way to it and its own, times of its own alone.
+    /// A route or line with its ancestors' matchers and its own. Time intervals are not inherited.
     fn line(&mut self, tree: &Tree, above: &[Matcher], timing: &Timing) -> Value {
         let matchers = above.iter().chain(&tree.matchers);
         let matchers: Vec<String> = matchers.map(ToString::to_string).collect();
         let mut mute = tree.mute.clone();
         let receiver = self.receivers.object(&tree.receiver).cloned().or_else(|| {
-            // Nobody is told: as a branch that some receiver has, always muted.
+            // To notify nobody, use any receiver and mute the route permanently.
             mute.push(self.intervals.always());
             self.receivers.any().cloned()
         });
@@ -160,9 +160,9 @@ impl Converter<'_> {
     }
 }
 
-/// Why what hangs below a branch cannot become lines: where lines of one stand beside each other,
-/// none of them may go on to the next.
-fn unsayable(tree: &Tree) -> Option<(String, &'static str)> {
+/// The path and reason if `tree` cannot be flattened into lines. `continue` on a nested route or on
+/// its parent would mean something else in a flat list.
+fn unsupported(tree: &Tree) -> Option<(String, &'static str)> {
     if tree.inexpressible {
         return Some((tree.path.clone(), "its matchers are not supported here"));
     }
@@ -174,8 +174,8 @@ fn unsayable(tree: &Tree) -> Option<(String, &'static str)> {
     if tree.continue_ {
         return Some((tree.path.clone(), message));
     }
-    let goes_on = tree.children.iter().find(|child| child.continue_);
-    goes_on
+    let continuing = tree.children.iter().find(|child| child.continue_);
+    continuing
         .map(|child| (child.path.clone(), message))
-        .or_else(|| tree.children.iter().find_map(unsayable))
+        .or_else(|| tree.children.iter().find_map(unsupported))
 }

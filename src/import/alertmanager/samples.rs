@@ -1,5 +1,5 @@
-//! Sample alerts for the routes of a file. They only choose what is compared: amtool says where
-//! each of them goes.
+//! Sample alerts for the routes of a file. They are only inputs for the comparison; amtool decides
+//! where each of them is routed.
 
 use super::{reader::Reader, tree::Tree};
 use regex_syntax::hir::{Class, Hir, HirKind};

@@ -1,29 +1,29 @@
-//! `slack_configs`, `telegram_configs` and others, for whose services Watchkeep has a channel, too.
-//! Address or token become the value of a secret; messages are the channel's own.
+//! `slack_configs`, `telegram_configs` and the other services that Watchkeep has a channel for.
+//! The address or token becomes a secret. Message templates are not imported.
 
 use super::{
     super::passwords::is_hidden,
     channels::Global,
     login,
-    reader::{Reader, below},
+    reader::{Reader, child_path},
     receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
 use watchkeep_base::redact::Secret;
 
-/// A service, as both sides call it.
+/// A service, with its field names in Alertmanager and in Watchkeep.
 pub(super) struct Service {
     /// Its list in a receiver.
     pub(super) list: &'static str,
     /// `spec.type` here.
     kind: &'static str,
-    /// For people.
+    /// Display name.
     title: &'static str,
-    /// The field with its secret, and the one that all have in common under `global`.
+    /// Alertmanager's field for the secret, in the entry and in `global`.
     theirs: [&'static str; 2],
-    /// The field here that names the secret.
+    /// Our field that names the secret.
     ours: &'static str,
-    /// Whether it is told of an end where the file does not say.
+    /// Alertmanager's default for `send_resolved`.
     send_resolved: bool,
 }
 
@@ -91,16 +91,16 @@ const BY_APP: &str = "Watchkeep does not write with the token of an app: make an
 const OLD_EVENTS: &str = "`service_key` belongs to the Events API v1: add an integration of v2 in \
                           PagerDuty, and write its key as `routing_key`";
 
-/// One entry of a service's list, and what of it has been taken.
+/// One entry of a service's list, and which of its fields have been imported.
 struct Entry<'a> {
     reader: &'a mut Reader,
     path: &'a str,
     fields: &'a Map<String, Value>,
     global: &'a Global,
-    taken: Vec<String>,
+    imported: Vec<String>,
 }
 
-/// The channel for an entry; `None`: it is wrong, or it cannot be said.
+/// The channel spec for an entry; `None` if it is invalid or unsupported.
 pub(super) fn channel(
     service: &Service,
     reader: &mut Reader,
@@ -111,65 +111,67 @@ pub(super) fn channel(
 ) -> Option<Value> {
     let [own, common] = service.theirs;
     let [own_file, common_file] = [own, common].map(|field| format!("{field}_file"));
-    let taken = ["send_resolved".to_owned(), "http_config".to_owned(), own_file.clone()].into();
-    let mut entry = Entry { reader, path, fields, global, taken };
-    // Its own one comes before that of all, also where it is in another file.
+    let imported = ["send_resolved".to_owned(), "http_config".to_owned(), own_file.clone()].into();
+    let mut entry = Entry { reader, path, fields, global, imported };
+    // The entry's own secret overrides the global one, even if it is in a separate file.
     let has_own = entry.own(own).is_some() || entry.own(&own_file).is_some();
     let secret = entry.text(own, if has_own { "" } else { common });
     let is_common = !has_own && (secret.is_some() || global.fields.contains_key(&common_file));
     let mut spec = json!({"type": service.kind});
-    if let Err(why) = entry.more(service.kind, secret.as_deref(), &mut spec) {
+    if let Err(why) = entry.add_service_fields(service.kind, secret.as_deref(), &mut spec) {
         entry.reader.left_out(path, why);
         return None;
     }
     if login::changes_requests(fields.get("http_config")) {
         let why = "proxy, login and TLS settings are not imported";
-        entry.reader.left_out(&below(path, "http_config"), why);
+        entry.reader.left_out(&child_path(path, "http_config"), why);
     }
     if service.kind == "slack"
         && let Some(room) = entry.text("channel", "")
     {
         entry.slack_channel(&room, is_common && !receivers.is_first_room(service.list, &room));
     }
-    entry.say_what_stays();
+    entry.note_unused_fields();
     let reader = entry.reader;
     let resolved = fields.get("send_resolved");
-    let resolved = reader.truth(&below(path, "send_resolved"), resolved, service.send_resolved);
+    let resolved =
+        reader.boolean(&child_path(path, "send_resolved"), resolved, service.send_resolved);
     spec["send_resolved"] = json!(resolved);
     let (kind, title) = (service.kind, service.title);
     let value = secret.as_deref().filter(|text| !is_hidden(text));
-    let wanted = ChannelSecret {
-        of: value.unwrap_or(if is_common { common } else { path }).to_owned(),
+    let request = ChannelSecret {
+        identity: value.unwrap_or(if is_common { common } else { path }).to_owned(),
         name: if is_common || receiver.to_lowercase().starts_with(kind) {
             kind.to_owned()
         } else {
             format!("{kind}-{receiver}")
         },
         title: if is_common { title.to_owned() } else { format!("{title}: {receiver}") },
-        what: format!("`{own}`"),
+        description: format!("`{own}`"),
     };
-    spec[service.ours] = json!(receivers.secret(reader, path, wanted, secret.map(Secret::new)));
+    spec[service.ours] = json!(receivers.secret(reader, path, request, secret.map(Secret::new)));
     Some(spec)
 }
 
 impl Entry<'_> {
-    /// What the entry itself says.
+    /// A non-empty field of the entry itself.
     fn own(&mut self, field: &str) -> Option<String> {
-        let text = self.reader.text(&below(self.path, field), self.fields.get(field));
+        let text = self.reader.text(&child_path(self.path, field), self.fields.get(field));
         text.filter(|text| !text.is_empty())
     }
 
-    /// What it says, or what `global` says for all.
+    /// A field of the entry, or else the field `common` of `global`.
     fn text(&mut self, field: &str, common: &str) -> Option<String> {
-        self.taken.push(field.to_owned());
+        self.imported.push(field.to_owned());
         self.own(field).or_else(|| {
-            let text = self.reader.text(&below("global", common), self.global.fields.get(common));
+            let text =
+                self.reader.text(&child_path("global", common), self.global.fields.get(common));
             text.filter(|text| !text.is_empty())
         })
     }
 
-    /// What a channel needs beside its secret; else why there can be none.
-    fn more(
+    /// Adds the service's own fields to `spec`, or returns why the entry is unsupported.
+    fn add_service_fields(
         &mut self,
         kind: &str,
         secret: Option<&str>,
@@ -205,7 +207,7 @@ impl Entry<'_> {
 
     /// A webhook of Slack posts to one channel, so a second channel for the same webhook is lost.
     fn slack_channel(&mut self, room: &str, shares_webhook: bool) {
-        let path = below(self.path, "channel");
+        let path = child_path(self.path, "channel");
         let fact = "a webhook posts to the channel that it was made for";
         if shares_webhook {
             let advice = "make one for this channel, and put its address into a secret of its own";
@@ -215,7 +217,7 @@ impl Entry<'_> {
         }
     }
 
-    /// Whom an application of WeCom writes to.
+    /// Adds the IDs and recipients of a WeCom application.
     fn application(&mut self, spec: &mut Value) -> Result<(), &'static str> {
         let company = self.text("corp_id", "wechat_api_corp_id").ok_or("it names no `corp_id`")?;
         let agent = self.text("agent_id", "").and_then(|it| it.parse::<u32>().ok());
@@ -245,7 +247,7 @@ impl Entry<'_> {
         Ok(())
     }
 
-    /// The service's address, where the file has one; there it ends with `path`.
+    /// Adds the service's base URL if the file has one, without the suffix `path`.
     fn server(&mut self, spec: &mut Value, [own, common]: [&str; 2], path: &str) {
         if let Some(url) = self.text(own, common) {
             let url = url.trim_end_matches('/');
@@ -253,15 +255,16 @@ impl Entry<'_> {
         }
     }
 
-    /// Names what does not come along.
-    fn say_what_stays(&mut self) {
-        let stays = self.fields.iter().filter(|(_, value)| !value.is_null());
-        let stays = stays.map(|(field, _)| field.as_str());
-        let stays: Vec<&str> =
-            stays.filter(|field| !self.taken.iter().any(|taken| taken == field)).collect();
-        if !stays.is_empty() {
+    /// Notes the fields that were not imported.
+    fn note_unused_fields(&mut self) {
+        let unused = self.fields.iter().filter(|(_, value)| !value.is_null());
+        let unused = unused.map(|(field, _)| field.as_str());
+        let unused: Vec<&str> = unused
+            .filter(|field| !self.imported.iter().any(|imported| imported == field))
+            .collect();
+        if !unused.is_empty() {
             let message =
-                format!("not imported: {}; Watchkeep writes its own text", stays.join(", "));
+                format!("not imported: {}; Watchkeep writes its own text", unused.join(", "));
             self.reader.note(self.path, message);
         }
     }

@@ -1,4 +1,4 @@
-//! Whole alertmanager.yml files: what becomes of them, what is refused, what is left out.
+//! Imports of whole alertmanager.yml files: the resulting objects, errors and omissions.
 
 use super::{super::RoutingImport, alertmanager};
 use proptest::prelude::*;
@@ -34,7 +34,7 @@ fn spec<'a>(imported: &'a RoutingImport, kind: Kind, name: &str) -> &'a Value {
     &found.unwrap_or_else(|| panic!("{kind}/{name} in {:#?}", imported.puts)).declared.spec
 }
 
-/// What is imported passes the checks of everything declared.
+/// Applies the import, which must pass admission.
 fn applied(imported: &RoutingImport) -> DeclaredState {
     let request = Request { puts: imported.puts.clone(), ..Request::default() };
     let planned = plan(&fixture::cluster(1), &request);
@@ -42,7 +42,7 @@ fn applied(imported: &RoutingImport) -> DeclaredState {
     planned.candidate
 }
 
-/// What the real amtool says of a file.
+/// Whether the real amtool accepts a file.
 fn amtool_accepts(text: &str) -> bool {
     let program = checkers::programs().join("amtool");
     let dir = tempfile::tempdir().unwrap();
@@ -151,7 +151,7 @@ fn a_whole_file_becomes_objects_that_can_be_applied() {
 }
 
 #[test]
-fn what_only_changes_the_wording_is_a_note() {
+fn settings_that_only_affect_wording_give_a_note() {
     let imported = good(
         r##"
 global: {slack_api_url: "https://slack.example/x", smtp_smarthost: "mx.example:25", smtp_from: a@example.org}
@@ -189,7 +189,7 @@ receivers:
 "##;
 
 #[test]
-fn services_that_there_is_a_channel_for_get_one_and_their_tokens_are_shown_nowhere() {
+fn supported_services_become_channels_without_exposing_tokens() {
     let imported = good(SERVICES);
     applied(&imported);
     assert!(!format!("{imported:?}").contains("hush"), "{imported:?}");
@@ -242,7 +242,7 @@ fn services_that_there_is_a_channel_for_get_one_and_their_tokens_are_shown_nowhe
 }
 
 #[test]
-fn an_address_that_all_have_in_common_is_one_secret_and_no_others() {
+fn a_global_address_becomes_one_shared_secret() {
     for (common, n_missing) in [("<secret>", 2), ("https://slack.example/hush", 1)] {
         let imported = good(&format!(
             "global: {{slack_api_url: \"{common}\"}}
@@ -260,7 +260,7 @@ receivers:
 }
 
 #[test]
-fn what_alertmanager_refuses_is_refused_with_its_place() {
+fn files_that_alertmanager_rejects_are_rejected_with_a_path() {
     let with = |route: &str, rest: &str| {
         format!("route:\n  receiver: r\n{route}\nreceivers:\n- name: r\n{rest}")
     };
@@ -309,7 +309,7 @@ fn what_alertmanager_refuses_is_refused_with_its_place() {
 }
 
 #[test]
-fn what_cannot_be_said_is_named_and_not_bent() {
+fn unsupported_routes_are_reported_and_left_out() {
     let imported = good(
         "route:\n  receiver: r\n  routes:\n  - matchers: ['\"a.b\"=\"c\"']\n  - routes:\n    - matchers: [a=b]\n      routes: [{matchers: [c=d], continue: true}]\nreceivers: [{name: r, webhook_configs: [{url: 'http://x.example'}]}]\n",
     );
@@ -347,8 +347,8 @@ fn route(depth: u32) -> BoxedStrategy<Value> {
         depth => prop::collection::vec(route(depth - 1), 0..3).boxed(),
     };
     (own, children)
-        .prop_map(|((matchers, receiver, goes_on), routes)| {
-            json!({"matchers": matchers, "receiver": receiver, "continue": goes_on, "routes": routes})
+        .prop_map(|((matchers, receiver, continues), routes)| {
+            json!({"matchers": matchers, "receiver": receiver, "continue": continues, "routes": routes})
         })
         .boxed()
 }
@@ -379,7 +379,7 @@ fn in_file(route: &Value, labels: &Labels) -> Option<Vec<String>> {
 
 proptest! {
     #[test]
-    fn the_imported_tree_tells_the_same_receivers(routes in prop::collection::vec(route(2), 0..4)) {
+    fn the_imported_tree_notifies_the_same_receivers(routes in prop::collection::vec(route(2), 0..4)) {
         let hook = json!([{"url": "http://chat.example/hook"}]);
         let receivers: Vec<Value> =
             ["root", "r1", "r2", "r3"].map(|name| json!({"name": name, "webhook_configs": hook})).into();

@@ -3,7 +3,7 @@
 use super::{
     inhibitions,
     intervals::Intervals,
-    reader::{Reader, below},
+    reader::{Reader, child_path},
     receivers::Receivers,
 };
 use serde_json::{Map, Value};
@@ -27,7 +27,7 @@ const FIELDS: [&str; 12] = [
     "repeat_interval",
 ];
 
-/// One route with all below it.
+/// A route with its descendants.
 pub(super) struct Tree {
     pub(super) path: String,
     /// As the file names it; inherited where a route names none.
@@ -38,7 +38,7 @@ pub(super) struct Tree {
     pub(super) active: Vec<String>,
     pub(super) continue_: bool,
     pub(super) children: Vec<Self>,
-    /// Something in its own matchers cannot be said here.
+    /// One of its own matchers is not supported.
     pub(super) inexpressible: bool,
 }
 
@@ -77,32 +77,33 @@ impl Tree {
         reader: &mut Reader,
         path: &str,
         fields: &Map<String, Value>,
-        above: &str,
+        parent_receiver: &str,
         receivers: &Receivers,
         intervals: &Intervals,
     ) -> Self {
         reader.known_fields(path, fields, &FIELDS);
-        let own = reader.text(&below(path, "receiver"), fields.get("receiver"));
+        let own = reader.text(&child_path(path, "receiver"), fields.get("receiver"));
         let own = own.filter(|name| !name.is_empty());
         if let Some(name) = own.as_ref().filter(|name| !receivers.has(name)) {
             let message = format!("undefined receiver `{name}` used in route");
-            reader.error(&below(path, "receiver"), Code::MissingReference, message);
+            reader.error(&child_path(path, "receiver"), Code::MissingReference, message);
         }
-        let receiver = own.unwrap_or_else(|| above.to_owned());
+        let receiver = own.unwrap_or_else(|| parent_receiver.to_owned());
         let before = reader.left_out.len();
-        let matchers = inhibitions::all(reader, path, fields, ["match", "match_re", "matchers"]);
+        let matchers =
+            inhibitions::read_matchers(reader, path, fields, ["match", "match_re", "matchers"]);
         let timing = timing(reader, path, fields);
         let inexpressible = reader.left_out.len() > before;
         let mut names = |field: &str| {
-            let path = below(path, field);
+            let path = child_path(path, field);
             let names = reader.texts(&path, fields.get(field));
             intervals.resolve(reader, &path, &names)
         };
         let (mute, active) = (names("mute_time_intervals"), names("active_time_intervals"));
         let mut children = Vec::new();
-        let below_here = below(path, "routes");
-        for (n, child) in reader.list(&below_here, fields.get("routes")).iter().enumerate() {
-            let path = below(&below_here, n);
+        let routes_path = child_path(path, "routes");
+        for (n, child) in reader.list(&routes_path, fields.get("routes")).iter().enumerate() {
+            let path = child_path(&routes_path, n);
             let Some(fields) = reader.map(&path, Some(child)) else {
                 reader.bad(&path, "must be a map");
                 continue;
@@ -115,7 +116,7 @@ impl Tree {
             timing,
             mute,
             active,
-            continue_: reader.truth(&below(path, "continue"), fields.get("continue"), false),
+            continue_: reader.boolean(&child_path(path, "continue"), fields.get("continue"), false),
             children,
             inexpressible,
             receiver,
@@ -134,16 +135,16 @@ fn filled(value: Option<&Value>) -> bool {
 fn timing(reader: &mut Reader, path: &str, fields: &Map<String, Value>) -> Timing {
     let group_by = fields.get("group_by").filter(|it| !it.is_null());
     let group_by = group_by.map(|value| {
-        let path = below(path, "group_by");
+        let path = child_path(path, "group_by");
         let names = reader.texts(&path, Some(value));
-        group_by_is_good(reader, &path, &names);
+        check_group_by(reader, &path, &names);
         names
     });
-    let mut duration = |field: &str, zero: bool| {
-        let path = below(path, field);
+    let mut duration = |field: &str, allows_zero: bool| {
+        let path = child_path(path, field);
         let text = reader.duration(&path, fields.get(field))?;
-        let none = text.bytes().all(|byte| byte == b'0' || byte.is_ascii_alphabetic());
-        if none && !zero {
+        let is_zero = text.bytes().all(|byte| byte == b'0' || byte.is_ascii_alphabetic());
+        if is_zero && !allows_zero {
             reader.error(&path, Code::Duration, format!("{field} cannot be zero"));
         }
         Some(text)
@@ -156,19 +157,20 @@ fn timing(reader: &mut Reader, path: &str, fields: &Map<String, Value>) -> Timin
     }
 }
 
-fn group_by_is_good(reader: &mut Reader, path: &str, names: &[String]) {
+fn check_group_by(reader: &mut Reader, path: &str, names: &[String]) {
     let mut seen = BTreeSet::new();
     for (n, name) in names.iter().enumerate() {
         if name == "..." && names.len() > 1 {
             let message = "cannot have wildcard group_by (`...`) and other labels at the same time";
-            reader.error(&below(path, n), Code::Label, message);
+            reader.error(&child_path(path, n), Code::Label, message);
         } else if name.is_empty() {
-            reader.error(&below(path, n), Code::Label, "invalid label name in group_by");
+            reader.error(&child_path(path, n), Code::Label, "invalid label name in group_by");
         } else if name != "..." && !is_label_name(name) {
-            reader.left_out(&below(path, n), format!("the label `{name}` cannot be used here"));
+            reader
+                .left_out(&child_path(path, n), format!("the label `{name}` cannot be used here"));
         } else if !seen.insert(name) {
             reader.error(
-                &below(path, n),
+                &child_path(path, n),
                 Code::Label,
                 format!("duplicated label `{name}` in group_by"),
             );

@@ -8,7 +8,7 @@ use watchkeep_model::fixture;
 #[test]
 fn the_folders_of_alertmanager_files_say_what_amtool_says() {
     assert!(verdicts::cases("alertmanager").len() >= 100);
-    verdicts::folders_are_true("alertmanager", "amtool", &["check-config"]);
+    verdicts::assert_folders_match_tool("alertmanager", "amtool", &["check-config"]);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! and our verdict on each, given without them. Where the two differ the file is a row of
 //! `tests/corpus/differences.md` with the reason; a row that is no longer true fails, too.
 //!
-//! Whether the folders tell the truth is judged by the real promtool and amtool.
+//! The real promtool and amtool verify that each file is in the right folder.
 
 mod alertmanager;
 mod rules;

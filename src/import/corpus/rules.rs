@@ -20,5 +20,5 @@ fn our_verdict_on_rule_files_is_promtools_but_for_the_table() {
 
 #[test]
 fn the_folders_of_rule_files_say_what_promtool_says() {
-    verdicts::folders_are_true("rules", "promtool", &["check", "rules", "--lint=none"]);
+    verdicts::assert_folders_match_tool("rules", "promtool", &["check", "rules", "--lint=none"]);
 }

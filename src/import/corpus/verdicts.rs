@@ -1,4 +1,4 @@
-//! Verdicts of both sides, and the table of what they differ in.
+//! Compares our verdicts with the tools' and with the table of known differences.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -45,11 +45,11 @@ fn table(kind: &str) -> BTreeMap<String, (bool, String)> {
 }
 
 /// Compares `ours` (the errors of a text; none = accepted) with the folders and the table.
-pub(super) fn compare(kind: &str, least: usize, ours: impl Fn(&str) -> Vec<String>) {
+pub(super) fn compare(kind: &str, min_cases: usize, ours: impl Fn(&str) -> Vec<String>) {
     let mut rows = table(kind);
     let cases = cases(kind);
-    assert!(cases.len() >= least, "only {} files", cases.len());
-    let mut wrong = Vec::new();
+    assert!(cases.len() >= min_cases, "only {} files", cases.len());
+    let mut mismatches = Vec::new();
     for case in &cases {
         let errors = ours(&std::fs::read_to_string(&case.path).unwrap());
         let accepted = errors.is_empty();
@@ -58,18 +58,20 @@ pub(super) fn compare(kind: &str, least: usize, ours: impl Fn(&str) -> Vec<Strin
             (true, None) => {}
             (false, Some(listed)) if listed == accepted => {}
             (true, Some(_)) => {
-                wrong.push(format!("{}: no longer differs, take the row out", case.name))
+                mismatches.push(format!("{}: no longer differs, take the row out", case.name))
             }
-            (false, _) if accepted => wrong.push(format!("{}: we accept it", case.name)),
-            (false, _) => wrong.push(format!("{}: we refuse it: {}", case.name, errors.join("; "))),
+            (false, _) if accepted => mismatches.push(format!("{}: we accept it", case.name)),
+            (false, _) => {
+                mismatches.push(format!("{}: we refuse it: {}", case.name, errors.join("; ")))
+            }
         }
     }
-    wrong.extend(rows.keys().map(|name| format!("{name}: there is no such file")));
-    assert!(wrong.is_empty(), "{} differences:\n{}", wrong.len(), wrong.join("\n"));
+    mismatches.extend(rows.keys().map(|name| format!("{name}: there is no such file")));
+    assert!(mismatches.is_empty(), "{} differences:\n{}", mismatches.len(), mismatches.join("\n"));
 }
 
-/// Whether the folders say what `program` with `arguments` says; skipped without it.
-pub(super) fn folders_are_true(kind: &str, program: &str, arguments: &[&str]) {
+/// Asserts that `program` with `arguments` accepts exactly the files in `valid`.
+pub(super) fn assert_folders_match_tool(kind: &str, program: &str, arguments: &[&str]) {
     let programs = checkers::programs();
     let cases = cases(kind);
     let args = arguments.iter().map(ToString::to_string);
@@ -85,24 +87,24 @@ pub(super) fn folders_are_true(kind: &str, program: &str, arguments: &[&str]) {
         stdin: Vec::new(),
     };
     let output = checkers::run(&run);
-    let said = String::from_utf8(output.stdout).unwrap();
-    let accepted = accepted(&said);
-    assert_eq!(accepted.1, cases.len(), "{said}");
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    let accepted = accepted(&stdout);
+    assert_eq!(accepted.1, cases.len(), "{stdout}");
     let truth: BTreeSet<String> = cases
         .iter()
         .filter(|case| case.valid)
         .map(|case| case.path.display().to_string())
         .collect();
-    let wrong: Vec<_> = truth.symmetric_difference(&accepted.0).collect();
-    assert!(wrong.is_empty(), "in the wrong folder: {wrong:#?}");
+    let mismatches: Vec<_> = truth.symmetric_difference(&accepted.0).collect();
+    assert!(mismatches.is_empty(), "in the wrong folder: {mismatches:#?}");
 }
 
-/// The files that were called good, and how many were looked at. Both programs write
+/// The accepted files, and the number of files checked. Both programs write
 /// `Checking FILE`, then `SUCCESS` or `FAILED` (promtool to the other stream).
-fn accepted(said: &str) -> (BTreeSet<String>, usize) {
+fn accepted(stdout: &str) -> (BTreeSet<String>, usize) {
     let (mut accepted, mut n_files) = (BTreeSet::new(), 0);
     let mut file = String::new();
-    for line in said.lines() {
+    for line in stdout.lines() {
         if let Some(rest) = line.strip_prefix("Checking ") {
             let name = rest.trim_start_matches('\'');
             file = name.split('\'').next().unwrap_or_default().to_owned();

@@ -2,7 +2,7 @@
 
 use crate::{
     FileKind, FileRead, ImportOptions, Source, read,
-    tests::{done, one, options, shop},
+    tests::{import_one, options, plan_file, shop},
 };
 use serde_json::{Value, json};
 use watchkeep_admission::Action;
@@ -17,7 +17,7 @@ fn names(file: &FileRead) -> Vec<&str> {
 }
 
 #[test]
-fn every_title_gives_a_name_and_none_takes_that_of_another() {
+fn titles_give_unique_names() {
     let files = [
         ("a/node.json", titled("Web & Shop", None)),
         ("b/node.json", titled("Web: Shop", None)),
@@ -36,11 +36,11 @@ fn every_title_gives_a_name_and_none_takes_that_of_another() {
 }
 
 #[test]
-fn a_dashboard_is_known_again_by_its_uid_or_else_its_title() {
+fn a_dashboard_is_matched_by_uid_or_else_by_title() {
     let import = |model: &Value, state: &DeclaredState| {
-        let file = one("x.json", model.to_string().as_bytes(), state);
+        let file = import_one("x.json", model.to_string().as_bytes(), state);
         assert_eq!((file.kind, file.problems.len()), (FileKind::Dashboard, 0), "{file:#?}");
-        let (plans, after) = done(&file, state);
+        let (plans, after) = plan_file(&file, state);
         (format!("{:?} {}", plans[0].action, plans[0].key.name), after)
     };
     let state = shop();
@@ -75,13 +75,13 @@ fn dashboards_are_found_within_other_files() {
         (resource, &["node"]),
         (fenced.as_str(), &["node"]),
     ] {
-        let file = one("x.yaml", text.as_bytes(), &shop());
+        let file = import_one("x.yaml", text.as_bytes(), &shop());
         assert_eq!(
             (file.kind, names(&file)),
             (FileKind::Dashboard, expected.to_vec()),
             "{file:#?}"
         );
-        let (_, after) = done(&file, &shop());
+        let (_, after) = plan_file(&file, &shop());
         if text == resource {
             let spec = &after.get(Kind::Dashboard, "node").unwrap().spec;
             let expected = json!({"title": "Node", "panels": [], "refresh": "1m", "version": 3,
@@ -92,9 +92,9 @@ fn dashboards_are_found_within_other_files() {
 }
 
 #[test]
-fn whose_a_dashboard_is_is_said_or_asked() {
+fn the_project_comes_from_the_file_or_the_options() {
     let mut state = shop();
-    let whose = |options: &ImportOptions, model: Value, state: &DeclaredState| {
+    let project_of = |options: &ImportOptions, model: Value, state: &DeclaredState| {
         let source = Source { name: "x.json".into(), bytes: model.to_string().into_bytes() };
         let file = read(&[source], options, state).remove(0);
         let put = file.puts.first().map(|put| put.declared.spec["project"].clone());
@@ -102,28 +102,36 @@ fn whose_a_dashboard_is_is_said_or_asked() {
     };
     let (none, named) = (ImportOptions::default(), titled("A", None));
     let everybody = ImportOptions { may_share: true, ..ImportOptions::default() };
-    assert_eq!(whose(&none, named.clone(), &state), Ok(json!("shop")), "the only one there is");
+    assert_eq!(
+        project_of(&none, named.clone(), &state),
+        Ok(json!("shop")),
+        "the only one there is"
+    );
     fixture::put(&mut state, Kind::Project, "bank", json!({}));
-    assert!(whose(&none, named.clone(), &state).unwrap_err().contains("--project"));
-    assert_eq!(whose(&everybody, named.clone(), &state), Ok(Value::Null));
-    assert_eq!(whose(&options(), named, &state), Ok(json!("shop")));
+    assert!(project_of(&none, named.clone(), &state).unwrap_err().contains("--project"));
+    assert_eq!(project_of(&everybody, named.clone(), &state), Ok(Value::Null));
+    assert_eq!(project_of(&options(), named, &state), Ok(json!("shop")));
     let of = |project: &str| json!({"title": "A", "panels": [], "project": project});
-    assert_eq!(whose(&options(), of("bank"), &state), Ok(json!("bank")), "it says so itself");
-    assert_eq!(whose(&options(), of("elsewhere"), &state), Ok(json!("shop")));
-    assert_eq!(whose(&everybody, of("elsewhere"), &state), Ok(json!("elsewhere")), "refused later");
+    assert_eq!(project_of(&options(), of("bank"), &state), Ok(json!("bank")), "it says so itself");
+    assert_eq!(project_of(&options(), of("elsewhere"), &state), Ok(json!("shop")));
+    assert_eq!(
+        project_of(&everybody, of("elsewhere"), &state),
+        Ok(json!("elsewhere")),
+        "refused later"
+    );
 }
 
 #[test]
-fn what_is_not_drawn_or_not_read_is_said() {
+fn unsupported_panels_and_formats_are_reported() {
     let model =
         json!({"title": "A", "panels": [{"type": "geomap", "title": "Map"}, {"type": "stat"}]});
-    let file = one("x.json", model.to_string().as_bytes(), &shop());
+    let file = import_one("x.json", model.to_string().as_bytes(), &shop());
     let note = "1 of 2 panels are not drawn as in Grafana: \"Map\" (panels of type `geomap` are \
                 not supported)";
     assert_eq!(file.notes.iter().map(|it| it.message.as_str()).collect::<Vec<_>>(), [note]);
-    let (plans, _) = done(&file, &shop());
+    let (plans, _) = plan_file(&file, &shop());
     assert_eq!(plans[0].action, Action::Create);
-    for (text, said) in [
+    for (text, expected_text) in [
         (r#"{"title": "A", "panels": [{"type": "stat"}"#, ""),
         (r#"{"kind": "Dashboard", "spec": {"panels": {}, "layouts": []}}"#, "Perses"),
         (
@@ -131,12 +139,12 @@ fn what_is_not_drawn_or_not_read_is_said() {
             "v9",
         ),
     ] {
-        let file = one("x.json", text.as_bytes(), &shop());
+        let file = import_one("x.json", text.as_bytes(), &shop());
         assert_eq!(
             (file.kind, file.puts.len(), file.problems.len()),
             (FileKind::Dashboard, 0, 1),
             "{text}"
         );
-        assert!(file.problems[0].message.contains(said), "{file:#?}");
+        assert!(file.problems[0].message.contains(expected_text), "{file:#?}");
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     FileKind,
-    tests::{one, shop},
+    tests::{import_one, shop},
 };
 
 #[test]
@@ -42,7 +42,7 @@ fn known_formats_are_named_and_give_nothing() {
         ("defaults", "ARGS=\"--a 10.0.0.5:1\"\nTOKEN=hush\n", "environment variables"),
         ("secrets/smtp_password", "hush\n", "password file"),
     ] {
-        let file = one(name, text.as_bytes(), &shop());
+        let file = import_one(name, text.as_bytes(), &shop());
         assert_eq!(
             (file.kind, file.puts.len(), file.problems.len()),
             (FileKind::Other, 0, 0),
@@ -51,7 +51,7 @@ fn known_formats_are_named_and_give_nothing() {
         let [note] = &file.notes[..] else { panic!("{text}: {:?}", file.notes) };
         assert!(note.message.contains(format), "{text}: {note:?}");
     }
-    let image = one("graph.png", b"\x89PNG\r\n\x1a\n\0", &shop());
+    let image = import_one("graph.png", b"\x89PNG\r\n\x1a\n\0", &shop());
     assert_eq!((image.kind, image.problems.len()), (FileKind::Other, 0));
 }
 
@@ -72,7 +72,7 @@ fn unknown_formats_are_refused_as_a_whole() {
         r#"{"links": [{"name": "docs", "url": "https://docs.example/"}]}"#,
         r#"["the first step", "and the next"]"#,
     ] {
-        let file = one("file", text.as_bytes(), &shop());
+        let file = import_one("file", text.as_bytes(), &shop());
         assert!(file.puts.is_empty() && file.notes.is_empty(), "{text}: {file:?}");
         let [problem] = &file.problems[..] else { panic!("{text}: {:?}", file.problems) };
         assert!(problem.message.contains("not recognised"), "{text}: {problem:?}");
@@ -81,7 +81,7 @@ fn unknown_formats_are_refused_as_a_whole() {
 
 #[test]
 fn a_setting_in_a_list_is_no_host() {
-    let file = one("list", b"10.0.0.5\n10.0.0.6\n10.0.0.7\nmethod: HEAD\n", &shop());
+    let file = import_one("list", b"10.0.0.5\n10.0.0.6\n10.0.0.7\nmethod: HEAD\n", &shop());
     let lines: Vec<_> = file.problems.iter().map(|problem| problem.line).collect();
     assert_eq!((lines, file.puts.len()), (vec![Some(4)], 3));
 }

@@ -1,4 +1,4 @@
-//! Discovery by Consul, DNS and HTTP → sources, which the cluster asks itself.
+//! Service discovery by Consul, DNS and HTTP → sources, which the cluster polls itself.
 
 use super::{MetaLabels, Reader, items, job::Job, logins::Holder, old_host, plain, rules, text};
 use crate::names;
@@ -13,32 +13,38 @@ use watchkeep_admission::{
 };
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
-/// What can be asked here, too: as it is called there, and `spec.type` of a source.
+/// The supported mechanisms: Prometheus' name, and `spec.type` of the source.
 const SYSTEMS: [(&str, &str); 3] = [("consul", "consul"), ("dns", "dns"), ("http", "http-sd")];
-/// Fields that say how Prometheus queries, and nothing of what.
-const USUAL: [&str; 3] = ["allow_stale", "enable_http2", "follow_redirects"];
+/// Fields that do not affect which targets are discovered.
+const IGNORED: [&str; 3] = ["allow_stale", "enable_http2", "follow_redirects"];
 
 impl Reader<'_> {
     /// Declares a source for each system that a job has its targets from. Returns one of them, and labels that a
     /// target of it could have.
     pub(super) fn sources(&mut self, job: &Job, meta: &MetaLabels) -> Option<(Name, Labels)> {
-        let (mut sources, called) = (Vec::new(), &job.called);
+        let (mut sources, job_name) = (Vec::new(), &job.job_name);
         for (key, value) in job.discovery.iter().filter(|(_, it)| !items(it).is_empty()) {
             let kind = key.trim_end_matches("_sd_configs");
-            let mut not_compared = format!("job {called}: the targets that it discovers by {kind}");
+            let mut not_compared =
+                format!("job {job_name}: the targets that it discovers by {kind}");
             if let Some((_, system)) = SYSTEMS.iter().find(|(known, _)| *known == kind) {
                 for config in items(value) {
                     let name = self.source_name(&job.name, &sources);
-                    sources.extend(self.source(name, system, (&job.name, called), config.clone()));
+                    sources.extend(self.source(
+                        name,
+                        system,
+                        (&job.name, job_name),
+                        config.clone(),
+                    ));
                 }
                 not_compared.push_str(", except for a sample");
                 if kind == "consul" && meta.is_empty() {
-                    let note = format!("job {called}: the metadata of services become labels");
+                    let note = format!("job {job_name}: the metadata of services become labels");
                     self.file.note(value.place.0, note);
                 }
             } else {
                 let why = "is not supported yet; import a list of its hosts";
-                let message = format!("job {called}: discovery by {kind} {why}");
+                let message = format!("job {job_name}: discovery by {kind} {why}");
                 self.file.problem(value.place.0, Code::NotSupported, message);
             }
             self.file.baseline.not_compared.push(not_compared);
@@ -46,7 +52,7 @@ impl Reader<'_> {
         Some((sources.into_iter().next()?, sample_labels(job, meta)))
     }
 
-    /// After its job; one that exists only if it is that job's.
+    /// Named after its job. An existing source is reused only if it belongs to that job.
     fn source_name(&self, job: &Name, taken: &[Name]) -> Name {
         names::free(&[job.to_string()], |text| {
             let stored = self.state.get(Kind::Source, text);
@@ -69,7 +75,7 @@ impl Reader<'_> {
         &mut self,
         name: Name,
         system: &str,
-        (job, called): (&Name, &str),
+        (job, job_name): (&Name, &str),
         config: Raw,
     ) -> Option<Name> {
         let place = config.place;
@@ -78,31 +84,32 @@ impl Reader<'_> {
         places.set("", place);
         let (mut scheme, mut server) = ("http".to_owned(), "localhost:8500".to_owned());
         for (key, value) in pairs {
-            let (place, said) = (value.place, text(&value).unwrap_or_default());
+            let (place, value_text) = (value.place, text(&value).unwrap_or_default());
             let (key, value) = match (system, key.as_str()) {
                 ("consul", "scheme") => {
-                    scheme = said;
+                    scheme = value_text;
                     continue;
                 }
                 ("consul", "server") => {
-                    server = said;
+                    server = value_text;
                     continue;
                 }
                 ("consul", "datacenter" | "services" | "tags" | "filter")
                 | ("dns", "names" | "port")
                 | ("http-sd", "url") => (key, plain(&value)),
-                ("dns", "type") => ("record".to_owned(), json!(said)),
-                (_, "refresh_interval") => ("interval".to_owned(), json!(said)),
+                ("dns", "type") => ("record".to_owned(), json!(value_text)),
+                (_, "refresh_interval") => ("interval".to_owned(), json!(value_text)),
                 ("consul", "token")
                 | (_, "basic_auth" | "authorization" | "bearer_token" | "bearer_token_file") => {
-                    let holder = Holder { kind: Kind::Source, name: &name, called };
+                    let holder =
+                        Holder { kind: Kind::Source, name: &name, original_name: job_name };
                     self.login_of_source(&holder, key, value)?
                 }
-                ("consul", "tag_separator") if said == "," => continue,
-                (_, usual) if USUAL.contains(&usual) => continue,
+                ("consul", "tag_separator") if value_text == "," => continue,
+                (_, ignored) if IGNORED.contains(&ignored) => continue,
                 (_, other) => {
                     let message =
-                        format!("job {called}: {other} of its discovery is not supported yet");
+                        format!("job {job_name}: {other} of its discovery is not supported yet");
                     self.file.problem(place.0, Code::NotSupported, message);
                     continue;
                 }
@@ -114,7 +121,7 @@ impl Reader<'_> {
             spec.insert("url".to_owned(), json!(format!("{scheme}://{server}")));
         }
         if let Some(Value::String(url)) = spec.get_mut("url") {
-            *url = self.reachable(url, &format!("job {called}"), place.0)?;
+            *url = self.reachable(url, &format!("job {job_name}"), place.0)?;
         }
         let project = self.project(None, place.0)?;
         spec.extend([
@@ -131,7 +138,7 @@ impl Reader<'_> {
         Some(name)
     }
 
-    /// A login as a source has it; `None` where sources cannot sign in so.
+    /// Converts credentials to a source's fields; `None` if sources do not support their scheme.
     fn login_of_source(
         &mut self,
         holder: &Holder<'_>,
@@ -142,7 +149,7 @@ impl Reader<'_> {
         if !["", "bearer"].contains(&scheme.to_lowercase().as_str()) {
             let why = "with which sources cannot sign in yet; import a list of its hosts";
             let message =
-                format!("job {}: its discovery asks for `{scheme}`, {why}", holder.called);
+                format!("job {}: its discovery asks for `{scheme}`, {why}", holder.original_name);
             self.file.problem(value.place.0, Code::NotSupported, message);
             return None;
         }
@@ -170,7 +177,7 @@ fn sample_labels(job: &Job, meta: &MetaLabels) -> Labels {
 
 #[cfg(test)]
 mod tests {
-    use crate::tests::{one, shop};
+    use crate::tests::{import_one, shop};
     use serde_json::{Value, json};
     use watchkeep_admission::{Request, plan};
     use watchkeep_model::Kind;
@@ -192,9 +199,9 @@ scrape_configs:
 "#;
 
     #[test]
-    fn discovery_becomes_sources_that_the_cluster_asks_itself() {
+    fn service_discovery_becomes_sources() {
         let state = shop();
-        let file = one("prometheus.yml", JOBS.as_bytes(), &state);
+        let file = import_one("prometheus.yml", JOBS.as_bytes(), &state);
         assert!(!format!("{file:?}").contains("hush"), "{file:?}");
         let problems: Vec<String> =
             file.problems.iter().map(|it| format!("{} {}", it.line.unwrap(), it.message)).collect();
@@ -227,7 +234,7 @@ scrape_configs:
     }
 
     #[test]
-    fn a_discovery_that_asks_for_another_login_becomes_no_source() {
+    fn an_unsupported_login_scheme_gives_no_source() {
         let job = r#"
 scrape_configs:
   - job_name: netbox
@@ -235,7 +242,7 @@ scrape_configs:
       - url: "http://netbox.example/sd"
         authorization: {type: Token, credentials: hush}
 "#;
-        let file = one("prometheus.yml", job.as_bytes(), &shop());
+        let file = import_one("prometheus.yml", job.as_bytes(), &shop());
         assert!(!format!("{file:?}").contains("hush"), "{file:?}");
         assert_eq!(file.problems.len(), 1, "{:?}", file.problems);
         assert!(file.problems[0].message.contains("`Token`"), "{:?}", file.problems);

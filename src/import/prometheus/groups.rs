@@ -30,7 +30,7 @@ impl Reader<'_> {
     pub(super) fn groups(
         &mut self,
         job: &Raw,
-        called: &str,
+        job_name: &str,
         meta: &MetaLabels,
     ) -> Vec<TargetGroup> {
         let mut groups = Vec::new();
@@ -41,7 +41,7 @@ impl Reader<'_> {
                     self.file.problem(
                         entry.place.0,
                         Code::Malformed,
-                        format!("job {called}: {why}"),
+                        format!("job {job_name}: {why}"),
                     );
                 }
             }
@@ -52,15 +52,15 @@ impl Reader<'_> {
             let named = self.options.upload.named_by(&pattern, Form::Targets);
             if named.is_empty() {
                 let message = format!(
-                    "job {called}: its targets are in {pattern}, which was not included: import \
+                    "job {job_name}: its targets are in {pattern}, which was not included: import \
                      it together with this file"
                 );
                 self.file.problem(line, Code::NotSupported, message);
-                let left_out = format!("job {called}: the targets in {pattern}");
+                let left_out = format!("job {job_name}: the targets in {pattern}");
                 self.file.baseline.not_compared.push(left_out);
             }
             for at in named.into_iter().filter(|at| used.insert(*at)) {
-                self.file.uses.push((at, FileUse::Targets(called.to_owned())));
+                self.file.uses.push((at, FileUse::Targets(job_name.to_owned())));
                 let file = &self.options.upload.files()[at];
                 match file.document.as_ref().map_err(String::clone).and_then(groups_of_file) {
                     Ok(found) => groups.extend(found.into_iter().map(|mut group| {
@@ -70,7 +70,7 @@ impl Reader<'_> {
                         TargetGroup { line, ..group }
                     })),
                     Err(why) => {
-                        let message = format!("job {called}: its list {}: {why}", file.name);
+                        let message = format!("job {job_name}: its list {}: {why}", file.name);
                         self.file.problem(line, Code::Malformed, &message);
                         self.file.baseline.not_compared.push(message);
                     }

@@ -18,10 +18,10 @@ use watchkeep_admission::{
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 use watchkeep_render::OWN_JOB;
 
-/// A job on its way from the file to its objects.
+/// A job during its conversion.
 pub(super) struct Job {
     /// Its `job_name`.
-    pub(super) called: String,
+    pub(super) job_name: String,
     pub(super) name: Name,
     pub(super) line: u32,
     pub(super) spec: Map<String, Value>,
@@ -36,30 +36,30 @@ impl Reader<'_> {
         let mut seen = BTreeSet::new();
         for job in jobs {
             let message = match get(job, "job_name").filter(|name| !name.is_empty()) {
-                Some(called) if seen.insert(called.clone()) => {
-                    self.job(job, called);
+                Some(job_name) if seen.insert(job_name.clone()) => {
+                    self.job(job, job_name);
                     continue;
                 }
-                Some(called) => format!("there are two jobs named `{called}`"),
+                Some(job_name) => format!("there are two jobs named `{job_name}`"),
                 None => "this job has no `job_name`".to_owned(),
             };
             self.file.problem(job.place.0, Code::Malformed, message);
         }
     }
 
-    fn job(&mut self, raw: &Raw, called: String) {
-        let name = self.job_name(&usual_name(&called), &called);
-        let (spec, positions) = self.settings(raw, &name, &called);
+    fn job(&mut self, raw: &Raw, job_name: String) {
+        let name = self.object_name(&default_name(&job_name), &job_name);
+        let (spec, positions) = self.settings(raw, &name, &job_name);
         let meta = MetaLabels::read_by(&Value::Object(spec.clone()));
-        let groups = self.groups(raw, &called, &meta);
+        let groups = self.groups(raw, &job_name, &meta);
         let is_discovery = |key: &str| key.ends_with("_sd_configs") && key != "file_sd_configs";
         let discovery = pairs(raw).iter().filter(|(key, _)| is_discovery(key)).cloned().collect();
-        let mut job = Job { called, name, line: raw.place.0, spec, groups, discovery };
+        let mut job = Job { job_name, name, line: raw.place.0, spec, groups, discovery };
         self.without_old_self(&mut job);
         let mut baseline = JobBaseline::new(raw, &self.globals, job.groups.clone());
         baseline.old_host.clone_from(&self.options.old_host);
         if let Err(why) = self.relocate(&mut job, &mut baseline.prober_modules) {
-            self.file.problem(job.line, Code::NotSupported, format!("job {}: {why}", job.called));
+            self.file.problem(job.line, Code::NotSupported, format!("job {}: {why}", job.job_name));
         } else {
             self.declare_job(job, &meta, &positions, &mut baseline);
         }
@@ -79,15 +79,17 @@ impl Reader<'_> {
             // A target may leave out its port only in a job with a scheme.
             job.spec.entry("scheme").or_insert(json!("http"));
         }
-        let mut by_label = BTreeMap::from([(job.called.clone(), Vec::new())]);
+        let mut by_label = BTreeMap::from([(job.job_name.clone(), Vec::new())]);
         for mut group in std::mem::take(&mut job.groups) {
-            let label = group.labels.remove("job").unwrap_or_else(|| job.called.clone());
+            let label = group.labels.remove("job").unwrap_or_else(|| job.job_name.clone());
             by_label.entry(label).or_default().push(group);
         }
         for (label, groups) in by_label {
-            let name = match label == job.called {
+            let name = match label == job.job_name {
                 true => job.name.clone(),
-                false => self.job_name(&format!("{}-{}", job.name, usual_name(&label)), &label),
+                false => {
+                    self.object_name(&format!("{}-{}", job.name, default_name(&label)), &label)
+                }
             };
             let mut spec = job.spec.clone();
             if name.as_str() != label {
@@ -108,16 +110,16 @@ impl Reader<'_> {
         baseline.sample = self.sources(&job, meta);
     }
 
-    /// The fields of the job that say how it scrapes.
+    /// The job's scrape settings, with their positions.
     fn settings(
         &mut self,
         job: &Raw,
         name: &Name,
-        called: &str,
+        job_name: &str,
     ) -> (Map<String, Value>, Positions) {
         let (mut spec, mut positions) = (Map::new(), Positions::default());
         positions.set("", job.place);
-        let holder = Holder { kind: Kind::ScrapeJob, name, called };
+        let holder = Holder { kind: Kind::ScrapeJob, name, original_name: job_name };
         for (key, value) in pairs(job).iter().filter(|(_, it)| it.value != RawValue::Null) {
             let (key, read) = match key.as_str() {
                 "job_name" | "static_configs" => continue,
@@ -132,13 +134,13 @@ impl Reader<'_> {
             positions.set(&format!("spec/{key}"), value.place);
             spec.insert(key, read);
         }
-        self.hushed(called, &mut spec, &positions);
+        self.remove_forbidden(job_name, &mut spec, &positions);
         self.globals.apply_to_job(&mut spec);
         (spec, positions)
     }
 
     /// A name for the job whose series have `label` as `job`. A derived name is never that of another job.
-    fn job_name(&mut self, usual: &str, label: &str) -> Name {
+    fn object_name(&mut self, preferred: &str, label: &str) -> Name {
         let is_free = |text: &str| {
             let is_same = || {
                 self.state.get(Kind::ScrapeJob, text).is_none_or(|stored| {
@@ -150,7 +152,7 @@ impl Reader<'_> {
                 && !self.declared_jobs.contains(text)
                 && (text == label || (!self.job_names.contains(text) && is_same()))
         };
-        let name = names::free(&[usual.to_owned()], is_free);
+        let name = names::free(&[preferred.to_owned()], is_free);
         self.declared_jobs.insert(name.clone());
         name
     }
@@ -162,12 +164,12 @@ impl Reader<'_> {
             return;
         }
         for group in &mut job.groups {
-            let gone: Vec<_> =
+            let removed: Vec<_> =
                 group.targets.extract_if(.., |it| old_host::is_old_self(it)).collect();
-            if !gone.is_empty() {
+            if !removed.is_empty() {
                 let message = format!(
                     "{} was the old monitoring system itself: Watchkeep monitors its own programs",
-                    gone.join(", ")
+                    removed.join(", ")
                 );
                 self.file.note(group.line, message);
             }
@@ -180,9 +182,9 @@ fn label_rule(label: &str) -> Value {
     json!({"target_label": "job", "replacement": label.replace('$', "$$")})
 }
 
-/// The name of a job's object. What is left of other letters than ASCII's would be the same for many, or
-/// nothing: a hash tells them apart, the same in every import.
-fn usual_name(text: &str) -> String {
+/// The default object name of a job. Non-ASCII names would often have the same slug, or an empty one,
+/// so they get a hash, which is the same in every import.
+fn default_name(text: &str) -> String {
     if text.parse::<Name>().is_ok() {
         return text.to_owned();
     }

@@ -1,5 +1,5 @@
-//! What a job shows to its targets, and Prometheus to storage elsewhere: passwords and tokens become those of
-//! secrets, and what else names files of the old machine, or is a secret, does not come along.
+//! Credentials of scrape jobs and remote storage. Passwords and tokens become secrets. Other secret
+//! fields, and those that name files on the old machine, are left out.
 
 use super::{
     super::{SecretValue, names, passwords::Credential},
@@ -17,34 +17,36 @@ use watchkeep_admission::{
 };
 use watchkeep_model::{Kind, Name, label::Labels, reference::references, resource::Declared};
 
-/// Parameters that hold a secret, by what they are called.
-const IN_ADDRESSES: [&str; 7] =
+/// Names of URL parameters that hold a secret.
+const SECRET_PARAMS: [&str; 7] =
     ["access_token", "api_key", "apikey", "passwd", "password", "secret", "token"];
 
 pub(crate) fn is_secret_param(name: &str) -> bool {
-    IN_ADDRESSES.contains(&name.to_lowercase().as_str())
+    SECRET_PARAMS.contains(&name.to_lowercase().as_str())
 }
 
 /// Where a job names the secret with the key of its client certificate.
 const KEY_FIELD: &str = "tls_config/key_secret";
 
-/// What a login is part of.
+/// The object that credentials belong to.
 pub(super) struct Holder<'a> {
     /// A scrape job or a remote storage.
     pub(super) kind: Kind,
-    /// What it is called here.
+    /// Its object name.
     pub(super) name: &'a Name,
-    /// And in the file.
-    pub(super) called: &'a str,
+    /// Its name in the file.
+    pub(super) original_name: &'a str,
 }
 
 impl Holder<'_> {
-    /// Title and name of a secret that is made for it.
+    /// Title and default name of its secret.
     fn secret(&self) -> (String, String) {
-        let Self { name, called, .. } = self;
+        let Self { name, original_name, .. } = self;
         match self.kind {
-            Kind::RemoteStorage => (format!("Remote storage {called}"), format!("remote-{name}")),
-            _ => (format!("Scrape job {called}"), format!("scrape-{name}")),
+            Kind::RemoteStorage => {
+                (format!("Remote storage {original_name}"), format!("remote-{name}"))
+            }
+            _ => (format!("Scrape job {original_name}"), format!("scrape-{name}")),
         }
     }
 }
@@ -52,12 +54,12 @@ impl Holder<'_> {
 impl std::fmt::Display for Holder<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let what = if self.kind == Kind::RemoteStorage { "remote_write" } else { "job" };
-        write!(f, "{what} {}", self.called)
+        write!(f, "{what} {}", self.original_name)
     }
 }
 
 impl Reader<'_> {
-    /// A login under the key that it has here, its password or token being that of a secret.
+    /// Converts credentials to our key and value, with the password or token moved to a secret.
     pub(super) fn login(
         &mut self,
         holder: &Holder<'_>,
@@ -71,7 +73,7 @@ impl Reader<'_> {
             ("basic_auth" | "authorization", other) => {
                 return (key, (plain(&Raw { value: other, place }), place));
             }
-            // The older way to say the same.
+            // `bearer_token` is the older form of `authorization`.
             (_, token) => {
                 let field = key.replace("bearer_token", "credentials");
                 ("credentials", vec![(field, Raw { value: token, place })])
@@ -81,10 +83,10 @@ impl Reader<'_> {
         for (name, value) in pairs {
             if !name.starts_with(field) || name.ends_with("_ref") {
                 login.insert(name, plain(&value));
-            } else if let Some(shown) =
-                text(&value).and_then(|text| self.options.upload.credentials.shown(&name, text))
+            } else if let Some(credential) =
+                text(&value).and_then(|text| self.options.upload.credentials.resolve(&name, text))
             {
-                let secret = self.secret(holder, shown, value.place, false);
+                let secret = self.secret(holder, credential, value.place, false);
                 login.insert(format!("{field}_secret"), json!(secret));
             }
         }
@@ -99,7 +101,7 @@ impl Reader<'_> {
         let content = |name: &str| {
             let (key, value) =
                 pairs(config).iter().find(|(key, _)| key.trim_end_matches("_file") == name)?;
-            match credentials.shown(key, text(value)?)? {
+            match credentials.resolve(key, text(value)?)? {
                 Credential::Value(content) => Some((key, content, value.place)),
                 Credential::Elsewhere(_) => None,
             }
@@ -131,16 +133,16 @@ impl Reader<'_> {
         Value::Object(tls)
     }
 
-    /// The secret for what is shown: the one that is there for it, or that something else of this file has for
-    /// the same.
+    /// The secret for a credential: one from this file with the same value, else the one that `holder`
+    /// already uses, else a new one.
     fn secret(
         &mut self,
         holder: &Holder<'_>,
-        shown: Credential,
+        credential: Credential,
         place: (u32, u32),
         is_key: bool,
     ) -> Name {
-        let value = match &shown {
+        let value = match &credential {
             Credential::Value(value) => Some(value),
             Credential::Elsewhere(_) => None,
         };
@@ -157,10 +159,13 @@ impl Reader<'_> {
             .find(|it| it.kind == Kind::Secret && (it.path == KEY_FIELD) == is_key);
         let stored = stored.and_then(|reference| reference.key()).map(|key| key.name);
         let (line, is_new) = (place.0, stored.is_none());
-        let (title, usual) = holder.secret();
+        let (title, default_name) = holder.secret();
         let name = stored.unwrap_or_else(|| {
             let is_free = |text: &str| self.options.is_free(&self.state, Kind::Secret, text);
-            names::free(&[if is_key { format!("{usual}-key") } else { usual }], is_free)
+            names::free(
+                &[if is_key { format!("{default_name}-key") } else { default_name }],
+                is_free,
+            )
         });
         if is_new {
             let declared = Declared {
@@ -175,7 +180,7 @@ impl Reader<'_> {
             self.state.suppose(&put.declared);
             self.file.puts.push(put);
         }
-        match shown {
+        match credential {
             Credential::Value(value) => {
                 let line = Some(line).filter(|line| *line > 0);
                 self.file.values.push(SecretValue { secret: name.clone(), line, value });
@@ -191,10 +196,15 @@ impl Reader<'_> {
         name
     }
 
-    /// What names files of the old machine, or is a secret, does not come along.
-    pub(super) fn hushed(&mut self, job: &str, spec: &mut Map<String, Value>, places: &Positions) {
+    /// Removes and reports fields that are secret or name files on the old machine.
+    pub(super) fn remove_forbidden(
+        &mut self,
+        job: &str,
+        spec: &mut Map<String, Value>,
+        places: &Positions,
+    ) {
         let mut found = Vec::new();
-        take_hushed(spec, "", &mut found);
+        take_forbidden(spec, "", &mut found);
         for path in found {
             let field = path.split('/').next().unwrap_or_default();
             let line = places.at(&format!("spec/{field}")).map_or(0, |place| place.0);
@@ -210,24 +220,25 @@ impl Reader<'_> {
     }
 }
 
-/// Takes out fields that a job may not have, and says which.
-fn take_hushed(fields: &mut Map<String, Value>, path: &str, found: &mut Vec<String>) {
-    let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}/{key}") };
-    let is_hushed = |key: &String, value: &Value| match path {
+/// Removes the fields that a job may not have, and appends their paths to `found`.
+fn take_forbidden(fields: &mut Map<String, Value>, path: &str, found: &mut Vec<String>) {
+    let child_path =
+        |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}/{key}") };
+    let is_forbidden = |key: &String, value: &Value| match path {
         "params" => is_secret_param(key),
         "http_headers" => false,
         _ => validate::is_forbidden_in_job(key) || (key == "proxy_url" && has_login(value)),
     };
     fields.retain(|key, value| {
-        let is_hushed = is_hushed(key, value);
-        if is_hushed {
-            found.push(below(key));
+        let is_forbidden = is_forbidden(key, value);
+        if is_forbidden {
+            found.push(child_path(key));
         }
-        !is_hushed
+        !is_forbidden
     });
     for (key, value) in fields.iter_mut() {
         if let Value::Object(inner) = value {
-            take_hushed(inner, &below(key), found);
+            take_forbidden(inner, &child_path(key), found);
         }
     }
     fields.retain(|key, value| {

@@ -6,7 +6,7 @@ use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_model::{duration::duration_ms, spec::HttpCheck};
 use watchkeep_render::has_module;
 
-/// How long the nodes' own modules wait.
+/// The timeout of the nodes' own modules.
 const TIMEOUT: &str = "5s";
 
 /// Options with the value that the nodes' prober has, too.
@@ -23,10 +23,10 @@ const SAME: [(&str, &str); 9] = [
 ];
 
 pub(super) struct Module {
-    /// At the nodes' prober.
+    /// Its name in the nodes' prober.
     pub(super) name: String,
     pub(super) check: Option<Box<HttpCheck>>,
-    /// What is not quite as it was.
+    /// How it differs from the original.
     pub(super) note: Option<String>,
 }
 

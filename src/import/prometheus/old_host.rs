@@ -2,7 +2,7 @@
 
 use std::{net::IpAddr, ops::Range};
 
-/// Where the host stands in an address or URL.
+/// The position of the host in an address or URL.
 fn host_range(address: &str) -> Range<usize> {
     let scheme = address.find("://").map_or(0, |at| at + 3);
     let authority = address[scheme..].split(['/', '?', '#']).next().unwrap_or_default();

@@ -46,7 +46,7 @@ impl Reader<'_> {
                     .ok_or_else(|| format!("{obstacle}its exporter at {}", advice(&exporter)))?,
             };
             if !obstacle.is_empty() {
-                let note = format!("job {}: {obstacle}it keeps its own at {address}", job.called);
+                let note = format!("job {}: {obstacle}it keeps its own at {address}", job.job_name);
                 self.file.note(job.line, note);
             }
             if replaced.is_none() && !is_local(&exporter) {
@@ -70,7 +70,7 @@ impl Reader<'_> {
                 }
             });
             if let Some(local) = local {
-                let message = format!("job {}: {local}", job.called);
+                let message = format!("job {}: {local}", job.job_name);
                 self.file.problem(group.line, Code::TargetAddress, message);
             }
         }
@@ -81,8 +81,8 @@ impl Reader<'_> {
         self.options.upload.files().iter().find_map(UploadedFile::prober_modules)
     }
 
-    /// Whether the exporter is a prober beside the old Prometheus. One elsewhere may be there for what it can
-    /// reach; a name without a dot is a container beside it.
+    /// Whether the exporter is a prober next to the old Prometheus. One elsewhere may have been placed there to reach
+    /// other networks. A name without a dot is taken to be a container on the same machine.
     fn is_replaceable(&self, job: &Job, exporter: &str) -> bool {
         let has_config = self.prober_config().is_some();
         job.spec.get("metrics_path").is_some_and(|path| path == "/probe")
@@ -91,7 +91,7 @@ impl Reader<'_> {
             && (is_local(exporter) || (has_config && !host(exporter).contains(['.', ':'])))
     }
 
-    /// The job changes only if all its modules can be had.
+    /// Changes the job only if all of its modules are supported.
     fn use_own_prober(&mut self, job: &mut Job) -> Result<BTreeMap<String, String>, String> {
         let (of_job, label) = module_choice(&job.spec)?;
         let of_group = |group: &TargetGroup| group.labels.get(&label).unwrap_or(&of_job).clone();
@@ -126,22 +126,22 @@ impl Reader<'_> {
             rules.retain(|rule| rule["target_label"] != MODULE_LABEL && !shows_module(rule));
         }
         let has_checks = modules.values().any(|module| module.check.is_some());
-        let usual =
+        let default_module =
             modules.get(of_job).filter(|_| !has_checks).map_or(DEFAULT_MODULE, |it| &it.name);
         if let Value::Object(params) = job.spec.entry("params").or_insert(json!({})) {
-            params.insert("module".to_owned(), json!([usual]));
+            params.insert("module".to_owned(), json!([default_module]));
         }
         for (group, name) in job.groups.iter_mut().zip(of_groups) {
             let module = &modules[name];
             group.labels.remove(MODULE_LABEL);
             group.labels.extend(shown.iter().map(|label| (label.clone(), name.clone())));
-            group
-                .labels
-                .extend((module.name != usual).then(|| (MODULE_LABEL.into(), module.name.clone())));
+            group.labels.extend(
+                (module.name != default_module).then(|| (MODULE_LABEL.into(), module.name.clone())),
+            );
             group.check.clone_from(&module.check);
         }
         for note in modules.values().filter_map(|module| module.note.as_ref()) {
-            self.file.note(job.line, format!("job {}: {note}", job.called));
+            self.file.note(job.line, format!("job {}: {note}", job.job_name));
         }
         let ours = |module: &Module| match module.check {
             Some(_) => MODULE_PREFIX.to_owned(),

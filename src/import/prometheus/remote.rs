@@ -1,4 +1,4 @@
-//! `remote_write` and `remote_read` → storage elsewhere.
+//! `remote_write` and `remote_read` → `remote-storage` objects.
 
 use super::{
     super::{names, passwords::Credential},
@@ -22,10 +22,10 @@ use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 /// Fields that are the same here.
 const SAME: [&str; 3] = ["remote_timeout", "write_relabel_configs", "queue_config"];
-/// Fields that Prometheus shows of itself, and that are always as usual here.
-const USUAL: [&str; 4] =
+/// Fields that appear in Prometheus' displayed configuration. Watchkeep always uses their defaults.
+const IGNORED: [&str; 4] =
     ["enable_http2", "follow_redirects", "metadata_config", "send_native_histograms"];
-/// In the place of a password in an address that Prometheus shows.
+/// Prometheus' placeholder for a password in a URL.
 const REDACTED: &str = "xxxxx";
 
 impl Reader<'_> {
@@ -36,7 +36,7 @@ impl Reader<'_> {
             puts.extend(put);
         }
         for read in reads {
-            self.reading(read, &mut puts);
+            self.remote_read(read, &mut puts);
         }
         for put in puts {
             self.state.suppose(&put.declared);
@@ -44,7 +44,7 @@ impl Reader<'_> {
         }
     }
 
-    /// One of `remote_write`; those before it have their names.
+    /// Converts one entry of `remote_write`. `before` has the earlier entries, whose names are taken.
     fn storage(&mut self, write: Raw, before: &[Put]) -> Option<Put> {
         let Some(url) = get(&write, "url") else {
             self.file.problem(write.place.0, Code::Malformed, "this remote_write has no `url`");
@@ -52,9 +52,10 @@ impl Reader<'_> {
         };
         let (url, login) = without_login(&url);
         let url = self.reachable(&url, "remote_write", write.place.0)?;
-        let called = get(&write, "name").unwrap_or_else(|| host(&url).to_owned());
-        let name = self.storage_name(&url, &called, before);
-        let holder = Holder { kind: Kind::RemoteStorage, name: &name, called: &called };
+        let original_name = get(&write, "name").unwrap_or_else(|| host(&url).to_owned());
+        let name = self.storage_name(&url, &original_name, before);
+        let holder =
+            Holder { kind: Kind::RemoteStorage, name: &name, original_name: &original_name };
         let RawValue::Map(pairs) = write.value else { return None };
         let (mut spec, mut places) = (Map::new(), Positions::default());
         places.set("", write.place);
@@ -85,7 +86,7 @@ impl Reader<'_> {
                     ("protocol".to_owned(), json!(if is_second { 2 } else { 1 }))
                 }
                 known if SAME.contains(&known) => (key, plain(&value)),
-                known if USUAL.contains(&known) => {
+                known if IGNORED.contains(&known) => {
                     self.file
                         .note(place.0, format!("{holder}: {key} is as Prometheus has it usually"));
                     continue;
@@ -109,8 +110,8 @@ impl Reader<'_> {
         Some(Put { declared, expect: Expect::Any, places })
     }
 
-    /// As before where the same address is declared.
-    fn storage_name(&self, url: &str, called: &str, before: &[Put]) -> Name {
+    /// Reuses the name of a declared storage with the same URL.
+    fn storage_name(&self, url: &str, original_name: &str, before: &[Put]) -> Name {
         let is_new = |name: &str| before.iter().all(|put| put.declared.name.as_str() != name);
         let mut declared = self.state.of(Kind::RemoteStorage);
         if let Some(known) = declared.find(|it| it.spec["url"] == url && is_new(it.name.as_str())) {
@@ -119,7 +120,7 @@ impl Reader<'_> {
         let is_free = |text: &str| {
             is_new(text) && self.options.is_free(&self.state, Kind::RemoteStorage, text)
         };
-        let slug = names::slug(called);
+        let slug = names::slug(original_name);
         names::free(&[if slug.is_empty() { "storage".to_owned() } else { slug }], is_free)
     }
 
@@ -140,22 +141,24 @@ impl Reader<'_> {
         let RawValue::Map(pairs) = value.value else { return plain(&value) };
         let mut tls = Map::new();
         for (field, value) in pairs {
-            let (line, said) = (value.place.0, text(&value).unwrap_or_default());
+            let (line, value_text) = (value.place.0, text(&value).unwrap_or_default());
             match field.as_str() {
-                "server_name" => drop(tls.insert(field, json!(said))),
-                "insecure_skip_verify" if said == "false" => {}
-                "ca" | "ca_file" => match self.options.upload.credentials.shown(&field, said) {
-                    Some(Credential::Value(pem)) if !pem.expose().contains("PRIVATE KEY") => {
-                        tls.insert("ca".to_owned(), json!(pem.expose()));
-                    }
-                    _ => {
-                        let message = format!(
-                            "{holder}: the certificate in tls_config/{field} was not included: \
+                "server_name" => drop(tls.insert(field, json!(value_text))),
+                "insecure_skip_verify" if value_text == "false" => {}
+                "ca" | "ca_file" => {
+                    match self.options.upload.credentials.resolve(&field, value_text) {
+                        Some(Credential::Value(pem)) if !pem.expose().contains("PRIVATE KEY") => {
+                            tls.insert("ca".to_owned(), json!(pem.expose()));
+                        }
+                        _ => {
+                            let message = format!(
+                                "{holder}: the certificate in tls_config/{field} was not included: \
                              import its file together with this one"
-                        );
-                        self.file.problem(line, Code::NotSupported, message);
+                            );
+                            self.file.problem(line, Code::NotSupported, message);
+                        }
                     }
-                },
+                }
                 _ => self.left_out(line, holder, &format!("tls_config/{field}")),
             }
         }
@@ -167,8 +170,8 @@ impl Reader<'_> {
         self.file.problem(line, Code::NotSupported, message);
     }
 
-    /// One of `remote_read` goes with what is written to the same host.
-    fn reading(&mut self, read: &Raw, puts: &mut [Put]) {
+    /// Attaches an entry of `remote_read` to the storage that writes to the same host.
+    fn remote_read(&mut self, read: &Raw, puts: &mut [Put]) {
         let line = read.place.0;
         let url = get(read, "url").map(|url| without_login(&url).0).unwrap_or_default();
         let Some(url) = self.reachable(&url, "remote_read", line) else { return };
@@ -184,9 +187,9 @@ impl Reader<'_> {
         };
         let mut config = Map::new();
         config.insert("url".to_owned(), json!(url));
-        for (field, unusual) in [("read_recent", "true"), ("filter_external_labels", "false")] {
-            if get(read, field).as_deref() == Some(unusual) {
-                config.insert(field.to_owned(), json!(unusual == "true"));
+        for (field, non_default) in [("read_recent", "true"), ("filter_external_labels", "false")] {
+            if get(read, field).as_deref() == Some(non_default) {
+                config.insert(field.to_owned(), json!(non_default == "true"));
             }
         }
         declared.spec["read"] = Value::Object(config);
@@ -204,7 +207,7 @@ fn host(url: &str) -> &str {
     rest.split(['/', '?', '#']).next().unwrap_or_default()
 }
 
-/// An address without the user and password in it, and these.
+/// Splits a URL into the URL without credentials, and the user and password.
 fn without_login(url: &str) -> (String, Option<(String, String)>) {
     let Some((login, _)) = host(url).rsplit_once('@') else { return (url.to_owned(), None) };
     let decoded = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();

@@ -93,7 +93,7 @@ impl StoredTargets {
         Self(by_address)
     }
 
-    /// The stored object that stands for `new`, as it is to be. One with other addresses besides is never changed.
+    /// The stored target that corresponds to `new`, with its new spec. One that has further addresses is never changed.
     fn counterpart(&self, new: &Target, taken: &BTreeSet<Name>) -> Option<(Name, Target)> {
         let addresses: HashSet<&String> = new.targets.iter().collect();
         let overlapping = new.targets.iter().filter_map(|it| self.0.get(it)).flatten();

@@ -1,30 +1,30 @@
-//! What one text of a list stands for: an address, a range of them, a URL.
+//! Parses the addresses in a list: hosts, ranges and URLs.
 
-use super::range::{ip_range, network, spread};
+use super::range::{expand_brackets, ip_range, network};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// Where something is to be scraped; without a port where the text has none.
+/// A host, with a port if the text has one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct Endpoint {
     /// Without brackets.
     pub(super) host: String,
     pub(super) port: Option<u16>,
 }
 
-/// A URL, as far as a scrape has use for it.
+/// The parts of a URL that matter for a scrape.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Url {
-    pub(super) place: Place,
+    pub(super) endpoint: Endpoint,
     pub(super) is_https: bool,
-    /// It names its scheme; else that of the job holds.
-    pub(super) says_scheme: bool,
+    /// It has an explicit scheme; otherwise the job's applies.
+    pub(super) has_scheme: bool,
     /// Empty where there is none.
     pub(super) path: String,
     pub(super) query: Vec<(String, String)>,
     pub(super) has_user: bool,
 }
 
-impl Place {
+impl Endpoint {
     pub(super) fn ip(&self) -> Option<IpAddr> {
         self.host.parse().ok()
     }
@@ -39,8 +39,8 @@ impl Place {
     }
 }
 
-/// Characters that keyboards and spreadsheets write instead of ASCII: full-width ones, odd blanks,
-/// marks of no width, dashes.
+/// Replaces the look-alikes that keyboards and spreadsheets produce with ASCII: full-width characters,
+/// special spaces, dashes and quotes. Removes zero-width characters.
 pub(super) fn tidy(text: &str) -> String {
     let ascii = text.chars().filter_map(|c| match c {
         '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(c) - 0xfee0),
@@ -56,21 +56,18 @@ pub(super) fn tidy(text: &str) -> String {
     ascii.collect::<String>().trim().to_owned()
 }
 
-/// The places that a text without scheme stands for.
-///
-/// # Errors
-/// Why it stands for none.
-pub(super) fn places(text: &str) -> Result<Vec<Place>, String> {
+/// Expands a text without a scheme, which may be a range, to its endpoints.
+pub(super) fn endpoints(text: &str) -> Result<Vec<Endpoint>, String> {
     let text = tidy(text);
     if let Some(list) = network(&text).or_else(|| ip_range(&text)) {
         return list;
     }
-    let spread = spread(&text)?;
-    spread.iter().map(|text| place(text)).collect()
+    let expanded = expand_brackets(&text)?;
+    expanded.iter().map(|text| endpoint(text)).collect()
 }
 
-/// One place, written in one of the ways in which people write one.
-fn place(text: &str) -> Result<Place, String> {
+/// Parses a single endpoint.
+fn endpoint(text: &str) -> Result<Endpoint, String> {
     let shown = || text.chars().take(80).collect::<String>();
     if let Some(rest) = text.strip_prefix('[') {
         let (host, after) =
@@ -84,7 +81,7 @@ fn place(text: &str) -> Result<Place, String> {
             None if after.is_empty() => None,
             None => return Err(format!("`{}` is not an address", shown())),
         };
-        return Ok(Place { host: ip.to_string(), port });
+        return Ok(Endpoint { host: ip.to_string(), port });
     }
     if let Some((ip, bits)) = text.split_once('/')
         && let (Ok(ip), Ok(bits @ 0..=128)) = (ip.parse::<Ipv6Addr>(), bits.parse::<u8>())
@@ -92,7 +89,7 @@ fn place(text: &str) -> Result<Place, String> {
         if bits < 128 && u128::from(ip) << bits == 0 {
             return Err(format!("`{}` is a network, not a host", shown()));
         }
-        return Ok(Place { host: ip.to_string(), port: None });
+        return Ok(Endpoint { host: ip.to_string(), port: None });
     }
     if let Ok(ip) = text.parse::<Ipv6Addr>() {
         // `2001:db8::11:9100` is an address, and perhaps was meant as one with a port.
@@ -107,7 +104,7 @@ fn place(text: &str) -> Result<Place, String> {
                 shown()
             ));
         }
-        return Ok(Place { host: ip.to_string(), port: None });
+        return Ok(Endpoint { host: ip.to_string(), port: None });
     }
     let (host, port) = match text.rsplit_once(':') {
         Some((host, port)) => {
@@ -116,10 +113,10 @@ fn place(text: &str) -> Result<Place, String> {
         }
         None => (text, None),
     };
-    Ok(Place { host: host_of(host)?, port })
+    Ok(Endpoint { host: host_of(host)?, port })
 }
 
-/// A name or an IPv4 address, letters of any script becoming what DNS has for them.
+/// Validates a host name or IPv4 address. International names are converted to punycode.
 fn host_of(text: &str) -> Result<String, String> {
     let shown = || text.chars().take(80).collect::<String>();
     let text = text.strip_suffix('.').unwrap_or(text);
@@ -129,24 +126,24 @@ fn host_of(text: &str) -> Result<String, String> {
     }
     if text.is_ascii() {
         let allowed = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'-' | b'_');
-        let is_good = (1..=253).contains(&text.len())
+        let is_valid = (1..=253).contains(&text.len())
             && text.bytes().all(allowed)
             && text.bytes().any(|b| b.is_ascii_alphanumeric());
-        return if is_good {
+        return if is_valid {
             Ok(text.to_owned())
         } else {
             Err(format!("`{}` is not a host", shown()))
         };
     }
-    let has_sense = text.contains('.') && !text.contains(char::is_whitespace);
-    let ascii = has_sense.then(|| idna::domain_to_ascii(text).ok()).flatten();
+    let is_plausible = text.contains('.') && !text.contains(char::is_whitespace);
+    let ascii = is_plausible.then(|| idna::domain_to_ascii(text).ok()).flatten();
     ascii.filter(|ascii| !ascii.is_empty()).ok_or_else(|| format!("`{}` is not a host", shown()))
 }
 
-/// Whether a text is surely an address, and no word: an IP, something with a port, a URL.
-pub(super) fn place_like(text: &str) -> bool {
-    let is_sure = |place: &Place| place.ip().is_some() || place.port.is_some();
-    url(text).is_some() || places(text).is_ok_and(|places| places.iter().any(is_sure))
+/// Whether a text is certainly an address and not a word: an IP, anything with a port, or a URL.
+pub(super) fn looks_like_address(text: &str) -> bool {
+    let is_sure = |endpoint: &Endpoint| endpoint.ip().is_some() || endpoint.port.is_some();
+    url(text).is_some() || endpoints(text).is_ok_and(|endpoints| endpoints.iter().any(is_sure))
 }
 
 /// A port as spreadsheets write it: `9,100`, `9100.0`, `9100/tcp`.
@@ -155,7 +152,7 @@ pub(super) fn port_of(text: &str) -> Option<u16> {
     let text = text.trim_start_matches(':').trim_end_matches("/tcp").replace([' ', '\''], ",");
     let digits = match text.split_once([',', '.']) {
         None => text,
-        // Thousands are in threes, decimals of a port are zeros.
+        // A thousands separator is followed by three digits; a decimal point only by zeros.
         Some((head, tail)) if !head.is_empty() && tail.len() == 3 && head.len() <= 2 => {
             format!("{head}{tail}")
         }
@@ -168,10 +165,7 @@ pub(super) fn port_of(text: &str) -> Option<u16> {
     digits.parse().ok().filter(|port| is_plain && *port != 0)
 }
 
-/// The ports of one cell.
-///
-/// # Errors
-/// Why it says none, or not which.
+/// The ports in one cell. Fails if there are none, or if the text is ambiguous.
 pub(super) fn ports_of(text: &str) -> Result<Vec<u16>, String> {
     let tidied = tidy(text);
     if let Some((one, other)) = one_or_two(&tidied) {
@@ -188,7 +182,7 @@ pub(super) fn ports_of(text: &str) -> Result<Vec<u16>, String> {
     ports.ok_or_else(|| format!("`{text}` is not a port from 1 to 65535"))
 }
 
-/// `22,443` is two ports, or one with its thousands apart. `80,443` cannot be one, `10,050` cannot be two,
+/// Detects ambiguity: `22,443` is two ports, or one with a thousands separator. `80,443` cannot be one, `10,050` cannot be two,
 /// and nobody monitors the port 9 of `9,100`.
 fn one_or_two(text: &str) -> Option<(&str, &str)> {
     let (one, other) = text.trim_end_matches("/tcp").split_once([',', ' '])?;
@@ -204,7 +198,7 @@ fn has_path(text: &str) -> bool {
     text.split_once('/').is_some_and(|(host, path)| {
         path.starts_with(|c: char| c.is_ascii_alphabetic())
             && !["tcp", "udp"].contains(&path)
-            && place(host).is_ok_and(|place| place.port.is_some())
+            && endpoint(host).is_ok_and(|endpoint| endpoint.port.is_some())
     })
 }
 
@@ -235,10 +229,10 @@ pub(super) fn url(text: &str) -> Option<Result<Url, String>> {
         (decode(name), decode(value))
     });
     let port = if is_https { 443 } else { 80 };
-    Some(place(host).map(|place| Url {
-        place: Place { port: place.port.or(Some(port)), ..place },
+    Some(endpoint(host).map(|endpoint| Url {
+        endpoint: Endpoint { port: endpoint.port.or(Some(port)), ..endpoint },
         is_https,
-        says_scheme: named.is_some(),
+        has_scheme: named.is_some(),
         path: path.to_owned(),
         query: query.collect(),
         has_user: user.is_some(),
@@ -250,7 +244,7 @@ mod tests {
     use super::*;
 
     fn read(text: &str) -> Vec<String> {
-        places(text)
+        endpoints(text)
             .unwrap_or_else(|e| panic!("{text}: {e}"))
             .iter()
             .map(|it| it.with(9100))
@@ -293,12 +287,12 @@ mod tests {
             "10.0.0.5-300",
             "10.0.0.5-9100",
         ] {
-            assert!(places(bad).is_err(), "{bad}");
+            assert!(endpoints(bad).is_err(), "{bad}");
         }
     }
 
     #[test]
-    fn ranges_are_spread() {
+    fn ranges_are_expanded() {
         assert_eq!(read("10.0.0.8-10:1"), ["10.0.0.8:1", "10.0.0.9:1", "10.0.0.10:1"]);
         assert_eq!(read("10.0.0.255-10.0.1.0"), ["10.0.0.255:9100", "10.0.1.0:9100"]);
         assert_eq!(read("10．0．0．8～9"), ["10.0.0.8:9100", "10.0.0.9:9100"]);
@@ -310,7 +304,7 @@ mod tests {
         for bad in
             ["10.0.0.9-5", "10.0.0.0/8", "db[20-01]", "db[1-99999]", "db[1-]", "10.0.0.1-10.9.0.0"]
         {
-            assert!(places(bad).is_err(), "{bad}");
+            assert!(endpoints(bad).is_err(), "{bad}");
         }
     }
 
@@ -342,10 +336,10 @@ mod tests {
     }
 
     #[test]
-    fn a_url_comes_apart() {
+    fn a_url_is_split_into_its_parts() {
         let url = url("https://u:p@10.0.0.5/probe?target=a%20b&x").unwrap().unwrap();
         assert_eq!(
-            (url.place.with(1), url.is_https, url.path.as_str()),
+            (url.endpoint.with(1), url.is_https, url.path.as_str()),
             ("10.0.0.5:443".into(), true, "/probe")
         );
         assert_eq!(
@@ -356,7 +350,7 @@ mod tests {
             url.has_user && super::url("a:1").is_none() && super::url("ftp://a").unwrap().is_err()
         );
         let url = super::url("web01:9100/metrics").unwrap().unwrap();
-        assert_eq!((url.place.with(1), url.path.as_str()), ("web01:9100".into(), "/metrics"));
-        assert!(!url.says_scheme && super::url("web01:9100/tcp").is_none());
+        assert_eq!((url.endpoint.with(1), url.path.as_str()), ("web01:9100".into(), "/metrics"));
+        assert!(!url.has_scheme && super::url("web01:9100/tcp").is_none());
     }
 }

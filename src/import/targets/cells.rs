@@ -1,9 +1,9 @@
-//! Rows of a text: how its cells are told apart, and what programs write around them.
+//! Splits a text into rows and cells, and removes the decoration that programs add.
 
 use super::{address::tidy, table::Row};
 use std::borrow::Cow;
 
-/// How cells are told apart.
+/// What separates cells.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Separator {
     Sign(u8),
@@ -19,20 +19,20 @@ pub(super) const SEPARATORS: [Separator; 5] = [
     Separator::Blanks,
 ];
 
-/// `sep=;` in the first line is a word to Excel.
-pub(super) fn said_separator(text: &str) -> (Option<Separator>, &str) {
+/// Reads and strips Excel's `sep=;` directive in the first line.
+pub(super) fn declared_separator(text: &str) -> (Option<Separator>, &str) {
     let first = text.lines().next().unwrap_or_default();
-    let sign = first.trim().trim_matches('"').strip_prefix("sep=").map(str::as_bytes);
-    match sign {
+    let delimiter = first.trim().trim_matches('"').strip_prefix("sep=").map(str::as_bytes);
+    match delimiter {
         // The line stays, empty, so that the others keep their numbers.
-        Some([sign]) => (Some(Separator::Sign(*sign)), &text[first.len()..]),
+        Some([delimiter]) => (Some(Separator::Sign(*delimiter)), &text[first.len()..]),
         _ => (None, text),
     }
 }
 
 pub(super) fn rows(text: &str, separator: Separator) -> Vec<Row> {
     match separator {
-        Separator::Sign(sign) => signed(text, sign),
+        Separator::Sign(delimiter) => delimited(text, delimiter),
         Separator::Blanks => {
             let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty());
             let row =
@@ -42,24 +42,25 @@ pub(super) fn rows(text: &str, separator: Separator) -> Vec<Row> {
     }
 }
 
-fn signed(text: &str, sign: u8) -> Vec<Row> {
-    let text = tightened(text, char::from(sign));
+fn delimited(text: &str, delimiter: u8) -> Vec<Row> {
+    let text = without_space_before_quotes(text, char::from(delimiter));
     let text = text.as_ref();
     let mut reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
-        .delimiter(sign)
+        .delimiter(delimiter)
         .trim(csv::Trim::All)
         .from_reader(text.as_bytes());
     // Tables of chats and wikis have a bar at both ends of every line.
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
     let mut filled = lines.iter().filter(|line| !line.is_empty());
-    let is_framed = sign == b'|' && filled.all(|line| line.starts_with('|'));
+    let is_framed = delimiter == b'|' && filled.all(|line| line.starts_with('|'));
     let mut rows = Vec::new();
     // Reading from memory fails for nothing but broken UTF-8, and this is a text.
     for record in reader.records().map_while(Result::ok) {
         let line = record.position().map_or(0, csv::Position::line);
-        let mut cells: Vec<String> = record.iter().map(|cell| meant(cell).to_owned()).collect();
+        let mut cells: Vec<String> =
+            record.iter().map(|cell| unwrap_cell(cell).to_owned()).collect();
         if is_framed {
             cells.remove(0);
         }
@@ -73,22 +74,22 @@ fn signed(text: &str, sign: u8) -> Vec<Row> {
     rows
 }
 
-/// The text without blanks between a separator and a quote: the quote would be a part of the cell,
-/// and what it holds together would fall apart.
-fn tightened(text: &str, sign: char) -> Cow<'_, str> {
-    if !text.contains(&format!("{sign} ")) || !text.contains(" \"") {
+/// Removes spaces between a separator and an opening quote. The CSV reader would otherwise take the quote
+/// literally and split the quoted cell.
+fn without_space_before_quotes(text: &str, delimiter: char) -> Cow<'_, str> {
+    if !text.contains(&format!("{delimiter} ")) || !text.contains(" \"") {
         return Cow::Borrowed(text);
     }
-    let mut kept = String::with_capacity(text.len());
-    // Where a cell has only had blanks so far, how many.
+    let mut output = String::with_capacity(text.len());
+    // The number of spaces so far, while the cell has had nothing else.
     let (mut blanks, mut is_quoted) = (Some(0), false);
-    let mut signs = text.chars().peekable();
-    while let Some(c) = signs.next() {
+    let mut chars_left = text.chars().peekable();
+    while let Some(c) = chars_left.next() {
         if is_quoted {
-            kept.push(c);
-            // Two are one that belongs to the cell.
-            if c == '"' && signs.next_if_eq(&'"').is_some() {
-                kept.push('"');
+            output.push(c);
+            // A doubled quote is an escaped one.
+            if c == '"' && chars_left.next_if_eq(&'"').is_some() {
+                output.push('"');
             } else if c == '"' {
                 is_quoted = false;
             }
@@ -98,20 +99,20 @@ fn tightened(text: &str, sign: char) -> Cow<'_, str> {
             (' ', Some(count)) => blanks = Some(count + 1),
             ('"', Some(_)) => {
                 (blanks, is_quoted) = (None, true);
-                kept.push(c);
+                output.push(c);
             }
             _ => {
-                kept.extend(std::iter::repeat_n(' ', blanks.unwrap_or(0)));
-                kept.push(c);
-                blanks = (c == sign || c == '\n').then_some(0);
+                output.extend(std::iter::repeat_n(' ', blanks.unwrap_or(0)));
+                output.push(c);
+                blanks = (c == delimiter || c == '\n').then_some(0);
             }
         }
     }
-    Cow::Owned(kept)
+    Cow::Owned(output)
 }
 
-/// A cell as it was meant: `="10.0.0.5"` and `'10.0.0.5` keep Excel from making a number of it.
-fn meant(cell: &str) -> &str {
+/// Unwraps `="10.0.0.5"` and `'10.0.0.5`, which keep Excel from converting a cell to a number.
+fn unwrap_cell(cell: &str) -> &str {
     let cell = cell.trim();
     let formula = cell.strip_prefix("=\"").and_then(|rest| rest.strip_suffix('"'));
     let text = cell.strip_prefix('\'').filter(|rest| {
@@ -120,7 +121,7 @@ fn meant(cell: &str) -> &str {
     formula.or(text).unwrap_or(cell)
 }
 
-/// Cells between two and more blanks where there are such, else between single ones.
+/// Splits at runs of two or more spaces if there are any, else at single ones.
 fn aligned(line: &str) -> Vec<String> {
     let line = line.trim();
     let cells: Vec<&str> = if is_wide(line) {
@@ -131,7 +132,7 @@ fn aligned(line: &str) -> Vec<String> {
     cells.into_iter().map(tidy).filter(|cell| !cell.is_empty()).collect()
 }
 
-/// Whether more than a single blank stands between the words of a line.
+/// Whether a line has a tab or several spaces between its words.
 pub(super) fn is_wide(line: &str) -> bool {
     let line = line.trim();
     line.contains("  ") || line.contains('\t')

@@ -1,9 +1,9 @@
-//! Entries of a list to `target` objects, beside those that are declared already: what is watched
-//! is recognised, and nothing is moved or renamed.
+//! Converts list entries to `target` objects. Addresses that are already monitored are recognised, and
+//! existing targets are never moved or renamed.
 
 use super::{
     super::{ImportOptions, names, report::FileRead},
-    address::{self, Place, Url},
+    address::{self, Endpoint, Url},
     entry::Entry,
     limit_text,
     objects::NO_PROJECT,
@@ -25,7 +25,7 @@ use watchkeep_model::{
 };
 
 /// The job of targets that name none.
-const USUAL_JOB: &str = "node";
+const DEFAULT_JOB: &str = "node";
 
 /// Declares the entries of one file.
 pub(super) struct Declarer<'a> {
@@ -34,19 +34,19 @@ pub(super) struct Declarer<'a> {
     pub(super) file: &'a mut FileRead,
     watched: Watched<'a>,
     /// The targets that this list declares.
-    given: BTreeSet<Name>,
+    declared_names: BTreeSet<Name>,
     puts: Vec<Put>,
     /// Addresses of this import so far.
     n_addresses: usize,
     numbers: names::Numbers,
-    /// Projects and jobs as lists call them → their objects.
+    /// The object for each project and job, by its name in the list.
     pub(super) found: BTreeMap<(Kind, String), Result<Name, String>>,
-    /// Jobs that take a URL as it is.
+    /// Whether each job probes URLs as they are.
     pub(super) probing: BTreeMap<String, bool>,
-    /// Jobs → ports of addresses that have none.
+    /// The default port of each job.
     pub(super) ports: BTreeMap<String, Option<u16>>,
-    /// Said once a file.
-    said: BTreeSet<String>,
+    /// Messages that are reported only once per file.
+    reported: BTreeSet<String>,
 }
 
 impl<'a> Declarer<'a> {
@@ -62,13 +62,13 @@ impl<'a> Declarer<'a> {
             file,
             n_addresses: watched.n_imported,
             watched,
-            given: BTreeSet::new(),
+            declared_names: BTreeSet::new(),
             puts: Vec::new(),
             numbers: names::Numbers::default(),
             found: BTreeMap::new(),
             probing: BTreeMap::new(),
             ports: BTreeMap::new(),
-            said: BTreeSet::new(),
+            reported: BTreeSet::new(),
         }
     }
 
@@ -77,9 +77,9 @@ impl<'a> Declarer<'a> {
             return;
         }
         let line = entry.line;
-        let Err(message) = self.one(entry) else { return };
-        // What a whole list lacks is said once, and not of each of its hosts.
-        if message != NO_PROJECT || self.said.insert(message.clone()) {
+        let Err(message) = self.declare_entry(entry) else { return };
+        // Report a missing project once for the list, not for each host.
+        if message != NO_PROJECT || self.reported.insert(message.clone()) {
             self.file.problem(line, Code::TargetAddress, message);
         }
     }
@@ -105,19 +105,20 @@ impl<'a> Declarer<'a> {
         self.options.max_hosts.filter(|limit| self.n_addresses > *limit)
     }
 
-    fn one(&mut self, mut entry: Entry) -> Result<(), String> {
+    fn declare_entry(&mut self, mut entry: Entry) -> Result<(), String> {
         if let Some(fault) = entry.fault.take() {
             return Err(fault);
         }
-        if entry.chose {
-            self.say(
+        if entry.has_name_and_address {
+            self.note_once(
                 entry.line,
                 "if a host has a name and an address, the address is scraped and the name becomes \
                  a label; `--by-name` scrapes by name instead",
             );
         }
         let job = entry.job.clone().or_else(|| self.options.job.clone());
-        let job = self.object(Kind::ScrapeJob, job.as_deref().unwrap_or(USUAL_JOB), entry.line)?;
+        let job =
+            self.object(Kind::ScrapeJob, job.as_deref().unwrap_or(DEFAULT_JOB), entry.line)?;
         let project = self.project(entry.project.as_deref(), entry.line);
         let mut found: Vec<(Vec<String>, Labels)> = Vec::new();
         let mut positions: BTreeMap<Labels, usize> = BTreeMap::new();
@@ -127,13 +128,14 @@ impl<'a> Declarer<'a> {
             if self.exceeded_limit().is_some() {
                 return Ok(());
             }
-            let at = entry.is_one.then(|| *positions.entry(labels.clone()).or_insert(found.len()));
+            let at =
+                entry.is_group.then(|| *positions.entry(labels.clone()).or_insert(found.len()));
             match at.and_then(|at| found.get_mut(at)) {
                 Some((all, _)) => all.extend(targets),
                 None => found.push((targets, labels)),
             }
         }
-        // What is wrong with the line itself comes before what the list lacks.
+        // Errors in the line itself take precedence over a missing project.
         let project = project?;
         for (targets, labels) in found {
             let (job, project) = (job.to_string(), project.to_string());
@@ -151,7 +153,7 @@ impl<'a> Declarer<'a> {
         Ok(())
     }
 
-    /// Addresses with their ports, and labels with what a URL says more.
+    /// The addresses with their ports, and the labels, including those derived from a URL.
     fn addresses(
         &mut self,
         text: &str,
@@ -167,39 +169,39 @@ impl<'a> Declarer<'a> {
                 return Ok((vec![address::tidy(text)], labels));
             }
             let url = url?;
-            self.steer(&url, entry.line, job, &mut labels)?;
-            return Ok((vec![url.place.with(0)], labels));
+            self.apply_url(&url, entry.line, job, &mut labels)?;
+            return Ok((vec![url.endpoint.with(0)], labels));
         }
-        let places = address::places(text)?;
-        self.explain(text, &places, entry.line);
+        let endpoints = address::endpoints(text)?;
+        self.explain(text, &endpoints, entry.line);
         let mut ports = entry.ports.clone();
-        if ports.is_empty() && places.iter().any(|place| place.port.is_none()) {
-            let port = self.usual_port(job).ok_or_else(|| {
+        if ports.is_empty() && endpoints.iter().any(|endpoint| endpoint.port.is_none()) {
+            let port = self.default_port(job).ok_or_else(|| {
                 format!("`{text}` has no port; write {text}:9100, or set one port for all")
             })?;
-            self.say(
+            self.note_once(
                 entry.line,
                 &format!("addresses without a port get the port of job {job}: {port}"),
             );
             ports.push(port);
         }
-        let with = |place: &Place| match place.port {
-            Some(port) => vec![place.with(port)],
-            None => ports.iter().map(|port| place.with(*port)).collect(),
+        let with = |endpoint: &Endpoint| match endpoint.port {
+            Some(port) => vec![endpoint.with(port)],
+            None => ports.iter().map(|port| endpoint.with(*port)).collect(),
         };
-        Ok((places.iter().flat_map(with).collect(), labels))
+        Ok((endpoints.iter().flat_map(with).collect(), labels))
     }
 
-    /// Says how an address was understood that others could read in another way.
-    fn explain(&mut self, text: &str, places: &[Place], line: u32) {
-        if text.contains('/') && places.len() == 1 {
-            self.say(line, "an address with a prefix length, like 10.0.0.5/24, is one host");
+    /// Notes how an ambiguous address was interpreted.
+    fn explain(&mut self, text: &str, endpoints: &[Endpoint], line: u32) {
+        if text.contains('/') && endpoints.len() == 1 {
+            self.note_once(line, "an address with a prefix length, like 10.0.0.5/24, is one host");
         }
-        let is_local = |place: &Place| {
-            place.host == "localhost" || place.ip().is_some_and(|ip| ip.is_loopback())
+        let is_local = |endpoint: &Endpoint| {
+            endpoint.host == "localhost" || endpoint.ip().is_some_and(|ip| ip.is_loopback())
         };
-        if places.iter().any(is_local) {
-            self.say(
+        if endpoints.iter().any(is_local) {
+            self.note_once(
                 line,
                 "localhost is each node of Watchkeep itself: write the address of the machine you \
                  mean",
@@ -207,8 +209,8 @@ impl<'a> Declarer<'a> {
         }
     }
 
-    /// What a URL says beyond host and port is said to Prometheus in its own labels.
-    fn steer(
+    /// Passes a URL's scheme, path and query to Prometheus as internal labels.
+    fn apply_url(
         &mut self,
         url: &Url,
         line: u32,
@@ -223,16 +225,19 @@ impl<'a> Declarer<'a> {
         }
         let spec =
             self.state.get(Kind::ScrapeJob, job).map(|job| (*job.spec).clone()).unwrap_or_default();
-        let own = |field: &str, usual: &str| spec[field].as_str().unwrap_or(usual).to_owned();
+        let own = |field: &str, default: &str| spec[field].as_str().unwrap_or(default).to_owned();
         let scheme = if url.is_https { "https" } else { "http" };
-        if url.says_scheme && own("scheme", "http") != scheme {
+        if url.has_scheme && own("scheme", "http") != scheme {
             labels.insert("__scheme__".to_owned(), scheme.to_owned());
         }
         let path = if url.path.is_empty() || url.path == "/" { "/metrics" } else { &url.path };
         if own("metrics_path", "/metrics") == path {
-            self.say(line, &format!("the path {path} is already that of the job"));
+            self.note_once(line, &format!("the path {path} is already that of the job"));
         } else {
-            self.say(line, &format!("the path {path} is kept, as the label __metrics_path__"));
+            self.note_once(
+                line,
+                &format!("the path {path} is kept, as the label __metrics_path__"),
+            );
             labels.insert("__metrics_path__".to_owned(), path.to_owned());
         }
         for (name, value) in &url.query {
@@ -247,10 +252,10 @@ impl<'a> Declarer<'a> {
         Ok(())
     }
 
-    /// Writes a target down, under the name of the one that has its addresses already.
+    /// Declares a target, reusing an existing one that has its addresses.
     fn put(&mut self, mut spec: Target, wanted: Option<&str>, line: u32) {
         if let Some(text) = wanted.filter(|text| text.parse::<Name>().is_err()) {
-            // The name of an object has fewer letters: what was written stays readable.
+            // The text is not a valid object name, so keep it as a label.
             if !spec.labels.values().any(|value| value == text) {
                 spec.labels.insert("name".to_owned(), text.to_owned());
             }
@@ -259,7 +264,7 @@ impl<'a> Declarer<'a> {
         let first = &spec.targets[0];
         let mut elsewhere = None;
         let mut sharing = self.watched.sharing(&spec);
-        // A target with the very same labels is meant before one that would get other labels.
+        // Prefer a target with identical labels to one whose labels would change.
         sharing.sort_by_cached_key(|name| {
             self.watched.get(name).is_none_or(|it| it.spec.labels != spec.labels)
         });
@@ -272,7 +277,7 @@ impl<'a> Declarer<'a> {
                 continue;
             }
             if stored.spec.project == spec.project
-                && self.is_there((&spec, &addresses), (&name, &stored), line)
+                && self.merge_into((&spec, &addresses), (&name, &stored), line)
             {
                 return;
             }
@@ -287,8 +292,8 @@ impl<'a> Declarer<'a> {
         self.push(&name, line, &spec);
     }
 
-    /// Whether `stored` is the target that is meant. Then it is written down with what is new of it.
-    fn is_there(
+    /// If `stored` is the same target as `new`, declares it with any additions and returns true.
+    fn merge_into(
         &mut self,
         (new, addresses): (&Target, &HashSet<&String>),
         (name, stored): (&Name, &KnownTarget),
@@ -296,10 +301,11 @@ impl<'a> Declarer<'a> {
     ) -> bool {
         let has_all = new.targets.iter().all(|it| stored.addresses.contains(it));
         let stored = &stored.spec;
-        let is_said = new.labels.iter().all(|(name, value)| stored.labels.get(name) == Some(value));
-        let (first, is_given) = (&new.targets[0], self.given.contains(name));
-        if has_all && is_said {
-            if is_given {
+        let has_labels =
+            new.labels.iter().all(|(name, value)| stored.labels.get(name) == Some(value));
+        let (first, is_from_this_list) = (&new.targets[0], self.declared_names.contains(name));
+        if has_all && has_labels {
+            if is_from_this_list {
                 self.file.note(line, format!("{first} is already in this list"));
             } else {
                 self.file.note(line, format!("{first} is already monitored by target/{name}"));
@@ -307,7 +313,7 @@ impl<'a> Declarer<'a> {
             }
             return true;
         }
-        if is_given || !stored.targets.iter().all(|it| addresses.contains(it)) {
+        if is_from_this_list || !stored.targets.iter().all(|it| addresses.contains(it)) {
             return false;
         }
         let labels = stored.labels.clone().into_iter().chain(new.labels.clone()).collect();
@@ -323,14 +329,15 @@ impl<'a> Declarer<'a> {
             line,
         );
         self.watched.add(name, spec);
-        self.given.insert(name.clone());
+        self.declared_names.insert(name.clone());
     }
 
-    /// As it is called, or after its address; one that exists only if it is surely the same.
+    /// Names a target after `wanted` or its address. An existing name is reused only for the same job and project.
     fn name(&mut self, draft: &Target, wanted: Option<&str>) -> Name {
         let first = names::slug(&draft.targets[0].replace(['.', ':'], "-"));
-        let called = names::slug(wanted.unwrap_or_default());
-        if let Some(name) = called.parse::<Name>().ok().filter(|name| !self.given.contains(name))
+        let slug = names::slug(wanted.unwrap_or_default());
+        if let Some(name) =
+            slug.parse::<Name>().ok().filter(|name| !self.declared_names.contains(name))
             && let Some(stored) = self.watched.get(&name)
             && stored.spec.job == draft.job
             && stored.spec.project == draft.project
@@ -339,23 +346,23 @@ impl<'a> Declarer<'a> {
         }
         let port = draft.targets[0].rsplit(':').next().unwrap_or_default();
         let mut candidates = Vec::new();
-        if called.is_empty() {
+        if slug.is_empty() {
             candidates.extend([first.clone(), format!("{}-{first}", draft.job)]);
         } else {
             candidates.extend([
-                called.clone(),
-                format!("{called}-{port}"),
-                format!("{}-{called}", draft.job),
+                slug.clone(),
+                format!("{slug}-{port}"),
+                format!("{}-{slug}", draft.job),
             ]);
         }
-        let (options, state, given) = (self.options, self.state, &self.given);
+        let (options, state, declared_names) = (self.options, self.state, &self.declared_names);
         self.numbers.free(&candidates, |text| {
-            options.is_free(state, Kind::Target, text) && !given.contains(text)
+            options.is_free(state, Kind::Target, text) && !declared_names.contains(text)
         })
     }
 
-    fn say(&mut self, line: u32, message: &str) {
-        if self.said.insert(message.to_owned()) {
+    fn note_once(&mut self, line: u32, message: &str) {
+        if self.reported.insert(message.to_owned()) {
             self.file.note(line, message);
         }
     }

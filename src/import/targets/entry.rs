@@ -1,7 +1,7 @@
-//! One line of a list as its author meant it, whatever form the list has.
+//! The common form of a list's lines or rows, whatever format the list has.
 
 use super::{
-    address::{place_like, places, ports_of, tidy},
+    address::{endpoints, looks_like_address, ports_of, tidy},
     heads::{self, Column},
     range,
     table::{Row, Table},
@@ -13,7 +13,7 @@ use watchkeep_model::label::{Labels, is_label_name};
 /// The label that the name of a host becomes when its address is scraped.
 pub(super) const HOST_LABEL: &str = "hostname";
 
-/// What one line says.
+/// One line or row of a list.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Entry {
     pub(super) line: u32,
@@ -21,21 +21,21 @@ pub(super) struct Entry {
     pub(super) addresses: Vec<String>,
     /// For addresses that have none.
     pub(super) ports: Vec<u16>,
-    /// What the target is to be called.
+    /// The preferred name of the target.
     pub(super) name: Option<String>,
     pub(super) job: Option<String>,
     pub(super) project: Option<String>,
     pub(super) labels: Labels,
-    /// What would be wrong with it, whatever its address is.
+    /// An error in the entry, apart from its address.
     pub(super) fault: Option<String>,
-    /// It names its host both ways, and the other one became a label.
-    pub(super) chose: bool,
+    /// It has both a name and an address; one of them became a label.
+    pub(super) has_name_and_address: bool,
     /// These targets belong together: one object, as one entry of a `file_sd` file.
-    pub(super) is_one: bool,
+    pub(super) is_group: bool,
 }
 
 impl Entry {
-    /// A host of an inventory, which knows its name and its address.
+    /// An inventory's host with a name and an address.
     pub(super) fn of_host(line: u32, name: Option<String>, address: String, by_name: bool) -> Self {
         let mut entry = Self { line, ..Self::default() };
         let name = name.map(|name| name.trim().to_owned());
@@ -44,7 +44,7 @@ impl Entry {
     }
 }
 
-/// The entries of a table, and what is to be said of its columns.
+/// The entries of a table, and notes about its columns.
 pub(super) fn of_table(table: &Table, by_name: bool) -> (Vec<Entry>, Vec<(u32, String)>) {
     let mut notes = table.notes.clone();
     if let Some(fault) = &table.fault {
@@ -56,7 +56,7 @@ pub(super) fn of_table(table: &Table, by_name: bool) -> (Vec<Entry>, Vec<(u32, S
     (entries, notes)
 }
 
-/// A label name for each column, different ones; what has no letters for one is numbered.
+/// A unique label name for each column. Columns without a usable heading are numbered.
 fn label_names(table: &Table, notes: &mut Vec<(u32, String)>) -> Vec<String> {
     let mut taken = BTreeSet::new();
     let longest = table.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
@@ -111,7 +111,7 @@ fn of_row(table: &Table, names: &[String], row: &Row, by_name: bool) -> Entry {
         ));
     }
     let (mut address, mut ip, mut host) = (None, None, None);
-    for (at, cell) in row.cells.iter().enumerate().filter(|(_, cell)| !is_nothing(cell)) {
+    for (at, cell) in row.cells.iter().enumerate().filter(|(_, cell)| !is_empty_cell(cell)) {
         let name = names.get(at).cloned().unwrap_or_default();
         let slot = match table.columns.get(at) {
             Some(Column::Address) => &mut address,
@@ -157,7 +157,7 @@ fn of_row(table: &Table, names: &[String], row: &Row, by_name: bool) -> Entry {
     entry
 }
 
-/// Which of what names a host is scraped; the rest become labels.
+/// Chooses which of a host's addresses and names is scraped; the others become labels.
 fn choose(
     entry: &mut Entry,
     address: Option<String>,
@@ -166,7 +166,8 @@ fn choose(
     by_name: bool,
 ) {
     // A column `server` has names as well as addresses.
-    let is_name = |text: &String| !place_like(text) && !text.contains([' ', ',', ';', '\n']);
+    let is_name =
+        |text: &String| !looks_like_address(text) && !text.contains([' ', ',', ';', '\n']);
     let (address, host) = match address {
         Some(text) if host.is_none() && ip.is_some() && is_name(&text) => (None, Some(text)),
         address => (address, host),
@@ -182,25 +183,26 @@ fn choose(
         entry.fault.get_or_insert_with(|| "this row has no address".to_owned());
         return;
     };
-    let (scraped, beside) = apart(&scraped);
+    let (scraped, beside) = split_name(&scraped);
     for (label, value) in others.into_iter().chain([(HOST_LABEL, beside)]) {
         if let Some(value) = value.filter(|value| *value != scraped) {
-            entry.chose = true;
+            entry.has_name_and_address = true;
             if entry.name.is_none() && label == HOST_LABEL {
                 entry.name = Some(value.clone());
             }
             entry.labels.entry(label.to_owned()).or_insert(value);
         }
     }
-    entry.addresses = several(&scraped);
-    let is_talk = entry.addresses.len() > 1 && !scraped.contains([',', ';', '\n', '、', '|']);
-    if is_talk && entry.addresses.iter().any(|part| is_word(part)) {
+    entry.addresses = split_addresses(&scraped);
+    let is_space_separated =
+        entry.addresses.len() > 1 && !scraped.contains([',', ';', '\n', '、', '|']);
+    if is_space_separated && entry.addresses.iter().any(|part| is_word(part)) {
         entry.fault = Some(format!("`{scraped}` is neither an address nor a host name"));
     }
 }
 
-/// `web01 (10.0.0.5)`: the address, and the name beside it. What else is in brackets explains.
-fn apart(cell: &str) -> (String, Option<String>) {
+/// Splits `web01 (10.0.0.5)` into address and name. Anything else in brackets is a remark, and is dropped.
+fn split_name(cell: &str) -> (String, Option<String>) {
     let cell = tidy(cell);
     let brackets = cell.strip_suffix(')').filter(|text| !text.contains("://"));
     let parts = brackets.and_then(|text| text.split_once('('));
@@ -208,7 +210,7 @@ fn apart(cell: &str) -> (String, Option<String>) {
     else {
         return (cell, None);
     };
-    if is_ip(inside) && !place_like(outside) && !outside.contains(' ') {
+    if is_ip(inside) && !looks_like_address(outside) && !outside.contains(' ') {
         return (inside.to_owned(), Some(outside.to_owned()).filter(|name| !name.is_empty()));
     }
     (outside.to_owned(), None)
@@ -216,11 +218,11 @@ fn apart(cell: &str) -> (String, Option<String>) {
 
 /// Whether a text is an IP, with a port or without.
 pub(super) fn is_ip(text: &str) -> bool {
-    places(text).is_ok_and(|places| places.iter().all(|place| place.ip().is_some()))
+    endpoints(text).is_ok_and(|endpoints| endpoints.iter().all(|endpoint| endpoint.ip().is_some()))
 }
 
-/// What stands for an empty cell.
-pub(super) fn is_nothing(cell: &str) -> bool {
+/// Whether a cell is empty or a placeholder.
+pub(super) fn is_empty_cell(cell: &str) -> bool {
     [
         "", "-", "--", "—", "/", "?", "N/A", "n/a", "n.a.", "k.A.", "null", "NULL", "None", "none",
         "无", "暂无", "<none>", "#N/A", "#REF!", "#VALUE!", "#NAME?",
@@ -229,7 +231,7 @@ pub(super) fn is_nothing(cell: &str) -> bool {
 }
 
 /// The addresses of one cell.
-pub(super) fn several(cell: &str) -> Vec<String> {
+pub(super) fn split_addresses(cell: &str) -> Vec<String> {
     let cell = tidy(cell);
     let parts = cell.split([',', ';', ' ', '\n', '、', '|']).map(str::trim);
     range::joined(parts.filter(|part| !part.is_empty()).map(str::to_owned).collect())
@@ -256,17 +258,17 @@ pub(super) fn pairs(text: &str) -> Option<Labels> {
 
 pub(super) fn unquoted(text: &str) -> &str {
     let text = text.trim();
-    let inside = |sign: char| text.strip_prefix(sign).and_then(|text| text.strip_suffix(sign));
+    let inside = |quote: char| text.strip_prefix(quote).and_then(|text| text.strip_suffix(quote));
     inside('"').or_else(|| inside('\'')).unwrap_or(text)
 }
 
 /// Splits where no double quote is open.
-pub(super) fn split_quoted<'t>(text: &'t str, signs: &[char]) -> Vec<&'t str> {
+pub(super) fn split_quoted<'t>(text: &'t str, separators: &[char]) -> Vec<&'t str> {
     let (mut parts, mut from, mut is_open) = (Vec::new(), 0, false);
     for (at, c) in text.char_indices() {
         if c == '"' {
             is_open = !is_open;
-        } else if !is_open && signs.contains(&c) {
+        } else if !is_open && separators.contains(&c) {
             parts.push(&text[from..at]);
             from = at + c.len_utf8();
         }

@@ -1,5 +1,5 @@
-//! Heads of columns as people write them, in English and Chinese; that of an IP address, without which
-//! the name beside it would be scraped, in a few more languages.
+//! Column headings in English and Chinese. The heading for an IP address is known in more languages,
+//! because missing it would make us scrape the host name instead.
 
 use super::secrets::is_secret;
 use watchkeep_model::label::is_label_name;
@@ -16,15 +16,15 @@ pub(super) enum Column {
     Port,
     Job,
     Project,
-    /// What the target is called.
+    /// The target's name.
     Name,
     /// Several labels in one cell.
     Labels,
-    /// One label; also what people call a column that we do not know.
+    /// One label. Unknown headings become labels too.
     Label(String),
     /// Numbers of the rows.
     Count,
-    /// A password or key: labels are read by everybody.
+    /// A password or key, which must not become a label.
     Secret,
     /// A column without any head.
     Nameless,
@@ -131,7 +131,7 @@ const KNOWN: [(Column, &[&str]); 8] = [
     (Column::Labels, &["labels", "label", "tags", "标签"]),
 ];
 
-/// Labels for heads that have no letters of their own for one, longer words first.
+/// Label names for Chinese headings. The first word that occurs in a heading wins.
 const CHINESE: [(&str, &str); 27] = [
     ("机房", "datacenter"),
     ("数据中心", "datacenter"),
@@ -162,7 +162,7 @@ const CHINESE: [(&str, &str); 27] = [
     ("描述", "description"),
 ];
 
-/// What a head says; its label where it is no column that we know.
+/// Classifies a heading. An unknown one becomes a label.
 pub(super) fn column(head: &str) -> Column {
     let text = plain(head);
     if text.is_empty() {
@@ -179,7 +179,7 @@ pub(super) fn column(head: &str) -> Column {
     known.unwrap_or_else(|| Column::Label(label(head)))
 }
 
-/// Chinese heads are made of words that stand together: 生产主机IP, 采集端口号.
+/// Chinese headings are compounds without spaces, such as 生产主机IP and 采集端口号, so search for substrings.
 fn chinese(text: &str) -> Option<Column> {
     if text.is_ascii() {
         return None;
@@ -196,17 +196,17 @@ fn chinese(text: &str) -> Option<Column> {
     words.into_iter().find(|(word, _)| text.contains(word)).map(|(_, column)| column)
 }
 
-/// Lower case without what people put between, around and behind words: `IP Address (LAN)*`.
+/// Lower-case letters and digits only, without any bracketed suffix: `IP Address (LAN)*` becomes `ipaddress`.
 fn plain(head: &str) -> String {
     let head = head.split(['(', '（', '[']).next().unwrap_or_default();
     head.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// A label name for a head; empty where it has nothing that could be in one.
+/// A label name for a heading; empty if it has no usable characters.
 pub(super) fn label(head: &str) -> String {
     let trimmed = head.trim();
     if is_label_name(trimmed) {
-        // Rack and RACK are rack; dataCenter is somebody's own.
+        // Rack and RACK become rack; dataCenter is deliberate, and is kept.
         let is_own = trimmed.starts_with(|c: char| c.is_ascii_lowercase());
         return if is_own { trimmed.to_owned() } else { trimmed.to_ascii_lowercase() };
     }

@@ -1,4 +1,4 @@
-//! Ansible's inventories, in which a host stands in each of its groups.
+//! Ansible inventories, in which a host is listed once for each of its groups.
 
 use super::{Notes, lines::Line};
 use crate::form::{find, get};
@@ -8,7 +8,7 @@ use watchkeep_admission::document::raw::{Raw, RawValue};
 /// The ports that Prometheus allocates to exporters.
 const EXPORTER_PORTS: RangeInclusive<u16> = 9100..=9999;
 
-/// Where in an inventory of lines we are.
+/// The current section of an INI inventory.
 #[derive(Debug, PartialEq)]
 pub(super) enum Section {
     None,
@@ -32,7 +32,7 @@ impl Section {
         }
     }
 
-    /// The group that says something of the hosts in it.
+    /// The group to use as a label, if any.
     pub(super) fn group(&self) -> Option<String> {
         match self {
             Self::Hosts(group) => own_group(group),
@@ -41,19 +41,19 @@ impl Section {
     }
 }
 
-/// Every host is in these.
+/// `None` for Ansible's implicit groups.
 fn own_group(name: &str) -> Option<String> {
     Some(name.to_owned()).filter(|name| !["all", "ungrouped"].contains(&name.as_str()))
 }
 
-/// One line a host, with what each of its groups says of it.
+/// Merges the lines of each host from all of its groups.
 pub(super) fn merged(lines: Vec<Line>, notes: &mut Notes) -> Vec<Line> {
     let mut kept: Vec<Line> = Vec::new();
-    let mut places: HashMap<String, usize> = HashMap::new();
+    let mut positions: HashMap<String, usize> = HashMap::new();
     for line in lines {
         let Some(name) = line.words.first().cloned() else { continue };
-        let Some(at) = places.get(&name).copied() else {
-            places.insert(name, kept.len());
+        let Some(at) = positions.get(&name).copied() else {
+            positions.insert(name, kept.len());
             kept.push(line);
             continue;
         };
@@ -89,8 +89,8 @@ pub(super) fn remove_ssh_ports(lines: &mut [Line], is_ansible: bool, notes: &mut
     }
 }
 
-/// Whether a text has lines that only an inventory of Ansible has.
-pub(super) fn is_surely_one(text: &str) -> bool {
+/// Whether a text has lines that only an Ansible inventory has.
+pub(super) fn is_ansible_inventory(text: &str) -> bool {
     text.lines().any(|line| {
         let mut variables = line.split(' ').skip(1);
         Section::of(line.trim()) == Some(Section::Other)
@@ -99,12 +99,12 @@ pub(super) fn is_surely_one(text: &str) -> bool {
 }
 
 /// Whether a text may be an inventory in YAML: `hosts:` below a group.
-pub(crate) fn may_be_one(text: &str) -> bool {
+pub(crate) fn may_be_inventory(text: &str) -> bool {
     text.lines().any(|line| line.starts_with([' ', '\t']) && line.trim() == "hosts:")
 }
 
-/// The hosts of an inventory in YAML, or as `ansible-inventory --list` says it: with `_meta`, and lists
-/// of names.
+/// The hosts of a YAML inventory, or of the output of `ansible-inventory --list`, which has `_meta` and
+/// lists of names.
 pub(super) fn hosts(inventory: &Raw) -> Vec<Line> {
     let mut lines: Vec<Line> = Vec::new();
     let meta = find(inventory, "_meta");
@@ -135,7 +135,7 @@ fn group(name: &str, value: &Raw, has_lists: bool, lines: &mut Vec<Line>) {
     }
 }
 
-/// Of the variables only the address: others may be anything, passwords among them.
+/// Takes only the address from the variables, because others may hold passwords.
 fn of_host(name: &str, vars: &Raw, group: Option<String>) -> Line {
     let address = ["ansible_host", "ansible_ssh_host"].iter().find_map(|key| get(vars, key));
     let address = address.map(|address| format!("ansible_host={address}"));

@@ -2,14 +2,14 @@
 
 use crate::{
     FileRead, ImportOptions, Source, read,
-    tests::{done, one, options, shop},
+    tests::{import_one, options, plan_file, shop},
 };
 use serde_json::{Value, json};
 use watchkeep_admission::Action;
 use watchkeep_model::{Kind, spec::Target};
 
 fn import(text: &str) -> FileRead {
-    one("export", text.as_bytes(), &shop())
+    import_one("export", text.as_bytes(), &shop())
 }
 
 fn case(name: &str) -> FileRead {
@@ -35,7 +35,7 @@ fn has_note(file: &FileRead, part: &str) -> bool {
 #[test]
 fn case_16_has_neither_the_ssh_port_nor_a_password() {
     let file = case("16-inventory.ini");
-    done(&file, &shop());
+    plan_file(&file, &shop());
     assert_eq!(
         targets(&file),
         [
@@ -87,7 +87,7 @@ fn no_password_reaches_a_label_or_a_note() {
 #[test]
 fn case_20_devices_of_netbox_become_targets() {
     let file = case("20-netbox.json");
-    done(&file, &shop());
+    plan_file(&file, &shop());
     assert_eq!(targets(&file), ["edge-1 192.0.2.19:9100 hostname=edge-1 site=Cellar"]);
     let device = |name, status, address: Value| {
         json!({"name": name, "status": {"value": status}, "primary_ip": address,
@@ -126,7 +126,7 @@ const ZABBIX: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 #[test]
 fn hosts_of_zabbix_in_xml_become_targets() {
     let file = import(ZABBIX);
-    done(&file, &shop());
+    plan_file(&file, &shop());
     assert_eq!(
         targets(&file),
         ["web01 10.0.0.5:9100 group=R&D ü hostname=web01", "db db.example:9100 hostname=db"]
@@ -165,7 +165,7 @@ fn monitors_of_uptime_kuma_become_those_of_the_packs() {
         {"name": "All", "type": "group"},
     ]));
     let file = import(&text);
-    let (_, after) = done(&file, &shop());
+    let (_, after) = plan_file(&file, &shop());
     let spec = |name: &str| &*after.get(Kind::Target, name).unwrap().spec;
     assert_eq!(
         spec("shop")["check"],
@@ -192,7 +192,7 @@ fn monitors_of_uptime_kuma_become_those_of_the_packs() {
         has_note(&file, "Old is left out") && has_note(&file, "notifications are not imported")
     );
     assert!(!format!("{file:?}").contains("hush"));
-    let (again, _) = done(&one("again", text.as_bytes(), &after), &after);
+    let (again, _) = plan_file(&import_one("again", text.as_bytes(), &after), &after);
     assert!(again.iter().all(|object| object.action == Action::Unchanged), "{again:?}");
 }
 
@@ -236,8 +236,8 @@ fn lists_beyond_the_limit_are_refused_as_a_whole() {
 fn many_targets_of_one_address_are_recognised_again() {
     let rows: Vec<String> =
         (0..30).map(|n| format!("http://app.example:8080/app{n}/metrics\n")).collect();
-    let (first, after) = done(&import(&rows.concat()), &shop());
-    let (again, _) = done(&one("again", rows.concat().as_bytes(), &after), &after);
+    let (first, after) = plan_file(&import(&rows.concat()), &shop());
+    let (again, _) = plan_file(&import_one("again", rows.concat().as_bytes(), &after), &after);
     assert_eq!((first.len(), again.len()), (30, 30));
     assert!(again.iter().all(|object| object.action == Action::Unchanged));
 }

@@ -2,17 +2,17 @@
 //! every unknown file would become targets.
 
 use super::{
-    address::{place_like, tidy},
-    entry::several,
+    address::{looks_like_address, tidy},
+    entry::split_addresses,
     heads::Column,
     inventory::Section,
     secrets::without_values,
     table::{Row, Table},
-    words::{bare, is_list, is_where, is_word, words},
+    words::{bare, is_address_key, is_list, is_word, words},
 };
 use watchkeep_model::label::is_label_name;
 
-/// Lines or rows that a text is judged by.
+/// How many lines or rows are examined.
 const SAMPLE: usize = 500;
 /// A URL among more words than these is part of a sentence.
 const MAX_WORDS_BESIDE_URL: usize = 3;
@@ -34,16 +34,18 @@ impl LineKind {
         if words.iter().any(|word| ["=", "{", "}"].contains(&word.as_str())) {
             return Self::Setting;
         }
-        let places = || words.iter().filter(|word| !is_label(word));
+        let candidates = || words.iter().filter(|word| !is_label(word));
         let is_short = words.iter().filter(|word| is_word(word)).count() <= MAX_WORDS_BESIDE_URL;
-        if places().any(|word| begins_with_ipv4(word) || (is_short && place_like(word))) {
+        if candidates().any(|word| begins_with_ipv4(word) || (is_short && looks_like_address(word)))
+        {
             return Self::Hosts;
         }
         let text = bare(line);
         let keyed = text.split_once(": ").or_else(|| text.split_once(":\t"));
         if let Some((key, value)) = keyed.filter(|(key, _)| !key.trim().contains([' ', '\t'])) {
             let is_indented = line.starts_with([' ', '\t']);
-            let are_names = is_where(key) || is_list(value) || words.iter().all(|it| is_name(it));
+            let are_names =
+                is_address_key(key) || is_list(value) || words.iter().all(|it| is_name(it));
             return if !is_indented && are_names && !words.is_empty() {
                 Self::Hosts
             } else if value.trim().contains(' ') {
@@ -79,7 +81,7 @@ pub(super) fn is_list_of_hosts(text: &str) -> bool {
             section = next;
             return None;
         }
-        let is_heading = text.ends_with([':', '：']) && !place_like(text);
+        let is_heading = text.ends_with([':', '：']) && !looks_like_address(text);
         let counts = !text.is_empty() && !is_heading && section != Section::Other;
         counts.then(|| LineKind::of(line, &words(&without_values(text))))
     });
@@ -102,12 +104,14 @@ pub(super) fn is_table_of_hosts(table: &Table) -> bool {
     let n_regular = rows.iter().filter(is_regular).count();
     let has_host = |row: &&Row| {
         row.cells.iter().enumerate().any(|(at, cell)| {
-            let parts = several(cell);
+            let parts = split_addresses(cell);
             let is_named = matches!(
                 table.columns.get(at),
                 Some(Column::Address | Column::Ip | Column::Host | Column::Name)
             );
-            parts.first().is_some_and(|it| begins_with_ipv4(it) || place_like(it) || is_name(it))
+            parts
+                .first()
+                .is_some_and(|it| begins_with_ipv4(it) || looks_like_address(it) || is_name(it))
                 || (is_named && matches!(&parts[..], [only] if may_be_host(only)))
         })
     };

@@ -1,8 +1,8 @@
-//! A list without heads: one host a line, or many on one, with whatever people write beside them.
+//! A list without headings: one or several hosts per line, possibly among other text.
 
 use super::{
     Notes,
-    address::{place_like, places, port_of, ports_of, tidy, url},
+    address::{endpoints, looks_like_address, port_of, ports_of, tidy, url},
     entry::{Entry, HOST_LABEL, unquoted},
     inventory::{self, Section},
     likeness::LineKind,
@@ -17,22 +17,22 @@ use watchkeep_model::label::is_label_name;
 pub(super) struct Line {
     pub(super) number: u32,
     pub(super) words: Vec<String>,
-    /// Commas stand between all of its words.
+    /// All of its words are separated by commas.
     pub(super) is_list: bool,
-    /// Of an inventory.
+    /// Its inventory group.
     pub(super) group: Option<String>,
     /// It is written like a line of a configuration.
     pub(super) is_setting: bool,
 }
 
-/// The entries of a text, and what is to be said of lines that are none.
+/// The entries of a text, and notes about the lines that are not entries.
 pub(super) fn read(text: &str) -> (Vec<Entry>, Notes) {
     let mut notes = Notes::new();
     let lines = lines(text, &mut notes);
     entries(lines, notes)
 }
 
-/// The same of rows that are cells already.
+/// Like [`read`], for rows that are already split into cells.
 pub(super) fn of_rows(rows: &[Row]) -> (Vec<Entry>, Notes) {
     let lines = rows.iter().map(|row| row.cells.join("\t").replace('\n', " "));
     let (entries, notes) = read(&lines.collect::<Vec<_>>().join("\n"));
@@ -44,9 +44,10 @@ pub(super) fn of_rows(rows: &[Row]) -> (Vec<Entry>, Notes) {
     (entries.collect(), notes.into_iter().map(|(number, text)| (line(number), text)).collect())
 }
 
-/// The entries of lines, and `notes` with what is to be said of them.
+/// The entries of `lines`, and `notes` extended by notes about them.
 pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes) {
-    let has_places = lines.iter().any(|line| line.words.iter().any(|word| place_like(word)));
+    let has_addresses =
+        lines.iter().any(|line| line.words.iter().any(|word| looks_like_address(word)));
     let is_only = lines.iter().filter(|line| line.words.len() > 1).count() == 1;
     let names = lines.iter().filter(|line| matches!(&line.words[..], [name] if is_word(name)));
     let stands_out = lines.len() > 2 && names.count() == 1;
@@ -57,17 +58,17 @@ pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes)
             entries.push(Entry { line: line.number, fault, ..Entry::default() });
             continue;
         }
-        match talk(line, has_places, is_only) {
-            Talk::Name(_) if !has_places && !stands_out => {}
-            Talk::None => {}
-            Talk::Name(name) => {
+        match wording(line, has_addresses, is_only) {
+            Wording::Name(_) if !has_addresses && !stands_out => {}
+            Wording::None => {}
+            Wording::Name(name) => {
                 notes.push((line.number, format!("`{name}` is taken as a host name")));
             }
-            Talk::Aside => {
+            Wording::Prose => {
                 notes.push((line.number, "this line has no address and is left out".to_owned()));
                 continue;
             }
-            Talk::Unclear => {
+            Wording::Unclear => {
                 let fault = "cannot tell which of these words are hosts: write one host per line, \
                              or add column headings";
                 let fault = Some(fault.to_owned());
@@ -89,7 +90,7 @@ pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes)
 fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut section = Section::None;
-    let is_ansible = inventory::is_surely_one(text);
+    let is_ansible = inventory::is_ansible_inventory(text);
     for (whole, number) in text.lines().zip(1_u32..) {
         let text = bare(whole);
         if text.is_empty() {
@@ -107,7 +108,7 @@ fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
         }
         let text = without_values(text);
         let words = words(&text);
-        if text.ends_with([':', '：']) && !words.iter().any(|word| place_like(word)) {
+        if text.ends_with([':', '：']) && !words.iter().any(|word| looks_like_address(word)) {
             notes.push((number, "this line is a heading, not a host".to_owned()));
         } else if let Some(reason) = not_scraped(&words) {
             notes.push((number, reason));
@@ -123,13 +124,13 @@ fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
     if section == Section::None { lines } else { inventory::merged(lines, notes) }
 }
 
-/// Lines that every `/etc/hosts` has, and that lead to nobody.
+/// A note if this is a standard `/etc/hosts` line that is not another machine.
 fn not_scraped(words: &[String]) -> Option<String> {
     let [first, others @ ..] = words else { return None };
-    // `fe80::1%lo0` is behind one interface of one machine.
-    let (ip, is_behind) = first.split_once('%').map_or((first.as_str(), false), |it| (it.0, true));
+    // `fe80::1%lo0` has a zone, so it is local to one interface.
+    let (ip, has_zone) = first.split_once('%').map_or((first.as_str(), false), |it| (it.0, true));
     let ip: IpAddr = ip.parse().ok()?;
-    let is_own = is_behind
+    let is_own = has_zone
         || ip.is_loopback()
         || ip.is_multicast()
         || ip.is_unspecified()
@@ -142,38 +143,38 @@ fn not_scraped(words: &[String]) -> Option<String> {
     })
 }
 
-/// What words are that no address stands beside.
-enum Talk {
+/// Classifies a line that has words but no address.
+enum Wording {
     None,
-    /// One alone may be a host, and a heading as well.
+    /// A single word, which could be a host or a heading.
     Name(String),
-    /// Words to people.
-    Aside,
+    /// Prose.
+    Prose,
     /// Hosts among other words.
     Unclear,
 }
 
-/// `has_places`: there are addresses elsewhere. `is_only`: no other line has several words.
-fn talk(line: &Line, has_places: bool, is_only: bool) -> Talk {
-    let says_where = |word: &String| {
-        place_like(word) || port_of(word).is_some() || word.contains(['=', '＝', ':', '/'])
+/// `has_addresses`: there are addresses elsewhere. `is_only`: no other line has several words.
+fn wording(line: &Line, has_addresses: bool, is_only: bool) -> Wording {
+    let is_address_like = |word: &String| {
+        looks_like_address(word) || port_of(word).is_some() || word.contains(['=', '＝', ':', '/'])
     };
-    let n_talk = line.words.iter().filter(|word| is_word(word)).count();
-    if n_talk == 0 || line.words.iter().any(says_where) {
-        return Talk::None;
+    let n_plain_words = line.words.iter().filter(|word| is_word(word)).count();
+    if n_plain_words == 0 || line.words.iter().any(is_address_like) {
+        return Wording::None;
     }
     match line.words.as_slice() {
-        _ if line.is_list && is_only => Talk::None,
-        [name] if name.is_ascii() => Talk::Name(name.clone()),
-        [_] if !has_places => Talk::None,
-        words if has_places && words.len() == n_talk => Talk::Aside,
-        _ => Talk::Unclear,
+        _ if line.is_list && is_only => Wording::None,
+        [name] if name.is_ascii() => Wording::Name(name.clone()),
+        [_] if !has_addresses => Wording::None,
+        words if has_addresses && words.len() == n_plain_words => Wording::Prose,
+        _ => Wording::Unclear,
     }
 }
 
 /// What one word is.
 enum Word {
-    /// An address that says it is one.
+    /// Certainly an address.
     Address(String),
     Port(u16),
     Label(String, String),
@@ -190,18 +191,18 @@ fn word(text: &str) -> Word {
     if let Some(port) = port_of(text).filter(|_| !text.contains(['.', ':'])) {
         return Word::Port(port);
     }
-    if url(text).is_some() || place_like(text) || text.contains(['[', '{', ':', '/']) {
+    if url(text).is_some() || looks_like_address(text) || text.contains(['[', '{', ':', '/']) {
         return Word::Address(text.to_owned());
     }
     Word::Host(text.to_owned())
 }
 
-/// Something to scrape, with the ports behind it.
-type Spot = (String, Vec<u16>);
+/// A host and the ports that follow it.
+type HostPorts = (String, Vec<u16>);
 
 fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
     let mut all = Entry { line: line.number, ..Entry::default() };
-    let (mut addresses, mut hosts) = (Vec::<Spot>::new(), Vec::<Spot>::new());
+    let (mut addresses, mut hosts) = (Vec::<HostPorts>::new(), Vec::<HostPorts>::new());
     // In the order of the line, for a port behind a name.
     let mut last_is_host = false;
     for text in &line.words {
@@ -235,7 +236,7 @@ fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
         addresses = vec![(ip, Vec::new())];
     }
     if addresses.len() > 1 && !line.is_list {
-        hosts = beside(addresses.len(), hosts, &mut all, notes);
+        hosts = hosts_among_words(addresses.len(), hosts, &mut all, notes);
     }
     if let ([(_, ports)], [(first, behind), others @ ..]) = (&mut addresses[..], &hosts[..]) {
         // One address with its names, as in a hosts file.
@@ -244,7 +245,7 @@ fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
         ports.extend(others.iter().flat_map(|(_, ports)| ports));
         all.name.get_or_insert_with(|| first.clone());
         all.labels.entry(HOST_LABEL.to_owned()).or_insert_with(|| first.clone());
-        all.chose = true;
+        all.has_name_and_address = true;
         hosts.clear();
     }
     let found: Vec<_> = addresses.into_iter().chain(hosts).collect();
@@ -254,16 +255,21 @@ fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
     if all.fault.is_some() {
         return vec![all];
     }
-    let entry = |(text, own): Spot| {
+    let entry = |(text, own): HostPorts| {
         let ports = if own.is_empty() { all.ports.clone() } else { own };
         Entry { addresses: vec![text], ports, ..all.clone() }
     };
     found.into_iter().map(entry).collect()
 }
 
-/// The hosts among the words beside several addresses, where no comma tells them apart.
-fn beside(n_addresses: usize, hosts: Vec<Spot>, all: &mut Entry, notes: &mut Notes) -> Vec<Spot> {
-    let (words, hosts): (Vec<Spot>, Vec<Spot>) =
+/// Keeps the likely hosts among the words next to several addresses, when there are no commas.
+fn hosts_among_words(
+    n_addresses: usize,
+    hosts: Vec<HostPorts>,
+    all: &mut Entry,
+    notes: &mut Notes,
+) -> Vec<HostPorts> {
+    let (words, hosts): (Vec<HostPorts>, Vec<HostPorts>) =
         hosts.into_iter().partition(|(text, ports)| ports.is_empty() && is_word(text));
     left_out(all.line, &words, notes);
     if n_addresses == hosts.len() {
@@ -273,14 +279,14 @@ fn beside(n_addresses: usize, hosts: Vec<Spot>, all: &mut Entry, notes: &mut Not
     hosts
 }
 
-fn left_out(line: u32, words: &[Spot], notes: &mut Notes) {
+fn left_out(line: u32, words: &[HostPorts], notes: &mut Notes) {
     let words: Vec<&str> = words.iter().map(|(text, _)| text.as_str()).collect();
     if !words.is_empty() {
         notes.push((line, format!("the remaining words are left out: {}", words.join(", "))));
     }
 }
 
-/// A `name=value` of a line: what steers, or a label.
+/// Applies a `name=value` of a line, as a field of the entry or as a label.
 fn set(entry: &mut Entry, name: String, value: String, notes: &mut Notes) {
     match name.as_str() {
         "job" => entry.job = Some(value),
@@ -290,7 +296,7 @@ fn set(entry: &mut Entry, name: String, value: String, notes: &mut Notes) {
             Ok(ports) => entry.ports.extend(ports),
             Err(fault) => entry.fault = Some(fault),
         },
-        "ansible_host" | "ansible_ssh_host" if places(&tidy(&value)).is_ok() => {
+        "ansible_host" | "ansible_ssh_host" if endpoints(&tidy(&value)).is_ok() => {
             entry.addresses = vec![value]
         }
         _ if name.starts_with("ansible_") => {

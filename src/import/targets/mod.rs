@@ -35,7 +35,7 @@ mod inventory_tests;
 #[cfg(test)]
 mod tests;
 
-pub(super) use inventory::may_be_one as may_be_inventory;
+pub(super) use inventory::may_be_inventory;
 pub(super) use secrets::is_secret;
 pub(super) use table::Row;
 
@@ -49,9 +49,9 @@ use entry::Entry;
 use watchkeep_admission::{code::Code, document::raw::Raw};
 use watchkeep_model::cluster::DeclaredState;
 
-/// How lines were understood, each with its number.
+/// Notes on how lines were interpreted, with their line numbers.
 type Notes = Vec<(u32, String)>;
-/// What a list holds.
+/// The content of a list.
 type List = (Vec<Entry>, Notes);
 
 /// Reads a text, if it is a list.
@@ -72,7 +72,7 @@ pub(super) fn of_text(
         return;
     }
     // In an inventory, a host called `node` is no column head.
-    let may_have_heads = !inventory::is_surely_one(text);
+    let may_have_heads = !inventory::is_ansible_inventory(text);
     let table = may_have_heads.then(|| records::read(text).or_else(|| table::read(text))).flatten();
     match table {
         Some(table) if likeness::is_table_of_hosts(&table) => {
@@ -168,7 +168,7 @@ fn declare(
 ) {
     secrets::remove_from_labels(&mut entries, &mut notes);
     for (line, message) in notes {
-        file.reading(line, message);
+        file.interpretation(line, message);
     }
     let mut declarer = Declarer::new(state, options, file);
     for entry in entries {

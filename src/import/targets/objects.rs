@@ -1,12 +1,12 @@
-//! The projects and jobs that a list means, and what its targets take from them.
+//! Resolves the projects and jobs that a list names, and the defaults that its targets take from them.
 
 use super::{super::names, declare::Declarer};
 use serde_json::json;
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
-/// Ports of exporters by what their jobs are called.
-const USUAL_PORTS: [(&str, u16); 12] = [
+/// Default ports of exporters, by a substring of the job's name.
+const DEFAULT_PORTS: [(&str, u16); 12] = [
     ("node", 9100),
     ("windows", 9182),
     ("mysql", 9104),
@@ -21,12 +21,12 @@ const USUAL_PORTS: [(&str, u16); 12] = [
     ("memcached", 9150),
 ];
 
-/// Of a list without a project, where there are several.
+/// The error for a list without a project, if there are several.
 pub(super) const NO_PROJECT: &str =
     "say which project these targets belong to: `--project NAME`, or a column `project`";
 
 impl Declarer<'_> {
-    /// The object that a list means by a text; one that is not there yet is declared with it.
+    /// The object that `text` names. A missing one is declared.
     pub(super) fn object(&mut self, kind: Kind, text: &str, line: u32) -> Result<Name, String> {
         let key = (kind, text.trim().to_owned());
         if let Some(found) = self.found.get(&key) {
@@ -87,8 +87,8 @@ impl Declarer<'_> {
             .or_insert_with(|| watchkeep_admission::validate::probes(state, job))
     }
 
-    /// What was asked for, else what all of the job's targets have, else what its exporter has.
-    pub(super) fn usual_port(&mut self, job: &str) -> Option<u16> {
+    /// The port from the options, else the one that all of the job's targets share, else its exporter's default.
+    pub(super) fn default_port(&mut self, job: &str) -> Option<u16> {
         if let Some(port) = self.options.port.map(Some).or_else(|| self.ports.get(job).copied()) {
             return port;
         }
@@ -103,7 +103,7 @@ impl Declarer<'_> {
         let ports: BTreeSet<u16> =
             addresses.filter_map(|it| it.as_str()?.rsplit_once(':')?.1.parse().ok()).collect();
         let by_name =
-            || USUAL_PORTS.iter().find(|(part, _)| job.contains(part)).map(|(_, port)| *port);
+            || DEFAULT_PORTS.iter().find(|(part, _)| job.contains(part)).map(|(_, port)| *port);
         match ports.len() {
             1 => ports.first().copied(),
             _ => by_name(),

@@ -1,17 +1,17 @@
-//! Texts that stand for many addresses: networks, ranges of numbers.
+//! Expands networks and numeric ranges to addresses.
 
-use super::address::{Place, port_of, tidy};
+use super::address::{Endpoint, port_of, tidy};
 use std::net::Ipv4Addr;
 
-/// One text stands for at most so many addresses.
-const MOST: usize = 1024;
+/// The most addresses that one text may expand to.
+const MAX_ADDRESSES: usize = 1024;
 
-/// Words and signs between the ends of a range that has blanks.
+/// Words and symbols that may separate the ends of a range written with spaces.
 const BETWEEN: [&str; 7] = ["-", "~", "to", "through", "bis", "至", "到"];
 
 /// `10.0.0.0/28`, `10.0.0.0/28:9100`: the hosts of a small network. `10.0.0.5/24` is one of them, with
 /// the length of its network, as `ip addr` and inventories write it.
-pub(super) fn network(text: &str) -> Option<Result<Vec<Place>, String>> {
+pub(super) fn network(text: &str) -> Option<Result<Vec<Endpoint>, String>> {
     let (base, rest) = text.split_once('/')?;
     let base: Ipv4Addr = base.parse().ok()?;
     let (bits, port) = rest.split_once(':').map_or((rest, None), |(bits, port)| (bits, Some(port)));
@@ -25,9 +25,9 @@ pub(super) fn network(text: &str) -> Option<Result<Vec<Place>, String>> {
     if own % size != 0 {
         return Some(Ok(numbered(own..own + 1, port)));
     }
-    if size > MOST as u64 {
+    if size > MAX_ADDRESSES as u64 {
         return Some(Err(format!(
-            "`{text}` stands for {size} addresses; {MOST} at once are the most"
+            "`{text}` stands for {size} addresses; {MAX_ADDRESSES} at once are the most"
         )));
     }
     let hosts = if size > 2 { own + 1..own + size - 1 } else { own..own + size };
@@ -35,7 +35,7 @@ pub(super) fn network(text: &str) -> Option<Result<Vec<Place>, String>> {
 }
 
 /// `10.0.0.5-9`, `10.0.0.5-10.0.1.9`, with a port behind or not.
-pub(super) fn ip_range(text: &str) -> Option<Result<Vec<Place>, String>> {
+pub(super) fn ip_range(text: &str) -> Option<Result<Vec<Endpoint>, String>> {
     let (low, rest) = text.split_once(['-', '~'])?;
     let low: Ipv4Addr = low.trim().parse().ok()?;
     let (high, port) = rest.split_once(':').map_or((rest, None), |(high, port)| (high, Some(port)));
@@ -60,16 +60,16 @@ pub(super) fn ip_range(text: &str) -> Option<Result<Vec<Place>, String>> {
     if to < from {
         return Some(Err(format!("`{text}` ends before it begins")));
     }
-    if to - from >= MOST as u64 {
+    if to - from >= MAX_ADDRESSES as u64 {
         return Some(Err(format!(
-            "`{text}` stands for {} addresses; {MOST} at once are the most",
+            "`{text}` stands for {} addresses; {MAX_ADDRESSES} at once are the most",
             to - from + 1
         )));
     }
     Some(Ok(numbered(from..to + 1, port)))
 }
 
-/// Puts ranges together that blanks took apart: `10.0.0.5 - 10.0.0.9`.
+/// Joins ranges that were split at spaces: `10.0.0.5 - 10.0.0.9`.
 pub(super) fn joined(parts: Vec<String>) -> Vec<String> {
     let is_end = |part: &String| {
         let part = tidy(part);
@@ -92,22 +92,24 @@ pub(super) fn joined(parts: Vec<String>) -> Vec<String> {
     kept
 }
 
-fn numbered(numbers: std::ops::Range<u64>, port: Option<u16>) -> Vec<Place> {
+fn numbered(numbers: std::ops::Range<u64>, port: Option<u16>) -> Vec<Endpoint> {
     let ip = |number: u64| Ipv4Addr::from(u32::try_from(number).unwrap_or(u32::MAX));
-    numbers.map(|number| Place { host: ip(number).to_string(), port }).collect()
+    numbers.map(|number| Endpoint { host: ip(number).to_string(), port }).collect()
 }
 
-/// `db[01-20].lan`, `db[01:20]`, `db{01..20}` one by one, with the zeros of the first number.
-pub(super) fn spread(text: &str) -> Result<Vec<String>, String> {
+/// Expands `db[01-20].lan`, `db[01:20]` and `db{01..20}`, padding to the width of the first number.
+pub(super) fn expand_brackets(text: &str) -> Result<Vec<String>, String> {
     let mut found = vec![text.to_owned()];
     while let Some((start, end, low, high)) = found.first().and_then(|text| brackets(text)) {
-        let too_many = || format!("`{text}` stands for more than {MOST} addresses");
+        let too_many = || format!("`{text}` stands for more than {MAX_ADDRESSES} addresses");
         let (first, last): (u64, u64) =
             (low.parse().map_err(|_| too_many())?, high.parse().map_err(|_| too_many())?);
         if last < first {
             return Err(format!("`{text}` has a range that ends before it begins"));
         }
-        if (last - first).saturating_add(1).saturating_mul(found.len() as u64) > MOST as u64 {
+        if (last - first).saturating_add(1).saturating_mul(found.len() as u64)
+            > MAX_ADDRESSES as u64
+        {
             return Err(too_many());
         }
         let width = low.len();
@@ -119,7 +121,7 @@ pub(super) fn spread(text: &str) -> Result<Vec<String>, String> {
     Ok(found)
 }
 
-/// The first range in brackets: where it stands, and its two numbers.
+/// The first range in brackets: its start and end offsets, and its two numbers.
 fn brackets(text: &str) -> Option<(usize, usize, String, String)> {
     let mut from = 0;
     while let Some(at) = text[from..].find(['[', '{']) {

@@ -2,8 +2,8 @@
 //! Icinga, the configuration of ssh.
 
 use super::{
-    address::place_like,
-    by_values::{is_address, is_aside},
+    address::looks_like_address,
+    by_values::{is_address, is_unrelated_address},
     entry::unquoted,
     heads::{Column, column},
     table::{self, Record, Table},
@@ -26,7 +26,7 @@ fn objects(text: &str) -> Option<Vec<Record>> {
     let mut records = Vec::new();
     let (mut current, mut depth) = (None::<Record>, 0_usize);
     for (line, number) in text.lines().map(str::trim).zip(1_u32..) {
-        if let Some(name) = begun(line) {
+        if let Some(name) = object_start(line) {
             current = Some(Record { line: number, fields: vec![field("hostname", name)] });
             depth = 1;
             continue;
@@ -43,15 +43,15 @@ fn objects(text: &str) -> Option<Vec<Record>> {
         }
         depth = (depth + line.matches('{').count()).saturating_sub(line.matches('}').count());
         if depth == 0 {
-            // What only others build on has no name of a host.
+            // Skip templates, which have no host name.
             records.extend(current.take().filter(|record| !record.fields[0].1.is_empty()));
         }
     }
     (!records.is_empty()).then_some(records)
 }
 
-/// The name of a host whose object begins in a line; Nagios says it inside.
-fn begun(line: &str) -> Option<&str> {
+/// If a host object begins in this line, its name. Empty for Nagios, which has the name inside.
+fn object_start(line: &str) -> Option<&str> {
     let head = line.strip_suffix('{')?.trim_end();
     if head.split_whitespace().eq(["define", "host"]) {
         return Some("");
@@ -66,7 +66,7 @@ fn ssh(text: &str) -> Option<Vec<Record>> {
         let end = line.find([' ', '\t', '=']).unwrap_or(line.len());
         let value = unquoted(line[end..].trim_start_matches([' ', '\t', '=']));
         match line[..end].to_ascii_lowercase().as_str() {
-            // What matches many is no host.
+            // Patterns are not hosts.
             key @ ("host" | "match") => {
                 let name = value.split_whitespace().next().filter(|_| key == "host").unwrap_or("*");
                 records.push(Record { line: number, fields: vec![field("hostname", name)] });
@@ -96,12 +96,12 @@ fn fields(text: &str) -> Option<Vec<Record>> {
         let (key, value) = line.split_once([':', '：'])?;
         let is_apart = value.is_empty() || value.starts_with([' ', '\t']) || line.contains('：');
         let (key, value) = (key.trim(), value.trim());
-        if !is_apart || key.is_empty() || place_like(key) || value.contains(": ") {
+        if !is_apart || key.is_empty() || looks_like_address(key) || value.contains(": ") {
             return None;
         }
-        // A list has a name and an address a line.
+        // `web01: 10.0.0.5` is a line of a plain list, not a field.
         let is_unknown = matches!(column(key), Column::Label(_) | Column::Nameless);
-        if is_unknown && is_address(value) && !is_aside(key) {
+        if is_unknown && is_address(value) && !is_unrelated_address(key) {
             return None;
         }
         let is_again = |record: &Record| record.fields.iter().any(|(name, _)| name == key);

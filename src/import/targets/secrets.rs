@@ -33,13 +33,13 @@ pub(crate) fn is_secret(name: &str) -> bool {
     let name = name.split(['(', '（', '[']).next().unwrap_or_default().to_lowercase();
     let words: Vec<&str> =
         name.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).collect();
-    let is_one = |word: &&str| {
+    let is_secret_word = |word: &&str| {
         ENDINGS.iter().any(|ending| word.ends_with(ending))
             && !["bypass", "compass"].contains(word)
             && name != "community"
     };
     let joined = words.concat();
-    words.iter().any(is_one)
+    words.iter().any(is_secret_word)
         || PARTS.iter().any(|part| joined.contains(part))
         || matches!(words[..], [_, .., "key"] | ["vault", _, ..])
 }
@@ -63,7 +63,7 @@ pub(super) fn has_secret(text: &str) -> bool {
 /// Removes such labels, with one note for each name. Prometheus' own lists have labels already.
 pub(super) fn remove_from_labels(entries: &mut [Entry], notes: &mut Notes) {
     let mut noted = BTreeSet::new();
-    for entry in entries.iter_mut().filter(|entry| !entry.is_one) {
+    for entry in entries.iter_mut().filter(|entry| !entry.is_group) {
         let line = entry.line;
         entry.labels.retain(|name, value| {
             let is_hidden = is_secret(name) || has_secret(value);
@@ -75,8 +75,8 @@ pub(super) fn remove_from_labels(entries: &mut [Entry], notes: &mut Notes) {
     }
 }
 
-/// A line in which passwords and Ansible's own variables have no value, and values in single quotes
-/// have double ones. Split at its blanks, commas or brackets, a password would pass for hosts.
+/// Removes the values of passwords and of Ansible's own variables from a line, and turns single quotes into
+/// double ones. Otherwise a password that is split at spaces, commas or brackets would pass for hosts.
 pub(super) fn without_values(line: &str) -> String {
     let (mut kept, mut rest) = (String::new(), line);
     while let Some((before, after)) = rest.split_once('=') {

@@ -2,7 +2,7 @@
 
 use super::{
     List,
-    by_values::{is_address, is_aside},
+    by_values::{is_address, is_unrelated_address},
     entry::{self, Entry, unquoted},
     heads::{Column, column},
     inventory, likeness, lines, netbox,
@@ -71,7 +71,8 @@ fn wrapped(value: &Raw, by_name: bool) -> Option<List> {
         fields.iter().any(|(name, _)| matches!(column(name), Column::Ip | Column::Host));
     let n_addresses =
         list.0.iter().filter(|it| it.addresses.iter().any(|it| is_address(it))).count();
-    let has_hosts = has_host_field || (n_addresses * 2 >= list.0.len() && !is_aside(key));
+    let has_hosts =
+        has_host_field || (n_addresses * 2 >= list.0.len() && !is_unrelated_address(key));
     (LIST_KEYS.contains(&key.to_lowercase().as_str()) || has_hosts).then_some(list)
 }
 
@@ -91,9 +92,9 @@ fn of_list(items: &[Raw], by_name: bool) -> Option<List> {
         }
         let (mut entries, mut notes) = (Vec::new(), Vec::new());
         for (item, text) in items.iter().zip(texts) {
-            let (found, said) = lines::read(&text);
+            let (found, line_notes) = lines::read(&text);
             entries.extend(found.into_iter().map(|it| Entry { line: item.place.0, ..it }));
-            notes.extend(said.into_iter().map(|(_, text)| (item.place.0, text)));
+            notes.extend(line_notes.into_iter().map(|(_, text)| (item.place.0, text)));
         }
         return Some((entries, notes));
     }
@@ -106,7 +107,7 @@ fn of_list(items: &[Raw], by_name: bool) -> Option<List> {
 
 /// One entry of Prometheus' own list: its targets belong together.
 fn of_file_sd(item: &Raw) -> Entry {
-    let mut entry = Entry { line: item.place.0, is_one: true, ..Entry::default() };
+    let mut entry = Entry { line: item.place.0, is_group: true, ..Entry::default() };
     let RawValue::Map(pairs) = &item.value else { return entry };
     for (key, value) in pairs {
         match (key.as_str(), &value.value) {
@@ -119,7 +120,7 @@ fn of_file_sd(item: &Raw) -> Entry {
                     .iter()
                     .map(|(name, value)| (name.clone(), text(&value.value).unwrap_or_default()));
                 let mut labels: Labels = each.collect();
-                // They steer where the target goes.
+                // These labels choose the target's job and project.
                 entry.job = labels.remove("job");
                 entry.project = labels.remove("project");
                 entry.labels = labels;

@@ -1,10 +1,10 @@
-//! A text with columns: finds its separator and its heads, and gives its rows as they were meant.
+//! A text with columns: detects its separator and headings, and splits it into rows.
 
 use super::{
-    address::{place_like, places},
+    address::{endpoints, looks_like_address},
     by_values::{self, is_address},
     cells::{self, SEPARATORS, Separator, is_wide},
-    entry::is_nothing,
+    entry::is_empty_cell,
     heads::{Column, column},
     words::is_word,
 };
@@ -21,16 +21,16 @@ pub(super) struct Table {
     pub(super) columns: Vec<Column>,
     /// As they were written.
     pub(super) heads: Vec<String>,
-    /// The line that they are in; 0 where they are in none.
+    /// The line of the headings; 0 if they have none.
     pub(super) line: u32,
     pub(super) rows: Vec<Row>,
-    /// Told apart by blanks: an empty cell cannot be seen.
+    /// Columns are separated by spaces, so empty cells cannot be detected.
     pub(super) is_aligned: bool,
-    /// A quote that nothing closes, in this line: what follows cannot be told apart.
+    /// The line of an unclosed quote, after which cells cannot be separated.
     pub(super) open_quote: Option<u32>,
-    /// What was decided, each with its line.
+    /// Notes on decisions, with their lines.
     pub(super) notes: Vec<(u32, String)>,
-    /// Why nobody can tell what is to be scraped.
+    /// Why the address column cannot be determined.
     pub(super) fault: Option<String>,
 }
 
@@ -49,14 +49,16 @@ pub(super) struct Record {
 
 /// The table in a text; `None` where none of its first lines is a row of heads.
 pub(super) fn read(text: &str) -> Option<Table> {
-    let (said, text) = cells::said_separator(text);
+    let (declared, text) = cells::declared_separator(text);
     let beginning = beginning(text);
-    // Words that stand beside each other by chance are no columns.
+    // Guess space-separated columns only if all lines have wide gaps.
     let mut lines = beginning.lines().filter(|line| !line.trim().is_empty());
     let are_wide = lines.all(is_wide);
     let may_guess = |separator| separator != Separator::Blanks || are_wide;
     let mut best: Option<(Separator, Table)> = None;
-    for separator in SEPARATORS.into_iter().filter(|it| said.is_none_or(|said| said == *it)) {
+    for separator in
+        SEPARATORS.into_iter().filter(|it| declared.is_none_or(|declared| declared == *it))
+    {
         let is_used = match separator {
             Separator::Sign(b',') | Separator::Blanks => true,
             Separator::Sign(sign) => beginning.as_bytes().contains(&sign),
@@ -66,7 +68,7 @@ pub(super) fn read(text: &str) -> Option<Table> {
         if separator == Separator::Blanks && !is_aligned(beginning, &table) {
             continue;
         }
-        if best.as_ref().is_none_or(|(of, best)| worth(*of, best) < worth(separator, &table)) {
+        if best.as_ref().is_none_or(|(of, best)| score(*of, best) < score(separator, &table)) {
             best = Some((separator, table));
         }
     }
@@ -79,15 +81,15 @@ pub(super) fn read(text: &str) -> Option<Table> {
     })
 }
 
-/// What a separator is worth: whether it tells cells apart, how many heads we know then, and how many
-/// there are.
-fn worth(separator: Separator, table: &Table) -> (bool, usize, bool, usize) {
+/// Ranks a separator: by whether it splits cells, then by the number of known headings, then by the number
+/// of all headings.
+fn score(separator: Separator, table: &Table) -> (bool, usize, bool, usize) {
     let is_sign = separator != Separator::Blanks;
     let named = table.columns.iter().filter(|it| **it != Column::Nameless).count();
     (is_sign && named > 1, known(&table.columns), is_sign, named)
 }
 
-/// Words between single blanks are a sentence and no heads, unless the row below them is like them.
+/// Words separated by single spaces count as headings only if the next row has as many cells.
 fn is_aligned(text: &str, table: &Table) -> bool {
     let at = usize::try_from(table.line).unwrap_or(0).saturating_sub(1);
     let line = text.lines().nth(at).unwrap_or_default().trim();
@@ -96,7 +98,7 @@ fn is_aligned(text: &str, table: &Table) -> bool {
         || (is_like && !line.starts_with('#') && known(&table.columns) * 2 >= table.heads.len())
 }
 
-/// As many lines as heads are looked for in.
+/// The lines in which headings are searched.
 fn beginning(text: &str) -> &str {
     let lines = text.split_inclusive('\n').scan(0, |end, line| {
         *end += line.len();
@@ -106,12 +108,12 @@ fn beginning(text: &str) -> &str {
     last.map_or(text, |(end, _)| &text[..end])
 }
 
-/// Of rows that are cells already, as a spreadsheet has them.
+/// Builds a table from rows that are already split, such as a spreadsheet's.
 pub(super) fn of_rows(rows: Vec<Row>) -> Option<Table> {
     find(rows, true)
 }
 
-/// Of hosts whose fields have names; `None` where none of them says where a host is.
+/// Builds a table from records with named fields; `None` if no field is an address.
 pub(super) fn of_records(records: &[Record]) -> Option<Table> {
     let mut heads: Vec<String> = Vec::new();
     for (name, _) in records.iter().flat_map(|record| &record.fields) {
@@ -131,21 +133,22 @@ pub(super) fn of_records(records: &[Record]) -> Option<Table> {
     };
     let rows: Vec<Row> = records.iter().map(row).collect();
     let head = Row { line: 0, cells: heads };
-    let table = below([head].into_iter().chain(rows).collect(), 0);
-    (table.fault.is_some() || says_where(&table.columns)).then_some(table)
+    let table = with_headings_at([head].into_iter().chain(rows).collect(), 0);
+    (table.fault.is_some() || has_address_column(&table.columns)).then_some(table)
 }
 
-/// `may_guess`: heads that nobody knows are told by the values below them.
+/// With `may_guess`, unknown headings are detected by the values below them.
 fn find(rows: Vec<Row>, may_guess: bool) -> Option<Table> {
     let guessed = || may_guess.then(|| by_values::head(&rows)).flatten();
     let at = known_head(&rows).or_else(guessed)?;
-    Some(below(rows, at))
+    Some(with_headings_at(rows, at))
 }
 
-/// The row that names columns, one of which says where.
+/// The row of headings that has a known address column.
 fn known_head(rows: &[Row]) -> Option<usize> {
     let is_head = |row: &Row| {
-        says_where(&columns(&row.cells)) && !row.cells.iter().any(|cell| place_like(cell))
+        has_address_column(&columns(&row.cells))
+            && !row.cells.iter().any(|cell| looks_like_address(cell))
     };
     let mut at = rows.iter().take(HEAD_WITHIN).position(is_head)?;
     // A title, or the upper one of two rows of heads, may have a word that we know.
@@ -159,21 +162,21 @@ fn known_head(rows: &[Row]) -> Option<usize> {
     (!have_hosts(&rows[..at], filled(&rows[at]) == 1)).then_some(at)
 }
 
-/// Whether there are hosts above a row: then it has no heads. A list may have names, too.
+/// Whether `rows` contain hosts, in which case the row below them cannot be headings. In a list, names count too.
 pub(super) fn have_hosts(rows: &[Row], is_list: bool) -> bool {
     let is_name = |cell: &str| {
         let has = |wanted: fn(&char) -> bool| cell.chars().any(|c| wanted(&c));
         has(char::is_ascii_alphabetic)
             && (has(char::is_ascii_digit) || cell.contains('.'))
             && !cell.contains(char::is_whitespace)
-            && places(cell).is_ok()
+            && endpoints(cell).is_ok()
     };
     let mut cells = rows.iter().flat_map(|row| &row.cells);
     cells.any(|cell| is_address(cell) || (is_list && is_name(cell)))
 }
 
 /// The table whose heads are in the row `at`.
-fn below(mut rows: Vec<Row>, at: usize) -> Table {
+fn with_headings_at(mut rows: Vec<Row>, at: usize) -> Table {
     let mut rest = rows.split_off(at).into_iter();
     let head = rest.next().unwrap_or(Row { line: 0, cells: Vec::new() });
     let mut notes = Vec::new();
@@ -186,7 +189,7 @@ fn below(mut rows: Vec<Row>, at: usize) -> Table {
         }));
     }
     let mut heads = head.cells.clone();
-    // Merged cells make two rows of heads, of which the lower one says more.
+    // Merged cells give two rows of headings. Fill the gaps in the lower one from the upper one.
     if let Some(above) = rows.last().filter(|above| filled(above) > 1 && !is_comment(above)) {
         let empty = heads.iter_mut().zip(&above.cells).filter(|(head, _)| head.is_empty());
         empty.for_each(|(head, above)| head.clone_from(above));
@@ -197,7 +200,7 @@ fn below(mut rows: Vec<Row>, at: usize) -> Table {
     }
     let mut kept = Vec::new();
     for row in rest.filter(|row| !is_ruled(row) && !is_comment(row) && row.cells != head.cells) {
-        match by_values::no_host(&row, columns.len()) {
+        match by_values::why_not_a_host(&row, columns.len()) {
             Some(reason) => notes.push((row.line, reason)),
             None => kept.push(row),
         }
@@ -212,7 +215,7 @@ fn below(mut rows: Vec<Row>, at: usize) -> Table {
         notes,
         fault: None,
     };
-    by_values::settle(&mut table);
+    by_values::infer_columns(&mut table);
     table
 }
 
@@ -228,7 +231,7 @@ fn known(columns: &[Column]) -> usize {
     columns.iter().filter(|it| !matches!(it, Column::Label(_) | Column::Nameless)).count()
 }
 
-fn says_where(columns: &[Column]) -> bool {
+fn has_address_column(columns: &[Column]) -> bool {
     columns.iter().any(|it| matches!(it, Column::Address | Column::Ip | Column::Host))
         || (columns.contains(&Column::Name) && columns.contains(&Column::Port))
 }
@@ -237,15 +240,15 @@ pub(super) fn filled(row: &Row) -> usize {
     row.cells.iter().filter(|cell| !cell.is_empty()).count()
 }
 
-/// A rule under heads or between rows, or nothing at all.
+/// Whether a row is a horizontal rule or empty.
 pub(super) fn is_ruled(row: &Row) -> bool {
     row.cells.iter().all(|cell| cell.chars().all(|c| "-=+:| ".contains(c)))
 }
 
-/// `#` begins a comment, but also the number of a row and what Excel has for an error.
+/// `#` begins a comment, except in a row number (`#1`) or an Excel error (`#N/A`).
 fn is_comment(row: &Row) -> bool {
     let first = row.cells.first().map_or("", |cell| cell.trim());
-    let rest = first.strip_prefix('#').filter(|_| !is_nothing(first));
+    let rest = first.strip_prefix('#').filter(|_| !is_empty_cell(first));
     rest.is_some_and(|rest| rest.is_empty() || !rest.bytes().all(|b| b.is_ascii_digit()))
 }
 

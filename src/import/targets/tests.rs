@@ -2,16 +2,16 @@
 
 use super::super::{
     FileKind, FileRead, ImportOptions, Source,
-    tests::{done, one, options, shop},
+    tests::{import_one, options, plan_file, shop},
 };
 use serde_json::json;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Target};
 
 /// `name address,address label=value` for every target that a list gives.
 fn read_in(state: &DeclaredState, text: &str) -> Vec<String> {
-    let file = one("list", text.as_bytes(), state);
+    let file = import_one("list", text.as_bytes(), state);
     assert_eq!(file.kind, FileKind::Targets, "{text}");
-    let (objects, after) = done(&file, state);
+    let (objects, after) = plan_file(&file, state);
     let targets = objects.iter().filter(|object| object.key.kind == Kind::Target);
     let line = |name: &str| {
         let target: Target = after.get(Kind::Target, name).unwrap().spec_as().unwrap();
@@ -25,9 +25,9 @@ fn read(text: &str) -> Vec<String> {
     read_in(&shop(), text)
 }
 
-/// `line message` of every problem.
-fn wrong(text: &str) -> Vec<u32> {
-    let file: FileRead = one("list", text.as_bytes(), &shop());
+/// The line of every problem.
+fn problem_lines(text: &str) -> Vec<u32> {
+    let file: FileRead = import_one("list", text.as_bytes(), &shop());
     file.problems.iter().map(|problem| problem.line.unwrap_or(0)).collect()
 }
 
@@ -147,19 +147,19 @@ fn tables_keep_every_cell() {
 
 #[test]
 fn every_bad_line_is_named_and_only_those() {
-    assert_eq!(wrong("10.0.0.5\n10.0.0.300\nok:1\nbad:99999\n"), [2, 4]);
-    assert_eq!(wrong("ip,port\n10.0.0.5,9100\n\n10.0.0.6,x\n,9100\n"), [4, 5]);
-    assert_eq!(wrong("ip,port\n10.0.0.5,\"80,8080\"\n10.0.0.6,\"22,443\"\n"), [3]);
-    assert_eq!(wrong("ip,note\n10.0.0.5,\"open\n10.0.0.6,b\n"), [2]);
-    assert_eq!(wrong("ip,port\ndhcp,9100\n10.0.0.5,9100\n"), [2]);
-    assert_eq!(wrong("10.0.0.5\nadd web01 please\n10.0.0.6,99999\n"), [2, 3]);
-    assert_eq!(wrong("10.0.0.5 web01 10.0.0.6 web02\n"), [1]);
-    assert_eq!(wrong("web01,Rome\nweb02,Bern\n"), [1, 2]);
-    assert_eq!(wrong("<?xml version=\"1.0\"?>\n<a><ip>10.0.0.5</ip></a>\n"), [1]);
+    assert_eq!(problem_lines("10.0.0.5\n10.0.0.300\nok:1\nbad:99999\n"), [2, 4]);
+    assert_eq!(problem_lines("ip,port\n10.0.0.5,9100\n\n10.0.0.6,x\n,9100\n"), [4, 5]);
+    assert_eq!(problem_lines("ip,port\n10.0.0.5,\"80,8080\"\n10.0.0.6,\"22,443\"\n"), [3]);
+    assert_eq!(problem_lines("ip,note\n10.0.0.5,\"open\n10.0.0.6,b\n"), [2]);
+    assert_eq!(problem_lines("ip,port\ndhcp,9100\n10.0.0.5,9100\n"), [2]);
+    assert_eq!(problem_lines("10.0.0.5\nadd web01 please\n10.0.0.6,99999\n"), [2, 3]);
+    assert_eq!(problem_lines("10.0.0.5 web01 10.0.0.6 web02\n"), [1]);
+    assert_eq!(problem_lines("web01,Rome\nweb02,Bern\n"), [1, 2]);
+    assert_eq!(problem_lines("<?xml version=\"1.0\"?>\n<a><ip>10.0.0.5</ip></a>\n"), [1]);
 }
 
 #[test]
-fn what_a_whole_list_lacks_is_said_once() {
+fn a_missing_project_is_reported_once() {
     let options = ImportOptions { project: None, ..options() };
     let source = Source { name: "list".into(), bytes: "10.0.0.5\n10.0.0.6\n10.0.0.300\n".into() };
     let mut state = shop();
@@ -170,16 +170,16 @@ fn what_a_whole_list_lacks_is_said_once() {
     assert!(file.problems[0].message.contains("--project"), "{file:?}");
 }
 
-/// What is said of a list that is good.
+/// The notes on a list that has no problems.
 fn notes(text: &str) -> String {
-    let file = one("list", text.as_bytes(), &shop());
+    let file = import_one("list", text.as_bytes(), &shop());
     assert_eq!(file.problems, [], "{text}");
     file.notes.iter().map(|note| format!("{} {}\n", note.line.unwrap_or(0), note.message)).collect()
 }
 
 #[test]
-fn columns_that_nobody_knows_are_told_by_their_values() {
-    for (text, expected, said) in [
+fn unknown_columns_are_detected_by_their_values() {
+    for (text, expected, expected_note) in [
         (
             "hostname,Netz\nweb01,10.0.0.5\n",
             "web01 10.0.0.5:9100 hostname=web01",
@@ -218,17 +218,17 @@ fn columns_that_nobody_knows_are_told_by_their_values() {
         ),
     ] {
         assert_eq!(read(text), [expected], "{text}");
-        assert!(notes(text).contains(said), "{text}: {}", notes(text));
+        assert!(notes(text).contains(expected_note), "{text}: {}", notes(text));
     }
-    let file = one("list", b"Name,LAN,SAN\nweb01,10.0.0.5,10.1.0.5\n", &shop());
+    let file = import_one("list", b"Name,LAN,SAN\nweb01,10.0.0.5,10.1.0.5\n", &shop());
     assert_eq!((file.problems.len(), file.puts.len()), (1, 0), "{file:?}");
     let problem = &file.problems[0];
     assert!(problem.line == Some(1) && problem.message.contains("`LAN` and `SAN`"), "{problem:?}");
 }
 
 #[test]
-fn what_could_be_read_in_another_way_is_said() {
-    for (text, said) in [
+fn ambiguous_input_gets_a_note() {
+    for (text, expected_note) in [
         ("10.0.0.5/24", "10.0.0.5/24, is one host"),
         ("localhost:9100", "localhost is each node"),
         ("10.0.0.5\ngateway\n", "2 `gateway` is taken as a host name"),
@@ -241,11 +241,11 @@ fn what_could_be_read_in_another_way_is_said() {
         ("10.0.0.5 db_password=hush\n", "`db_password` is left out"),
     ] {
         let notes = notes(text);
-        assert!(notes.contains(said) && !notes.contains("hush"), "{text}: {notes}");
+        assert!(notes.contains(expected_note) && !notes.contains("hush"), "{text}: {notes}");
         let targets = read(text);
         assert!(!targets.concat().contains("hush"), "{targets:?}");
     }
-    // A host may be called as a head is.
+    // A host may have the same name as a heading.
     let hosts = ["web01-9100 web01:9100", "server-9100 server:9100", "web02-9100 web02:9100"];
     assert_eq!(read("web01\nserver\nweb02\n"), hosts);
     assert_eq!(read("10.0.0.5 – 10.0.0.6\n"), ["10-0-0-5-9100 10.0.0.5:9100,10.0.0.6:9100"]);
@@ -261,15 +261,15 @@ fn what_could_be_read_in_another_way_is_said() {
 }
 
 #[test]
-fn what_is_watched_is_recognised_and_never_moved() {
+fn existing_targets_are_recognised_and_never_moved() {
     let state = shop();
-    let (_, state) = done(&one("a", b"10.9.0.5:9100\n", &state), &state);
+    let (_, state) = plan_file(&import_one("a", b"10.9.0.5:9100\n", &state), &state);
     assert_eq!(read_in(&state, "10.9.0.5:9100\n"), ["10-9-0-5-9100 10.9.0.5:9100"]);
     let a = "address,port,job\nweb.example,443,site-a\n";
-    let (_, state) = done(&one("a", a.as_bytes(), &state), &state);
-    let b = one("b", a.replace("site-a", "site-b").as_bytes(), &state);
+    let (_, state) = plan_file(&import_one("a", a.as_bytes(), &state), &state);
+    let b = import_one("b", a.replace("site-a", "site-b").as_bytes(), &state);
     assert!(b.notes.iter().any(|note| note.message.contains("site-a")), "{:?}", b.notes);
-    let (_, state) = done(&b, &state);
+    let (_, state) = plan_file(&b, &state);
     assert_eq!(state.get(Kind::Target, "web-example-443").unwrap().spec["job"], "site-a");
     assert_eq!(state.get(Kind::Target, "site-b-web-example-443").unwrap().spec["job"], "site-b");
 }

@@ -89,15 +89,15 @@ impl Importer<'_, '_> {
         let pack = watchkeep_pack::built_in::get(pack).ok_or("its pack is missing")?;
         values.insert("targets".to_owned(), InputValue::Many(vec![address.clone()]));
         values.insert("project".to_owned(), InputValue::One(self.project.to_string()));
-        let answers = pack.form_values(values, secrets).map_err(|errors| {
+        let form_values = pack.form_values(values, secrets).map_err(|errors| {
             let errors = errors.iter().map(|error| format!("`{}` {}", error.field, error.message));
             errors.collect::<Vec<_>>().join("; ")
         })?;
         let wanted = Some(names::slug(title)).filter(|slug| !slug.is_empty());
-        let wanted = wanted.unwrap_or_else(|| pack.usual_name(&answers));
+        let wanted = wanted.unwrap_or_else(|| pack.usual_name(&form_values));
         let name = self.name(wanted, pack.job().unwrap_or_default(), &address);
         let Declaration { own, shared, values } =
-            pack.declare(&name, answers, self.language).map_err(|error| error.to_string())?;
+            pack.declare(&name, form_values, self.language).map_err(|error| error.to_string())?;
         let state = self.declarer.state;
         for object in shared.into_iter().filter(|it| state.get(it.kind, it.name.as_str()).is_none())
         {

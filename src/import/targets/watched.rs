@@ -38,7 +38,7 @@ impl<'a> Watched<'a> {
             let addresses = target.spec["targets"].as_array().into_iter().flatten();
             for address in addresses.filter_map(Value::as_str) {
                 watched.index(address, &target.name);
-                // What is only supposed has no revision yet.
+                // Objects from this import have no revision yet.
                 watched.n_imported += usize::from(target.revision == Revision::default());
             }
         }

@@ -1,9 +1,8 @@
-//! A line of a list taken apart: what people write around hosts falls, what they write beside them
-//! stays.
+//! Splits a line of a list into words, dropping bullets, comments, quotes and remarks.
 
 use super::{
-    address::{place_like, port_of},
-    entry::{is_ip, is_nothing, split_quoted, unquoted},
+    address::{looks_like_address, port_of},
+    entry::{is_empty_cell, is_ip, split_quoted, unquoted},
     heads::{Column, column},
     range,
 };
@@ -25,14 +24,14 @@ pub(super) fn bare(line: &str) -> &str {
     without_number(boxes.iter().find_map(|tick| line.strip_prefix(*tick)).unwrap_or(line)).trim()
 }
 
-/// `#` and `//` begin a comment at the start of a line and behind a blank; `;` at the start.
+/// `#` and `//` begin a comment at the start of a line or after a space; `;` only at the start.
 fn without_comment(line: &str) -> &str {
     let trimmed = line.trim_start();
     if trimmed.starts_with(['#', ';', '＃']) || trimmed.starts_with("//") {
         return "";
     }
-    let signs = [" #", "\t#", " ＃", " //", "\t//"];
-    let ends = signs.iter().filter_map(|sign| line.find(sign));
+    let separators = [" #", "\t#", " ＃", " //", "\t//"];
+    let ends = separators.iter().filter_map(|separator| line.find(separator));
     ends.min().map_or(line, |end| &line[..end])
 }
 
@@ -43,43 +42,43 @@ fn without_number(line: &str) -> &str {
     item.filter(|_| (1..4).contains(&(line.len() - rest.len()))).unwrap_or(line)
 }
 
-/// Whether each word between commas is alone: a list, and no sentence.
+/// Whether the text is single words between commas: a list, not a sentence.
 pub(super) fn is_list(text: &str) -> bool {
     let parts = split_quoted(text, &COMMAS);
     parts.len() > 1 && parts.iter().all(|part| part.split_whitespace().count() < 2)
 }
 
-/// Whether a text has letters alone, as words have and few hosts.
+/// Whether a text has only letters, as words do and host names rarely do.
 pub(super) fn is_word(text: &str) -> bool {
     let text = text.trim_matches(['.', ',', '!', '?', ':', '"', '\'']);
     !text.is_empty() && text.chars().all(|c| c.is_alphabetic() || c == '\'' || c == '’')
 }
 
-/// The parts between blanks, commas and the like; quotes and the brackets of explanations fall.
+/// Splits at spaces, commas and the like, dropping quotes and bracketed remarks.
 pub(super) fn words(text: &str) -> Vec<String> {
     let (outside, inside) = brackets(text);
     let mut words = parts(&outside);
     // `web01 (10.0.0.5)` says in brackets where it is.
-    if !words.iter().any(|word| place_like(word)) {
+    if !words.iter().any(|word| looks_like_address(word)) {
         words.extend(inside.into_iter().filter(|text| is_ip(text)));
     }
-    keyed(words)
+    resolve_keys(words)
 }
 
 fn parts(text: &str) -> Vec<String> {
-    let signs = [&COMMAS[..], &BLANKS].concat();
-    let parts = split_quoted(text, &signs).into_iter().map(str::trim);
+    let separators = [&COMMAS[..], &BLANKS].concat();
+    let parts = split_quoted(text, &separators).into_iter().map(str::trim);
     let parts = parts.map(|part| match part.contains(['=', '＝']) {
         true => part,
         false => unquoted(part).trim_matches('`'),
     });
     let parts = parts.filter(|part| !part.is_empty()).map(str::to_owned);
     let mut parts = range::joined(parts.collect());
-    parts.retain(|part| !is_nothing(part));
+    parts.retain(|part| !is_empty_cell(part));
     parts
 }
 
-/// What is outside of round brackets, in which people explain hosts, and what is in each.
+/// The text outside of round brackets, and the content of each pair.
 fn brackets(text: &str) -> (String, Vec<String>) {
     let mut depth = 0_u32;
     let (mut outside, mut inside) = (String::new(), Vec::<String>::new());
@@ -100,15 +99,15 @@ fn brackets(text: &str) -> (String, Vec<String>) {
             }
         }
     }
-    // One that is never closed is no bracket.
+    // An unclosed bracket is ordinary text.
     if depth == 0 { (outside, inside) } else { (text.to_owned(), Vec::new()) }
 }
 
-/// `IP: 10.0.0.5 rack: a1`: a key says what stands behind it. At the start of a line it is the name of
-/// the one host there, or what many have in common.
-fn keyed(words: Vec<String>) -> Vec<String> {
-    let words: Vec<String> = words.into_iter().flat_map(opened).collect();
-    let n_places = words.iter().filter(|word| place_like(word)).count();
+/// Resolves keys, as in `IP: 10.0.0.5 rack: a1`. A key at the start of a line is the name of the host if
+/// there is one address, and is dropped if there are several.
+fn resolve_keys(words: Vec<String>) -> Vec<String> {
+    let words: Vec<String> = words.into_iter().flat_map(split_key).collect();
+    let n_addresses = words.iter().filter(|word| looks_like_address(word)).count();
     let mut kept = Vec::new();
     let mut is_start = true;
     let mut words = words.into_iter().peekable();
@@ -118,12 +117,12 @@ fn keyed(words: Vec<String>) -> Vec<String> {
             kept.push(word);
             continue;
         };
-        let is_value = |next: &String| !place_like(next) && self::key(next).is_none();
-        let says = column(key);
-        if says == Column::Secret {
+        let is_value = |next: &String| !looks_like_address(next) && self::key(next).is_none();
+        let kind = column(key);
+        if kind == Column::Secret {
             while words.next_if(|next| is_value(next) && !next.contains('=')).is_some() {}
-        } else if is_where(key) || (is_first && n_places != 1) {
-            // The value says it itself.
+        } else if is_address_key(key) || (is_first && n_addresses != 1) {
+            // Drop the key: its value is recognised without it.
         } else if let Some(value) = words.next_if(|it| is_label_name(key) && is_value(it)) {
             kept.push(format!("{key}={value}"));
         } else {
@@ -134,9 +133,9 @@ fn keyed(words: Vec<String>) -> Vec<String> {
 }
 
 /// `IP：10.0.0.5` is two words, and `server:9100` is one.
-fn opened(word: String) -> Vec<String> {
+fn split_key(word: String) -> Vec<String> {
     let parts = word.split_once([':', '：']).filter(|(key, value)| {
-        (is_where(key) && place_like(value))
+        (is_address_key(key) && looks_like_address(value))
             || (column(key) == Column::Port && port_of(value).is_some())
     });
     match parts {
@@ -151,12 +150,12 @@ fn key(word: &str) -> Option<&str> {
     Some(key).filter(|key| !key.is_empty() && !key.contains([':', '/', '[', '=']))
 }
 
-/// Whether a key speaks of a host or its port: `Server`, `Hosts`, `Addresses`.
-pub(super) fn is_where(key: &str) -> bool {
+/// Whether a key refers to a host or its port: `Server`, `Hosts`, `Addresses`.
+pub(super) fn is_address_key(key: &str) -> bool {
     let singular = [key, key.trim_end_matches('s'), key.trim_end_matches("es")];
     singular.into_iter().any(|key| {
-        let says = column(key);
-        matches!(says, Column::Address | Column::Ip | Column::Host | Column::Name | Column::Port)
+        let kind = column(key);
+        matches!(kind, Column::Address | Column::Ip | Column::Host | Column::Name | Column::Port)
     })
 }
 
@@ -165,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_stands_around_hosts_falls() {
+    fn decoration_around_hosts_is_dropped() {
         for (line, expected) in [
             ("1. 10.0.0.5 # old", "10.0.0.5"),
             ("2) `10.0.0.5:9100`", "10.0.0.5:9100"),

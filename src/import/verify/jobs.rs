@@ -189,7 +189,7 @@ struct AddedLabels<'a> {
 }
 
 impl AddedLabels<'_> {
-    /// What else is not as it was.
+    /// The differences between two label sets, apart from labels that the project adds.
     fn changes(&mut self, old: &Labels, new: &Labels) -> Vec<String> {
         let of_project =
             new.get("project").map(|it| self.state.project_labels(it)).unwrap_or_default();

@@ -44,7 +44,7 @@ pub struct Section {
     pub not_compared: Vec<String>,
 }
 
-/// Something that is not as it was.
+/// A difference between the original and the imported configuration.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Difference {
     /// Position of its file in the import.

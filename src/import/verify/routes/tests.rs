@@ -1,7 +1,7 @@
 //! The comparison of routes, with the real amtool.
 
 use super::{super::Tools, MAX_RUNS, Section, compare};
-use crate::{FileRead, move_in::RealTools, tests::one};
+use crate::{FileRead, move_in::RealTools, tests::import_one};
 use serde_json::json;
 use watchkeep_admission::{Request, plan};
 use watchkeep_model::{Kind, cluster::DeclaredState, fixture};
@@ -9,7 +9,7 @@ use watchkeep_model::{Kind, cluster::DeclaredState, fixture};
 /// What is written with `--partial`.
 fn import(text: &str) -> (FileRead, DeclaredState) {
     let state = fixture::cluster(1);
-    let file = one("alertmanager.yml", text.as_bytes(), &state);
+    let file = import_one("alertmanager.yml", text.as_bytes(), &state);
     let planned = plan(&state, &Request { puts: file.puts.clone(), ..Request::default() });
     assert_eq!(planned.errors, []);
     (file, planned.candidate)
@@ -114,7 +114,8 @@ async fn a_route_without_a_sample_alert_is_not_compared() {
 fn routes_beyond_the_limit_get_no_sample_alert() {
     let routes: Vec<_> =
         (0..MAX_RUNS + 5).map(|n| format!("  - {{match: {{n: '{n}'}}}}\n")).collect();
-    let file = one("a.yml", with_receivers(&routes.concat()).as_bytes(), &fixture::cluster(1));
+    let file =
+        import_one("a.yml", with_receivers(&routes.concat()).as_bytes(), &fixture::cluster(1));
     let routes = file.routing.unwrap().routes;
     assert_eq!(routes.iter().filter(|route| route.alert.is_some()).count(), MAX_RUNS);
 }

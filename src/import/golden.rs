@@ -1,7 +1,6 @@
-//! Files as people post them, in `tests/data/import`: what becomes of each stands in `expected.txt`
-//! beside them, line by line.
+//! Golden test of the real-world files in `tests/data/import`. `expected.txt` there has the result for each.
 
-use super::tests::{one, shop};
+use super::tests::{import_one, shop};
 use std::fmt::Write as _;
 use watchkeep_admission::{Put, Request, plan};
 use watchkeep_model::{Kind, spec::Target};
@@ -17,7 +16,7 @@ fn files_as_people_post_them() {
     let mut text = String::new();
     for path in files {
         let name = path.file_name().unwrap().to_str().unwrap();
-        let file = one(name, &std::fs::read(&path).unwrap(), &state);
+        let file = import_one(name, &std::fs::read(&path).unwrap(), &state);
         let kind = serde_json::to_value(file.kind).unwrap();
         writeln!(text, "{name}: {}, {}", kind.as_str().unwrap(), file.encoding).unwrap();
         for put in &file.puts {
@@ -28,7 +27,7 @@ fn files_as_people_post_them() {
                 writeln!(text, "  {word} {}: {}", it.line.unwrap_or(0), it.message).unwrap();
             }
         }
-        // What is read can be declared.
+        // The result must pass admission.
         let planned = plan(&state, &Request { puts: file.puts, ..Request::default() });
         assert_eq!(planned.errors, [], "{name}");
     }

@@ -1,17 +1,16 @@
-//! No row is lost: lists as chance makes them, each row of which becomes a target, a problem with
-//! its line or a note with its line.
+//! No row is lost: each row of a random list becomes a target, or a problem or note with its line.
 
-use super::tests::{one, shop};
+use super::tests::{import_one, shop};
 use std::collections::BTreeSet;
 use watchkeep_model::Kind;
 
 /// How many lists.
 const LISTS: u64 = 10_000;
 
-/// Numbers that are the same in every run.
-struct Chance(u64);
+/// A seeded random generator, so that runs are repeatable.
+struct Rng(u64);
 
-impl Chance {
+impl Rng {
     fn below(&mut self, end: usize) -> usize {
         // Steele and Vigna's splitmix.
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -21,16 +20,16 @@ impl Chance {
         usize::try_from((mixed ^ (mixed >> 31)) % end as u64).unwrap()
     }
 
-    fn of<'a>(&mut self, all: &[&'a str]) -> &'a str {
+    fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
         all[self.below(all.len())]
     }
 }
 
-/// A text, and for each of its rows the line and what has to be found of it.
-fn list(chance: &mut Chance) -> (String, Vec<(u32, String)>) {
-    let separator = chance.of(&[",", ";", "\t", ", ", " ; ", "|"]);
-    let end = chance.of(&["\n", "\r\n", "\r"]);
-    let heads = chance.of(&[
+/// A random list, and the line and host of each of its rows.
+fn list(rng: &mut Rng) -> (String, Vec<(u32, String)>) {
+    let separator = rng.pick(&[",", ";", "\t", ", ", " ; ", "|"]);
+    let end = rng.pick(&["\n", "\r\n", "\r"]);
+    let heads = rng.pick(&[
         "ip,port,rack",
         "rack,port,IP Address",
         "主机名,IP地址,端口",
@@ -40,35 +39,35 @@ fn list(chance: &mut Chance) -> (String, Vec<(u32, String)>) {
     ]);
     let columns: Vec<&str> = heads.split(',').collect();
     let (mut lines, mut rows) = (Vec::new(), Vec::new());
-    if chance.below(8) == 0 && !heads.is_empty() {
+    if rng.below(8) == 0 && !heads.is_empty() {
         lines.push("Hosts of the shop".to_owned());
     }
     if !heads.is_empty() {
         lines.push(columns.join(separator));
     }
-    for number in 0..1 + chance.below(5) {
-        match chance.below(12) {
+    for number in 0..1 + rng.below(5) {
+        match rng.below(12) {
             0 => lines.push(String::new()),
             1 => lines.push("# a comment".to_owned()),
             _ => {}
         }
-        let host = format!("10.{}.{}.{}", chance.below(250), number, 1 + chance.below(250));
-        let port = chance.of(&["9100", "9100", "9104", "x9", "99999"]);
-        let cell = |column: &&str, chance: &mut Chance| match *column {
+        let host = format!("10.{}.{}.{}", rng.below(250), number, 1 + rng.below(250));
+        let port = rng.pick(&["9100", "9100", "9104", "x9", "99999"]);
+        let cell = |column: &&str, rng: &mut Rng| match *column {
             "ip" | "IP Address" | "IP地址" => host.clone(),
             "port" | "端口" => port.to_owned(),
             "target" => format!("{host}:{port}"),
-            _ => chance.of(&["a1", "", "\"b 2\"", "李娜", "x\"y", "-"]).to_owned(),
+            _ => rng.pick(&["a1", "", "\"b 2\"", "李娜", "x\"y", "-"]).to_owned(),
         };
         let line = if heads.is_empty() {
-            match chance.below(4) {
+            match rng.below(4) {
                 0 => host.clone(),
                 1 => format!("{host}:{port}"),
                 2 => format!("{host}{separator}{port}"),
                 _ => format!("{host}:{port}{separator}rack=a1"),
             }
         } else {
-            columns.iter().map(|column| cell(column, chance)).collect::<Vec<_>>().join(separator)
+            columns.iter().map(|column| cell(column, rng)).collect::<Vec<_>>().join(separator)
         };
         lines.push(line);
         rows.push((u32::try_from(lines.len()).unwrap(), host));
@@ -80,24 +79,24 @@ fn list(chance: &mut Chance) -> (String, Vec<(u32, String)>) {
 fn no_row_of_ten_thousand_lists_is_lost() {
     let state = shop();
     for seed in 0..LISTS {
-        let (text, rows) = list(&mut Chance(seed));
-        let file = one("list", text.as_bytes(), &state);
+        let (text, rows) = list(&mut Rng(seed));
+        let file = import_one("list", text.as_bytes(), &state);
         let targets = file.puts.iter().filter(|put| put.declared.kind == Kind::Target);
         let found: BTreeSet<String> = targets
             .flat_map(|put| put.declared.spec["targets"].as_array().unwrap().clone())
             .filter_map(|it| Some(it.as_str()?.rsplit_once(':')?.0.to_owned()))
             .collect();
-        let said: BTreeSet<u32> = file.problems.iter().filter_map(|it| it.line).collect();
-        // What follows a quote that nothing closes is said once, where it begins.
+        let reported: BTreeSet<u32> = file.problems.iter().filter_map(|it| it.line).collect();
+        // An unclosed quote is reported once, at the line where it begins.
         let open = file
             .problems
             .iter()
             .find(|it| it.message.contains("never closed"))
             .and_then(|it| it.line);
         for (line, host) in rows {
-            let is_told = said.contains(&line) || open.is_some_and(|open| open <= line);
+            let is_reported = reported.contains(&line) || open.is_some_and(|open| open <= line);
             assert!(
-                found.contains(&host) || is_told,
+                found.contains(&host) || is_reported,
                 "seed {seed}, line {line}: {host}\n{text}\n{file:#?}"
             );
         }
