@@ -1,5 +1,5 @@
-//! The way into the store: a request is judged, then written, and judged anew where others were
-//! faster.
+//! The entry to the store: a request is checked, then written, and checked again if the state changed
+//! in between.
 
 use super::{
     affected::{Affected, on_all_nodes},
@@ -24,20 +24,20 @@ use watchkeep_store::{
     command::{Precondition, PreconditionFailed, Written},
 };
 
-/// How often a write is planned anew because the state moved under it.
+/// How often a write is planned before it gives up on a state that keeps changing.
 const ATTEMPTS: u128 = 4;
-/// What a write may take longer for each object: the list of a large site has a hundred thousand.
-const EACH: Duration = Duration::from_micros(300);
-/// How long a lost race waits for the state that won it.
+/// Extra time for a write, per object: the list of a large site has a hundred thousand.
+const TIME_PER_CHANGE: Duration = Duration::from_micros(300);
+/// After losing a race, how long to wait until the winning write is applied here.
 const RETRY_WAIT: Duration = Duration::from_millis(500);
 
-/// The ids under which the attempts of one request are written, first to last: the store
-/// remembers a failed precondition under an id, too.
+/// The request ids of the attempts of one request. Each attempt needs its own, because the store also
+/// remembers a failed precondition under its id.
 pub fn attempt_ids(request: u128) -> impl Iterator<Item = u128> {
     (0..ATTEMPTS).map(move |attempt| request.wrapping_add(attempt))
 }
 
-/// The one way by which declared objects get into the store. Cheap to clone.
+/// The only way for declared objects to get into the store. Cheap to clone.
 #[derive(Clone)]
 pub struct Admission {
     pub(super) store: Store,
@@ -45,15 +45,15 @@ pub struct Admission {
     pub(super) facts: Arc<dyn MetricFacts>,
 }
 
-/// What became of a request.
+/// The result of a request.
 #[derive(Debug, Clone)]
 pub struct Outcome {
-    /// What it does, and what is wrong with it.
+    /// Its changes and errors.
     pub plan: Plan,
-    /// Programs that notice. After a dry run on all nodes and with differences; after a write of
-    /// one node and by path alone.
+    /// The programs that the change affects. A dry run lists them for all nodes, with diffs; a write only
+    /// for one node, and only with paths.
     pub affected: Vec<Affected>,
-    /// Alerts of which others are notified than before; of a dry run alone.
+    /// Alerts whose recipients change. Only for a dry run.
     pub shifts: Vec<Shift>,
     /// What could not be checked.
     pub warnings: Vec<String>,
@@ -61,14 +61,14 @@ pub struct Outcome {
     pub narrowings: Vec<Narrowing>,
     /// What was written; `None` for a dry run, when refused, and when nothing changes.
     pub written: Option<Written>,
-    /// The state that the request was judged by.
-    pub judged: Arc<DeclaredState>,
+    /// The state that the request was checked against.
+    pub base_state: Arc<DeclaredState>,
 }
 
 /// Why a request has no outcome.
 #[derive(Debug, thiserror::Error)]
 pub enum SubmitError {
-    /// It was good, but could not be written.
+    /// It was valid, but could not be written.
     #[error("the change was checked but not written")]
     Write(#[source] WriteError),
     /// The state it would lead to cannot be rendered.
@@ -77,18 +77,18 @@ pub enum SubmitError {
     /// Planning panicked: a bug.
     #[error("planning the change failed")]
     Planning(#[source] tokio::task::JoinError),
-    /// What it is judged by cannot be read.
+    /// The data needed to check it cannot be read.
     #[error("the change cannot be judged")]
     Read(#[source] StoreError),
 }
 
 impl Admission {
-    /// Writes to `store` what `checker` finds good.
+    /// Writes to `store` the changes that `checker` accepts.
     pub fn new(store: Store, checker: Arc<dyn Checker>) -> Self {
         Self { store, checker, facts: Arc::new(NoFacts) }
     }
 
-    /// Warns by what `facts` say of metrics.
+    /// Uses the metric types in `facts` for warnings.
     #[must_use]
     pub fn with_facts(self, facts: Arc<dyn MetricFacts>) -> Self {
         Self { facts, ..self }
@@ -103,7 +103,7 @@ impl Admission {
     /// The user that programs of this node run as; `None` = ours.
     #[must_use]
     pub fn programs_run_as(&self) -> Option<RunAs> {
-        self.checker.ground().and_then(|(_, machine)| machine.run_as)
+        self.checker.node_facts().and_then(|(_, machine)| machine.run_as)
     }
 
     /// Runs the programs' own tools on this node.
@@ -117,21 +117,20 @@ impl Admission {
     /// # Errors
     /// [`SubmitError`], without `Write`.
     pub async fn dry_run(&self, request: Request) -> Result<Outcome, SubmitError> {
-        let mut outcome = self.consider(request).await?;
+        let mut outcome = self.evaluate(request).await?;
         if outcome.plan.command.is_none() {
             return Ok(outcome);
         }
         let (before, after) = (self.store.state(), outcome.plan.candidate.clone());
-        let ground = self.checker.ground();
-        let foreseen = move || {
+        let node_facts = self.checker.node_facts();
+        let preview = move || {
             let on_all =
                 |(node, facts): (NodeId, NodeFacts)| on_all_nodes(&before, &after, node, &facts);
             let shifts = routing::shifts(&before, &after)?;
-            Ok::<_, RenderError>((shifts, ground.map(on_all).transpose()?))
+            Ok::<_, RenderError>((shifts, node_facts.map(on_all).transpose()?))
         };
-        let foreseen =
-            tokio::task::spawn_blocking(foreseen).await.map_err(SubmitError::Planning)?;
-        let (shifts, affected) = foreseen.map_err(SubmitError::Render)?;
+        let preview = tokio::task::spawn_blocking(preview).await.map_err(SubmitError::Planning)?;
+        let (shifts, affected) = preview.map_err(SubmitError::Render)?;
         outcome.shifts = shifts;
         if let Some(affected) = affected {
             outcome.affected = affected;
@@ -142,8 +141,8 @@ impl Admission {
     /// Checks and writes a request; waits for the write until `deadline`. A request that is
     /// refused is an `Ok` outcome that says why. Cancelling leaves open whether it was written.
     ///
-    /// This node may be behind: that a request conflicts, or changes nothing, is only said of a
-    /// state that has everything acknowledged before the call.
+    /// This node may lag, so a conflict or "no change" is only reported from a state that has everything
+    /// acknowledged before the call.
     ///
     /// # Errors
     /// [`SubmitError`]; after `Write` with no quorum the same request may be sent again.
@@ -153,11 +152,11 @@ impl Admission {
         deadline: Duration,
     ) -> Result<Outcome, SubmitError> {
         let n_changes = request.puts.len() + request.deletes.len();
-        let deadline = deadline + EACH * u32::try_from(n_changes).unwrap_or(u32::MAX);
+        let deadline = deadline + TIME_PER_CHANGE * u32::try_from(n_changes).unwrap_or(u32::MAX);
         let mut ids = attempt_ids(request.request);
         let (mut id, mut fresh) = (ids.next().unwrap_or(request.request), false);
         loop {
-            let mut outcome = self.consider(request.clone()).await?;
+            let mut outcome = self.evaluate(request.clone()).await?;
             let Some(mut command) = outcome.plan.command.clone() else {
                 if fresh || !self.is_behind(&outcome, deadline).await? {
                     return Ok(outcome);
@@ -188,11 +187,11 @@ impl Admission {
         }
     }
 
-    /// Whether `outcome` was judged by a state that others have moved on from. Without a quorum
-    /// nobody knows: mistakes are told all the same, conflicts and "nothing to do" are not.
+    /// Whether `outcome` was checked against an outdated state. Without a quorum that is unknown:
+    /// validation errors are then still reported, but conflicts and "no change" are not.
     async fn is_behind(&self, outcome: &Outcome, deadline: Duration) -> Result<bool, SubmitError> {
         match self.store.barrier(deadline).await {
-            Ok(_) => Ok(self.store.state().index > outcome.judged.index),
+            Ok(_) => Ok(self.store.state().index > outcome.base_state.index),
             Err(_) if !outcome.plan.errors.is_empty() && outcome.plan.conflicts.is_empty() => {
                 Ok(false)
             }
@@ -201,7 +200,7 @@ impl Admission {
     }
 }
 
-/// An expectation of the request that failed; `None` for a guard of ours, which is a lost race.
+/// The request's own expectation that failed; `None` if one of our guards failed, which means a lost race.
 fn conflict(
     request: &Request,
     preconditions: &[Precondition],

@@ -10,15 +10,15 @@ use watchkeep_base::diff::unified;
 use watchkeep_model::{NodeId, cluster::DeclaredState};
 use watchkeep_render::{Component, NodeFacts, RenderError, Rendered, render};
 
-/// Longest difference of one file, in bytes.
+/// Longest diff of one file, in bytes.
 const FILE_MAX: usize = 64 << 10;
-/// Longest differences of one change together, in bytes.
+/// Longest total of the diffs of one change, in bytes.
 const CHANGE_MAX: usize = 1 << 20;
 /// A file larger than this is not compared line by line.
 const COMPARED_MAX: usize = 4 << 20;
-/// After so long the comparison of two files settles for a coarser difference.
+/// After this time, the comparison of two files settles for a coarser diff.
 const COMPARE_TIME: Duration = Duration::from_millis(200);
-/// Under which the process itself (program, arguments) is listed.
+/// The pseudo file under which the process (program, arguments) is listed.
 const PROCESS: &str = "process.json";
 
 /// The strongest thing that happens to a component.
@@ -41,7 +41,7 @@ pub enum Effect {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Affected {
     pub node: NodeId,
-    /// Name of that node, for people.
+    /// Display name of that node.
     pub node_name: String,
     /// `prometheus`, `alertmanager`, …
     pub component: String,
@@ -49,8 +49,8 @@ pub struct Affected {
     pub effect: Effect,
     /// Files that change, come or go; sorted by path.
     pub files: Vec<FileChange>,
-    /// Rendered with the builds and folders of the answering node, since those of the other one
-    /// are known to it alone. What changes is the same; paths inside may not be.
+    /// Rendered with the builds and folders of the responding node, because only the other node knows
+    /// its own. The changes are the same, but paths in them may differ.
     pub assumed: bool,
 }
 
@@ -59,15 +59,14 @@ pub struct Affected {
 pub struct FileChange {
     /// Relative to the component's folder; `process.json` is the process itself.
     pub path: String,
-    /// Unified diff; empty where only the path was asked for.
+    /// Unified diff; empty if only paths were requested.
     pub diff: String,
-    /// The difference is longer than what is shown of it.
+    /// The diff was truncated.
     pub cut: bool,
 }
 
-/// What changes on all nodes that count, with the difference of each file; components that stay
-/// as they are are left out. `own` is the node that `facts` describe. Blocking: renders every
-/// node twice.
+/// The changes on all current members, with a diff of each file. Unchanged components are omitted.
+/// `own` is the node that `facts` describe. Blocking: renders every node twice.
 ///
 /// # Errors
 /// As [`render`], of the state `after`.
@@ -90,7 +89,7 @@ pub fn on_all_nodes(
                 node_name: member.name.clone(),
                 component: changed.name.to_owned(),
                 effect: changed.effect,
-                files: changed.files(&mut |path, sides| compared(path, sides, &mut budget)),
+                files: changed.files(&mut |path, sides| diff_file(path, sides, &mut budget)),
                 assumed: member.id != own,
             });
         }
@@ -121,7 +120,7 @@ pub(super) fn difference(
     changed(before, after).into_iter().map(line).collect()
 }
 
-/// One component that does not stay as it is.
+/// A component that changes.
 struct ChangedComponent<'a> {
     name: &'a str,
     effect: Effect,
@@ -182,7 +181,7 @@ fn contents(component: Option<&Component>) -> BTreeMap<Cow<'_, str>, Cow<'_, [u8
     files.chain([(PROCESS.into(), process.into())]).collect()
 }
 
-fn compared(path: &str, (before, after): Sides<'_>, budget: &mut usize) -> FileChange {
+fn diff_file(path: &str, (before, after): Sides<'_>, budget: &mut usize) -> FileChange {
     let path = path.to_owned();
     let size = before.map_or(0, <[u8]>::len).max(after.map_or(0, <[u8]>::len));
     let limit = FILE_MAX.min(*budget);
@@ -258,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_long_to_show_is_cut_at_a_line_and_says_so() {
+    fn a_long_diff_is_cut_at_a_line_and_marked() {
         let targets: Vec<String> =
             (0..9000).map(|n| format!("10.9.{}.{}:1", n / 250, n % 250)).collect();
         let affected = after(|state| {

@@ -1,4 +1,4 @@
-//! Whose object is a checker complaining about?
+//! Traces a checker's error message to the objects that caused it.
 
 use super::{code::Code, field_error::FieldError};
 use watchkeep_model::{Kind, resource::Key};
@@ -6,23 +6,23 @@ use watchkeep_render::{Component, job_of_pool};
 
 /// The objects a complaint can be traced to; may be empty.
 #[must_use]
-pub fn blamed(component: &Component, words: &str) -> Vec<Key> {
+pub fn blamed(component: &Component, output: &str) -> Vec<Key> {
     let mut keys: Vec<Key> = component
         .files
         .iter()
-        .filter(|(path, _)| mentions(words, path))
+        .filter(|(path, _)| mentions(output, path))
         .filter_map(|(_, file)| file.declared_by.clone())
         .collect();
     if keys.is_empty() {
-        keys.extend(part(component, words));
+        keys.extend(part(component, output));
     }
     keys
 }
 
 /// The complaint as errors: one for each object it can be traced to, else one for the component.
-pub(super) fn errors(component: &Component, words: &str) -> (Vec<Key>, Vec<FieldError>) {
-    let keys = blamed(component, words);
-    let error = |path: String| FieldError::new(path, Code::Refused, words.to_owned());
+pub(super) fn errors(component: &Component, output: &str) -> (Vec<Key>, Vec<FieldError>) {
+    let keys = blamed(component, output);
+    let error = |path: String| FieldError::new(path, Code::Refused, output.to_owned());
     let errors = if keys.is_empty() {
         vec![error(format!("component/{}", component.name))]
     } else {
@@ -32,19 +32,19 @@ pub(super) fn errors(component: &Component, words: &str) -> (Vec<Key>, Vec<Field
 }
 
 /// A path as a word of its own: `rules/a.yml` is not in `rules/aa.yml` or `other-rules/a.yml`.
-fn mentions(words: &str, path: &str) -> bool {
-    words.match_indices(path).any(|(at, _)| {
-        !words[..at].ends_with(|c: char| c.is_alphanumeric() || matches!(c, '-' | '_' | '.'))
-            && !words[at + path.len()..].starts_with(|c: char| c.is_alphanumeric())
+fn mentions(output: &str, path: &str) -> bool {
+    output.match_indices(path).any(|(at, _)| {
+        !output[..at].ends_with(|c: char| c.is_alphanumeric() || matches!(c, '-' | '_' | '.'))
+            && !output[at + path.len()..].starts_with(|c: char| c.is_alphanumeric())
     })
 }
 
-/// The job or remote storage around the line of `prometheus.yml` that the words name (`line 17: field x
-/// not found`), or the one that they call by name.
-fn part(component: &Component, words: &str) -> Option<Key> {
+/// The job or remote storage that contains the line of `prometheus.yml` in the message (`line 17: field x
+/// not found`), or that the message names.
+fn part(component: &Component, output: &str) -> Option<Key> {
     let config = component.files.get("prometheus.yml")?;
     let config = std::str::from_utf8(&config.bytes).ok()?;
-    let by_line = words.split("line ").skip(1).find_map(|rest| {
+    let by_line = output.split("line ").skip(1).find_map(|rest| {
         let digits = rest.split(|c: char| !c.is_ascii_digit()).next()?;
         let line: usize = digits.parse().ok()?;
         parts(config).nth(line.checked_sub(1)?)?.1
@@ -52,13 +52,13 @@ fn part(component: &Component, words: &str) -> Option<Key> {
     by_line
         .or_else(|| {
             let mut named = parts(config).filter_map(|(_, part)| part);
-            named.find(|(_, name)| words.contains(&format!("\"{name}\"")))
+            named.find(|(_, name)| output.contains(&format!("\"{name}\"")))
         })
-        .or_else(|| with_path(config, words))
+        .or_else(|| with_path(config, output))
         .and_then(|(kind, name)| Some(Key { kind, name: job_of_pool(name).parse().ok()? }))
 }
 
-/// Each line with the kind and name of what it is a part of.
+/// Each line with the kind and name of the object that it belongs to.
 fn parts(config: &str) -> impl Iterator<Item = (&str, Option<(Kind, &str)>)> {
     let mut part = None;
     config.lines().map(move |line| {
@@ -73,10 +73,10 @@ fn parts(config: &str) -> impl Iterator<Item = (&str, Option<(Kind, &str)>)> {
     })
 }
 
-/// The one whose part of the config has a file path that the words name.
-fn with_path<'c>(config: &'c str, words: &str) -> Option<(Kind, &'c str)> {
+/// The object whose part of the config has a file path that the message names.
+fn with_path<'c>(config: &'c str, output: &str) -> Option<(Kind, &'c str)> {
     let ends = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '`' | ',' | ';');
-    let paths: Vec<&str> = words
+    let paths: Vec<&str> = output
         .split(ends)
         .map(|word| word.trim_end_matches([':', '.', ')']))
         .filter(|word| word.starts_with('/') && word.len() > 1)
@@ -98,8 +98,8 @@ mod tests {
         rendered.components.remove("prometheus").unwrap()
     }
 
-    fn blamed(words: &str) -> Vec<String> {
-        errors(&prometheus(), words).1.into_iter().map(|error| error.path).collect()
+    fn blamed(output: &str) -> Vec<String> {
+        errors(&prometheus(), output).1.into_iter().map(|error| error.path).collect()
     }
 
     #[test]
@@ -108,11 +108,11 @@ mod tests {
         let config = prometheus().files["prometheus.yml"].bytes.to_vec();
         let config = String::from_utf8(config).unwrap();
         let line = config.lines().position(|line| line == "- job_name: node").unwrap() + 3;
-        let words = format!("yaml: unmarshal errors:\n  line {line}: field x");
-        assert_eq!(blamed(&words), ["scrape-job/node/spec"]);
+        let output = format!("yaml: unmarshal errors:\n  line {line}: field x");
+        assert_eq!(blamed(&output), ["scrape-job/node/spec"]);
         assert_eq!(blamed("metrics path in scrape config \"web\" is bad"), ["scrape-job/web/spec"]);
-        let words = "error checking CA file \"/internal/metrics\": no such file";
-        assert_eq!(blamed(words), ["scrape-job/web/spec"]);
+        let output = "error checking CA file \"/internal/metrics\": no such file";
+        assert_eq!(blamed(output), ["scrape-job/web/spec"]);
         assert_eq!(blamed("rules/web.ymlx and other-rules/web.yml"), ["component/prometheus"]);
     }
 
@@ -126,7 +126,7 @@ mod tests {
         let prometheus = &rendered.components["prometheus"];
         let config = String::from_utf8(prometheus.files["prometheus.yml"].bytes.to_vec()).unwrap();
         let line = config.lines().position(|line| line == "- name: mimir").unwrap() + 2;
-        let blamed = |words: &str| errors(prometheus, words).1.remove(0).path;
+        let blamed = |output: &str| errors(prometheus, output).1.remove(0).path;
         assert_eq!(blamed(&format!("line {line}: field x")), "remote-storage/mimir/spec");
         let after = config.lines().position(|line| line == "scrape_configs:").unwrap() + 1;
         assert_eq!(blamed(&format!("line {after}: field x")), "component/prometheus");

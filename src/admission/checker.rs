@@ -1,4 +1,4 @@
-//! The seam to those who can run the builds' own checkers (`reconcile`).
+//! The interface to the builds' own checkers, which `reconcile` implements.
 
 use futures_util::future::BoxFuture;
 use watchkeep_model::NodeId;
@@ -7,7 +7,7 @@ use watchkeep_render::{Component, NodeFacts, ScratchCheck};
 /// Why a candidate tree was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckFailure {
-    /// The checker says no.
+    /// The checker rejected it.
     #[error("{check}: {words}")]
     Refused {
         /// `promtool check config`
@@ -27,16 +27,14 @@ pub enum CheckFailure {
 
 /// Runs the checks of rendered components on this machine.
 pub trait Checker: Send + Sync + 'static {
-    /// This node and its machine; `None` as long as no build is installed: then there is nothing
-    /// to check with.
-    fn ground(&self) -> Option<(NodeId, NodeFacts)>;
+    /// This node and the facts of its machine; `None` while no build is installed to check with.
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)>;
 
     /// Stages the files of `component` and runs all its checks on them. Touches nothing that is
     /// in use.
     fn check<'a>(&'a self, component: &'a Component) -> BoxFuture<'a, Result<(), CheckFailure>>;
 
-    /// Writes the files of `trial` where nobody else looks, runs its check and gives what it
-    /// said when it found them good.
+    /// Writes the files of `trial` to a scratch folder, runs its check, and returns the output on success.
     fn try_out<'a>(
         &'a self,
         trial: &'a ScratchCheck,

@@ -1,11 +1,11 @@
-//! The stable codes of what can be wrong with a declaration. Each has a help page in `web`.
+//! The stable error codes for declarations. Each has a help page.
 
 use serde::{Serialize, Serializer};
 
 /// `WK-1xxx`. Numbers are part of the API: never reuse one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Code {
-    /// No YAML or JSON, or no object with kind, name and spec.
+    /// Not YAML or JSON, or not an object with kind, name and spec.
     Malformed,
     /// No such kind.
     UnknownKind,
@@ -17,9 +17,9 @@ pub enum Code {
     BadValue,
     /// Names an object that does not exist.
     MissingReference,
-    /// Cannot go while others refer to it.
+    /// Cannot be deleted while other objects refer to it.
     StillReferenced,
-    /// Belongs to another project, or to one at all.
+    /// Belongs to another project, or to a project when it should be shared.
     OthersObject,
     /// `PromQL` that does not parse.
     PromQl,
@@ -37,7 +37,7 @@ pub enum Code {
     Regex,
     /// Not a URL.
     Url,
-    /// Prometheus' or Alertmanager's own checker says no.
+    /// Prometheus' or Alertmanager's own checker rejects it.
     Refused,
     /// A test of rules does not pass.
     RuleTest,
@@ -51,20 +51,20 @@ pub enum Code {
     MetricUse,
     /// An inhibition lets an alert of one project hold back those of another: a warning.
     AcrossProjects,
-    /// A rule for everybody takes away the label that says whose an alert is: a warning.
+    /// A shared rule drops the label `project`: a warning.
     LosesProject,
     /// A project's rule selects series that it cannot read: a warning.
     OutsideProject,
-    /// A part of an imported file that cannot be held yet.
+    /// A part of an imported file that is not supported yet.
     NotSupported,
-    /// What was decided about an imported file: a note.
+    /// A decision that an import made: a note.
     Choice,
     /// An import would not do what the imported configuration did.
     Differs,
 }
 
 impl Code {
-    /// As people and programs see it.
+    /// The code as shown to users.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {

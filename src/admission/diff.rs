@@ -1,4 +1,4 @@
-//! What changes in an object, as people read it.
+//! A readable diff of an object.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -37,6 +37,6 @@ fn text(key: &Key, side: Side<'_>) -> String {
         labels: (!labels.is_empty()).then_some(labels),
         spec: yaml::sorted(spec),
     };
-    // What YAML cannot say is shown as JSON rather than not at all.
+    // Fall back to JSON for values that YAML cannot represent.
     yaml::text(&shown).unwrap_or_else(|_| format!("{spec:#}\n"))
 }

@@ -1,4 +1,4 @@
-//! Whether a request is good: by its plan, by the programs' own checkers and by the tests that are due.
+//! Evaluates a request: plans it, runs the programs' own checkers, and runs the affected rule tests.
 
 use super::{
     admit::{Admission, Outcome, SubmitError},
@@ -26,12 +26,12 @@ use watchkeep_store::command::Space;
 
 impl Admission {
     /// Prepares, plans and checks.
-    pub(super) async fn consider(&self, mut request: Request) -> Result<Outcome, SubmitError> {
+    pub(super) async fn evaluate(&self, mut request: Request) -> Result<Outcome, SubmitError> {
         let state = self.store.state();
-        request.puts.iter_mut().for_each(Put::write_out);
+        request.puts.iter_mut().for_each(Put::add_legacy_fields);
         self.find_passwords(&state, &mut request)?;
         self.find_newer_promql(&state, &mut request).await;
-        let (request, mut prepared) = if takes_no_time(&request) {
+        let (request, mut prepared) = if is_trivial(&request) {
             let prepared = prepare(&state, &mut request);
             (request, prepared)
         } else {
@@ -101,7 +101,7 @@ impl Admission {
         }
     }
 
-    /// Where accounts change: which of them have no password.
+    /// If the request changes accounts, records which accounts have no password.
     fn find_passwords(
         &self,
         state: &DeclaredState,
@@ -129,7 +129,7 @@ impl Admission {
         state: &Arc<DeclaredState>,
         request: &Request,
     ) -> Result<Outcome, SubmitError> {
-        let judged = Arc::clone(state);
+        let base_state = Arc::clone(state);
         let planned = {
             let (state, request) = (Arc::clone(state), request.clone());
             let facts = Arc::clone(&self.facts);
@@ -143,7 +143,7 @@ impl Admission {
                 (plan, warnings)
             }
         };
-        let (plan, warnings) = if takes_no_time(request) {
+        let (plan, warnings) = if is_trivial(request) {
             planned()
         } else {
             tokio::task::spawn_blocking(planned).await.map_err(SubmitError::Planning)?
@@ -155,7 +155,7 @@ impl Admission {
             warnings,
             narrowings: Vec::new(),
             written: None,
-            judged,
+            base_state,
         })
     }
 
@@ -168,18 +168,18 @@ impl Admission {
         if Spread::of(candidate).scraping() < 2 {
             return Vec::new();
         }
-        let facts = self.checker().ground().map(|(_, facts)| facts);
+        let facts = self.checker().node_facts().map(|(_, facts)| facts);
         shards::unmet(state, &outcome.plan, facts.as_ref())
     }
 
-    /// Renders both states and has those components checked whose files change. Gives the
-    /// objects to blame and the errors.
+    /// Renders both states and checks the components whose files change. Returns the objects to blame
+    /// and the errors.
     async fn deep_check(
         &self,
         state: &Arc<DeclaredState>,
         outcome: &mut Outcome,
     ) -> Result<(Vec<Key>, Vec<FieldError>), SubmitError> {
-        let Some((node, facts)) = self.checker().ground() else {
+        let Some((node, facts)) = self.checker().node_facts() else {
             outcome.warnings.push("no component is installed yet: not checked by one".to_owned());
             return Ok((Vec::new(), Vec::new()));
         };
@@ -187,11 +187,11 @@ impl Admission {
         if surely_same(state, candidate) {
             return Ok((Vec::new(), Vec::new()));
         }
-        let both = {
+        let render_both = {
             let (state, candidate, facts) = (state.clone(), candidate.clone(), facts.clone());
-            move || both(&state, &candidate, node, &facts)
+            move || render_both(&state, &candidate, node, &facts)
         };
-        let both = tokio::task::spawn_blocking(both).await.map_err(SubmitError::Planning)?;
+        let both = tokio::task::spawn_blocking(render_both).await.map_err(SubmitError::Planning)?;
         let NodeCandidate { node, before, after, affected } = both.map_err(SubmitError::Render)?;
         outcome.affected = affected;
         for missing in &after.missing {
@@ -215,8 +215,10 @@ impl Admission {
                         component: name,
                         changed: &changed,
                     };
-                    if let Some(others) = refused.by_others(self.checker(), words.clone()).await {
-                        outcome.warnings.extend(others.into_iter().map(turned_bad));
+                    if let Some(others) =
+                        refused.preexisting_causes(self.checker(), words.clone()).await
+                    {
+                        outcome.warnings.extend(others.into_iter().map(preexisting_warning));
                         continue;
                     }
                     let (keys, complaints) = blame::errors(component, &words);
@@ -232,17 +234,17 @@ impl Admission {
     }
 }
 
-/// One object that nothing is rendered from: judged faster than another thread is woken.
-fn takes_no_time(request: &Request) -> bool {
+/// Whether the request is one object that nothing is rendered from. Planning that is faster than waking a thread.
+fn is_trivial(request: &Request) -> bool {
     let [put] = &request.puts[..] else { return false };
     request.deletes.is_empty() && NOT_READ.contains(&put.declared.kind)
 }
 
-fn turned_bad((key, words): (Key, String)) -> String {
+fn preexisting_warning((key, words): (Key, String)) -> String {
     format!("{key} is not valid any more: {words}")
 }
 
-/// What a request really changes.
+/// The keys of the objects that change.
 fn changed(objects: &[ObjectPlan]) -> BTreeSet<Key> {
     let changed = objects.iter().filter(|object| object.action != Action::Unchanged);
     changed.map(|object| object.key.clone()).collect()
@@ -257,13 +259,13 @@ struct NodeCandidate {
 }
 
 /// Takes a second with a hundred thousand targets.
-fn both(
+fn render_both(
     state: &DeclaredState,
     candidate: &DeclaredState,
     node: NodeId,
     facts: &NodeFacts,
 ) -> Result<NodeCandidate, RenderError> {
-    let (node, before) = render_most(state, node, facts);
+    let (node, before) = render_with_rules(state, node, facts);
     let before = before.unwrap_or_default();
     let after = render(candidate, node, facts)?;
     let affected = difference(candidate, node, &before, &after);
@@ -272,7 +274,7 @@ fn both(
 
 /// This node's rendering, or that of the node with the first Prometheus where this one has none of the first shard:
 /// rules must be checked wherever the request arrives. The builds are this node's.
-fn render_most(
+fn render_with_rules(
     state: &DeclaredState,
     node: NodeId,
     facts: &NodeFacts,

@@ -1,18 +1,18 @@
-//! One thing that is wrong, and where.
+//! Errors in declarations, with their paths and positions.
 
 use super::code::Code;
 use serde::Serialize;
 use std::fmt;
 use watchkeep_model::resource::Key;
 
-/// One thing that is wrong with what was declared.
+/// One error in a declaration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct FieldError {
     /// `rule-group/web/spec/rules/0/expr`; `document/2/…` where the object has no name.
     pub path: String,
     /// Which rule it breaks.
     pub code: Code,
-    /// What is wrong and what would be right.
+    /// What is wrong and how to fix it.
     pub message: String,
     /// Line in the text that was sent, from 1, where that is known.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -23,7 +23,7 @@ pub struct FieldError {
 }
 
 impl FieldError {
-    /// An error without a place in a text.
+    /// An error without a position in a text.
     pub fn new(path: impl Into<String>, code: Code, message: impl Into<String>) -> Self {
         Self { path: path.into(), code, message: message.into(), line: None, column: None }
     }
@@ -55,25 +55,25 @@ impl Findings {
         Self { base: key.to_string(), spec: format!("{key}/spec"), errors: Vec::new() }
     }
 
-    /// Of a part that stands alone: paths are relative to it.
+    /// For a part that is checked on its own. Paths are relative to it.
     pub(super) fn alone() -> Self {
         Self { base: String::new(), spec: String::new(), errors: Vec::new() }
     }
 
-    /// Something wrong at `path` below the spec, for instance `rules/0/expr`.
+    /// Records an error at `path` below the spec, for instance `rules/0/expr`.
     pub(super) fn spec(&mut self, path: impl fmt::Display, code: Code, message: impl Into<String>) {
         let path = path.to_string();
         self.shape(path.trim_start_matches('/'), code, message.into());
     }
 
-    /// Something that does not have the shape of its kind; an empty path is the spec itself.
+    /// Records a deserialization error. An empty path is the spec itself.
     pub(super) fn shape(&mut self, path: &str, code: Code, message: String) {
         let separator = if path.is_empty() || self.spec.is_empty() { "" } else { "/" };
         let path = format!("{}{separator}{path}", self.spec);
         self.errors.push(FieldError::new(path, code, message));
     }
 
-    /// Something wrong at `path` below the object, for instance `name`.
+    /// Records an error at `path` below the object, for instance `name`.
     pub(super) fn object(&mut self, path: &str, code: Code, message: impl Into<String>) {
         self.errors.push(FieldError::new(format!("{}/{path}", self.base), code, message));
     }

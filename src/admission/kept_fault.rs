@@ -1,8 +1,8 @@
-//! Faults that are kept in the store: they stay until the object they are about is changed again
-//! or somebody dismisses them, also over restarts and changes of leader.
+//! Faults that are kept in the store. They survive restarts and changes of leader, until their object is
+//! changed again or a user dismisses them.
 //!
-//! Written together with what they tell of, so that the index of a row is the index of that
-//! write: an object with a newer revision has been changed since.
+//! A fault is written in the same command as the change that it reports, so an object with a higher
+//! revision than the fault's row has been changed since.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -12,10 +12,10 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// A change that undid itself.
+/// A change that was undone automatically.
 pub const UNDONE: &str = "WK-3018";
-/// Rows read at once; far more than anybody looks at.
-const MOST: usize = 1000;
+/// The most rows that are read.
+const MAX_ROWS: usize = 1000;
 
 /// One kept fault.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct KeptFault {
     pub message: String,
     /// Since when.
     pub since: UnixMs,
-    /// The object was not there any more once this was written.
+    /// The same write deleted the object.
     pub gone: bool,
 }
 
@@ -36,7 +36,7 @@ impl KeptFault {
     /// The change that writes it.
     ///
     /// # Errors
-    /// Never for what can be declared; for JSON's sake.
+    /// Serialization fails, which it never does in practice.
     pub fn put(&self) -> Result<Change, serde_json::Error> {
         let value = serde_json::to_vec(self)?;
         Ok(Change::PutRow(Space::Fault, row_key(&self.code, &self.object), value.into()))
@@ -49,25 +49,25 @@ pub fn remove(code: &str, object: &str) -> Change {
     Change::DeleteRow(Space::Fault, row_key(code, object))
 }
 
-/// All kept faults by what became of them: those that stand, and those whose object was changed
-/// since and that can be removed. Reads up to a thousand rows.
+/// All kept faults: the active ones, and those whose object has changed since, which can be removed.
+/// Reads up to a thousand rows.
 ///
 /// # Errors
 /// [`StoreError::Storage`].
 pub fn all(store: &Store) -> Result<(Vec<KeptFault>, Vec<KeptFault>), StoreError> {
-    let rows = store.rows(Space::Fault, b"", MOST)?;
-    // Read after the rows: a fault never looks settled by what was there before it.
+    let rows = store.rows(Space::Fault, b"", MAX_ROWS)?;
+    // Read the state after the rows, so that an older state cannot make a fault look resolved.
     let state = store.state();
     let faults = rows.into_iter().filter_map(|(_, revision, row)| {
         let fault: KeptFault = serde_json::from_slice(&row).ok()?;
-        Some((stands(&fault, revision.0, &state), fault))
+        Some((is_active(&fault, revision.0, &state), fault))
     });
-    let (standing, settled): (Vec<_>, Vec<_>) = faults.partition(|(stands, _)| *stands);
+    let (active, resolved): (Vec<_>, Vec<_>) = faults.partition(|(is_active, _)| *is_active);
     let plain = |faults: Vec<(bool, KeptFault)>| faults.into_iter().map(|it| it.1).collect();
-    Ok((plain(standing), plain(settled)))
+    Ok((plain(active), plain(resolved)))
 }
 
-fn stands(fault: &KeptFault, written: u64, state: &DeclaredState) -> bool {
+fn is_active(fault: &KeptFault, written: u64, state: &DeclaredState) -> bool {
     match key_of(&fault.object).and_then(|key| {
         let resource = state.get(key.kind, key.name.as_str())?;
         Some(resource.revision.0)
@@ -92,7 +92,7 @@ mod tests {
     use watchkeep_model::{Kind, fixture};
 
     #[test]
-    fn a_fault_stands_until_its_object_is_changed_or_is_there_again() {
+    fn a_fault_is_active_until_its_object_changes_or_is_recreated() {
         let mut state = fixture::cluster(1);
         fixture::put(&mut state, Kind::ScrapeJob, "web", serde_json::json!({}));
         let written = state.index;
@@ -105,11 +105,11 @@ mod tests {
         };
         let kept = fault("scrape-job/web", false);
         let gone = fault("scrape-job/new", true);
-        assert!(stands(&kept, written, &state) && stands(&gone, written, &state));
+        assert!(is_active(&kept, written, &state) && is_active(&gone, written, &state));
         fixture::put(&mut state, Kind::ScrapeJob, "web", serde_json::json!({"a": 1}));
         fixture::put(&mut state, Kind::ScrapeJob, "new", serde_json::json!({}));
-        assert!(!stands(&kept, written, &state) && !stands(&gone, written, &state));
+        assert!(!is_active(&kept, written, &state) && !is_active(&gone, written, &state));
         let deleted = fault("scrape-job/old", false);
-        assert!(!stands(&deleted, written, &state));
+        assert!(!is_active(&deleted, written, &state));
     }
 }

@@ -7,9 +7,9 @@
 //!                                        └─► render ─► the builds' own checkers ─► store
 //! ```
 //!
-//! Nothing is written that has an error; with `partial` the good objects go on without the bad.
-//! Called by `web` (API) and, for offline checks, by `cli`. `authorize` decides first who may
-//! do what.
+//! Nothing with an error is written; with `partial`, the valid objects are written without the others.
+//! Called by the API and, for offline checks, by `cli`. Before that, `authorize` decides who may
+//! change what.
 
 pub mod admit;
 pub mod affected;
@@ -56,6 +56,6 @@ pub use code::Code;
 pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
 pub use project_hint::project_hint;
-pub use validate::{check_promql, check_storage, steers_scrape, template_asks};
+pub use validate::{check_promql, check_storage, steers_scrape, template_may_query};
 
 pub use request::{Delete, Expect, Put, Request};

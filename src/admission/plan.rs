@@ -27,9 +27,9 @@ use watchkeep_store::command::Command;
 pub enum Action {
     /// It is new.
     Create,
-    /// It is there and becomes another.
+    /// It exists and changes.
     Update,
-    /// It is there and goes.
+    /// It exists and is deleted.
     Delete,
     /// It stays as it is.
     Unchanged,
@@ -47,8 +47,8 @@ pub struct ObjectPlan {
 }
 
 impl ObjectPlan {
-    /// Unified diff of its YAML; empty when unchanged. Worked out anew each time: most writes are
-    /// never looked at.
+    /// Unified diff of its YAML; empty when unchanged. Computed on demand, because most writes never
+    /// show it.
     #[must_use]
     pub fn diff(&self) -> String {
         if self.action == Action::Unchanged {
@@ -60,14 +60,14 @@ impl ObjectPlan {
     }
 }
 
-/// Somebody else was faster.
+/// A failed expectation: the object was changed concurrently.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Conflict {
     /// Which object.
     pub key: Key,
     /// What the request expected of it.
     pub expected: Expect,
-    /// What is there; `None` = nothing.
+    /// Its current revision; `None` if it does not exist.
     pub found: Option<Revision>,
 }
 
@@ -76,7 +76,7 @@ pub struct Conflict {
 pub struct Plan {
     /// Every object that would be written or was found unchanged, deletes last.
     pub objects: Vec<ObjectPlan>,
-    /// What is wrong; with `partial`, with the objects that were left out.
+    /// The errors; with `partial`, those of the objects that were left out.
     pub errors: Vec<FieldError>,
     /// Unmet expectations; always of the whole request, also with `partial`.
     pub conflicts: Vec<Conflict>,

@@ -1,5 +1,5 @@
-//! An object that turned bad by itself must not keep everybody from changing anything else: the
-//! nodes leave it out, and so does the judgement of a change that has nothing to do with it.
+//! An object that has become invalid without being changed must not block all other changes. The nodes
+//! leave it out, and so does the check of an unrelated change.
 
 use super::{
     blame,
@@ -10,42 +10,42 @@ use watchkeep_model::{NodeId, cluster::DeclaredState, resource::Key};
 use watchkeep_render::{Component, NodeFacts, render};
 
 /// No more objects than this are left out.
-const MOST: usize = 20;
+const MAX_EXCLUDED: usize = 20;
 
-/// A change whose outcome a checker refused.
+/// A change whose result a checker rejected.
 pub(super) struct RefusedChange<'a> {
-    /// As it is.
+    /// The current state.
     pub(super) before: &'a DeclaredState,
-    /// As it would be.
+    /// The state after the change.
     pub(super) after: &'a DeclaredState,
-    /// Whose rendering was judged.
+    /// The node whose rendering was checked.
     pub(super) node: NodeId,
-    /// With these builds.
+    /// That node's builds.
     pub(super) facts: &'a NodeFacts,
-    /// The component.
+    /// The component that was rejected.
     pub(super) component: &'a str,
-    /// What the change is about.
+    /// The objects that the change writes or deletes.
     pub(super) changed: &'a BTreeSet<Key>,
 }
 
 impl RefusedChange<'_> {
-    /// The objects that were bad before and are to blame for all of `words`, with the words
-    /// against each; `None` when the change is to blame for any of it.
-    pub(super) async fn by_others(
+    /// The objects that were invalid before and explain all of `output`, each with its error; `None` if
+    /// the change causes any of it.
+    pub(super) async fn preexisting_causes(
         &self,
         checker: &dyn Checker,
-        words: String,
+        output: String,
     ) -> Option<Vec<(Key, String)>> {
         let mut found: Vec<(Key, String)> = Vec::new();
-        let mut words = words;
-        while found.len() < MOST {
-            let out: Vec<&Key> = found.iter().map(|(key, _)| key).collect();
-            let candidate = self.rendered(self.after, &out)?;
-            let blamed = blame::blamed(&candidate, &words);
+        let mut output = output;
+        while found.len() < MAX_EXCLUDED {
+            let excluded: Vec<&Key> = found.iter().map(|(key, _)| key).collect();
+            let candidate = self.rendered(self.after, &excluded)?;
+            let blamed = blame::blamed(&candidate, &output);
             if blamed.is_empty() || blamed.iter().any(|key| self.changed.contains(key)) {
                 return None;
             }
-            let current = self.rendered(self.before, &out)?;
+            let current = self.rendered(self.before, &excluded)?;
             let Err(CheckFailure::Refused { words: old, .. }) = checker.check(&current).await
             else {
                 return None;
@@ -55,12 +55,12 @@ impl RefusedChange<'_> {
             if both.is_empty() {
                 return None;
             }
-            found.extend(both.into_iter().map(|key| (key, words.clone())));
-            let out: Vec<&Key> = found.iter().map(|(key, _)| key).collect();
-            match checker.check(&self.rendered(self.after, &out)?).await {
+            found.extend(both.into_iter().map(|key| (key, output.clone())));
+            let excluded: Vec<&Key> = found.iter().map(|(key, _)| key).collect();
+            match checker.check(&self.rendered(self.after, &excluded)?).await {
                 Ok(()) => return Some(found),
                 Err(CheckFailure::Refused { check, words: next }) => {
-                    words = format!("{check}: {next}");
+                    output = format!("{check}: {next}");
                 }
                 Err(CheckFailure::NotRun { .. }) => return None,
             }
@@ -68,8 +68,8 @@ impl RefusedChange<'_> {
         None
     }
 
-    fn rendered(&self, state: &DeclaredState, out: &[&Key]) -> Option<Component> {
-        let state = state.without(out.iter().copied());
+    fn rendered(&self, state: &DeclaredState, excluded: &[&Key]) -> Option<Component> {
+        let state = state.without(excluded.iter().copied());
         render(&state, self.node, self.facts).ok()?.components.remove(self.component)
     }
 }

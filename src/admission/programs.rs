@@ -10,23 +10,23 @@ use watchkeep_bundle::{
 use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER, Settings};
 use watchkeep_store::{Store, StoreError, command::Space};
 
-/// More than there ever are.
+/// A limit that is never reached.
 const ROWS: usize = 100_000;
 
-/// One of them.
+/// An exporter program.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Program {
-    /// As a spec names it.
+    /// Its name in specs.
     pub name: String,
     /// What it is for.
     pub title: String,
     /// The newest first, with the architectures that each is for.
     pub versions: Vec<(String, Vec<String>)>,
-    /// What a form for it begins with.
+    /// The defaults of its form.
     pub form: Form,
 }
 
-/// All of them, by name, but for what every host runs anyway.
+/// All exporter programs by name, except those that every host runs anyway.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -60,7 +60,7 @@ fn is_declarable(kind: ItemKind, name: &str) -> bool {
     kind == ItemKind::Exporter && ![HOST_EXPORTER, WINDOWS_EXPORTER].contains(&name)
 }
 
-/// A cluster that `downloads` has those of the catalogue as soon as one is declared.
+/// With `downloads`, the catalogue's programs are included, because they are downloaded when first declared.
 fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> {
     let catalogue = catalog::entries().unwrap_or_default();
     let mut found: BTreeMap<String, BTreeMap<String, Vec<String>>> = BTreeMap::new();

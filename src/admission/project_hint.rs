@@ -1,4 +1,4 @@
-//! What follows the error for an unknown project.
+//! The hint that follows the error for an unknown project.
 
 use watchkeep_model::{Kind, cluster::DeclaredState};
 use watchkeep_scope::Projects;

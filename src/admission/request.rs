@@ -1,4 +1,4 @@
-//! What somebody wants changed.
+//! A request to change declared objects.
 
 use super::document::Positions;
 use std::collections::BTreeSet;
@@ -24,11 +24,11 @@ pub enum Expect {
 /// One object to create or replace.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Put {
-    /// What it shall be.
+    /// Its new content.
     pub declared: Declared,
     /// Guard against lost updates.
     pub expect: Expect,
-    /// Where its parts stand in the text it came from, for error messages.
+    /// The positions of its parts in the source text, for error messages.
     pub places: Positions,
 }
 
@@ -40,7 +40,7 @@ pub struct Delete {
     pub expect: Expect,
 }
 
-/// A batch: all or nothing, or with `partial` all that is good.
+/// A batch of changes: all or nothing, or with `partial` all valid ones.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Request {
     /// Objects to create or replace; each key at most once.
@@ -51,8 +51,8 @@ pub struct Request {
     pub rows: Vec<Change>,
     /// Secrets among `puts` that get a new value in `rows`. They count as changed, also if their spec does not.
     pub new_values: BTreeSet<Key>,
-    /// Accounts that have no password: none of them is an admin who could set things right. Filled
-    /// in by [`super::Admission`].
+    /// Accounts without a password, which do not count as a remaining admin. Filled in by
+    /// [`super::Admission`].
     pub without_password: BTreeSet<Name>,
     /// Expressions that our parser does not know and Prometheus does. Filled in by
     /// [`super::Admission`].
@@ -69,8 +69,7 @@ pub struct Request {
     pub actor: String,
     /// Shown in the history; may be empty.
     pub why: String,
-    /// Random, or derived from the client's `Idempotency-Key`: a repeated one is answered with
-    /// the first outcome.
+    /// Random, or derived from the client's `Idempotency-Key`. A repeated id gets the first outcome.
     pub request: u128,
     /// The caller's clock.
     pub at: UnixMs,
@@ -83,9 +82,9 @@ impl Put {
         Self { declared, expect: Expect::Any, places: Positions::default() }
     }
 
-    /// Writes out what may be left out now and had to be there once: members that are older read
-    /// the stored object.
-    pub(super) fn write_out(&mut self) {
+    /// Adds fields that are optional now but were required once, because older members read the stored
+    /// object.
+    pub(super) fn add_legacy_fields(&mut self) {
         if self.declared.kind == Kind::RuleGroup
             && let Some(group) = self.declared.spec.as_object_mut()
         {

@@ -8,9 +8,8 @@ use super::{
     field_error::{FieldError, Findings},
     plan::{Action, Plan},
     rules::{
-        confinement, lint,
+        confinement, lint, project_label,
         unit_test::{self, TestOutcome},
-        whose,
     },
     settings,
 };
@@ -26,8 +25,8 @@ use watchkeep_model::{
 use watchkeep_render::{routing, rule_test};
 use watchkeep_scope::projects::LABEL as PROJECT;
 
-/// Most warnings that one request is answered with.
-const MOST_WARNINGS: usize = 50;
+/// The most warnings for one request.
+const MAX_WARNINGS: usize = 50;
 
 impl Admission {
     /// Runs the tests that the planned change has to pass. Gives the objects to blame and the
@@ -62,7 +61,7 @@ impl Admission {
     ) -> Result<Result<TestOutcome, String>, SubmitError> {
         let not_run = |reason: &str| Ok(Err(format!("the test was not run: {reason}")));
         let checker = self.checker();
-        let Some((node, facts)) = checker.ground() else {
+        let Some((node, facts)) = checker.node_facts() else {
             return not_run("no component is installed yet");
         };
         let trial = rule_test(state, node, &facts, test).map_err(SubmitError::Render)?;
@@ -77,7 +76,7 @@ impl Admission {
     }
 }
 
-/// What looks wrong in the settings, inhibitions and rule groups that a plan changes.
+/// Warnings about the objects that a plan changes.
 pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     let mut warnings = settings::losses(plan);
     warnings.extend(across_projects(plan));
@@ -96,8 +95,8 @@ fn across_projects(plan: &Plan) -> Vec<String> {
         let spec = object.after.as_ref().map(|after| Inhibition::deserialize(&after.spec));
         let Some(Ok(inhibition)) = spec else { continue };
         let same = routing::equal(&inhibition).iter().any(|label| label == PROJECT)
-            || pinned(&inhibition.source_matchers)
-                .is_some_and(|project| pinned(&inhibition.target_matchers) == Some(project));
+            || named_project(&inhibition.source_matchers)
+                .is_some_and(|project| named_project(&inhibition.target_matchers) == Some(project));
         if !same {
             let mut findings = Findings::of(&object.key);
             let message = "an alert of one project can hold back those of another: \
@@ -111,7 +110,7 @@ fn across_projects(plan: &Plan) -> Vec<String> {
 }
 
 /// The one project that matchers name.
-fn pinned(matchers: &[String]) -> Option<String> {
+fn named_project(matchers: &[String]) -> Option<String> {
     let read = matchers.iter().filter_map(|text| Matcher::parse(text).ok());
     let mut named = read.filter(|matcher| matcher.name == PROJECT && matcher.op == Op::Equal);
     named.next().map(|matcher| matcher.value).filter(|value| !value.is_empty())
@@ -137,7 +136,7 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
         for (position, rule) in group.rules.iter().enumerate() {
             lint::rule(&format!("rules/{position}"), rule, &known, &mut findings);
         }
-        whose::group(&group, &mut findings);
+        project_label::group(&group, &mut findings);
         confinement::warn_of_other_projects(&group, &mut findings);
         // A pack's rules come with the targets that will expose their metrics.
         let is_new_pack = object.action == Action::Create
@@ -146,8 +145,8 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
         found.retain(|it| !(is_new_pack && it.code == Code::UnknownMetric));
         warnings.extend(found.iter().map(ToString::to_string));
     }
-    let n_more = warnings.len().saturating_sub(MOST_WARNINGS);
-    warnings.truncate(MOST_WARNINGS);
+    let n_more = warnings.len().saturating_sub(MAX_WARNINGS);
+    warnings.truncate(MAX_WARNINGS);
     if n_more > 0 {
         warnings.push(format!("and {n_more} more warnings"));
     }

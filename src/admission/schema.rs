@@ -1,4 +1,4 @@
-//! JSON Schemas of the kinds. Tests only: they hold the committed schemas, which are served, against it.
+//! JSON Schemas of the kinds. Only tests use them, to verify the committed schemas that the API serves.
 
 use schemars::{Schema, schema_for};
 use serde_json::{Value, json};

@@ -19,7 +19,7 @@ use watchkeep_render::{NodeFacts, cross_target, entry, thanos};
 /// The setting, below the spec of the settings object.
 const SETTING: &str = "prometheus/shards";
 
-/// Refuses a number of shards that cannot be.
+/// Rejects an invalid number of shards.
 pub(super) fn check_settings(settings: &Settings, state: &DeclaredState, findings: &mut Findings) {
     let n_shards = settings.prometheus.shards;
     if !(1..=MOST).contains(&n_shards) {
@@ -39,7 +39,7 @@ pub(super) fn check_settings(settings: &Settings, state: &DeclaredState, finding
     }
 }
 
-/// Refuses a target that names a shard that there is not.
+/// Rejects a target that names a shard that does not exist.
 pub(super) fn check_target(target: &Target, state: &DeclaredState, findings: &mut Findings) {
     let n_shards = Shard::wanted(state);
     if let Some(shard) = target.shard.filter(|shard| *shard >= n_shards) {
@@ -51,7 +51,7 @@ pub(super) fn check_target(target: &Target, state: &DeclaredState, findings: &mu
     }
 }
 
-/// Refuses what a change of `state` needs for several shards, and the cluster lacks. `facts` are this node's.
+/// Errors for what a change needs with several shards but the cluster lacks. `facts` are this node's.
 pub(super) fn unmet(
     state: &DeclaredState,
     plan: &Plan,
@@ -91,7 +91,7 @@ pub(super) fn unmet(
     errors
 }
 
-/// The rules that run and need the targets of all shards, and what in them does.
+/// The enabled rules that need the targets of all shards, each with the part that causes it.
 fn needing_all(group: &RuleGroup) -> impl Iterator<Item = (usize, String)> {
     let rules = group.rules.iter().enumerate().filter(|(_, rule)| !rule.disabled);
     rules.filter_map(|(position, rule)| Some((position, cross_target::needs_all(&rule.expr)?)))
@@ -105,8 +105,8 @@ fn settings_key() -> Option<Key> {
     Some(Key { kind: Kind::Settings, name: "default".parse().ok()? })
 }
 
-/// Refuses more shards where some node may run nothing that sees all of them: it has an older version, and
-/// `facts`, of the node that judges, have no Thanos.
+/// Rejects more shards if some node may be unable to query all of them: it may have an older version,
+/// and this node's `facts` have no Thanos.
 pub(super) fn without_entry(
     state: &DeclaredState,
     facts: Option<&NodeFacts>,

@@ -1,11 +1,11 @@
-//! What the site's own S3 needs: as many nodes as copies, from the beginning. Pure.
+//! The site's own S3 needs as many nodes as copies when it is set up. Pure.
 
 use super::{code::Code, field_error::FieldError};
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
 use watchkeep_render::{garage, settings};
 
-/// Refuses to begin with it where a node that is lost would take something along, or nothing could be
-/// written at all. Later the settings can be changed whatever has become of the nodes.
+/// Rejects setting it up if losing a node would lose data, or if nothing could be written. Later changes
+/// of the settings are accepted whatever the number of nodes.
 pub(super) fn without_nodes(
     before: &DeclaredState,
     after: &DeclaredState,
@@ -46,14 +46,14 @@ mod tests {
             put(&mut state, Kind::Settings, "default", json!({"storage": {"place": place}}));
             state
         };
-        let said = |n_nodes, copies| {
+        let error_for = |n_nodes, copies| {
             let refused = without_nodes(&cluster(n_nodes), &with(n_nodes, copies));
             refused.map_or_else(String::new, |(_, error)| error.message)
         };
-        assert_eq!([said(1, 1), said(3, 3), said(5, 3)], [""; 3]);
-        assert!(said(1, 3).contains("`copies: 1`"));
-        assert!(said(2, 3).contains("there are 2") && said(2, 1).contains("there are 2"));
-        assert!(said(3, 1).contains("lost with its node"));
+        assert_eq!([error_for(1, 1), error_for(3, 3), error_for(5, 3)], [""; 3]);
+        assert!(error_for(1, 3).contains("`copies: 1`"));
+        assert!(error_for(2, 3).contains("there are 2") && error_for(2, 1).contains("there are 2"));
+        assert!(error_for(3, 1).contains("lost with its node"));
         assert!(without_nodes(&with(2, 3), &with(2, 3)).is_none());
     }
 }

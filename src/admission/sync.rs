@@ -1,14 +1,14 @@
-//! What another system keeps (a CMDB, an inventory) and says anew from time to time: merged field by field,
-//! so that what people have changed here stays. Pure.
+//! Objects that another system (a CMDB, an inventory) reports periodically. They are merged field by field, so
+//! that local changes survive. Pure.
 //!
 //! ```text
-//! said last time ─┐
-//! said now       ─┼─► merged ─► labels and spec as they are to be
-//! there now      ─┘
+//! last report    ─┐
+//! current report ─┼─► merged ─► new labels and spec
+//! stored object  ─┘
 //! ```
 //!
-//! A field is the source's as long as it is what the source last said of it. Once somebody has changed it, it
-//! is theirs until the source says the same.
+//! The source owns a field as long as it has the value that the source last reported. Once a user has changed
+//! it, it is left alone until the source reports the same value.
 
 use super::{Delete, Expect, Put, rules::confinement};
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ use watchkeep_model::{
     resource::{Declared, Key},
 };
 
-/// What a source says of one object. What it leaves out it says nothing of.
+/// A source's report on one object. It makes no claim about fields that it omits.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SourceObject {
@@ -41,91 +41,91 @@ impl SourceObject {
     }
 }
 
-/// What is known of an object of a source.
+/// The sync state of one object of a source.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct SyncRecord {
-    /// What the source said last.
+    /// The source's last report.
     pub said: SourceObject,
-    /// It was declared for the source: without it, it goes.
+    /// The source created the object, so it is deleted when the source drops it.
     pub made: bool,
 }
 
-/// What a list of a source comes down to.
+/// The changes that result from a source's list.
 #[derive(Debug, Default, PartialEq)]
 pub struct Changes {
-    /// Objects that are made or changed.
+    /// Objects to create or update.
     pub puts: Vec<Put>,
-    /// Objects that go.
+    /// Objects to delete.
     pub deletes: Vec<Delete>,
-    /// What is to be known from now on, where that changes; `None` = nothing any more.
+    /// The sync records that change; `None` deletes one.
     pub known: BTreeMap<Name, Option<SyncRecord>>,
-    /// So many objects that the source spoke of before it leaves out.
+    /// How many objects the source reported before and now omits.
     pub left_out: usize,
-    /// So many more are gone already: it takes nothing away with them.
+    /// How many more it omits that were already deleted.
     pub gone: usize,
-    /// Fields that people have changed and that stay: `host/db-1/labels/environment`; and rule groups and
-    /// dashboards that somebody else has declared: `rule-group/disks`.
+    /// Fields that users have changed and that are kept: `host/db-1/labels/environment`; and rule groups and
+    /// dashboards that others have declared: `rule-group/disks`.
     pub stays: Vec<String>,
-    /// Hosts whose agents have not enrolled: only they make hosts.
+    /// Hosts whose agents have not enrolled. Only enrolment creates a host.
     pub missing: Vec<Name>,
 }
 
-/// Compares all that a source says of a kind with what is known and declared. With `prune` what it leaves
-/// out loses what it said of it; objects that were made for it go.
+/// Compares a source's complete list of a kind with the records and the declared state. With `prune`, objects
+/// that it omits are deleted if it created them; omitted hosts lose the fields that it set.
 #[must_use]
 pub fn changes(
     kind: Kind,
     state: &DeclaredState,
     known: &BTreeMap<Name, SyncRecord>,
-    said: &BTreeMap<Name, SourceObject>,
+    reported: &BTreeMap<Name, SourceObject>,
     prune: bool,
 ) -> Changes {
     let mut changes = Changes::default();
-    for (name, now) in said {
+    for (name, now) in reported {
         let before = known.get(name);
-        let is_there = state.get(kind, name.as_str()).is_some();
-        if !is_there && kind == Kind::Host {
+        let exists = state.get(kind, name.as_str()).is_some();
+        if !exists && kind == Kind::Host {
             changes.missing.push(name.clone());
             continue;
         }
-        if is_there && is_whole(kind) && !before.is_some_and(|it| it.made) {
+        if exists && is_indivisible(kind) && !before.is_some_and(|it| it.made) {
             changes.stays.push(Key { kind, name: name.clone() }.to_string());
             continue;
         }
         let last = before.map(|it| it.said.clone()).unwrap_or_default();
         changes.put(kind, name, state, (&last, now));
-        let made = !is_there || before.is_some_and(|it| it.made);
+        let made = !exists || before.is_some_and(|it| it.made);
         let next = SyncRecord { said: now.clone(), made };
         if before != Some(&next) {
             changes.known.insert(name.clone(), Some(next));
         }
     }
-    let left_out = known.iter().filter(|(name, _)| prune && !said.contains_key(*name));
+    let left_out = known.iter().filter(|(name, _)| prune && !reported.contains_key(*name));
     for (name, it) in left_out {
         changes.known.insert(name.clone(), None);
-        let Some(there) = state.get(kind, name.as_str()) else {
+        let Some(stored) = state.get(kind, name.as_str()) else {
             changes.gone += 1;
             continue;
         };
         changes.left_out += 1;
         if it.made {
-            let expect = Expect::Revision(there.revision);
-            changes.deletes.push(Delete { key: there.key(), expect });
+            let expect = Expect::Revision(stored.revision);
+            changes.deletes.push(Delete { key: stored.key(), expect });
         } else if kind == Kind::Host {
             changes.put(kind, name, state, (&it.said, &SourceObject::default()));
         }
-        // Else somebody has declared it before the source first spoke of it: theirs, as a whole.
+        // Otherwise a user declared it before the source reported it, and it stays as it is.
     }
     changes
 }
 
-/// Whether objects of a kind make sense as a whole alone: a source adds nothing to those of others.
-const fn is_whole(kind: Kind) -> bool {
+/// Whether objects of a kind are indivisible, so that a source must not merge into those of others.
+const fn is_indivisible(kind: Kind) -> bool {
     matches!(kind, Kind::RuleGroup | Kind::Dashboard)
 }
 
 impl Changes {
-    /// Makes an object what a source says, if it is not so.
+    /// Adds a put if the merged object differs from the stored one.
     fn put(
         &mut self,
         kind: Kind,
@@ -133,23 +133,24 @@ impl Changes {
         state: &DeclaredState,
         (last, now): (&SourceObject, &SourceObject),
     ) {
-        let there = state.get(kind, name.as_str());
-        let confined = there.filter(|_| kind == Kind::RuleGroup).and_then(|there| {
-            // Admission has confined what the source said, which is no change by a person.
+        let stored = state.get(kind, name.as_str());
+        let confined = stored.filter(|_| kind == Kind::RuleGroup).and_then(|stored| {
+            // Admission confined the reported rules, which must not count as a user's change.
             let as_stored = last.confined();
-            (as_stored.spec.get("rules") == there.spec.get("rules"))
+            (as_stored.spec.get("rules") == stored.spec.get("rules"))
                 .then(|| (as_stored, now.confined()))
         });
         let (last, now) = confined.as_ref().map_or((last, now), |(last, now)| (last, now));
-        let (labels, spec, expect) = match there {
-            Some(there) => {
-                let Merged { labels, spec, stays } = merged(last, now, &there.labels, &there.spec);
+        let (labels, spec, expect) = match stored {
+            Some(stored) => {
+                let Merged { labels, spec, stays } =
+                    merged(last, now, &stored.labels, &stored.spec);
                 let key = Key { kind, name: name.clone() };
                 self.stays.extend(stays.iter().map(|field| format!("{key}/{field}")));
-                if labels == there.labels && spec == *there.spec {
+                if labels == stored.labels && spec == *stored.spec {
                     return;
                 }
-                (labels, spec, Expect::Revision(there.revision))
+                (labels, spec, Expect::Revision(stored.revision))
             }
             None => (now.labels.clone(), now.spec.clone().into(), Expect::Absent),
         };
@@ -158,7 +159,7 @@ impl Changes {
     }
 }
 
-/// An object as it is to be.
+/// The result of merging one object.
 struct Merged {
     labels: Labels,
     spec: Value,
@@ -166,7 +167,7 @@ struct Merged {
     stays: Vec<String>,
 }
 
-/// Joins what a source said before and says now with what is there.
+/// Three-way merge of the last report, the current one and the stored object.
 fn merged(last: &SourceObject, now: &SourceObject, labels: &Labels, spec: &Value) -> Merged {
     let mut stays = Vec::new();
     let mut labels = labels.clone();
@@ -212,23 +213,23 @@ enum Next<'a, T> {
 fn next<'a, T: PartialEq>(
     last: Option<&T>,
     wanted: Option<&'a T>,
-    there: Option<&T>,
+    stored: Option<&T>,
 ) -> Next<'a, T> {
     match wanted {
-        wanted if wanted == there => Next::Same,
-        _ if there != last => Next::Stay,
+        wanted if wanted == stored => Next::Same,
+        _ if stored != last => Next::Stay,
         Some(wanted) => Next::Set(wanted),
         None => Next::Remove,
     }
 }
 
-/// Whether a source may take away so many of its objects at once: one always, else no more than a share of
-/// them, and never all because it says nothing.
+/// Whether a source may delete this many of its objects at once: up to `max_percent` of them, or one. It
+/// may delete all of them only if the limit is 100, since an empty list is probably a fault.
 #[must_use]
-pub fn may_remove(removed: usize, all: usize, most_percent: u8) -> bool {
-    let is_nothing_left = removed > 0 && removed == all && most_percent < 100;
-    let share = all.saturating_mul(most_percent.into()) / 100;
-    !is_nothing_left && removed <= share.max(1)
+pub fn may_remove(removed: usize, all: usize, max_percent: u8) -> bool {
+    let removes_all = removed > 0 && removed == all && max_percent < 100;
+    let share = all.saturating_mul(max_percent.into()) / 100;
+    !removes_all && removed <= share.max(1)
 }
 
 #[cfg(test)]
@@ -247,18 +248,18 @@ mod tests {
     fn merge(
         last: &SourceObject,
         now: &SourceObject,
-        there: &SourceObject,
+        stored: &SourceObject,
     ) -> (SourceObject, Vec<String>) {
         let Merged { labels, spec, stays } =
-            merged(last, now, &there.labels, &there.spec.clone().into());
+            merged(last, now, &stored.labels, &stored.spec.clone().into());
         (SourceObject { labels, spec: serde_json::from_value(spec).unwrap() }, stays)
     }
 
     #[test]
-    fn what_nobody_changed_follows_the_source() {
+    fn unchanged_fields_follow_the_source() {
         let last = said(json!({"environment": "test", "old": "x"}), json!({"title": "A"}));
         let now = said(json!({"environment": "production"}), json!({"title": "B"}));
-        let there = said(
+        let stored = said(
             json!({"environment": "test", "old": "x", "role": "db"}),
             json!({"title": "A", "port": 1}),
         );
@@ -266,13 +267,13 @@ mod tests {
             json!({"environment": "production", "role": "db"}),
             json!({"title": "B", "port": 1}),
         );
-        assert_eq!(merge(&last, &now, &there), (wanted.clone(), Vec::new()));
+        assert_eq!(merge(&last, &now, &stored), (wanted.clone(), Vec::new()));
         // And again: nothing is to be done.
         assert_eq!(merge(&now, &now, &wanted), (wanted, Vec::new()));
     }
 
     #[test]
-    fn what_somebody_changed_stays_until_the_source_says_the_same() {
+    fn changed_fields_stay_until_the_source_reports_the_same() {
         let first = said(json!({}), json!({"title": "A"}));
         let second = said(json!({}), json!({"title": "B"}));
         let own = said(json!({}), json!({"title": "mine"}));
@@ -281,7 +282,7 @@ mod tests {
         assert_eq!(merge(&second, &SourceObject::default(), &own), (own.clone(), stays.clone()));
         assert_eq!(merge(&second, &own, &own), (own.clone(), Vec::new()));
         assert_eq!(merge(&own, &first, &own), (first, Vec::new()));
-        // What was there before the source first spoke is somebody's, too.
+        // A value from before the source's first report counts as a user's too.
         assert_eq!(merge(&SourceObject::default(), &second, &own), (own, stays));
     }
 
@@ -290,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_makes_changes_and_removes_what_it_is_about_and_is_idempotent() {
+    fn a_list_creates_updates_and_deletes_only_its_own_objects_idempotently() {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Target, "a", json!({"targets": ["a:1"]}));
         fixture::put(&mut state, Kind::Target, "own", json!({"targets": ["own:1"]}));
@@ -353,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn the_brake_lets_one_go_and_never_all() {
+    fn the_removal_limit_allows_one_but_never_all() {
         assert!(may_remove(0, 0, 20) && may_remove(1, 3, 20) && may_remove(20, 100, 20));
         assert!(!may_remove(21, 100, 20) && !may_remove(2, 3, 20));
         assert!(!may_remove(1, 1, 20) && may_remove(1, 1, 100) && may_remove(9, 9, 100));

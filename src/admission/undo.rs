@@ -4,11 +4,11 @@ use super::request::{Delete, Expect, Put, Request};
 use watchkeep_model::{Resource, resource::Declared};
 use watchkeep_store::HistoryEntry;
 
-/// A request that brings every object of `entries` back to what it was before, in the name and
-/// for the reason of `named`. Unless `force`, an object that changed again since is a conflict.
+/// A request that restores every object of `entries` to its previous version, with the actor and reason
+/// of `base`. Unless `force`, an object that has changed again since is a conflict.
 #[must_use]
-pub fn request(entries: &[HistoryEntry], force: bool, named: Request) -> Request {
-    let mut request = Request { is_undo: true, ..named };
+pub fn request(entries: &[HistoryEntry], force: bool, base: Request) -> Request {
+    let mut request = Request { is_undo: true, ..base };
     for entry in entries {
         let expect = match &entry.after {
             _ if force => Expect::Any,

@@ -1,5 +1,5 @@
-//! Which version of a component is to run, where that is not the newest: rows that name the ones
-//! that were left. The nodes follow them, one replica at a time.
+//! Rollback of components. Rows name the versions that were rolled back from, and the nodes follow
+//! them, one replica at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_bundle::{
@@ -11,27 +11,27 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// More than there ever are.
+/// A limit that is never reached.
 const ROWS: usize = 100_000;
 
-/// Where a component is to go.
+/// The version to change a component to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Goal {
     /// The version before the one that is wanted now.
     Before,
-    /// The newest, whatever was left.
+    /// The newest, undoing all rollbacks.
     Newest,
     /// This one.
     Version(String),
 }
 
-/// Why it cannot.
+/// Why the version cannot be changed.
 #[derive(Debug, thiserror::Error)]
 pub enum VersionError {
     /// The cluster does not have it.
     #[error(transparent)]
     Back(#[from] RollbackError),
-    /// It would lose what is on the disk.
+    /// The older version could not read the data on disk.
     #[error(
         "{name} {to} cannot read the data that {newest} has written: the oldest version that can is \
          {read_from}"
@@ -43,10 +43,10 @@ pub enum VersionError {
         to: String,
         /// The newest that there is.
         newest: String,
-        /// The oldest that would do.
+        /// The oldest version that can read the data.
         read_from: String,
     },
-    /// What is known of it cannot be read.
+    /// The catalogue cannot be read.
     #[error(transparent)]
     Catalog(#[from] BundleError),
     /// The store could not be read.
@@ -54,7 +54,7 @@ pub enum VersionError {
     Store(#[from] StoreError),
 }
 
-/// Sums of the versions that were left.
+/// The checksums of the versions that were rolled back from.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -72,42 +72,42 @@ fn items(store: &Store) -> Result<Vec<Item>, StoreError> {
     Ok(items.map(|accepted| accepted.item).collect())
 }
 
-/// The way back of each component that has one, by name.
+/// The rollback plan of each component that has an earlier version, by name.
 ///
 /// # Errors
 /// The store cannot be read.
-pub fn ways(store: &Store) -> Result<BTreeMap<String, RollbackPlan>, StoreError> {
+pub fn rollback_plans(store: &Store) -> Result<BTreeMap<String, RollbackPlan>, StoreError> {
     let (items, left) = (items(store)?, left(store)?);
     let names: BTreeSet<&str> = items.iter().map(|item| item.name.as_str()).collect();
-    let way = |name: &str| {
-        let way = way(&items, &left, name, &Goal::Before).ok()?;
-        Some((name.to_owned(), way))
+    let plan_of = |name: &str| {
+        let plan = plan(&items, &left, name, &Goal::Before).ok()?;
+        Some((name.to_owned(), plan))
     };
-    Ok(names.into_iter().filter_map(way).collect())
+    Ok(names.into_iter().filter_map(plan_of).collect())
 }
 
-/// How to bring `component` there, and the changes of rows that do it.
+/// The plan for changing `component` to `goal`, and the changes of rows that carry it out.
 ///
 /// # Errors
 /// [`VersionError`].
-pub fn go(
+pub fn plan_change(
     store: &Store,
     component: &str,
     goal: &Goal,
 ) -> Result<(RollbackPlan, Vec<Change>), VersionError> {
-    let way = way(&items(store)?, &left(store)?, component, goal)?;
-    let leave = way.leave.iter().filter_map(|left| {
+    let plan = plan(&items(store)?, &left(store)?, component, goal)?;
+    let leave = plan.leave.iter().filter_map(|left| {
         let row = serde_json::to_vec(left).ok()?;
         Some(Change::PutRow(Space::Bundle, rollback::key(&left.sha256).into(), row.into()))
     });
     let take =
-        way.take.iter().map(|sum| Change::DeleteRow(Space::Bundle, rollback::key(sum).into()));
+        plan.take.iter().map(|sum| Change::DeleteRow(Space::Bundle, rollback::key(sum).into()));
     let changes = leave.chain(take).collect();
-    Ok((way, changes))
+    Ok((plan, changes))
 }
 
-/// How to bring `component` there, among all `items` and those that were `left`.
-fn way(
+/// The plan for changing `component` to `goal`, given all `items` and those that were `left`.
+fn plan(
     items: &[Item],
     left: &BTreeSet<String>,
     component: &str,
@@ -118,13 +118,13 @@ fn way(
         Goal::Newest => rollback::newest(items, component).map(|item| item.version.as_str()),
         Goal::Version(version) => Some(version.as_str()),
     };
-    let way = rollback::plan(items, left, component, to)?;
-    // Whatever is newest may have run.
+    let plan = rollback::plan(items, left, component, to)?;
+    // The newest version may have run and written data.
     let newest =
         rollback::newest(items, component).map_or_else(String::new, |it| it.version.clone());
-    if let Some(read_from) = catalog::too_old_for_data(component, &newest, &way.to)? {
-        let (name, to) = (component.to_owned(), way.to);
+    if let Some(read_from) = catalog::too_old_for_data(component, &newest, &plan.to)? {
+        let (name, to) = (component.to_owned(), plan.to);
         return Err(VersionError::Data { name, to, newest, read_from });
     }
-    Ok(way)
+    Ok(plan)
 }

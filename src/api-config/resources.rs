@@ -180,7 +180,7 @@ fn as_written(deps: &Deps, key: &Key, outcome: &Outcome) -> Result<(Arc<Resource
     let of = |state: &DeclaredState| state.resources.get(&key.kind)?.get(&key.name).cloned();
     let gone = || Problem::missing(format!("{key} any more"));
     let Some(written) = &outcome.written else {
-        return Ok((of(&outcome.judged).ok_or_else(gone)?, outcome.judged.index));
+        return Ok((of(&outcome.base_state).ok_or_else(gone)?, outcome.base_state.index));
     };
     let now = of(&deps.state());
     if let Some(object) = now.as_ref().filter(|object| object.revision.0 <= written.index) {

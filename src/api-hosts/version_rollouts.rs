@@ -173,7 +173,7 @@ async fn steer_renewal(
         }
         "undo" => {
             let goal = Goal::Version(renewal.steady.clone());
-            let (_, left) = versions::go(&deps.store, &program, &goal).map_err(no_way)?;
+            let (_, left) = versions::plan_change(&deps.store, &program, &goal).map_err(no_way)?;
             let why = format!("{program} {} instead of {}", renewal.steady, next.version);
             (VersionRollout::settled(renewal.steady), left, why, Verb::BundleBack)
         }

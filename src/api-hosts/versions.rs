@@ -58,7 +58,7 @@ pub(crate) struct WentBack {
 #[utoipa::path(get, path = "/api/v1/bundles/back", tag = "cluster",
     responses((status = 200, description = "Components with an older version", body = WaysBack)))]
 async fn ways_back(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<WaysBack>, Problem> {
-    let ways = versions::ways(&deps.store)?.into_iter();
+    let ways = versions::rollback_plans(&deps.store)?.into_iter();
     let items = ways.map(|(component, way)| WentBack { component, from: way.from, to: way.to });
     Ok(axum::Json(WaysBack { items: items.collect() }))
 }
@@ -78,7 +78,8 @@ async fn back(
         (false, Some(version)) => Goal::Version(version),
         (false, None) => Goal::Before,
     };
-    let (way, mut changes) = versions::go(&deps.store, &wish.component, &goal).map_err(no_way)?;
+    let (way, mut changes) =
+        versions::plan_change(&deps.store, &wish.component, &goal).map_err(no_way)?;
     let went = WentBack { component: wish.component, from: way.from, to: way.to };
     if !changes.is_empty() {
         let why = format!("{} {} instead of {}", went.component, went.to, went.from);

@@ -93,7 +93,7 @@ struct Judge {
 }
 
 impl Checker for Judge {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         self.asked.send_replace(true);
         Some((NodeId(1), self.facts.borrow().as_deref().cloned()?))
     }

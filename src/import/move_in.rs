@@ -17,7 +17,7 @@ use watchkeep_render::{Component, NodeFacts, ScratchCheck, checkers, fixture};
 pub(super) struct RealTools;
 
 impl Checker for RealTools {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         let mut facts = fixture::facts();
         checkers::use_programs(&mut facts, &checkers::programs());
         Some((NodeId(1), facts))

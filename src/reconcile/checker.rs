@@ -32,7 +32,7 @@ pub struct Checkers {
 }
 
 impl Checker for Checkers {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         let facts = self.facts.borrow().as_deref().cloned()?;
         (!facts.builds.is_empty()).then_some((self.node, facts))
     }

@@ -5,7 +5,7 @@
 //! | rights | an object outside of the author's roles and scope, as it is or as it would be | `rights` |
 //! | references | names of objects that the author cannot see | here |
 //! | secret binding | sending a password to another server | `secret_binding` |
-//! | confinement | targets that lead inside, rules that read other projects | `targets`, `rules` |
+//! | confinement | targets inside the cluster, rules that read other projects | `targets`, `rules` |
 //! | pinning | a write over another revision than the one that was checked | here |
 
 pub mod plain_jobs;
@@ -85,13 +85,13 @@ impl Authorizer {
     /// The first object that is forbidden, or else all invalid fields.
     pub fn authorize(&self, request: &mut Request) -> Result<Vec<Key>, Denial> {
         let state = self.store.state();
-        let sight =
+        let visibility =
             Visibility::new(self.identity.access.clone(), state.clone(), self.parts.clone());
         request.by_admin = !depends_on_owner(Kind::Settings, &self.identity);
         request.visible_projects = Some(self.identity.access.within(RoleName::Viewer));
         let mut unseen = Vec::new();
         for mut delete in std::mem::take(&mut request.deletes) {
-            if self.check_delete(&state, &sight, &mut delete)? {
+            if self.check_delete(&state, &visibility, &mut delete)? {
                 request.deletes.push(delete);
             } else {
                 unseen.push(delete.key);
@@ -119,13 +119,13 @@ impl Authorizer {
     fn check_delete(
         &self,
         state: &DeclaredState,
-        sight: &Visibility,
+        visibility: &Visibility,
         delete: &mut Delete,
     ) -> Result<bool, Denial> {
         let Delete { key, expect } = delete;
         may_change_some(key.kind, &self.identity)?;
         if depends_on_owner(key.kind, &self.identity) {
-            let visible = sight.part(key.kind);
+            let visible = visibility.part(key.kind);
             match (visible.get(key.kind, key.name.as_str()), &*expect) {
                 (None, &Expect::Revision(expected)) => {
                     return Err(Denial::Changed { key: key.clone(), expected, found: None });

@@ -1,8 +1,8 @@
-//! Scrape jobs that the targets of people bring along who may not change jobs.
+//! Scrape jobs that authors without the right to change jobs may create together with their targets.
 //!
-//! A job belongs to nobody, so operators look after it. But the first target of a new service needs one, and a
-//! plain job says nothing but its name: it is made together with that target, and all projects may use it. One
-//! with settings was made for those who have targets of it: it may lead elsewhere, and tell of others.
+//! Jobs belong to no project, so operators maintain them. But the first target of a new service needs one. A plain
+//! job has only a name, so it is created with that target, and all projects may use it. A job with settings is only
+//! for the projects that have targets in it: it may send requests elsewhere, or reveal something about them.
 
 use crate::{Expect, Put};
 use serde_json::{Map, Value, json};
@@ -20,7 +20,7 @@ pub(super) fn is_plain(job: &Value) -> bool {
     job.as_object().is_some_and(Map::is_empty)
 }
 
-/// Why a job that is there cannot be used, and what to do.
+/// The error for an existing job that the author may not use.
 pub(super) fn taken(job: &str) -> String {
     format!(
         "scrape job {job} has settings that were made for other projects: choose another name, or ask an \
@@ -28,14 +28,14 @@ pub(super) fn taken(job: &str) -> String {
     )
 }
 
-/// Finds the plain jobs of a batch that its targets need. Those that are there already stay as they are; `seen` =
-/// what the author sees of the state.
+/// Finds the plain jobs of a batch that its targets need. Existing ones stay as they are. `visible` is the
+/// part of the state that the author sees.
 ///
 /// # Errors
-/// The targets whose job has settings and is not seen.
+/// The targets whose job has settings and is not visible.
 pub(super) fn find(
     state: &DeclaredState,
-    seen: &DeclaredState,
+    visible: &DeclaredState,
     puts: &mut [Put],
 ) -> Result<BTreeSet<Key>, Vec<ProblemItem>> {
     let mut users: BTreeMap<String, Vec<Key>> = BTreeMap::new();
@@ -44,15 +44,15 @@ pub(super) fn find(
             users.entry(job.to_owned()).or_default().push(put.key());
         }
     }
-    let (mut brought, mut refused) = (BTreeSet::new(), Vec::new());
+    let (mut allowed, mut refused) = (BTreeSet::new(), Vec::new());
     for put in puts.iter_mut().filter(|put| put.declared.kind == Kind::ScrapeJob) {
         let key = put.key();
         let targets = users.get(key.name.as_str()).filter(|_| is_plain(&put.declared.spec));
         let Some(targets) = targets else { continue };
-        let there = state.get(Kind::ScrapeJob, key.name.as_str());
-        if there.is_some_and(|there| !is_plain(&there.spec)) {
-            if seen.get(Kind::ScrapeJob, key.name.as_str()).is_some() {
-                // They want to take its settings away.
+        let stored = state.get(Kind::ScrapeJob, key.name.as_str());
+        if stored.is_some_and(|stored| !is_plain(&stored.spec)) {
+            if visible.get(Kind::ScrapeJob, key.name.as_str()).is_some() {
+                // The author is removing its settings, which the usual rights check decides.
                 continue;
             }
             let item = |target: &Key| {
@@ -62,21 +62,21 @@ pub(super) fn find(
             refused.extend(targets.iter().map(item));
             continue;
         }
-        if let Some(there) = there {
-            put.declared.labels.clone_from(&there.labels);
+        if let Some(stored) = stored {
+            put.declared.labels.clone_from(&stored.labels);
         }
-        brought.insert(key);
+        allowed.insert(key);
     }
-    if refused.is_empty() { Ok(brought) } else { Err(refused) }
+    if refused.is_empty() { Ok(allowed) } else { Err(refused) }
 }
 
-/// The plain jobs that targets need and that are not there.
+/// The plain jobs that `targets` need and that do not exist.
 pub fn missing(state: &DeclaredState, targets: &[Put]) -> Vec<Put> {
     let targets = targets.iter().filter(|put| put.declared.kind == Kind::Target);
     let jobs: BTreeSet<&str> =
         targets.filter_map(|put| put.declared.spec["job"].as_str()).collect();
     let missing = jobs.into_iter().filter(|job| state.get(Kind::ScrapeJob, job).is_none());
-    // What cannot be a name is told of the target.
+    // An invalid job name is reported when the target is validated.
     let names = missing.filter_map(|job| job.parse::<Name>().ok());
     let plain =
         |name| Declared { kind: Kind::ScrapeJob, name, labels: Labels::new(), spec: json!({}) };
@@ -103,28 +103,28 @@ mod tests {
         fixture::put(&mut state, Kind::ScrapeJob, "node", json!({}));
         fixture::put(&mut state, Kind::ScrapeJob, "vault", json!({"metrics_path": "/x"}));
         let none = fixture::empty();
-        let brought = |seen: &DeclaredState, job: &str, spec: Value, targets: &[Put]| {
+        let allowed = |visible: &DeclaredState, job: &str, spec: Value, targets: &[Put]| {
             let mut puts = vec![put(Kind::ScrapeJob, job, spec)];
             puts.extend(targets.iter().cloned());
-            let found = find(&state, seen, &mut puts);
+            let found = find(&state, visible, &mut puts);
             found.map(|found| found.len()).map_err(|errors| errors[0].path.clone())
         };
-        assert_eq!(brought(&none, "web", json!({}), &[of("web")]), Ok(1), "new");
-        assert_eq!(brought(&none, "node", json!({}), &[of("node")]), Ok(1), "there already");
-        assert_eq!(brought(&none, "web", json!({}), &[of("node")]), Ok(0), "nobody needs it");
+        assert_eq!(allowed(&none, "web", json!({}), &[of("web")]), Ok(1), "new");
+        assert_eq!(allowed(&none, "node", json!({}), &[of("node")]), Ok(1), "there already");
+        assert_eq!(allowed(&none, "web", json!({}), &[of("node")]), Ok(0), "nobody needs it");
         let settings = json!({"proxy_url": "http://x"});
-        assert_eq!(brought(&none, "web", settings, &[of("web")]), Ok(0), "an operator's to set");
+        assert_eq!(allowed(&none, "web", settings, &[of("web")]), Ok(0), "an operator's to set");
         let refused = Err("target/of-vault/spec/job".to_owned());
-        assert_eq!(brought(&none, "vault", json!({}), &[of("vault")]), refused);
-        assert_eq!(brought(&state, "vault", json!({}), &[of("vault")]), Ok(0), "it would change");
+        assert_eq!(allowed(&none, "vault", json!({}), &[of("vault")]), refused);
+        assert_eq!(allowed(&state, "vault", json!({}), &[of("vault")]), Ok(0), "it would change");
     }
 
     #[test]
     fn jobs_that_are_missing_are_made_once() {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::ScrapeJob, "node", json!({}));
-        let made = missing(&state, &[of("web"), of("node"), of("web")]);
-        let made: Vec<String> = made.iter().map(|put| put.key().to_string()).collect();
-        assert_eq!(made, ["scrape-job/web"]);
+        let created = missing(&state, &[of("web"), of("node"), of("web")]);
+        let created: Vec<String> = created.iter().map(|put| put.key().to_string()).collect();
+        assert_eq!(created, ["scrape-job/web"]);
     }
 }

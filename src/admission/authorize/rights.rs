@@ -50,7 +50,7 @@ pub(super) fn may_change(
     identity: &Identity,
 ) -> Result<(), Denial> {
     may_change_some(kind, identity)?;
-    let writable = |whose| policy::writable(&identity.access, kind, whose);
+    let writable = |belonging| policy::writable(&identity.access, kind, belonging);
     if writable(Belonging::Shared).is_all() {
         return Ok(());
     }
@@ -64,17 +64,20 @@ pub(super) fn may_change(
         let detail = format!(
             "{kind}/{name} belongs to no project: changing it requires the role {role} \
              everywhere{}",
-            how(kind)
+            scope_hint(kind)
         );
         return Err(Denial::Forbidden(detail));
     }
     let hint = spec["project"].as_str().map(|project| project_hint(project, state, &own));
     let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
-    Err(Denial::Forbidden(format!("{kind}/{name} is not within your scope{}{hint}", how(kind))))
+    Err(Denial::Forbidden(format!(
+        "{kind}/{name} is not within your scope{}{hint}",
+        scope_hint(kind)
+    )))
 }
 
-/// What would make an object that of a project.
-const fn how(kind: Kind) -> &'static str {
+/// A hint on how to make an object of this kind belong to a project.
+const fn scope_hint(kind: Kind) -> &'static str {
     match kind {
         Kind::Silence => "; a silence needs a matcher that names projects in your scope",
         Kind::Policy => "; `projects` must be in your scope, and `departments` empty",

@@ -1,11 +1,11 @@
-//! What people with a scope declare, kept to their scope: dimensions that are the project's own to
-//! claim, expressions that see its series alone, templates that ask for none. Called by `authorize`
-//! for those authors only.
+//! Confines the objects of scoped authors to their project: no dimension labels of their own, expressions
+//! that read only the project's series, and no queries in templates. `authorize` calls it only for
+//! such authors.
 //!
-//! What stands in the object already is not checked again: its author has not touched it.
+//! Parts that are already in the stored object are not checked again, since the author did not change them.
 //! `rules::confinement` then confines all expressions of a changed group, for every author.
 
-use crate::template_asks;
+use crate::template_may_query;
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
 use watchkeep_model::duration::parse_duration;
@@ -13,22 +13,22 @@ use watchkeep_model::{Kind, resource::Declared, spec::RuleGroup};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::{Projects, access::DIMENSIONS, promql};
 
-/// Shortest interval of a group: Prometheus is everybody's.
-const LEAST_INTERVAL: Duration = Duration::from_secs(5);
-/// Longest text that Prometheus takes for a template, and runs for each alert.
+/// Shortest interval of a group, because all projects share Prometheus.
+const MIN_INTERVAL: Duration = Duration::from_secs(5);
+/// Longest template, because Prometheus runs it for each alert.
 const TEMPLATE_MAX_BYTES: usize = 16 * 1024;
 
-/// Confines an object to its project. `stored` is the spec that is there under its name.
+/// Confines an object to its project. `stored` is the current spec under its name.
 /// Returns the fields that cannot be confined.
 pub fn confine(declared: &mut Declared, stored: Option<&Value>) -> Vec<ProblemItem> {
     let known = ExistingRules::of(stored, &declared.spec);
     let mut errors = Vec::new();
-    for place in claims(&declared.spec, &known) {
+    for place in dimension_labels(&declared.spec, &known) {
         let message = "dimensions come from the project alone";
         errors.push(error(declared, &place, "WK-1023", message.to_owned()));
     }
     if declared.kind == Kind::RuleGroup
-        // Of another shape: admission says so.
+        // Validation reports a spec of the wrong shape.
         && let Ok(group) = serde_json::from_value::<RuleGroup>(declared.spec.clone())
     {
         confine_group(declared, &group, &known, &mut errors);
@@ -36,7 +36,7 @@ pub fn confine(declared: &mut Declared, stored: Option<&Value>) -> Vec<ProblemIt
     errors
 }
 
-/// What stands in an object of the same project already.
+/// The parts that the stored object already has, if it is in the same project.
 struct ExistingRules<'a> {
     spec: &'a Value,
     expressions: HashSet<&'a str>,
@@ -74,14 +74,14 @@ fn error(declared: &Declared, place: &str, code: &'static str, message: String) 
     ProblemItem::new(format!("{}/{}/spec/{place}", declared.kind, declared.name), code, message)
 }
 
-/// Dimensions that labels of rules and targets set. One that the project does not have is not
-/// theirs to claim: whoever looks after it would be told.
-fn claims(spec: &Value, known: &ExistingRules<'_>) -> Vec<String> {
+/// Paths of the labels of rules and targets that set a dimension. Even one that the project does not have
+/// is refused, because it would route notifications to another department or owner.
+fn dimension_labels(spec: &Value, known: &ExistingRules<'_>) -> Vec<String> {
     let rules = spec["rules"].as_array().into_iter().flatten().enumerate();
     let of_rules = rules
         .map(|(index, rule)| (format!("rules/{index}/labels"), name_of(rule), &rule["labels"]));
     let own = ("labels".to_owned(), "", &spec["labels"]);
-    let claims = [own].into_iter().chain(of_rules).flat_map(|(place, rule, labels)| {
+    let dimension_labels = [own].into_iter().chain(of_rules).flat_map(|(place, rule, labels)| {
         let labels = labels.as_object().into_iter().flatten();
         let claimed = labels.filter(|(name, text)| {
             let is_known = || known.has(rule, "labels", name, text.as_str().unwrap_or_default());
@@ -89,11 +89,10 @@ fn claims(spec: &Value, known: &ExistingRules<'_>) -> Vec<String> {
         });
         claimed.map(|(name, _)| format!("{place}/{name}")).collect::<Vec<_>>()
     });
-    claims.collect()
+    dimension_labels.collect()
 }
 
-/// What runs is what is stored, so the matcher is put into the stored expression, where everybody
-/// sees it.
+/// Puts the project's matcher into the stored expressions, so that users see exactly what runs.
 fn confine_group(
     declared: &mut Declared,
     group: &RuleGroup,
@@ -118,27 +117,26 @@ fn confine_group(
     let is_new = declared.spec["interval"] != known.spec["interval"];
     let interval = group.interval.as_deref().filter(|_| is_new);
     let interval = interval.and_then(|text| parse_duration(text).ok());
-    if interval.is_some_and(|interval| !interval.is_zero() && interval < LEAST_INTERVAL) {
-        let least = LEAST_INTERVAL.as_secs();
-        let message = format!("within a scope, a group can be evaluated at most every {least} s");
+    if interval.is_some_and(|interval| !interval.is_zero() && interval < MIN_INTERVAL) {
+        let min = MIN_INTERVAL.as_secs();
+        let message = format!("within a scope, a group can be evaluated at most every {min} s");
         errors.push(error(declared, "interval", "WK-1022", message));
     }
-    // Prometheus runs templates itself, and sees everything.
+    // Prometheus runs templates with access to all series.
     for (place, text) in texts {
         if text.len() > TEMPLATE_MAX_BYTES {
             let message =
                 format!("within a scope, a text can have at most {TEMPLATE_MAX_BYTES} bytes");
             errors.push(error(declared, &place, "WK-1024", message));
         }
-        if template_asks(text) {
+        if template_may_query(text) {
             let message = "within a scope, a template cannot use `query`";
             errors.push(error(declared, &place, "WK-1024", message.to_owned()));
         }
     }
 }
 
-/// Every text of a group that Prometheus takes for a template and that is new, by its path below
-/// the spec.
+/// The group's new or changed templates, with their paths below the spec.
 fn templates<'g>(group: &'g RuleGroup, known: &ExistingRules<'_>) -> Vec<(String, &'g str)> {
     let mut maps = vec![("labels".to_owned(), "", "labels", &group.labels)];
     for (index, rule) in group.rules.iter().enumerate() {

@@ -1,9 +1,9 @@
-//! A password goes to the server that it was set for.
+//! A password is sent only to the server that it was set for.
 //!
-//! A channel names a server and the secret that is shown to it, and so do a remote storage, a source and a website check; a scrape job
-//! shows one to all of its targets, and an exporter takes one to all of its hosts: whoever may change any of them could have any
-//! password sent to a server of theirs. Where it is sent is therefore decided by those who know it: whoever
-//! set the value, admins, and within a project its own people.
+//! Channels, remote storages, sources and website checks name a server and a secret to send to it. A scrape job
+//! sends one to all its targets, and an exporter to all its hosts. Anyone who may change such an object could
+//! redirect a password to their own server. So only these may change where a secret goes: the user who set its
+//! value, admins, and for a project's secret the members of that project.
 
 use super::Denial;
 use crate::Put;
@@ -22,7 +22,7 @@ use watchkeep_model::{
 };
 use watchkeep_store::{Store, command::Space};
 
-/// Fields of a scrape job that have no say in where its requests go.
+/// Fields of a scrape job that do not affect where its requests go.
 const JOB_FIELDS: [&str; 8] = [
     "scrape_interval",
     "scrape_timeout",
@@ -34,7 +34,7 @@ const JOB_FIELDS: [&str; 8] = [
     "target_limit",
 ];
 
-/// Fields of a channel that have no say in where it leads. Secrets do not stand for each other.
+/// Fields of a channel that do not affect its destination. Each secret is bound separately.
 const CHANNEL_FIELDS: [&str; 36] = [
     "title",
     "project",
@@ -74,36 +74,38 @@ const CHANNEL_FIELDS: [&str; 36] = [
     "picture",
 ];
 
-/// Fields of an exporter that have no say in who gets its secrets.
+/// Fields of an exporter that do not affect who gets its secrets.
 const EXPORTER_FIELDS: [&str; 2] = ["title", "labels"];
 
-/// Fields of a remote storage that have no say in where it is.
+/// Fields of a remote storage that do not affect its destination.
 const STORAGE_FIELDS: [&str; 6] =
     ["title", "matchers", "write_relabel_configs", "protocol", "remote_timeout", "queue_config"];
 
-/// Fields of a source that have no say in who is asked.
+/// Fields of a source that do not affect which server is queried.
 const SOURCE_FIELDS: [&str; 7] =
     ["title", "port", "interval", "project", "job", "prune", "max_removed"];
 
-/// To whom a password is shown, and which: what a change of decides anew where it goes.
+/// A secret and its destination. A change of either needs authorization.
 #[derive(PartialEq)]
 struct Server {
-    /// Whatever of the object decides who sees it.
-    who: Value,
+    /// The fields of the object that determine who receives the secret.
+    destination: Value,
     secret: String,
 }
 
 impl Server {
-    /// Of an object; targets are shown what their job is.
+    /// The pairs of an object. A target also receives the secrets of its job.
     fn of(kind: Kind, spec: &Value, jobs: &JobSecrets) -> Vec<Self> {
         match kind {
             Kind::Channel => Self::of_channel(spec),
             Kind::ScrapeJob => {
-                let mut who = spec.clone();
-                if let Some(fields) = who.as_object_mut() {
+                let mut destination = spec.clone();
+                if let Some(fields) = destination.as_object_mut() {
                     fields.retain(|field, _| !JOB_FIELDS.contains(&field.as_str()));
                 }
-                secrets_of(kind, spec).map(|secret| Self { who: who.clone(), secret }).collect()
+                secrets_of(kind, spec)
+                    .map(|secret| Self { destination: destination.clone(), secret })
+                    .collect()
             }
             Kind::Exporter | Kind::RemoteStorage | Kind::Source => {
                 let harmless = match kind {
@@ -111,41 +113,44 @@ impl Server {
                     Kind::Source => &SOURCE_FIELDS[..],
                     _ => &STORAGE_FIELDS[..],
                 };
-                let mut who = spec.clone();
-                if let Some(fields) = who.as_object_mut() {
+                let mut destination = spec.clone();
+                if let Some(fields) = destination.as_object_mut() {
                     fields.retain(|field, _| !harmless.contains(&field.as_str()));
                 }
-                // What it finds is shown what the jobs show that it names.
+                // A source's targets receive the secrets of the jobs that it names.
                 let services = spec["services"].as_array().into_iter().flatten();
                 let named = services.chain([&spec["job"]]).filter(|_| kind == Kind::Source);
                 let by_jobs = named.filter_map(|job| jobs.get(job.as_str()?)).flatten().cloned();
                 let secrets = secrets_of(kind, spec).chain(by_jobs);
-                secrets.map(|secret| Self { who: who.clone(), secret }).collect()
+                secrets.map(|secret| Self { destination: destination.clone(), secret }).collect()
             }
-            // Labels steer requests, too.
+            // All fields count, because labels can redirect requests too.
             Kind::Target => {
                 let of_job = spec["job"].as_str().and_then(|job| jobs.get(job));
                 let secrets = of_job.into_iter().flatten().cloned().chain(secrets_of(kind, spec));
-                secrets.map(|secret| Self { who: spec.clone(), secret }).collect()
+                secrets.map(|secret| Self { destination: spec.clone(), secret }).collect()
             }
             _ => Vec::new(),
         }
     }
 
-    /// One for each secret that a channel uses. An address that is a secret itself leads where whoever
-    /// set it says.
+    /// One for each secret that a channel uses, except a secret address: the user who set that chose the
+    /// destination.
     fn of_channel(spec: &Value) -> Vec<Self> {
-        // With everything that need not be said.
-        let whole = serde_json::from_value::<Channel>(spec.clone()).map(serde_json::to_value);
-        let Ok(Ok(mut who)) = whole else { return Vec::new() };
-        let secrets = references(Kind::Channel, &who).into_iter().filter(|reference| {
+        // Normalize, so that omitted defaults compare equal to explicit ones.
+        let normalized = serde_json::from_value::<Channel>(spec.clone()).map(serde_json::to_value);
+        let Ok(Ok(mut destination)) = normalized else { return Vec::new() };
+        let secrets = references(Kind::Channel, &destination).into_iter().filter(|reference| {
             reference.kind == Kind::Secret && reference.path != "address_secret"
         });
         let secrets: Vec<String> = secrets.map(|reference| reference.name).collect();
-        if let Some(fields) = who.as_object_mut() {
+        if let Some(fields) = destination.as_object_mut() {
             fields.retain(|field, _| !CHANNEL_FIELDS.contains(&field.as_str()));
         }
-        secrets.into_iter().map(|secret| Self { who: who.clone(), secret }).collect()
+        secrets
+            .into_iter()
+            .map(|secret| Self { destination: destination.clone(), secret })
+            .collect()
     }
 }
 
@@ -154,14 +159,14 @@ fn secrets_of(kind: Kind, spec: &Value) -> impl Iterator<Item = String> + use<> 
     all.filter(|reference| reference.kind == Kind::Secret).map(|secret| secret.name)
 }
 
-/// The secrets that the agent of a host gets for being called and labelled so, by `exporters`.
+/// The secrets that a host with this name and these labels gets through `exporters`.
 fn given_to_host(name: &str, labels: &Labels, exporters: &[Value]) -> Vec<Server> {
     let chosen = exporters.iter().filter(|spec| {
         let exporter: Option<Exporter> = serde_json::from_value((*spec).clone()).ok();
         exporter.is_some_and(|exporter| Choice::of(&exporter).holds(name, labels))
     });
     let secrets = chosen.flat_map(|spec| secrets_of(Kind::Exporter, spec));
-    secrets.map(|secret| Server { who: name.into(), secret }).collect()
+    secrets.map(|secret| Server { destination: name.into(), secret }).collect()
 }
 
 /// Scrape job → the secrets that it signs in with.
@@ -210,7 +215,7 @@ impl<'a> SecretBinding<'a> {
         };
         for server in self.new_servers(put) {
             if self.state.get(Kind::Secret, &server.secret).is_none() {
-                // What is left of a deleted secret is no value of the next one.
+                // The row of a deleted secret does not belong to a new one of the same name.
                 continue;
             }
             let Some((_, row)) = self.store.row(Space::Secret, server.secret.as_bytes())? else {
@@ -233,7 +238,7 @@ impl<'a> SecretBinding<'a> {
         let before = self.state.get(put.kind, put.name.as_str());
         let (mut servers, known) = if put.kind == Kind::Host {
             let given = |labels| given_to_host(put.name.as_str(), labels, &self.exporters);
-            // Under another key it is another machine.
+            // A different agent key means a different machine.
             let same = before.filter(|it| it.spec["agent"] == put.spec["agent"]);
             (given(&put.labels), same.map(|it| given(&it.labels)))
         } else {

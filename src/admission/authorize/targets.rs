@@ -1,9 +1,10 @@
-//! What people who are not operators everywhere may have scraped. Prometheus asks from inside of the
-//! cluster and for everybody: their targets neither lead it to the cluster's own machines, nor to
-//! what another project has scraped, nor do their labels steer the request. Called by `authorize`
-//! for those authors only.
+//! Restricts the targets of authors who are not global operators. Prometheus scrapes from inside the
+//! cluster and for all projects, so their targets must not point at the cluster's own machines or at
+//! another project's targets, and their labels must not redirect the request. `authorize` calls it only
+//! for such authors.
 //!
-//! What an object already says with the same job, project and check stays: somebody who could declared it.
+//! What the stored object already has, with the same job, project and check, is accepted: an authorized
+//! user declared it.
 
 use serde_json::Value;
 use std::{
@@ -18,20 +19,20 @@ use watchkeep_model::{Kind, cluster::DeclaredState, resource::Declared};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::Projects;
 
-/// What an author's targets are judged by, made once for a request.
+/// The data to check an author's targets against, built once per request.
 pub(super) struct Confinement<'a> {
     state: &'a DeclaredState,
     guard: Guard,
-    /// What the machines of the cluster are called.
+    /// Host names of the cluster's machines.
     members: BTreeSet<String>,
-    /// What targets of projects that are not the author's have.
-    taken: HashSet<Place>,
+    /// The addresses of other projects' targets.
+    taken: HashSet<Address>,
 }
 
-/// Where a target is.
+/// A normalized target address.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-enum Place {
-    /// Lower case, or an address in its one form; a port of zero is none.
+enum Address {
+    /// A lower-case name or a canonical IP; port 0 = no port.
     Host(String, u16),
     /// For an exporter that probes.
     Url(String),
@@ -43,7 +44,8 @@ impl<'a> Confinement<'a> {
         let others = state.of(Kind::Target).filter(|target| {
             target.spec["project"].as_str().is_some_and(|project| !own.holds(project))
         });
-        let taken = others.flat_map(|target| addresses(&target.spec)).filter_map(place).collect();
+        let taken =
+            others.flat_map(|target| addresses(&target.spec)).filter_map(normalize).collect();
         let members = state.members.values().flat_map(|member| {
             let of_url = parts(&member.url).map(|(host, _)| host);
             of_url.into_iter().chain([member.name.to_ascii_lowercase()])
@@ -102,8 +104,8 @@ impl<'a> Confinement<'a> {
             None => {}
         }
         // A check can read a body and send one, so its URL must not lead to another project's exporter.
-        let server = has_check.then(|| host_place(host, port));
-        if place(address).into_iter().chain(server).any(|place| self.taken.contains(&place)) {
+        let server = has_check.then(|| host_address(host, port));
+        if normalize(address).into_iter().chain(server).any(|it| self.taken.contains(&it)) {
             let message =
                 "another project already scrapes this address; an operator of both can share it";
             return Err(("WK-1029", message.to_owned()));
@@ -112,20 +114,20 @@ impl<'a> Confinement<'a> {
     }
 }
 
-/// `spec.targets`, as far as they are texts: admission judges the rest.
+/// The strings in `spec.targets`. Validation reports other values.
 fn addresses(spec: &Value) -> impl Iterator<Item = &str> {
     spec["targets"].as_array().into_iter().flatten().filter_map(Value::as_str)
 }
 
-fn place(address: &str) -> Option<Place> {
+fn normalize(address: &str) -> Option<Address> {
     if address.contains("://") {
-        return Some(Place::Url(address.to_ascii_lowercase()));
+        return Some(Address::Url(address.to_ascii_lowercase()));
     }
-    parts(address).map(|(host, port)| host_place(host, port))
+    parts(address).map(|(host, port)| host_address(host, port))
 }
 
-fn host_place(host: String, port: u16) -> Place {
-    Place::Host(numeric(&host).map_or(host, |ip| ip.to_canonical().to_string()), port)
+fn host_address(host: String, port: u16) -> Address {
+    Address::Host(numeric(&host).map_or(host, |ip| ip.to_canonical().to_string()), port)
 }
 
 #[cfg(test)]
@@ -215,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_do_not_steer_but_stay_where_somebody_else_put_them() {
+    fn steering_labels_are_refused_unless_already_stored() {
         let mut state = fixture::cluster(1);
         let labels = json!({"__metrics_path__": "/m", "rack": "a"});
         let spec = |labels: &Value| json!({"job": "node", "project": "shop", "targets": ["127.0.0.1:80"], "labels": labels});

@@ -1,7 +1,7 @@
-//! Delivers the built-in rules: once to a new cluster, and what is newer to one that upgrades,
-//! together with the updates of the packs that it has declared. Runs on every node and writes on the
-//! leader. One command guarded by what it was judged by: however many try, and whenever one is
-//! killed, the objects and the note of what was delivered agree.
+//! Delivers the built-in rules: once to a new cluster, and their updates after an upgrade, together with
+//! the updates of the packs in use. Runs on every node and writes on the leader. It writes one command,
+//! guarded by the state that it read, so the objects and the record of the delivery always agree, even
+//! with concurrent attempts or a crash.
 
 use super::{EDITION, GROUP, ORIGIN, merge::merged, shipped};
 use crate::pack_alerts;
@@ -31,13 +31,12 @@ const ROW: &[u8] = b"built_in_rules";
 pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
 /// From this edition on, monitors bring their alerts and failing groups raise one.
 const AUTOMATIC_ALERTS: u32 = 11;
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
-/// Who it is in the history.
+/// The actor in the history.
 const ACTOR: &str = "system";
 
-/// What a cluster was given.
+/// The record of the last delivery.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 struct Delivered {
     /// Which edition of the rules. Level 2.
@@ -54,13 +53,12 @@ pub fn is_delivered(store: &Store) -> bool {
     delivered.is_some_and(|it| it.edition >= EDITION)
 }
 
-/// Delivers until everything is.
+/// The task that delivers the rules.
 pub struct Keeper {
     store: Store,
 }
 
 impl Keeper {
-    /// Of this node.
     #[must_use]
     pub const fn new(store: Store) -> Self {
         Self { store }
@@ -83,8 +81,12 @@ impl Keeper {
         self.store.barrier(DEADLINE).await?;
         let state = self.store.state();
         let mut command = command(&state, delivered.as_ref())?;
-        let judged = (Bytes::from_static(ROW), row.map(|it| it.0));
-        command.preconditions.push(Precondition::Row(Space::Cluster, judged.0, judged.1));
+        let row_revision = (Bytes::from_static(ROW), row.map(|it| it.0));
+        command.preconditions.push(Precondition::Row(
+            Space::Cluster,
+            row_revision.0,
+            row_revision.1,
+        ));
         self.store.write(command, DEADLINE).await?;
         Ok(true)
     }
@@ -98,7 +100,7 @@ impl Task for Keeper {
         if *is_done {
             std::future::pending::<()>().await;
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 
     async fn round(&mut self, is_done: &mut bool) -> RoundResult {
@@ -107,24 +109,24 @@ impl Task for Keeper {
     }
 }
 
-/// Brings a cluster from what it was given before to this release's rules.
+/// The command that updates a cluster from the last delivery to this release's rules.
 fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<Command> {
     let name: Name = GROUP.parse()?;
-    let there = state.get(Kind::RuleGroup, GROUP);
+    let stored = state.get(Kind::RuleGroup, GROUP);
     let mut preconditions = vec![unchanged(state, Kind::RuleGroup, &name)];
     let mut changes = Vec::new();
     for Declared { kind, name, labels, spec } in pack_updates(state, before)? {
         preconditions.push(unchanged(state, kind, &name));
         changes.push(Change::Put { kind, name, labels, spec });
     }
-    let put = match (before, there) {
+    let put = match (before, stored) {
         (None, None) => Some((shipped().clone(), labels())),
-        (Some(before), Some(there)) => {
+        (Some(before), Some(stored)) => {
             let delivered: RuleGroup = serde_json::from_value(before.group.clone())?;
-            let group = merged(&delivered, &there.spec_as()?, shipped());
-            Some((group, there.labels.clone()))
+            let group = merged(&delivered, &stored.spec_as()?, shipped());
+            Some((group, stored.labels.clone()))
         }
-        // Somebody's own of that name, or removed by an admin.
+        // A user's own group of that name, or an admin removed ours.
         (None, Some(_)) | (Some(_), None) => None,
     };
     let at = UnixMs(now_unix_ms());
@@ -174,12 +176,12 @@ fn pack_updates(
     Ok(puts)
 }
 
-/// Holds while an object is as `state` has it.
+/// A precondition that an object is still as in `state`.
 fn unchanged(state: &DeclaredState, kind: Kind, name: &Name) -> Precondition {
     let key = Key { kind, name: name.clone() };
     match state.get(kind, name.as_str()) {
         None => Precondition::Absent(key),
-        Some(there) => Precondition::Revision(key, there.revision),
+        Some(stored) => Precondition::Revision(key, stored.revision),
     }
 }
 

@@ -1,9 +1,9 @@
-//! A newer release's rules into a group that people may have changed since. Pure.
+//! Merges a newer release's rules into a group that users may have changed. Pure.
 
 use watchkeep_model::spec::{Rule, RuleGroup};
 
-/// A group of nobody's without rules.
-pub(super) const fn nothing() -> RuleGroup {
+/// A group without a project and without rules.
+pub(super) const fn empty_group() -> RuleGroup {
     RuleGroup {
         title: String::new(),
         project: String::new(),
@@ -16,8 +16,8 @@ pub(super) const fn nothing() -> RuleGroup {
     }
 }
 
-/// `current` with every rule as in `new` that is still as it was `delivered`. What people changed,
-/// added, removed or moved stays so; the fields of the group are theirs.
+/// Updates each rule of `current` that is still as `delivered` to its version in `new`. Rules that users
+/// changed, added, removed or moved stay as they are, and so do the group's own fields.
 pub(super) fn merged(delivered: &RuleGroup, current: &RuleGroup, new: &RuleGroup) -> RuleGroup {
     let same_name = |rule: &Rule, in_group: &RuleGroup| -> Option<Rule> {
         in_group.rules.iter().find(|it| it.alert == rule.alert && it.record == rule.record).cloned()

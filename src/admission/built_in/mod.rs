@@ -1,10 +1,9 @@
 //! The rules by which Watchkeep watches itself: an ordinary rule group that is there from the first
 //! start, and that admins change and remove like any other.
 //!
-//! What was last delivered is kept beside it. So a newer release changes what nobody here has
-//! changed, rule by rule, and brings back nothing that was removed. Rejected: rendering the rules out
-//! of the binary (two nodes of different releases would run different rules, and changing one would
-//! need a kind of its own).
+//! The last delivered version is stored next to it, so a newer release updates only the rules that nobody
+//! has changed, and does not restore removed ones. Rejected: rendering the rules from the binary, because
+//! nodes of different releases would run different rules, and changing one would need a separate kind.
 
 mod keeper;
 mod merge;
@@ -25,27 +24,27 @@ pub const GROUP: &str = "watchkeep";
 /// Label of the object that says where it came from.
 pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
-/// Grows with every change of [`RULES`] and every update of a pack: an older release in the cluster takes nothing
-/// back.
+/// Increase it with every change of [`RULES`] and every update of a pack. It keeps an older release in the cluster
+/// from reverting them.
 const EDITION: u32 = 13;
 const RULES: &str = include_str!("rules.yml");
 
-/// What became of a rule that came with the product.
+/// The state of a built-in rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BuiltIn {
-    /// It is as it came.
+    /// Unchanged.
     Original,
-    /// Somebody here has changed it.
+    /// A user has changed it.
     Changed,
 }
 
 impl BuiltIn {
-    /// Of a rule in the group of this name; `None` = it did not come with the product.
+    /// The state of a rule in `group`; `None` if it is not built in.
     #[must_use]
     pub fn of(group: &str, rule: &Rule) -> Option<Self> {
-        let came = shipped().rules.iter().find(|came| came.alert == rule.alert);
-        let came = came.filter(|_| group == GROUP)?;
-        Some(if came == rule { Self::Original } else { Self::Changed })
+        let original = shipped().rules.iter().find(|original| original.alert == rule.alert);
+        let original = original.filter(|_| group == GROUP)?;
+        Some(if original == rule { Self::Original } else { Self::Changed })
     }
 
     /// `original` or `changed`
@@ -63,7 +62,7 @@ fn shipped() -> &'static RuleGroup {
     static SHIPPED: LazyLock<RuleGroup> = LazyLock::new(|| {
         let file: RuleFile = serde_saphyr::from_str(RULES).unwrap_or_default();
         let rules = file.groups.into_iter().flat_map(|group| group.rules).collect();
-        RuleGroup { rules, ..merge::nothing() }
+        RuleGroup { rules, ..merge::empty_group() }
     });
     &SHIPPED
 }

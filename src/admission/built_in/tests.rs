@@ -42,8 +42,8 @@ fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
             timeout: DEADLINE,
             stdin: Vec::new(),
         });
-        let words = [output.stdout, output.stderr].concat();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&words));
+        let output_text = [output.stdout, output.stderr].concat();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output_text));
     }
 }
 
@@ -79,7 +79,7 @@ impl Site {
         self.write(Change::Put { kind, name, labels: BTreeMap::new(), spec }).await;
     }
 
-    /// As a release of this edition with these rules has left it.
+    /// Records a delivery of this edition with these rules.
     async fn delivered(&mut self, edition: u32, rules: &Value) {
         let row = json!({"edition": edition, "group": {"project": "", "rules": rules}});
         let row = serde_json::to_vec(&row).unwrap();
@@ -87,7 +87,7 @@ impl Site {
     }
 
     /// A node starts.
-    async fn keep(&self) {
+    async fn start_node(&self) {
         assert!(Keeper::new(self.store.clone()).deliver().await.unwrap());
     }
 
@@ -100,7 +100,7 @@ impl Site {
 async fn a_cluster_gets_the_rules_once_and_an_admin_may_remove_them() {
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::open(dir.path()).await;
-    site.keep().await;
+    site.start_node().await;
     let group = site.group().unwrap();
     assert!(group.rules.len() >= 8);
     let original = |rule| BuiltIn::of(GROUP, rule) == Some(BuiltIn::Original);
@@ -109,11 +109,11 @@ async fn a_cluster_gets_the_rules_once_and_an_admin_may_remove_them() {
 
     let key = Key { kind: Kind::RuleGroup, name: GROUP.parse().unwrap() };
     site.write(Change::Delete(key)).await;
-    site.keep().await;
+    site.start_node().await;
     assert_eq!(site.group(), None);
     // Nor does an upgrade bring them back.
     site.delivered(0, &json!([{"alert": "WatchkeepNodeDown", "expr": "old"}])).await;
-    site.keep().await;
+    site.start_node().await;
     assert_eq!(site.group(), None);
     site.store.close().await.unwrap();
 }
@@ -131,7 +131,7 @@ async fn a_newer_release_changes_what_nobody_here_has_changed() {
     let mut here = old(&["WatchkeepNodeDown", "WatchkeepGone"]);
     here.extend([rule("WatchkeepNoQuorum", "mine"), rule("Mine", "up")]);
     site.declare(&json!(here)).await;
-    site.keep().await;
+    site.start_node().await;
 
     let rules = site.group().unwrap().rules;
     let names: Vec<&str> = rules.iter().filter_map(|rule| rule.alert.as_deref()).collect();
@@ -140,10 +140,10 @@ async fn a_newer_release_changes_what_nobody_here_has_changed() {
     let became: Vec<_> = rules[..3].iter().map(|rule| BuiltIn::of(GROUP, rule)).collect();
     assert_eq!(became, [Some(BuiltIn::Original), Some(BuiltIn::Changed), None]);
 
-    // An older release that joins takes nothing back.
+    // An older release that joins reverts nothing.
     site.delivered(EDITION + 1, &json!([])).await;
     site.declare(&json!([])).await;
-    site.keep().await;
+    site.start_node().await;
     assert_eq!(site.group().unwrap().rules, []);
     site.store.close().await.unwrap();
 }
@@ -162,7 +162,7 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
     let inhibition = Key { kind: Kind::Inhibition, name: "node-host-down".parse().unwrap() };
     let is_inhibited =
         |site: &Site| site.store.state().get(inhibition.kind, inhibition.name.as_str()).is_some();
-    site.keep().await;
+    site.start_node().await;
     assert!(!is_inhibited(&site), "the pack is not in use");
 
     let rule = |alert: &str, expr: &str, summary: &str| json!({"alert": alert, "expr": expr, "annotations": {"summary": summary}});
@@ -177,7 +177,7 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
         site.write(Change::Put { kind, name, labels, spec: old.clone() }).await;
     }
     site.delivered(7, &json!([])).await;
-    site.keep().await;
+    site.start_node().await;
 
     let state = site.store.state();
     let spec = |name: &str| (*state.get(Kind::RuleGroup, name).unwrap().spec).clone();

@@ -122,7 +122,7 @@ impl Envelope {
         self.errors.push(FieldError::new(format!("{}{separator}{path}", self.base), code, message));
     }
 
-    /// Notes an error where a value should be.
+    /// Records an error, and returns `None`.
     fn fail<T>(&mut self, path: &str, code: Code, message: &str) -> Option<T> {
         self.error(path, code, message);
         None

@@ -1,5 +1,5 @@
-//! Texts to declared objects: YAML with one or more documents, and JSON (one object or a list).
-//! A list is taken for its items in YAML too. Everything wrong is reported, each with its place.
+//! Parses declared objects from YAML with one or more documents, or from JSON. In both, a list stands for
+//! its items. All errors are reported, each with its position.
 
 pub mod raw;
 
@@ -12,12 +12,12 @@ use super::{code::Code, field_error::FieldError, request::Put};
 use tree::Node;
 use watchkeep_model::{Resource, resource::Declared};
 
-/// What a text held.
+/// The result of parsing a text.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Parsed {
-    /// The objects whose envelope is right, in the order of the text.
+    /// The objects with a valid envelope, in the order of the text.
     pub puts: Vec<Put>,
-    /// What is wrong with the others, or with the text as a whole.
+    /// Errors in the other objects, or in the text as a whole.
     pub errors: Vec<FieldError>,
 }
 
@@ -30,10 +30,10 @@ pub fn parse_yaml(text: &str) -> Parsed {
     }
 }
 
-/// Reads YAML that is one value, whatever it holds; of several documents the first.
+/// Parses the first document of a YAML text as an arbitrary value.
 ///
 /// # Errors
-/// What is no YAML, with its place.
+/// A syntax error, with its position.
 pub fn parse_one(text: &str) -> Result<(serde_json::Value, Positions), FieldError> {
     let documents = serde_saphyr::from_multiple_with_options::<Node>(text, tree::options())
         .map_err(|error| not_yaml(&error))?;
@@ -52,10 +52,10 @@ fn not_yaml(error: &serde_saphyr::Error) -> FieldError {
     }
 }
 
-/// Reads YAML that is one value, whatever it holds.
+/// Parses a YAML text with one document as an arbitrary value.
 ///
 /// # Errors
-/// What is no YAML, with its place; and more than one document.
+/// A syntax error with its position, or more than one document.
 pub fn value_of_yaml(text: &str) -> Result<serde_json::Value, FieldError> {
     let documents = serde_saphyr::from_multiple_with_options::<Node>(text, tree::options())
         .map_err(|error| not_yaml(&error))?;
@@ -98,7 +98,7 @@ pub fn parse_value(value: serde_json::Value) -> Result<Declared, Vec<FieldError>
 /// Objects as YAML, one document each, as `parse_yaml` reads it. With their server fields.
 ///
 /// # Errors
-/// Why YAML cannot say it: never for objects that came through admission.
+/// A value that YAML cannot represent, which admitted objects never have.
 pub fn to_yaml<'a>(resources: impl IntoIterator<Item = &'a Resource>) -> Result<String, String> {
     let mut text = String::new();
     for resource in resources {
@@ -129,8 +129,8 @@ fn unwrap_page(mut node: Node) -> Node {
     node
 }
 
-/// What the parser says, without advice to its caller and without the place, which has fields of
-/// its own.
+/// The parser's message without its advice to programmers, and without the position, which has its own
+/// fields.
 fn reason(text: &str) -> &str {
     let line = text.lines().next().unwrap_or_default();
     let end =

@@ -1,12 +1,11 @@
-//! YAML as the Go programs take it: whatever stands where they want a text is that text as it
-//! was written, `1.50` and `0x1f` too.
+//! YAML as the Go programs read it: a scalar in place of a string keeps its spelling, even `1.50` and `0x1f`.
 
 use super::{
     FieldError, not_yaml,
     tree::{self, Located, Tree},
 };
 
-/// A value with its place, line and column from 1 (0 = nobody knows).
+/// A value with its line and column, counted from 1; 0 = unknown.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Raw {
     pub value: RawValue,
@@ -16,9 +15,9 @@ pub struct Raw {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RawValue {
     Null,
-    /// A text, in quotes or by its form.
+    /// A string, quoted or not.
     Text(String),
-    /// A number or a truth value, as it was written.
+    /// A number or boolean, as it was written.
     Bare(String),
     List(Vec<Raw>),
     /// In the order of the text; keys are unique.

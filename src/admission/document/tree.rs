@@ -1,16 +1,16 @@
-//! YAML as JSON values that remember where each of them stood.
+//! Parses YAML to JSON values, and records the position of each.
 
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 use serde_saphyr::Spanned;
 use std::{collections::BTreeMap, fmt, ops::Range};
 
-/// Where the parts of an object stand in a text: path (`spec/rules/0/expr`, empty for the object
-/// itself) → line and column, both from 1. Empty when it came from no text.
+/// The positions of an object's parts in a text: path (`spec/rules/0/expr`, empty for the object
+/// itself) → line and column, both from 1. Empty if the object was not parsed from text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Positions(BTreeMap<String, (u32, u32)>);
 
-/// A value with the places of all that is in it.
+/// A value with the positions of all its parts.
 #[derive(Debug, Clone)]
 pub(super) struct Node {
     pub(super) value: Value,
@@ -18,7 +18,7 @@ pub(super) struct Node {
 }
 
 impl Positions {
-    /// The place of `path`, or of the nearest thing around it.
+    /// The position of `path`, or of its nearest ancestor.
     #[must_use]
     pub fn at(&self, path: &str) -> Option<(u32, u32)> {
         let mut path = path;
@@ -34,7 +34,7 @@ impl Positions {
         }
     }
 
-    /// Notes where `path` stands.
+    /// Records the position of `path`.
     pub fn set(&mut self, path: &str, place: (u32, u32)) {
         if place.0 > 0 {
             self.0.insert(path.to_owned(), place);
@@ -108,7 +108,7 @@ pub(super) struct Located {
     pub(super) tree: Tree,
     pub(super) line: u32,
     pub(super) column: u32,
-    /// Where it stands in the text, in bytes; `None` where nobody knows.
+    /// Its byte range in the text, if known.
     pub(super) bytes: Option<Range<usize>>,
 }
 
@@ -140,7 +140,7 @@ impl<'de> Deserialize<'de> for Located {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let spanned = Spanned::<Tree>::deserialize(deserializer)?;
         let narrow = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-        // Of an alias, the text stands at its anchor.
+        // The text of an alias is at its anchor.
         let span = spanned.defined.span();
         let bytes = span.byte_offset().zip(span.byte_len()).and_then(|(start, length)| {
             let start = usize::try_from(start).ok()?;
@@ -225,9 +225,8 @@ impl<'de> Visitor<'de> for TreeVisitor {
     }
 }
 
-/// YAML 1.2 booleans only (a label `yes` is a text), duplicate keys refused, few aliases, since
-/// each costs as much as what it stands for, and room for a large site in one text; the caller
-/// limits its bytes.
+/// YAML 1.2 booleans only (a label `yes` is a string), no duplicate keys, few aliases because each is
+/// expanded in full, and enough nodes for a large site in one text. The caller limits the bytes.
 pub(super) fn options() -> serde_saphyr::Options {
     serde_saphyr::options! {
         strict_booleans: true,

@@ -15,7 +15,7 @@ use watchkeep_store::{command::Command, testing};
 struct NoBuilds;
 
 impl Checker for NoBuilds {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         None
     }
 

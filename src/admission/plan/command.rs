@@ -15,8 +15,8 @@ use watchkeep_model::{
 };
 use watchkeep_store::command::{Change, Command, Precondition, Space};
 
-/// The changes in the order of kinds, guarded by what the request expects, by the existence of
-/// what it refers to, and by the admin who is left where one goes.
+/// The changes, sorted by kind. Preconditions guard the request's expectations, the existence of
+/// referenced objects, and a remaining admin if one is removed.
 pub(super) fn command(
     state: &DeclaredState,
     request: &Request,
@@ -51,12 +51,13 @@ pub(super) fn command(
         .filter(|key| !changed.contains(key) && state.get(key.kind, key.name.as_str()).is_some())
         .collect();
     preconditions.extend(referred.into_iter().map(Precondition::Exists));
-    // Two admins may take each other away at the same moment.
-    let remains = selected.remains.clone();
-    preconditions.extend(remains.map(|(key, as_now)| Precondition::Revision(key, as_now)));
+    // Two admins could remove each other concurrently.
+    let remaining_admin = selected.remaining_admin.clone();
+    preconditions
+        .extend(remaining_admin.map(|(key, revision)| Precondition::Revision(key, revision)));
     let mut changes: Vec<Change> = puts.into_iter().map(|put| change(&put.declared)).collect();
-    let gone = deletes.iter().filter(|delete| changed.contains(&delete.key));
-    changes.extend(gone.map(|delete| Change::Delete(delete.key.clone())));
+    let deleted = deletes.iter().filter(|delete| changed.contains(&delete.key));
+    changes.extend(deleted.map(|delete| Change::Delete(delete.key.clone())));
     let disabled = objects.iter().filter(|object| is_disabled(object));
     changes.extend(disabled.map(|object| {
         let key = disabled_row(object.key.name.as_str());
@@ -73,7 +74,7 @@ pub(super) fn command(
     })
 }
 
-/// Whether an account becomes disabled that was not.
+/// Whether an enabled account becomes disabled.
 fn is_disabled(object: &ObjectPlan) -> bool {
     let disabled = |spec: &serde_json::Value| spec["disabled"] == true;
     let before = object.before.as_deref().is_some_and(|user| disabled(&user.spec));

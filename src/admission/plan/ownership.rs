@@ -1,5 +1,5 @@
-//! What a project owns is used by that project alone: also by admins, who would otherwise make
-//! somebody else the one who decides where a message or a password goes.
+//! Only a project may use its own objects. This binds admins too: otherwise that project's members would
+//! decide where another project's messages or passwords go.
 
 use super::{
     super::{code::Code, field_error::FieldError, request::Put},
@@ -14,7 +14,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::{Owner, owner};
 
-/// What a put refers to and may not use in `candidate`.
+/// The references of a put to objects that it may not use in `candidate`.
 pub(super) fn misuses(put: &Put, candidate: &DeclaredState) -> Vec<Reference> {
     let declared = &put.declared;
     owner::misused(declared.kind, declared.name.as_str(), &declared.spec, candidate)
@@ -37,25 +37,25 @@ pub(super) fn error(put: &Put, reference: &Reference) -> FieldError {
     error
 }
 
-/// Of the puts that change whose an object is, those that others refer to who then may not, with
-/// the errors.
-pub(super) fn taken(
+/// The puts that change an object's owner so that existing references to it become invalid, with the
+/// errors.
+pub(super) fn broken_references(
     puts: &[&Put],
     before: &DeclaredState,
     candidate: &DeclaredState,
 ) -> BTreeMap<Key, Vec<FieldError>> {
     let moved = puts.iter().map(|put| put.key()).filter(|key| {
         let owner = |state| Owner::of_declared(state, key.kind, key.name.as_str());
-        // One that is new is told from a shared one, too: a reference may have outlived the old.
+        // A new object counts as a change of owner too, because a reference may have outlived an old one.
         owner::is_owned_by_choice(key.kind) && owner(before) != owner(candidate)
     });
     let moved: BTreeSet<Key> = moved.collect();
-    let mut taken: BTreeMap<Key, Vec<FieldError>> = BTreeMap::new();
+    let mut broken_references: BTreeMap<Key, Vec<FieldError>> = BTreeMap::new();
     if moved.is_empty() {
-        return taken;
+        return broken_references;
     }
     for resource in Kind::ALL.iter().flat_map(|kind| candidate.of(*kind)) {
-        // Most refer to nothing of the kind: ownership is asked about the others alone.
+        // Most objects refer to none of these, so skip the ownership check for them.
         let refers = references(resource.kind, &resource.spec);
         if !refers.iter().filter_map(Reference::key).any(|key| moved.contains(&key)) {
             continue;
@@ -66,8 +66,8 @@ pub(super) fn taken(
             let path = format!("{}/spec/{}", resource.key(), reference.path);
             let message = format!("refers to {key}, which it could no longer use");
             let error = FieldError::new(path, Code::OthersObject, message);
-            taken.entry(key).or_default().push(error);
+            broken_references.entry(key).or_default().push(error);
         }
     }
-    taken
+    broken_references
 }

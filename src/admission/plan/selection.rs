@@ -1,4 +1,4 @@
-//! Which part of a request is good: what is wrong is left out, then what refers to it.
+//! Selects the valid part of a request: invalid objects are dropped, then those that refer to them.
 
 use super::{
     super::{
@@ -25,37 +25,37 @@ use watchkeep_model::{
 /// A hint compares a name with all projects, and a request can have any number of errors.
 const MAX_HINTS: usize = 20;
 
-/// The part of a request that is good.
+/// The valid part of a request.
 pub(super) struct Selection<'a> {
     pub(super) puts: Vec<&'a Put>,
     pub(super) deletes: Vec<&'a Delete>,
     pub(super) errors: Vec<FieldError>,
     pub(super) candidate: DeclaredState,
-    /// An admin who is left where one goes, as they are now.
-    pub(super) remains: Option<(Key, Revision)>,
+    /// If the request removes an admin: another one who remains, with their current revision.
+    pub(super) remaining_admin: Option<(Key, Revision)>,
 }
 
 impl<'a> Selection<'a> {
-    /// Leaves out what is wrong, then what refers to what was left out, until nothing more
-    /// falls. Without `partial` the first round of errors is all that is needed.
+    /// Drops invalid objects, then those that refer to dropped ones, until nothing changes. Without
+    /// `partial`, only the first round of errors matters.
     pub(super) fn of(state: &DeclaredState, request: &'a Request) -> Self {
         let mut selection = Self {
             puts: request.puts.iter().collect(),
             deletes: request.deletes.iter().collect(),
             errors: Vec::new(),
             candidate: state.clone(),
-            remains: None,
+            remaining_admin: None,
         };
         selection.drop_repeated();
         selection.candidate = candidate(state, &selection, request);
         selection.drop_invalid(&request.newer_promql);
         loop {
             selection.candidate = candidate(state, &selection, request);
-            let fallen = selection.drop_dangling()
+            let dropped = selection.drop_dangling()
                 | selection.drop_misusing(state)
                 | selection.drop_referenced();
-            if !fallen && !selection.drop_last_admin(state, request) {
-                selection.remains = remains(state, &selection.candidate, request);
+            if !dropped && !selection.drop_last_admin(state, request) {
+                selection.remaining_admin = remaining_admin(state, &selection.candidate, request);
                 selection.hint_at_projects(request);
                 return selection;
             }
@@ -115,7 +115,7 @@ impl<'a> Selection<'a> {
         });
     }
 
-    /// Says whether anything fell.
+    /// Drops puts that refer to missing objects. Returns whether it dropped any.
     fn drop_dangling(&mut self) -> bool {
         let before = self.puts.len();
         let candidate = &self.candidate;
@@ -133,8 +133,8 @@ impl<'a> Selection<'a> {
         self.puts.len() != before
     }
 
-    /// What refers to what others own, and what would become others' while it is referred to. Says
-    /// whether anything fell.
+    /// Drops puts that refer to another project's objects, or that give a referenced object to another
+    /// project. Returns whether it dropped any.
     fn drop_misusing(&mut self, state: &DeclaredState) -> bool {
         let before = self.puts.len();
         let candidate = &self.candidate;
@@ -144,16 +144,16 @@ impl<'a> Selection<'a> {
             errors.extend(found.iter().map(|reference| ownership::error(put, reference)));
             found.is_empty()
         });
-        let taken = ownership::taken(&self.puts, state, candidate);
+        let broken_references = ownership::broken_references(&self.puts, state, candidate);
         self.puts.retain(|put| {
-            let of_it = taken.get(&put.key());
+            let of_it = broken_references.get(&put.key());
             errors.extend(of_it.into_iter().flatten().cloned());
             of_it.is_none()
         });
         self.puts.len() != before
     }
 
-    /// Leaves the accounts alone when no admin would remain. Says whether anything fell.
+    /// Drops all changes of accounts if no admin would remain. Returns whether it did.
     fn drop_last_admin(&mut self, state: &DeclaredState, request: &Request) -> bool {
         let has_admin = |state: &DeclaredState| admins(state, request).next().is_some();
         if !has_admin(state) || has_admin(&self.candidate) {
@@ -171,7 +171,7 @@ impl<'a> Selection<'a> {
         true
     }
 
-    /// Says whether anything fell.
+    /// Drops deletions of objects that are still referenced. Returns whether it dropped any.
     fn drop_referenced(&mut self) -> bool {
         let deleted: BTreeSet<&Key> = self.deletes.iter().map(|delete| &delete.key).collect();
         if deleted.is_empty() {
@@ -202,8 +202,8 @@ fn expression<'p>(put: &'p Put, error: &FieldError) -> Option<&'p str> {
     put.declared.spec.pointer(&format!("/{below}"))?.as_str()
 }
 
-/// Accounts that may change everything and can sign in. People from outside do not count, whatever
-/// role their groups have: their provider is not there when it is needed most.
+/// Local accounts that may change everything and can sign in. External users do not count, whatever
+/// their role, because their provider may be down in an emergency.
 fn admins<'s>(
     state: &'s DeclaredState,
     request: &'s Request,
@@ -216,16 +216,16 @@ fn admins<'s>(
     })
 }
 
-/// Where the request takes an admin away: one who is left, as they are now.
-fn remains(
+/// If the request removes an admin: another one who remains, with their current revision.
+fn remaining_admin(
     state: &DeclaredState,
     candidate: &DeclaredState,
     request: &Request,
 ) -> Option<(Key, Revision)> {
     let after: BTreeSet<&Name> = admins(candidate, request).map(|admin| &admin.name).collect();
-    let goes = admins(state, request).any(|admin| !after.contains(&admin.name));
-    let mut as_now = after.iter().filter_map(|name| state.get(Kind::User, name.as_str()));
-    let left = as_now.next().filter(|_| goes)?;
+    let removes_admin = admins(state, request).any(|admin| !after.contains(&admin.name));
+    let mut stored = after.iter().filter_map(|name| state.get(Kind::User, name.as_str()));
+    let left = stored.next().filter(|_| removes_admin)?;
     Some((left.key(), left.revision))
 }
 
@@ -244,7 +244,7 @@ fn missing(put: &Put, reference: &Reference, candidate: &DeclaredState) -> Field
     error
 }
 
-/// That there is no such role, with those that there are.
+/// The error for an unknown role, which lists the existing ones.
 #[must_use]
 pub fn no_role(name: &str, state: &DeclaredState) -> String {
     let mut all: Vec<&str> = RoleName::ALL.into_iter().map(RoleName::as_str).collect();
@@ -268,7 +268,7 @@ fn referrers(state: &DeclaredState, targets: &BTreeSet<&Key>) -> BTreeMap<Key, V
     referrers
 }
 
-/// Puts the place of what an error is about into it.
+/// Sets an error's line and column from its path.
 pub(crate) fn locate(error: &mut FieldError, put: &Put) {
     let below = error.path.strip_prefix(&put.key().to_string()).unwrap_or_default();
     if let Some((line, column)) = put.places.at(below.trim_start_matches('/')) {
@@ -284,7 +284,7 @@ fn located(path: String, code: Code, message: String, place: Option<(u32, u32)>)
     }
 }
 
-/// The state in which everything selected has happened.
+/// The state after applying the selection.
 fn candidate(state: &DeclaredState, selection: &Selection<'_>, request: &Request) -> DeclaredState {
     let mut candidate = state.clone();
     let revision = Revision(state.index + 1);

@@ -1,4 +1,4 @@
-//! One rule, before it is saved.
+//! Checks a single rule before it is saved.
 
 use super::lint;
 use crate::{
@@ -14,13 +14,13 @@ use watchkeep_model::{
     spec::Rule,
 };
 
-/// What is wrong with a rule, and what looks wrong. Paths are relative to the rule; line and
+/// The errors and warnings of a rule. Paths are relative to the rule; line and
 /// column are those in the field's own text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Checked {
-    /// Keep it from being saved.
+    /// These prevent saving.
     pub errors: Vec<FieldError>,
-    /// Do not.
+    /// These do not.
     pub warnings: Vec<FieldError>,
 }
 
@@ -89,7 +89,7 @@ mod tests {
         );
         assert_eq!(errors(None, json!({"alert": "A", "expr": 1})), ["expr WK-1005"]);
         assert_eq!(errors(None, json!({"expr": "up"})), [" WK-1005"]);
-        // Nobody would be told of it.
+        // The heartbeat's alert is never notified.
         let taken = json!({"alert": "WatchkeepHeartbeat", "expr": "up"});
         assert_eq!(errors(None, taken), ["alert WK-1005"]);
     }

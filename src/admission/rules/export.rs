@@ -40,10 +40,10 @@ struct TestFile<'a> {
 
 /// The groups of `project` (none = of all), or only `group`, as [`super::import`] reads them.
 /// Without the labels that projects put on them, which importing adds again, and without disabled
-/// rules, which a rule file cannot say.
+/// rules, which a rule file cannot express.
 ///
 /// # Errors
-/// Why YAML cannot say it, or why a stored group cannot be read.
+/// A stored group cannot be read, or cannot be written as YAML.
 pub fn rule_file(
     state: &DeclaredState,
     project: Option<&str>,
@@ -79,10 +79,7 @@ pub fn rule_file(
 }
 
 /// A test as promtool's test file. It refers to the groups' files by their names, as
-/// [`rule_file`] gives them one by one.
-///
-/// # Errors
-/// Why YAML cannot say it.
+/// [`rule_file`] gives them one by one. Fails if it cannot be written as YAML.
 pub fn test_file(test: &RuleTest) -> Result<String, String> {
     yaml::text(&TestFile {
         rule_files: test.rule_groups.iter().map(|group| format!("{group}.yml")).collect(),

@@ -1,20 +1,20 @@
-//! Names of imported rule groups. A group's own name may be any text, a resource's may not, and
-//! resources of all projects share one space; so the name is derived, the same one each time.
+//! Object names for imported rule groups. A group's own name may be any text, while object names are
+//! restricted and shared by all projects. So the name is derived, the same way each time.
 
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState};
 
 /// Longest part of a group's own name that goes into a resource name.
-const LONGEST: usize = 100;
+const MAX_SLUG: usize = 100;
 
-/// A resource name for each of the groups with these own names, all different. One that this
-/// project has already is given to the same group again; one that is another's never.
+/// A unique object name for each group. A group that this project already has keeps its name, and
+/// another project's name is never used.
 pub(super) fn assign(groups: &[String], project: &str, state: &DeclaredState) -> Vec<Option<Name>> {
     let mut taken = BTreeSet::new();
     let mut names = vec![None; groups.len()];
     let is_exact = |group: &str| group.parse::<Name>().is_ok();
-    // What is a name already has the first choice, whatever the order in the file.
+    // Groups whose own name is valid choose first, whatever the order in the file.
     for exact in [true, false] {
         for (position, group) in groups.iter().enumerate() {
             if is_exact(group) == exact {
@@ -37,9 +37,9 @@ fn choose(
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(group)[..4]);
     let owner = if project.is_empty() { "all" } else { project };
     let candidates = [slug.clone(), format!("{owner}-{slug}"), format!("{owner}-{slug}-{hash}")];
-    let own = |is_it: &dyn Fn(&Resource) -> bool| {
+    let own = |matches: &dyn Fn(&Resource) -> bool| {
         let mut stored = state.of(Kind::RuleGroup);
-        stored.find(|it| of_project(it, project) && is_it(it) && !taken.contains(&it.name))
+        stored.find(|it| of_project(it, project) && matches(it) && !taken.contains(&it.name))
     };
     let stored = own(&|it| it.name.as_str() == group).or_else(|| own(&|it| is_titled(it, group)));
     if let Some(stored) = stored {
@@ -57,14 +57,14 @@ fn is_titled(group: &Resource, title: &str) -> bool {
     group.spec.get("title").and_then(|name| name.as_str()) == Some(title)
 }
 
-/// The text in the letters that a resource name may have.
+/// Reduces a text to the characters that an object name may have.
 fn slug(text: &str) -> String {
     let mut slug = String::new();
     for c in text.chars().flat_map(char::to_lowercase) {
         let allowed = c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '.' | '_');
-        if allowed && slug.len() < LONGEST {
+        if allowed && slug.len() < MAX_SLUG {
             slug.push(c);
-        } else if !slug.ends_with('-') && slug.len() < LONGEST {
+        } else if !slug.ends_with('-') && slug.len() < MAX_SLUG {
             slug.push('-');
         }
     }
@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(names(&["web"], &state), ["shop-web"]);
         fixture::put(&mut state, Kind::RuleGroup, "shop-web", group("shop", "web"));
         assert_eq!(names(&["web"], &state), ["shop-web"]);
-        // The other one goes; ours stays what it is.
+        // Our group keeps its name after the other one is deleted.
         state.resources.clear();
         fixture::put(&mut state, Kind::RuleGroup, "shop-web", group("shop", "web"));
         assert_eq!(names(&["web"], &state), ["shop-web"]);

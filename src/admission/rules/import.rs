@@ -1,8 +1,8 @@
-//! A Prometheus rule file → `rule-group` objects of one project, one a group.
+//! A Prometheus rule file → one `rule-group` object per group, in one project.
 //!
-//! Takes what `promtool check rules` takes, and refuses what it refuses; what is refused has its
-//! line and column. Only the form is judged here: expressions, durations, labels and templates
-//! are planning's, which knows their places from here.
+//! Accepts and rejects the same files as `promtool check rules`, with line and column in errors. Only the
+//! structure is checked here. Planning checks expressions, durations, labels and templates, with the
+//! positions that are recorded here.
 
 use super::{group_name, home, yaml::Reader};
 use crate::{
@@ -30,7 +30,7 @@ pub fn import(text: &str, project: &str, state: &DeclaredState) -> Parsed {
     parsed
 }
 
-/// As [`import`], for those who may declare rules that belong to no project: general ones do then.
+/// Like [`import`], for authors who may declare shared rules: general groups become shared.
 #[must_use]
 pub fn import_general(text: &str, project: &str, state: &DeclaredState) -> Parsed {
     let (groups, errors) = groups(text);
@@ -38,9 +38,9 @@ pub fn import_general(text: &str, project: &str, state: &DeclaredState) -> Parse
     let is_own = |group: &Group| !home::of(group, Some(project), state).is_empty();
     let (own, general): (Vec<_>, Vec<_>) = groups.into_iter().partition(is_own);
     declare(own, project, state, &mut parsed);
-    let mut then = state.clone();
-    parsed.puts.iter().for_each(|put| then.suppose(&put.declared));
-    declare(general, "", &then, &mut parsed);
+    let mut with_own = state.clone();
+    parsed.puts.iter().for_each(|put| with_own.suppose(&put.declared));
+    declare(general, "", &with_own, &mut parsed);
     parsed
 }
 
@@ -95,8 +95,8 @@ pub struct Group {
 }
 
 impl Group {
-    /// What the file does not speak of stays as it is stored: labels of the object, and the
-    /// title where the name needs none.
+    /// Keeps what a rule file cannot express from the stored object: its labels, and its title if the
+    /// group's name is a valid object name.
     pub fn into_put(mut self, name: Name, project: &str, state: &DeclaredState) -> Put {
         let stored = state.get(Kind::RuleGroup, name.as_str());
         let labels = stored.map(|stored| stored.labels.clone()).unwrap_or_default();
@@ -172,8 +172,8 @@ fn group(reader: &mut Reader, path: &str, raw: Raw) -> Group {
             "rules" => {
                 let rules = reader.list(&here, value).into_iter().enumerate();
                 let rules = rules.map(|(position, raw)| {
-                    let below = format!("spec/rules/{position}");
-                    rule(reader, &format!("{here}/{position}"), raw, &below, &mut group.places)
+                    let spec_path = format!("spec/rules/{position}");
+                    rule(reader, &format!("{here}/{position}"), raw, &spec_path, &mut group.places)
                 });
                 Some(Value::Array(rules.collect()))
             }
@@ -190,14 +190,20 @@ fn group(reader: &mut Reader, path: &str, raw: Raw) -> Group {
     group
 }
 
-/// One rule as an object; `below` is where it will stand in the resource.
-fn rule(reader: &mut Reader, path: &str, raw: Raw, below: &str, places: &mut Positions) -> Value {
+/// Reads one rule. `spec_path` is its path in the object.
+fn rule(
+    reader: &mut Reader,
+    path: &str,
+    raw: Raw,
+    spec_path: &str,
+    places: &mut Positions,
+) -> Value {
     let mut rule = Map::new();
-    places.set(below, raw.place);
+    places.set(spec_path, raw.place);
     for (key, value) in reader.map(path, raw) {
         let here = format!("{path}/{key}");
         let place = value.place;
-        let own = format!("{below}/{key}");
+        let own = format!("{spec_path}/{key}");
         let read = match key.as_str() {
             // Prometheus cannot tell an empty text from none.
             "alert" | "record" => {
@@ -223,12 +229,12 @@ fn labels(
     reader: &mut Reader,
     path: &str,
     raw: Raw,
-    below: &str,
+    spec_path: &str,
     places: &mut Positions,
 ) -> Option<Value> {
     if let raw::RawValue::Map(pairs) = &raw.value {
         for (name, value) in pairs {
-            places.set(&format!("{below}/{name}"), value.place);
+            places.set(&format!("{spec_path}/{name}"), value.place);
         }
     }
     let labels = reader.labels(path, raw);

@@ -8,7 +8,7 @@ fn state() -> DeclaredState {
     state
 }
 
-fn wrong(text: &str) -> Vec<String> {
+fn errors_of(text: &str) -> Vec<String> {
     let state = state();
     let parsed = import(text, "web", &state);
     let request = Request { puts: parsed.puts, ..Request::default() };
@@ -76,7 +76,7 @@ fn the_same_file_imported_twice_changes_nothing() {
 }
 
 #[test]
-fn of_an_admin_general_groups_belong_to_nobody_and_are_recognised_again() {
+fn an_admins_general_groups_are_shared_and_recognised_again() {
     let mut state = state();
     let own = "groups:\n- name: own\n  rules: [{alert: A, expr: 'up{project=\"infra\"} == 0'}]\n";
     let text = format!("{own}- name: hosts\n  rules: [{{alert: B, expr: up == 0}}]\n");
@@ -94,7 +94,7 @@ fn of_an_admin_general_groups_belong_to_nobody_and_are_recognised_again() {
 }
 
 #[test]
-fn everything_that_is_wrong_is_said_with_line_and_column() {
+fn all_errors_have_line_and_column() {
     let text = "\
 groups:
   - name: a
@@ -110,7 +110,7 @@ groups:
 other: 1
 ";
     assert_eq!(
-        wrong(text),
+        errors_of(text),
         [
             "line 12, column 8: other: unknown field, expected groups (WK-1003)",
             "line 3, column 16: groups/0/intervall: unknown field, expected name, interval, limit, query_offset, labels or rules (WK-1003)",
@@ -125,12 +125,12 @@ other: 1
 }
 
 #[test]
-fn nothing_and_no_groups_are_fine_and_what_is_no_rule_file_is_not() {
+fn empty_files_are_accepted_and_malformed_ones_rejected() {
     for empty in ["", "# nothing\n", "groups:\n", "{}", "groups: []"] {
-        assert_eq!((wrong(empty), is_rule_file(empty)), (vec![], empty.contains("groups")));
+        assert_eq!((errors_of(empty), is_rule_file(empty)), (vec![], empty.contains("groups")));
     }
     for bad in ["[]", "groups: {}", "groups: [1]", "groups: [", "x", "---\ngroups: []\n---\n{}"] {
-        assert!(!wrong(bad).is_empty(), "{bad}");
+        assert!(!errors_of(bad).is_empty(), "{bad}");
     }
     assert!(!is_rule_file("kind: project\nname: p\ngroups: []\n"));
 }
@@ -138,6 +138,6 @@ fn nothing_and_no_groups_are_fine_and_what_is_no_rule_file_is_not() {
 proptest::proptest! {
     #[test]
     fn no_text_panics(text in "(groups:|  - name: a|    rules:|[a-z:{}\\[\\] \n#0-9-]){0,60}") {
-        let _ = wrong(&text);
+        let _ = errors_of(&text);
     }
 }

@@ -1,5 +1,5 @@
-//! What the types of metrics say about an expression: only ever warnings, since types are what
-//! targets claim and a metric may still be to come.
+//! Checks an expression against the types of its metrics. These are only warnings, because types are
+//! what targets claim, and a metric may appear later.
 
 use crate::{code::Code, field_error::Findings};
 use promql_parser::{
@@ -18,7 +18,7 @@ pub(crate) use known::{MetricIndex, recorded};
 /// Functions that give how fast a counter grows.
 const OF_COUNTERS: [&str; 3] = ["rate", "irate", "increase"];
 /// Functions whose result still is a counter's raw value, only cut, renamed or sorted.
-const PASSING: [&str; 15] = [
+const VALUE_PRESERVING: [&str; 15] = [
     "abs",
     "ceil",
     "floor",
@@ -104,7 +104,7 @@ impl Lint<'_> {
         }
     }
 
-    /// Counters whose value as it stands becomes part of the value of `expr`.
+    /// Collects the counters whose raw value goes into the value of `expr`.
     fn raw_counters(&self, expr: &Expr, found: &mut Vec<String>) {
         match expr {
             Expr::VectorSelector(selector) => {
@@ -123,11 +123,11 @@ impl Lint<'_> {
             Expr::Aggregate(aggregate)
                 if ["count", "group", "count_values"].contains(&&*aggregate.op.to_string()) => {}
             Expr::Aggregate(aggregate) => self.raw_counters(&aggregate.expr, found),
-            // Arithmetic was warned of where it stands.
+            // Arithmetic gets its own warning in `binary`.
             Expr::Binary(binary) if binary.op.is_set_operator() => {
                 self.raw_counters(&binary.lhs, found);
             }
-            Expr::Call(call) if PASSING.contains(&call.func.name) => {
+            Expr::Call(call) if VALUE_PRESERVING.contains(&call.func.name) => {
                 if let Some(first) = call.args.args.first() {
                     self.raw_counters(first, found);
                 }
@@ -181,7 +181,7 @@ impl Lint<'_> {
     }
 }
 
-/// Metrics of `kind` in the range that a function is called on.
+/// The metric in a function's range argument, if it is of `kind`.
 fn ranged(call: &Call, known: &MetricIndex<'_>, kind: MetricKind) -> Option<String> {
     let Some(Expr::MatrixSelector(matrix)) = call.args.args.first().map(|first| &**first) else {
         return None;

@@ -1,7 +1,7 @@
-//! Rules beyond their shape: what a metric's type says about an expression, Prometheus' rule
-//! files in and out, and tests of rules.
+//! Rules beyond their shape: warnings from metric types, import and export of Prometheus rule files,
+//! and rule tests.
 //!
-//! Pure but for running a test, for which [`super::Admission`] asks the checker.
+//! Pure, except for running a test, which [`super::Admission`] leaves to the checker.
 
 pub mod check;
 pub mod confinement;
@@ -11,7 +11,7 @@ pub mod unit_test;
 
 pub mod home;
 pub(super) mod lint;
-pub(super) mod whose;
+pub(super) mod project_label;
 
 mod group_name;
 mod reach;

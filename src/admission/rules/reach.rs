@@ -2,8 +2,7 @@
 
 use watchkeep_model::promql;
 
-/// Whether an expression asks for the series of this project alone. One that nobody can read asks
-/// for nothing.
+/// Whether an expression selects only series of this project. False if it does not parse.
 pub(super) fn keeps_to(expression: &str, project: &str) -> bool {
     promql::read(expression).is_ok_and(|tree| promql::all_have(&tree, "project", project))
 }

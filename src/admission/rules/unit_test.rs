@@ -1,4 +1,4 @@
-//! Which tests of rules a change must pass, and whose fault it is when one does not.
+//! Which rule tests a change must pass, and which objects to blame if one fails.
 
 use crate::{
     code::Code,
@@ -19,7 +19,7 @@ use watchkeep_model::{
 pub struct TestOutcome {
     /// Everything came out as expected.
     pub passed: bool,
-    /// promtool's words.
+    /// promtool's output.
     pub output: String,
 }
 
@@ -32,10 +32,11 @@ pub(crate) struct DueTest {
     pub(crate) changed: Vec<Key>,
 }
 
-/// The tests of `plan`'s candidate that were changed, that name a group that was, or a group of a
-/// project whose labels were: its alerts carry them. The others have passed when they were saved.
+/// The tests in `plan`'s candidate that changed, that name a changed group, or that name a group whose
+/// project's labels changed, since its alerts carry them. The others passed when they were saved.
 pub(crate) fn due(plan: &Plan) -> Vec<DueTest> {
-    let changed = plan.objects.iter().filter(|object| matters(object)).map(|object| &object.key);
+    let changed =
+        plan.objects.iter().filter(|object| affects_tests(object)).map(|object| &object.key);
     let changed: BTreeSet<&Key> = changed.collect();
     if changed.is_empty() {
         return Vec::new();
@@ -44,7 +45,7 @@ pub(crate) fn due(plan: &Plan) -> Vec<DueTest> {
         let test: RuleTest = resource.spec_as().ok()?;
         let key = resource.key();
         let mut blamed: Vec<Key> = Vec::new();
-        for key in std::iter::once(key.clone()).chain(behind(&plan.candidate, &test)) {
+        for key in std::iter::once(key.clone()).chain(dependencies(&plan.candidate, &test)) {
             if changed.contains(&key) && !blamed.contains(&key) {
                 blamed.push(key);
             }
@@ -54,8 +55,8 @@ pub(crate) fn due(plan: &Plan) -> Vec<DueTest> {
     tests.collect()
 }
 
-/// Whether what happens to an object can change how a test of rules ends.
-fn matters(object: &ObjectPlan) -> bool {
+/// Whether the change of an object can affect the result of a rule test.
+fn affects_tests(object: &ObjectPlan) -> bool {
     let before = object.before.as_deref().map(|old| &*old.spec);
     let after = object.after.as_ref().map(|new| &new.spec);
     match object.key.kind {
@@ -69,7 +70,7 @@ fn matters(object: &ObjectPlan) -> bool {
 }
 
 /// The groups that a test names, each with its project.
-fn behind(state: &DeclaredState, test: &RuleTest) -> impl Iterator<Item = Key> {
+fn dependencies(state: &DeclaredState, test: &RuleTest) -> impl Iterator<Item = Key> {
     let key = |kind, name: &str| Some(Key { kind, name: name.parse().ok()? });
     test.rule_groups.iter().flat_map(move |group| {
         let project = state.get(Kind::RuleGroup, group).and_then(|group| {
@@ -85,16 +86,16 @@ fn behind(state: &DeclaredState, test: &RuleTest) -> impl Iterator<Item = Key> {
 
 impl DueTest {
     /// The error of a test that does not pass.
-    pub(crate) fn failed(&self, words: &str) -> FieldError {
+    pub(crate) fn failed(&self, output: &str) -> FieldError {
         let of_projects = self.changed.iter().all(|key| key.kind == Kind::Project);
-        let words = match of_projects {
+        let output = match of_projects {
             true => {
                 let names: Vec<String> = self.changed.iter().map(ToString::to_string).collect();
-                format!("fails with the changed labels of {}: {words}", names.join(", "))
+                format!("fails with the changed labels of {}: {output}", names.join(", "))
             }
-            false => words.to_owned(),
+            false => output.to_owned(),
         };
-        FieldError::new(format!("{}/spec/tests", self.key), Code::RuleTest, words)
+        FieldError::new(format!("{}/spec/tests", self.key), Code::RuleTest, output)
     }
 }
 

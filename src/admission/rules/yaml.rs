@@ -1,5 +1,4 @@
-//! Reads values of a Prometheus rule file as Prometheus does, noting every one that does not
-//! fit, with its place.
+//! Reads the values of a rule file as Prometheus does, and records each type error with its position.
 
 use crate::{
     code::Code,
@@ -28,7 +27,7 @@ impl Reader {
         self.error(path, Code::UnknownField, &format!("unknown field, expected {known}"), place);
     }
 
-    /// The pairs of a map; nothing of null is nothing.
+    /// The pairs of a map. Null counts as empty.
     pub(super) fn map(&mut self, path: &str, raw: Raw) -> Vec<(String, Raw)> {
         match raw.value {
             RawValue::Map(pairs) => pairs,
@@ -67,7 +66,7 @@ impl Reader {
     pub(super) fn number(&mut self, path: &str, raw: Raw) -> Option<u64> {
         let read = match &raw.value {
             RawValue::Null => return None,
-            RawValue::Bare(text) => whole(text),
+            RawValue::Bare(text) => parse_integer(text),
             _ => None,
         };
         if read.is_none() {
@@ -86,7 +85,7 @@ impl Reader {
     }
 }
 
-fn whole(text: &str) -> Option<u64> {
+fn parse_integer(text: &str) -> Option<u64> {
     let plain = text.strip_prefix('+').unwrap_or(text).replace('_', "");
     for (prefix, radix) in [("0x", 16), ("0o", 8), ("0b", 2)] {
         if let Some(digits) = plain.strip_prefix(prefix) {

@@ -88,9 +88,9 @@ fn every_kind_has_a_schema_that_knows_its_fields() {
 #[test]
 fn a_dashboard_comes_back_from_yaml_as_it_was() {
     for seed in 0..500 {
-        let mut chance = watchkeep_dashboard::testing::Rng(seed);
+        let mut rng = watchkeep_dashboard::testing::Rng(seed);
         let mut state = watchkeep_model::fixture::empty();
-        let spec = json!({"title": "T", "panels": [chance.fields(6)], "own": chance.value(6)});
+        let spec = json!({"title": "T", "panels": [rng.fields(6)], "own": rng.value(6)});
         watchkeep_model::fixture::put(&mut state, Kind::Dashboard, "d", spec.clone());
         let text = document::to_yaml(state.of(Kind::Dashboard)).unwrap();
         assert_eq!(puts(&text)[0].declared.spec, spec, "seed {seed}: {text}");

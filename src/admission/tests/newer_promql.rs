@@ -12,7 +12,7 @@ use watchkeep_store::testing::PATIENCE;
 struct Newer;
 
 impl Checker for Newer {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         Some((NodeId(1), fixture::facts()))
     }
 
@@ -38,7 +38,7 @@ fn group(name: &str, expr: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_prometheus_reads_is_taken_although_our_parser_does_not_know_it() {
+async fn expressions_that_only_prometheus_parses_are_accepted() {
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
     let admission = Admission::new(store.clone(), Arc::new(Newer));

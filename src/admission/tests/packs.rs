@@ -21,19 +21,19 @@ use watchkeep_pack::{
 use watchkeep_render::checkers;
 
 /// Every value with the name of its field.
-fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v Value)) {
-    see(field, value);
+fn walk<'v>(value: &'v Value, field: &'v str, visit: &mut dyn FnMut(&'v str, &'v Value)) {
+    visit(field, value);
     match value {
-        Value::Array(items) => items.iter().for_each(|item| walk(item, field, see)),
-        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, see)),
+        Value::Array(items) => items.iter().for_each(|item| walk(item, field, visit)),
+        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, visit)),
         _ => {}
     }
 }
 
-fn declared(pack: &Pack, whole: bool, language: Language) -> Declaration {
-    let answers = pack.example(whole).unwrap();
-    let name = pack.usual_name(&answers).parse().unwrap();
-    pack.declare(&name, answers, language).unwrap()
+fn declared(pack: &Pack, is_full: bool, language: Language) -> Declaration {
+    let form_values = pack.example(is_full).unwrap();
+    let name = pack.usual_name(&form_values).parse().unwrap();
+    pack.declare(&name, form_values, language).unwrap()
 }
 
 fn site() -> DeclaredState {
@@ -52,11 +52,11 @@ pub(super) fn rules(pack: &Pack) -> Vec<Value> {
 #[test]
 fn what_a_pack_declares_is_valid_and_holds_no_password() {
     for pack in all() {
-        for (whole, language, mut state) in
+        for (is_full, language, mut state) in
             [(true, Language::En, site()), (false, Language::Zh, fixture::two_shards())]
         {
             fixture::put(&mut state, Kind::Project, "example", json!({}));
-            let Declaration { own, shared, values } = declared(pack, whole, language);
+            let Declaration { own, shared, values } = declared(pack, is_full, language);
             for secret in own.iter().filter(|it| it.kind == Kind::Secret) {
                 assert!(values.iter().any(|(name, _)| *name == secret.name), "{}", secret.name);
             }
@@ -79,17 +79,18 @@ fn every_pack_has_a_dashboard_that_is_drawn_whole() {
     for pack in all() {
         let shared = declared(pack, true, Language::Zh).shared;
         let own = shared.iter().find(|it| it.kind == Kind::Dashboard);
-        let there = pack.dashboard.as_deref();
-        assert_ne!(own.is_some(), there.is_some(), "{}: one of the two", pack.name);
+        let built_in_name = pack.dashboard.as_deref();
+        assert_ne!(own.is_some(), built_in_name.is_some(), "{}: one of the two", pack.name);
         let Some(dashboard) = own else {
-            let there = dashboard::built_in::all().iter().find(|it| Some(it.name) == there);
-            assert!(there.is_some(), "{}", pack.name);
+            let built_in =
+                dashboard::built_in::all().iter().find(|it| Some(it.name) == built_in_name);
+            assert!(built_in.is_some(), "{}", pack.name);
             continue;
         };
         assert_eq!(dashboard.name, pack.name, "where the portal looks for it");
-        let hindered =
+        let unsupported =
             dashboard::report(&dashboard.spec).into_iter().find(|it| it.unsupported.is_some());
-        assert_eq!(hindered, None, "{}", pack.name);
+        assert_eq!(unsupported, None, "{}", pack.name);
         let mut n_expressions = 0;
         walk(&dashboard.spec, "", &mut |field, value| {
             let Some(expr) = value.as_str().filter(|_| field == "expr") else { return };
@@ -188,15 +189,15 @@ fn a_dead_host_is_one_alert_from_its_first_failed_scrape_to_its_last() {
 }
 
 #[test]
-fn an_unfit_form_is_refused_with_every_field_and_no_answer() {
+fn an_invalid_form_is_refused_with_all_fields_but_no_values() {
     let pack = get("mysqld").unwrap();
     let values =
         json!({"hosts": [], "user": ["a", "b"], "password": "in the open", "colour": "red"});
     let secrets = BTreeMap::from([("user".to_owned(), Secret::new("hidden".to_owned()))]);
-    let wrong = pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
-    let fields: Vec<&str> = wrong.iter().map(|it| it.field.as_str()).collect();
+    let errors = pack.form_values(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
+    let fields: Vec<&str> = errors.iter().map(|it| it.field.as_str()).collect();
     assert_eq!(fields, ["hosts", "user", "password", "colour", "user"]);
-    let text = format!("{wrong:?}");
+    let text = format!("{errors:?}");
     assert!(!text.contains("open") && !text.contains("hidden") && !text.contains("red"), "{text}");
 }
 
@@ -207,11 +208,12 @@ fn an_snmp_login_is_a_community_or_a_user_with_the_level_that_its_passwords_give
         let values = json!({"devices": "10.0.9.1", "hosts": "ops-1", "user": user});
         let secret = |name: &&str| ((*name).to_owned(), Secret::new(format!("canary {name}")));
         let secrets = passwords.iter().map(secret).collect();
-        let answers = pack.form_values(serde_json::from_value(values).unwrap(), secrets);
-        let answers = answers.map_err(|wrong| wrong[0].field.clone())?;
-        let made = pack.declare(&"core".parse().unwrap(), answers, Language::En).unwrap();
-        assert!(!format!("{:?}", made.own).contains("canary"));
-        let value: Value = serde_json::from_str(made.values[0].1.expose()).unwrap();
+        let form_values = pack.form_values(serde_json::from_value(values).unwrap(), secrets);
+        let form_values = form_values.map_err(|errors| errors[0].field.clone())?;
+        let declaration =
+            pack.declare(&"core".parse().unwrap(), form_values, Language::En).unwrap();
+        assert!(!format!("{:?}", declaration.own).contains("canary"));
+        let value: Value = serde_json::from_str(declaration.values[0].1.expose()).unwrap();
         Ok::<_, String>(value["auths"]["site"].clone())
     };
     assert_eq!(
@@ -225,32 +227,32 @@ fn an_snmp_login_is_a_community_or_a_user_with_the_level_that_its_passwords_give
     expected["priv_protocol"] = "AES".into();
     expected["priv_password"] = "canary priv_password".into();
     assert_eq!(login("ann", &["password", "priv_password"]), Ok(expected));
-    for (user, passwords, wrong) in [
+    for (user, passwords, expected_field) in [
         ("", &[][..], "community"),
         ("ann", &["community", "password"], "community"),
         ("ann", &["priv_password"], "password"),
         ("", &["community", "priv_password"], "password"),
         ("", &["community", "password"], "user"),
     ] {
-        assert_eq!(login(user, passwords), Err(wrong.to_owned()), "{user} {passwords:?}");
+        assert_eq!(login(user, passwords), Err(expected_field.to_owned()), "{user} {passwords:?}");
     }
 }
 
 #[test]
 fn a_service_is_called_after_its_place_unless_it_has_a_name() {
     let pack = get("mysqld").unwrap();
-    let answers = pack.example(false).unwrap();
-    assert_eq!(pack.usual_name(&answers), "mysqld-example");
-    let made = pack.declare(&"orders".parse().unwrap(), answers, Language::En).unwrap();
-    let own: Vec<String> = made
+    let form_values = pack.example(false).unwrap();
+    assert_eq!(pack.usual_name(&form_values), "mysqld-example");
+    let declaration = pack.declare(&"orders".parse().unwrap(), form_values, Language::En).unwrap();
+    let own: Vec<String> = declaration
         .own
         .iter()
         .map(|it| format!("{}/{} {}", it.kind, it.name, it.labels[SERVICE]))
         .collect();
     assert_eq!(own, ["secret/orders orders", "exporter/orders orders"]);
-    assert_eq!(made.own[1].spec["hosts"], json!(["example"]));
-    assert_eq!(made.own[1].spec.get("project"), None);
-    assert!(made.shared.iter().all(|it| !it.labels.contains_key(SERVICE)));
+    assert_eq!(declaration.own[1].spec["hosts"], json!(["example"]));
+    assert_eq!(declaration.own[1].spec.get("project"), None);
+    assert!(declaration.shared.iter().all(|it| !it.labels.contains_key(SERVICE)));
 }
 
 #[test]

@@ -103,7 +103,7 @@ spec: {job: node, project: bad, targets: ['a:1']}
     assert_eq!((whole.command, whole.objects.len()), (None, 0));
     let partial = Request { partial: true, ..request(text) };
     let plan = plan(&shop(), &partial);
-    // The target falls because its project fell.
+    // The target is dropped because its project was.
     assert_eq!(
         messages(&plan),
         ["project/bad/spec/owner: WK-1010", "target/t/spec/project: WK-1010"]
@@ -170,13 +170,13 @@ fn where_an_admin_goes_another_with_a_password_stays_and_is_pinned() {
     assert_eq!(plan(&state, &removal).command.unwrap().preconditions, pinned);
     removal.without_password.insert("ann".parse().unwrap());
     assert_eq!(messages(&plan(&state, &removal)), ["user/root: WK-1005"]);
-    // What takes no admin away pins nobody.
+    // A change that removes no admin pins nobody.
     let other = request("kind: user\nname: vera\nspec: {role: viewer}\n");
     assert_eq!(plan(&state, &other).command.unwrap().preconditions, []);
 }
 
 #[test]
-fn people_from_outside_stay_for_an_hour_to_a_week() {
+fn external_sessions_last_an_hour_to_a_week() {
     for (hours, good) in [(0, false), (1, true), (168, true), (169, false)] {
         let spec = format!("{{sign_in: {{session_hours: {hours}}}}}");
         let text = format!("kind: settings\nname: default\nspec: {spec}\n");

@@ -9,13 +9,13 @@ use watchkeep_render::{Component, NodeFacts, ScratchCheck, checkers, fixture};
 
 const DEADLINE: Duration = Duration::from_secs(60);
 
-/// Lets every component pass and runs trials with the programs in a folder.
-struct Trying {
+/// Accepts every component, and runs scratch checks with the programs in a folder.
+struct ScratchChecker {
     programs: PathBuf,
 }
 
-impl Checker for Trying {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+impl Checker for ScratchChecker {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         let mut facts = fixture::facts();
         checkers::use_programs(&mut facts, &self.programs);
         Some((NodeId(1), facts))
@@ -79,7 +79,7 @@ async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
-    let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
+    let admission = Admission::new(store.clone(), Arc::new(ScratchChecker { programs }));
     let both = group("10") + TEST;
     let outcome = admission.submit(request(&both), DEADLINE).await.unwrap();
     assert_eq!((messages(&outcome.plan), outcome.warnings), (vec![], vec![]));
@@ -88,8 +88,11 @@ async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
     let worse = Request { request: 8, ..request(&group("3")) };
     let outcome = admission.submit(worse, DEADLINE).await.unwrap();
     assert_eq!(messages(&outcome.plan), ["rule-test/disks/spec/tests: WK-1031"]);
-    let words = &outcome.plan.errors[0].message;
-    assert!(words.contains("alertname: Full") && words.contains("exp:"), "{words}");
+    let output_text = &outcome.plan.errors[0].message;
+    assert!(
+        output_text.contains("alertname: Full") && output_text.contains("exp:"),
+        "{output_text}"
+    );
     assert!(outcome.written.is_none());
 
     // With `partial` only the change that breaks it is left out.
@@ -113,7 +116,7 @@ async fn the_labels_of_a_project_are_part_of_what_its_rule_tests_expect() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
-    let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
+    let admission = Admission::new(store.clone(), Arc::new(ScratchChecker { programs }));
     let saved = admission.submit(request(&(group("10") + TEST)), DEADLINE).await.unwrap();
     assert!(saved.written.is_some());
     let web = |more: &str| {
@@ -124,14 +127,14 @@ async fn the_labels_of_a_project_are_part_of_what_its_rule_tests_expect() {
     let labelled = Request { request: 8, ..request(&web("system: till")) };
     let outcome = admission.submit(labelled, DEADLINE).await.unwrap();
     assert_eq!(messages(&outcome.plan), ["rule-test/disks/spec/tests: WK-1031"]);
-    let words = &outcome.plan.errors[0].message;
+    let output_text = &outcome.plan.errors[0].message;
     assert!(
-        words.contains("the changed labels of project/web") && words.contains("till"),
-        "{words}"
+        output_text.contains("the changed labels of project/web") && output_text.contains("till"),
+        "{output_text}"
     );
     assert!(outcome.written.is_none());
 
-    // What is no label is no matter of the test; with the test changed too, both are fine.
+    // A field that is not a label does not affect the test. Changing the test too makes both valid.
     let titled = Request { request: 9, ..request(&web("title: Shop")) };
     assert!(admission.submit(titled, DEADLINE).await.unwrap().written.is_some());
     let test = TEST.replace("environment: production}", "environment: production, system: till}");
@@ -142,7 +145,7 @@ async fn the_labels_of_a_project_are_part_of_what_its_rule_tests_expect() {
     store.close().await.unwrap();
 }
 
-/// As an admin's import makes it: of no project.
+/// A shared group, as an admin's import creates it.
 const FOR_EVERYBODY: &str = "\
 kind: rule-group
 name: every-host
@@ -172,7 +175,7 @@ async fn each_alert_of_a_rule_for_everybody_has_the_project_of_its_series() {
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
-    let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
+    let admission = Admission::new(store.clone(), Arc::new(ScratchChecker { programs }));
     let outcome = admission.dry_run(request(FOR_EVERYBODY)).await.unwrap();
     assert_eq!((messages(&outcome.plan), outcome.warnings), (vec![], vec![]));
     store.close().await.unwrap();
@@ -235,7 +238,7 @@ async fn a_group_reads_its_project_only_and_a_widened_one_keeps_the_labels_of_ot
     let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
-    let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
+    let admission = Admission::new(store.clone(), Arc::new(ScratchChecker { programs }));
     let outcome = admission.dry_run(request(CONFINED_AND_WIDE)).await.unwrap();
     assert_eq!((outcome.plan.errors, outcome.warnings), (vec![], vec![]));
     store.close().await.unwrap();

@@ -5,7 +5,7 @@ use watchkeep_model::{UnixMs, fixture, label::Labels};
 use watchkeep_render::routing;
 
 #[test]
-fn the_demo_declares_what_is_valid_and_tells_somebody_of_everything() {
+fn the_demo_is_valid_and_routes_every_alert() {
     let text = include_str!("../../demo/sample.yaml").replace("INBOX", "127.0.0.1:9");
     let parsed = document::parse_yaml(&text);
     assert!(parsed.errors.is_empty(), "{:?}", parsed.errors);
@@ -16,19 +16,22 @@ fn the_demo_declares_what_is_valid_and_tells_somebody_of_everything() {
     let tree = routing::tree(&state).unwrap();
     // A Sunday, outside of all office hours.
     let at = UnixMs::parse("2026-11-22T03:00:00Z").unwrap();
-    let told = |project: &str, severity: &str| {
+    let route_of = |project: &str, severity: &str| {
         let mut labels: Labels = state.project_labels(project);
         labels.insert("severity".to_owned(), severity.to_owned());
         routing::explain(&state, &tree, &labels, at).unwrap().words()
     };
-    assert_eq!(told("web-shop", "info"), "policy Retail → receiver team-retail");
+    assert_eq!(route_of("web-shop", "info"), "policy Retail → receiver team-retail");
     assert_eq!(
-        told("payments", "critical"),
+        route_of("payments", "critical"),
         "policy Retail → line Critical at any time → receiver on-call"
     );
     assert_eq!(
-        told("payments", "warning"),
+        route_of("payments", "warning"),
         "policy Retail → line Warnings in office hours → receiver team-retail (only within office-hours)"
     );
-    assert_eq!(told("base", "critical"), "team Platform (project base) → receiver team-platform");
+    assert_eq!(
+        route_of("base", "critical"),
+        "team Platform (project base) → receiver team-platform"
+    );
 }

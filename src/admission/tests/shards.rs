@@ -1,4 +1,4 @@
-//! More than one shard: what stands in the way is named, from whichever side it comes.
+//! The errors for more than one shard, whether the settings or the rules change.
 
 use super::{messages, request, shop};
 use crate::{

@@ -80,8 +80,8 @@ fn website(mut values: Value, secret: Option<&str>) -> Result<Declaration, Vec<F
         .map(|field| (field.to_owned(), Secret::new("hush".to_owned())))
         .into_iter()
         .collect();
-    let answers = pack.form_values(serde_json::from_value(values).unwrap(), secrets)?;
-    Ok(pack.declare(&"site".parse().unwrap(), answers, Language::En).unwrap())
+    let form_values = pack.form_values(serde_json::from_value(values).unwrap(), secrets)?;
+    Ok(pack.declare(&"site".parse().unwrap(), form_values, Language::En).unwrap())
 }
 
 #[test]

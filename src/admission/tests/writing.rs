@@ -20,7 +20,7 @@ struct PickyChecker {
 }
 
 impl Checker for PickyChecker {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         Some((NodeId(1), fixture::facts()))
     }
 
@@ -132,7 +132,7 @@ async fn what_only_the_real_checker_refuses_is_not_written_and_its_author_is_nam
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_turned_bad_by_itself_keeps_nobody_from_changing_something_else() {
+async fn an_object_that_became_invalid_does_not_block_other_changes() {
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
     let spec = request(&rules("old", "forbidden_metric")).puts.remove(0).declared.spec;

@@ -1,4 +1,4 @@
-//! Roles, and accounts and tokens: where their roles are held.
+//! Roles, and the scopes of accounts and tokens.
 
 use super::{Code, Findings};
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Silences, and when a token ends.
+//! Silences and tokens.
 
 use super::{Code, Findings, accounts, labels, regexp};
 use watchkeep_model::{
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn wrong(matchers: serde_json::Value) -> Vec<String> {
+    fn errors(matchers: serde_json::Value) -> Vec<String> {
         let silence = json!({
             "startsAt": "2026-01-01T00:00:00Z", "endsAt": "2036-01-01T00:00:00Z", "comment": "x",
             "matchers": matchers,
@@ -101,7 +101,7 @@ mod tests {
     #[test]
     fn one_label_with_two_values_is_refused_with_what_was_meant() {
         let of = |value: &str| json!({"name": "alertname", "value": value});
-        let messages = wrong(json!([of("DiskFull"), of("HostDown")]));
+        let messages = errors(json!([of("DiskFull"), of("HostDown")]));
         assert_eq!(messages.len(), 1);
         assert!(messages[0].contains(r#"alertname=~"DiskFull|HostDown""#), "{messages:?}");
         for good in [
@@ -109,7 +109,7 @@ mod tests {
             json!([of("DiskFull"), {"name": "job", "value": "node"}]),
             json!([of("DiskFull"), {"name": "alertname", "value": "x", "isEqual": false}]),
         ] {
-            assert_eq!(wrong(good), [""; 0]);
+            assert_eq!(errors(good), [""; 0]);
         }
     }
 }

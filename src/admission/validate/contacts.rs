@@ -33,16 +33,16 @@ pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut F
     for (position, name) in contact.channels.iter().enumerate() {
         let channel = state.get(Kind::Channel, name);
         let channel = channel.and_then(|object| object.spec_as::<Channel>().ok());
-        let wrong = match channel {
+        let error = match channel {
             _ if !seen.insert(name) => Some(format!("`{name}` is listed twice")),
-            // One that does not exist is said as such.
+            // Planning reports a missing channel.
             None => None,
             Some(channel) => {
                 let why = channel.in_person(contact).err();
                 why.map(|why| format!("channel `{name}` does not reach them: {why}"))
             }
         };
-        if let Some(message) = wrong {
+        if let Some(message) = error {
             findings.spec(format_args!("channels/{position}"), Code::BadValue, message);
         }
     }

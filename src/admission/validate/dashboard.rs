@@ -1,13 +1,13 @@
-//! Dashboards: as much of the model as whoever draws them counts on. What is within a panel is its
-//! type's own, and no expression is judged, since variables stand in them.
+//! Dashboards: the parts of the model that renderers rely on. The content of a panel depends on its type
+//! and is not checked, nor are expressions, because they contain variables.
 
 use super::{Code, Findings};
 use serde_json::Value;
 use watchkeep_dashboard::{MAX_BYTES, has_dashboard_fields};
 
-const MOST_PANELS: usize = 500;
-/// Lists and objects within each other. YAML is read a little deeper.
-const DEEPEST: usize = 32;
+const MAX_PANELS: usize = 500;
+/// Deepest nesting of lists and objects. The YAML parser allows a little more.
+const MAX_DEPTH: usize = 32;
 
 pub(super) fn check(spec: &Value, findings: &mut Findings) {
     let Some(fields) = spec.as_object() else {
@@ -34,12 +34,12 @@ pub(super) fn check(spec: &Value, findings: &mut Findings) {
     for field in ["panels", "rows"] {
         panels(&spec[field], field, &mut n_panels, findings);
     }
-    if n_panels > MOST_PANELS {
-        let message = format!("{n_panels} panels are too many; the limit is {MOST_PANELS}");
+    if n_panels > MAX_PANELS {
+        let message = format!("{n_panels} panels are too many; the limit is {MAX_PANELS}");
         findings.spec("panels", Code::BadValue, message);
     }
-    if let Some(path) = too_deep(spec, DEEPEST) {
-        findings.spec(path, Code::BadValue, format!("is nested more than {DEEPEST} levels deep"));
+    if let Some(path) = too_deep(spec, MAX_DEPTH) {
+        findings.spec(path, Code::BadValue, format!("is nested more than {MAX_DEPTH} levels deep"));
     }
     let bytes = spec.to_string().len();
     if bytes > MAX_BYTES {

@@ -4,22 +4,18 @@ use super::{Code, Findings};
 use std::time::Duration;
 use watchkeep_model::duration::parse_duration;
 
-/// Notes what is wrong with an optional duration at `path`, which must be at least `least`.
+/// Checks an optional duration at `path`, which must be at least `min`.
 pub(super) fn check(
     findings: &mut Findings,
     path: &str,
     text: Option<&str>,
-    least: Duration,
+    min: Duration,
 ) -> Option<Duration> {
     let text = text?;
     match parse_duration(text) {
-        Ok(duration) if duration < least => {
-            let least = least.as_secs_f64();
-            findings.spec(
-                path,
-                Code::Duration,
-                format!("must be at least {least} s, but is {text}"),
-            );
+        Ok(duration) if duration < min => {
+            let min = min.as_secs_f64();
+            findings.spec(path, Code::Duration, format!("must be at least {min} s, but is {text}"));
             None
         }
         Ok(duration) => Some(duration),

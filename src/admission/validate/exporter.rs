@@ -1,4 +1,4 @@
-//! Exporters on hosts. Whether a bundle has the program is for the hosts to say: it may come later.
+//! Exporters on hosts. A missing program is reported by the hosts, because its bundle may come later.
 
 use super::{Code, Findings, labels, matcher};
 use std::collections::BTreeSet;
@@ -11,13 +11,13 @@ use watchkeep_model::{
     },
 };
 
-/// The agent says where it listens.
+/// The flag that the agent sets.
 const LISTEN: &str = "web.listen-address";
-/// Labels by which one exporter is told from another, and that which has a field of its own.
+/// Labels that identify an exporter, and `project`, which has its own field.
 const OWN_LABELS: [&str; 4] = ["job", "instance", "exporter", "project"];
-/// Those of the machines that one asks.
-const ASKED_LABELS: [&str; 2] = ["host", "via"];
-/// How names end whose values are nobody's business.
+/// Labels that Watchkeep sets on remote targets.
+const REMOTE_LABELS: [&str; 2] = ["host", "via"];
+/// Suffixes of names whose values are secret.
 const SECRETIVE: [&str; 7] =
     ["password", "passwd", "pass", "token", "secret", "credentials", "key"];
 
@@ -54,11 +54,13 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     // A flag may be there both ways: programs that read several files take it more than once.
     let mut given = BTreeSet::new();
     for (name, value) in &it.parameters {
-        let outcome = parameter(name).and_then(|()| is_open(name)).and_then(|()| one_line(value));
+        let outcome =
+            parameter(name).and_then(|()| check_not_secret(name)).and_then(|()| one_line(value));
         findings.check(format_args!("parameters/{name}"), Code::BadValue, outcome);
     }
     for (name, value) in &it.environment {
-        let outcome = variable(name).and_then(|()| is_open(name)).and_then(|()| one_line(value));
+        let outcome =
+            variable(name).and_then(|()| check_not_secret(name)).and_then(|()| one_line(value));
         findings.check(format_args!("environment/{name}"), Code::BadValue, outcome);
         given.insert(name.clone());
     }
@@ -70,9 +72,9 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
         let message = format!("`{name}` is set by Watchkeep and cannot be declared here");
         findings.spec(format_args!("labels/{name}"), Code::Label, message);
     }
-    if let Some(asked) = &it.asks {
-        asks(asked, findings);
-        for name in ASKED_LABELS.iter().filter(|name| it.labels.contains_key(**name)) {
+    if let Some(remote) = &it.asks {
+        remote_targets(remote, findings);
+        for name in REMOTE_LABELS.iter().filter(|name| it.labels.contains_key(**name)) {
             let message = format!("`{name}` is set by Watchkeep and cannot be declared here");
             findings.spec(format_args!("labels/{name}"), Code::Label, message);
         }
@@ -104,7 +106,7 @@ fn of_agent(it: &Exporter, findings: &mut Findings) {
     }
 }
 
-fn asks(it: &RemoteTargets, findings: &mut Findings) {
+fn remote_targets(it: &RemoteTargets, findings: &mut Findings) {
     let is_path = it.path.len() > 1
         && it.path.starts_with('/')
         && !it.path.ends_with('/')
@@ -131,7 +133,7 @@ fn is_blank(c: char) -> bool {
 }
 
 fn of_secret(it: &ExporterSecret, given: &mut BTreeSet<String>) -> Result<(), String> {
-    let way = match (&it.parameter, &it.variable) {
+    let name = match (&it.parameter, &it.variable) {
         (Some(name), None) => parameter(name).map(|()| format!("--{name}"))?,
         (None, Some(name)) => variable(name).map(|()| name.clone())?,
         _ => {
@@ -141,7 +143,7 @@ fn of_secret(it: &ExporterSecret, given: &mut BTreeSet<String>) -> Result<(), St
             );
         }
     };
-    if given.insert(way.clone()) { Ok(()) } else { Err(format!("`{way}` is given twice")) }
+    if given.insert(name.clone()) { Ok(()) } else { Err(format!("`{name}` is given twice")) }
 }
 
 fn parameter(name: &str) -> Result<(), String> {
@@ -169,8 +171,8 @@ fn variable(name: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether everybody may read what stands under this name: specs are shown, and arguments are public.
-fn is_open(name: &str) -> Result<(), String> {
+/// Rejects a name that suggests a secret, because specs and arguments are public.
+fn check_not_secret(name: &str) -> Result<(), String> {
     let name = name.to_ascii_lowercase();
     let last = name.rsplit(['.', '-', '_']).next().unwrap_or_default();
     if SECRETIVE.contains(&last) {
@@ -192,7 +194,7 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::{Kind, fixture, resource::Key};
 
-    fn wrong(name: &str, more: Value) -> Vec<String> {
+    fn error_paths(name: &str, more: Value) -> Vec<String> {
         let mut spec = json!({"program": "mysqld_exporter", "hosts": ["db-1"]});
         let fields = more.as_object().unwrap().clone();
         spec.as_object_mut().unwrap().extend(fields);
@@ -207,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_exporter_needs_is_taken() {
+    fn a_complete_exporter_is_accepted() {
         let more = json!({
             "port": 9104,
             "matchers": ["role=\"db\""],
@@ -221,7 +223,7 @@ mod tests {
             "labels": {"tier": "back"},
             "asks": {"path": "/probe", "targets": ["db-2:3306"], "params": {"auth_module": "x"}},
         });
-        assert_eq!(wrong("mysql", more), [""; 0]);
+        assert_eq!(error_paths("mysql", more), [""; 0]);
     }
 
     #[test]
@@ -264,15 +266,15 @@ mod tests {
             (json!({"labels": {"project": "shop"}}), "spec/labels/project"),
             (json!({"labels": {"environment": "x"}, "project": "shop"}), "spec/labels/environment"),
         ] {
-            assert_eq!(wrong("mysql", more.clone()), [path], "{more}");
+            assert_eq!(error_paths("mysql", more.clone()), [path], "{more}");
         }
-        assert_eq!(wrong("node_exporter", json!({})), ["name"]);
+        assert_eq!(error_paths("node_exporter", json!({})), ["name"]);
     }
 
     #[test]
     fn a_check_takes_its_name_and_nothing_else() {
         let check = |parameters: Value| {
-            wrong("raid", json!({"program": "agent_check", "parameters": parameters}))
+            error_paths("raid", json!({"program": "agent_check", "parameters": parameters}))
         };
         assert_eq!(check(json!({"check": "raid"})), [""; 0]);
         for parameters in

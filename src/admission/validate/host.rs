@@ -1,5 +1,5 @@
-//! Hosts. Their labels may be any, but those that are dimensions say whose a host is: a mistyped one would
-//! take its alerts from the people who wait for them.
+//! Hosts. They may have any labels, but dimension labels decide who is notified, so a typo in one would
+//! send a host's alerts to the wrong people.
 
 use super::{Code, Findings, labels};
 use std::{collections::BTreeSet, net::IpAddr};
@@ -22,7 +22,7 @@ pub(super) fn check(host: &Host, own: &Labels, state: &DeclaredState, findings: 
     let project = own.get("project").map(|name| state.project_labels(name)).unwrap_or_default();
     for (name, value) in own.iter().filter(|(name, _)| DIMENSIONS.contains(&name.as_str())) {
         let outcome = match project.get(name) {
-            Some(said) if said == value => Ok(()),
+            Some(of_project) if of_project == value => Ok(()),
             Some(_) => labels::is_free(name, &project),
             None => is_declared(name, value, state),
         };
@@ -65,7 +65,7 @@ mod tests {
     use serde_json::json;
     use watchkeep_model::{fixture, resource::Key};
 
-    fn wrong(own: &[(&str, &str)]) -> Vec<String> {
+    fn invalid_labels(own: &[(&str, &str)]) -> Vec<String> {
         let mut state = fixture::empty();
         fixture::shop(&mut state);
         let host = json!({"agent": "0".repeat(32), "address": "10.0.0.21"});
@@ -79,14 +79,14 @@ mod tests {
     }
 
     #[test]
-    fn a_dimension_has_a_value_that_somebody_declared() {
+    fn a_dimension_must_have_a_declared_value() {
         for good in [
             &[("role", "anything")][..],
             &[("project", "web")],
             &[("project", "web"), ("environment", "production"), ("owner", "ann")],
             &[("project", "infra"), ("environment", "production"), ("department", "retail")],
         ] {
-            assert_eq!(wrong(good), [""; 0], "{good:?}");
+            assert_eq!(invalid_labels(good), [""; 0], "{good:?}");
         }
         for (bad, name) in [
             ([("project", "wbe")], "project"),
@@ -95,13 +95,13 @@ mod tests {
             ([("environment", "prd")], "environment"),
             ([("module", "cart")], "module"),
         ] {
-            assert_eq!(wrong(&bad), [name]);
+            assert_eq!(invalid_labels(&bad), [name]);
         }
     }
 
     #[test]
     fn a_host_does_not_contradict_its_project() {
         let other = [("project", "web"), ("department", "logistics")];
-        assert_eq!(wrong(&other), ["department"]);
+        assert_eq!(invalid_labels(&other), ["department"]);
     }
 }

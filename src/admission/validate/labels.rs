@@ -20,7 +20,7 @@ pub(super) fn check_any(findings: &mut Findings, path: &str, labels: &Labels, pr
     }
 }
 
-/// Any text that is one, as Prometheus takes it in rules since 3.0.
+/// Any non-empty name, which Prometheus accepts in rules since 3.0.
 pub(super) fn any_name(text: &str) -> Result<(), String> {
     if text.is_empty() { Err("a label must have a name".to_owned()) } else { Ok(()) }
 }

@@ -1,9 +1,9 @@
-//! Alertmanager's matchers, with the codes of what is wrong with them.
+//! Alertmanager's matchers.
 
 use super::{Code, Findings};
 use watchkeep_model::matcher::{Matcher, MatcherError};
 
-/// Notes which of `texts` at `path` are no matchers.
+/// Records an error for each of `texts` at `path` that is not a valid matcher.
 pub(super) fn check(findings: &mut Findings, path: &str, texts: &[String]) {
     for (position, text) in texts.iter().enumerate() {
         if let Err(error) = Matcher::parse(text) {

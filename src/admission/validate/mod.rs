@@ -38,7 +38,7 @@ pub(super) use shape::read;
 pub use storage::check_storage;
 pub use target::probes;
 pub use target::steers_scrape;
-pub use template::asks as template_asks;
+pub use template::may_query as template_may_query;
 pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
 
 use super::{Code, FieldError, field_error::Findings};
@@ -50,16 +50,16 @@ use watchkeep_model::{
     spec,
 };
 
-/// Everything wrong with one object on its own and in the light of `state`, in which the whole
-/// batch has already happened. Empty = nothing.
+/// All errors of one object, on its own and against `state`, to which the whole batch has already been
+/// applied.
 pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldError> {
     let key = Key { kind: declared.kind, name: declared.name.clone() };
     let mut findings = Findings::of(&key);
     let found = &mut findings;
     let value = &declared.spec;
     match declared.kind {
-        Kind::Department => with(value, found, of_right_shape::<spec::Department>),
-        Kind::Team => with(value, found, of_right_shape::<spec::Team>),
+        Kind::Department => with(value, found, no_further_checks::<spec::Department>),
+        Kind::Team => with(value, found, no_further_checks::<spec::Team>),
         Kind::Contact => with(value, found, |contact: &spec::Contact, found| {
             contacts::contact(contact, state, found);
         }),
@@ -92,7 +92,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::RuleTest => with(value, found, rule_group::test),
         Kind::Threshold => with(value, found, |it, found| threshold::check(it, state, found)),
         Kind::Dashboard => dashboard::check(value, found),
-        Kind::Secret => with(value, found, of_right_shape::<spec::Secret>),
+        Kind::Secret => with(value, found, no_further_checks::<spec::Secret>),
         Kind::Channel => with(value, found, |it: &spec::Channel, found| {
             notification::channel(it, state, found);
         }),
@@ -124,15 +124,15 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
 /// Whether an expression parses and is of bounded size; else line, column and reason.
 ///
 /// # Errors
-/// What is wrong, for its author.
+/// A message for the user.
 pub fn check_promql(expression: &str) -> Result<(), String> {
     promql::check(expression)
 }
 
-/// Runs `check` on the typed spec; a spec of another shape has its own error.
-/// All that is asked of some kinds.
-const fn of_right_shape<T>(_: &T, _: &mut Findings) {}
+/// For kinds that need no checks beyond deserialization.
+const fn no_further_checks<T>(_: &T, _: &mut Findings) {}
 
+/// Runs `check` on the typed spec, or records why it does not deserialize.
 fn with<T: serde::de::DeserializeOwned>(
     value: &serde_json::Value,
     findings: &mut Findings,

@@ -16,15 +16,15 @@ use watchkeep_model::{
 /// Headers that carry credentials: they would be stored and shown in the clear.
 const SECRET_HEADERS: [&str; 4] = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
 
-/// Of a mail channel's certificates.
+/// Limit on the size of a `ca` field.
 const CA_MAX_BYTES: usize = 64 * 1024;
 
 pub(super) fn channel(channel: &Channel, state: &DeclaredState, findings: &mut Findings) {
     if let Endpoint::Url(url) = channel.end() {
         findings.check("url", Code::Url, check_url(url));
     }
-    for (path, right) in channel.faults() {
-        findings.spec(path, Code::BadValue, right);
+    for (path, hint) in channel.faults() {
+        findings.spec(path, Code::BadValue, hint);
     }
     match channel {
         Channel::Webhook(settings) => webhook(settings, findings),
@@ -32,8 +32,8 @@ pub(super) fn channel(channel: &Channel, state: &DeclaredState, findings: &mut F
         Channel::Syslog(settings) => syslog(settings, findings),
         _ => reachable(channel, state, findings),
     }
-    if let Some(place) = channel.location() {
-        findings.check("location", Code::BadValue, wall_clock::zone(place).map(drop));
+    if let Some(zone) = channel.location() {
+        findings.check("location", Code::BadValue, wall_clock::zone(zone).map(drop));
     }
     if !(1..=120).contains(&channel.common().timeout_seconds) {
         findings.spec("timeout_seconds", Code::BadValue, "must be 1 to 120");
@@ -76,15 +76,15 @@ fn syslog(settings: &Syslog, findings: &mut Findings) {
     }
 }
 
-/// Contacts have what the channel needs of them.
+/// Checks that each contact has the address that the channel needs.
 fn reachable(channel: &Channel, state: &DeclaredState, findings: &mut Findings) {
     let Some(people) = channel.people() else { return };
     for (position, name) in people.contacts.iter().enumerate() {
         let contact = state.get(Kind::Contact, name).and_then(|object| object.spec_as().ok());
         if contact.is_some_and(|contact: Contact| people.address_of(contact).is_none()) {
-            let lacks = people.wanted();
+            let missing = people.wanted();
             let path = format!("contacts/{position}");
-            findings.spec(path, Code::BadValue, format!("contact `{name}` has no {lacks}"));
+            findings.spec(path, Code::BadValue, format!("contact `{name}` has no {missing}"));
         }
     }
 }
@@ -112,7 +112,7 @@ fn mail(channel: &Channel, settings: &Mail, state: &DeclaredState, findings: &mu
         findings.spec("to", Code::BadValue, "at least one recipient is required");
     }
     reachable(channel, state, findings);
-    application(settings, findings);
+    oauth(settings, findings);
     match (username, password_secret) {
         (Some(_), None) => {
             findings.spec("password_secret", Code::BadValue, "an account requires a password");
@@ -128,8 +128,8 @@ fn mail(channel: &Channel, settings: &Mail, state: &DeclaredState, findings: &mu
     }
 }
 
-/// What signs in to a mail server in place of a password.
-fn application(settings: &Mail, findings: &mut Findings) {
+/// Checks the OAuth application that signs in to a mail server instead of a password.
+fn oauth(settings: &Mail, findings: &mut Findings) {
     let Mail { token_url, client_id, username, .. } = settings;
     let Some(url) = token_url else { return };
     findings.check("token_url", Code::Url, check_url(url));

@@ -1,22 +1,22 @@
-//! Regions: where they are, and what is copied from them.
+//! Regions: their addresses, and the series that are copied from them.
 
 use super::{Code, Findings, duration, notification::check_url};
 use promql_parser::parser::Expr;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{promql, spec::Region};
 
-/// One a node is enough.
-const SERVERS: usize = 16;
-/// Selectors, which all go into one address.
-const SELECTORS: usize = 50;
+/// One address per node is enough.
+const MAX_SERVERS: usize = 16;
+/// All selectors go into one URL.
+const MAX_SELECTORS: usize = 50;
 
 pub(super) fn check(it: &Region, findings: &mut Findings) {
     if it.servers.is_empty() {
         let message = "needs the address of at least one node there: https://mon1.example:8420";
         findings.spec("servers", Code::BadValue, message);
     }
-    if it.servers.len() > SERVERS {
-        findings.spec("servers", Code::BadValue, format!("at most {SERVERS} addresses"));
+    if it.servers.len() > MAX_SERVERS {
+        findings.spec("servers", Code::BadValue, format!("at most {MAX_SERVERS} addresses"));
     }
     let mut known = BTreeSet::new();
     for (position, server) in it.servers.iter().enumerate() {
@@ -25,8 +25,8 @@ pub(super) fn check(it: &Region, findings: &mut Findings) {
             findings.spec(format_args!("servers/{position}"), Code::BadValue, "is there twice");
         }
     }
-    if it.federate.len() > SELECTORS {
-        findings.spec("federate", Code::BadValue, format!("at most {SELECTORS} selectors"));
+    if it.federate.len() > MAX_SELECTORS {
+        findings.spec("federate", Code::BadValue, format!("at most {MAX_SELECTORS} selectors"));
     }
     for (position, text) in it.federate.iter().enumerate() {
         findings.check(format_args!("federate/{position}"), Code::PromQl, selector(text));

@@ -1,4 +1,4 @@
-//! Storage elsewhere: what promtool takes and Prometheus stumbles over, and what would show a password.
+//! Remote storage: settings that promtool accepts but Prometheus fails on, and those that would expose a password.
 
 use super::{
     Code, Findings, duration, matcher,
@@ -24,7 +24,7 @@ const RESERVED: [&str; 12] = [
     "x-prometheus-remote-write-version",
     "x-prometheus-remote-read-version",
 ];
-/// How names of headers end that carry credentials.
+/// Suffixes of the names of headers that carry credentials.
 const SECRETIVE: [&str; 7] =
     ["authorization", "cookie", "key", "password", "secret", "signature", "token"];
 /// More would take the memory that Prometheus needs for itself.
@@ -63,8 +63,8 @@ pub(super) fn check(it: &RemoteStorage, findings: &mut Findings) {
     if !(1..=2).contains(&it.protocol) {
         findings.spec("protocol", Code::BadValue, "must be 1 or 2");
     }
-    let least = Duration::from_secs(1);
-    duration::check(findings, "remote_timeout", it.remote_timeout.as_deref(), least);
+    let min = Duration::from_secs(1);
+    duration::check(findings, "remote_timeout", it.remote_timeout.as_deref(), min);
     if let Some(limits) = &it.queue_config {
         queue(limits, findings);
     }
@@ -102,7 +102,7 @@ pub fn is_secretive_header(name: &str) -> bool {
     SECRETIVE.iter().any(|end| name.ends_with(end))
 }
 
-/// Checks a header that stands in an object.
+/// Checks a header that is stored in an object, where users can read it.
 pub(super) fn public_header(name: &str, value: &str) -> Result<(), String> {
     if http::HeaderName::from_bytes(name.as_bytes()).is_err() {
         Err("not a header name".to_owned())
@@ -127,7 +127,7 @@ fn header(name: &str, value: &str) -> Result<(), String> {
     }
 }
 
-/// promtool takes any number, and some would end Prometheus when it starts to send.
+/// promtool accepts any number, but some would crash Prometheus when it starts to send.
 fn queue(it: &RemoteQueue, findings: &mut Findings) {
     for (field, value, allowed) in [
         ("capacity", it.capacity, CAPACITY),
@@ -136,25 +136,25 @@ fn queue(it: &RemoteQueue, findings: &mut Findings) {
         ("max_samples_per_send", it.max_samples_per_send, SAMPLES),
     ] {
         if let Some(value) = value.filter(|value| !allowed.contains(value)) {
-            let (least, most) = (allowed.start(), allowed.end());
-            let message = format!("{value} is not between {least} and {most}");
+            let (min, max) = (allowed.start(), allowed.end());
+            let message = format!("{value} is not between {min} and {max}");
             findings.spec(format_args!("queue_config/{field}"), Code::BadValue, message);
         }
     }
-    let most = it.max_shards.unwrap_or(RemoteQueue::MAX_SHARDS);
-    if it.min_shards.is_some_and(|least| least > most) {
-        let message = format!("must not be above max_shards ({most})");
+    let max = it.max_shards.unwrap_or(RemoteQueue::MAX_SHARDS);
+    if it.min_shards.is_some_and(|min| min > max) {
+        let message = format!("must not be above max_shards ({max})");
         findings.spec("queue_config/min_shards", Code::BadValue, message);
     }
-    let mut given = |field: &str, text: Option<&str>, least: Duration| {
-        duration::check(findings, &format!("queue_config/{field}"), text, least)
+    let mut given = |field: &str, text: Option<&str>, min: Duration| {
+        duration::check(findings, &format!("queue_config/{field}"), text, min)
     };
     let short = Duration::from_millis(1);
     given("batch_send_deadline", it.batch_send_deadline.as_deref(), short);
     given("sample_age_limit", it.sample_age_limit.as_deref(), Duration::ZERO);
     let first = given("min_backoff", it.min_backoff.as_deref(), short);
     let longest = given("max_backoff", it.max_backoff.as_deref(), short);
-    // Prometheus' own where nothing is said.
+    // Prometheus' defaults.
     let first = first.unwrap_or(Duration::from_millis(30));
     let longest = longest.unwrap_or(Duration::from_secs(5));
     if first > longest {

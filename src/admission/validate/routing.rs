@@ -1,4 +1,4 @@
-//! Who is told, when, and what is held back: routes, policies, time intervals, inhibitions.
+//! Routes, policies, time intervals and inhibitions.
 
 use super::{Code, Findings, duration, labels, matcher};
 use std::{collections::BTreeSet, time::Duration};
@@ -9,13 +9,13 @@ use watchkeep_model::{
 
 /// Three times Alertmanager's peer timeout: below that a node could send what another one has
 /// already seen resolved.
-pub(super) const LEAST_GROUP_INTERVAL: Duration = Duration::from_secs(7);
+pub(super) const MIN_GROUP_INTERVAL: Duration = Duration::from_secs(7);
 /// Alertmanager refuses zero.
-pub(super) const LEAST_REPEAT_INTERVAL: Duration = Duration::from_millis(1);
+pub(super) const MIN_REPEAT_INTERVAL: Duration = Duration::from_millis(1);
 
-/// Nobody takes an alert sooner.
-const LEAST_STEP: Duration = Duration::from_secs(60);
-const MOST_STEPS: usize = 10;
+/// Nobody acknowledges an alert faster than this.
+const MIN_STEP_DELAY: Duration = Duration::from_secs(60);
+const MAX_STEPS: usize = 10;
 
 /// Paths of the API below `/api/v1/routes/`.
 const RESERVED: [&str; 2] = ["tree", "explain"];
@@ -48,28 +48,28 @@ pub(super) fn policy(policy: &Policy, findings: &mut Findings) {
     };
     timing.check(findings, "");
     for (position, line) in policy.lines.iter().enumerate() {
-        let below = format!("lines/{position}/");
-        severities(findings, &below, &line.severities);
-        matcher::check(findings, &format!("{below}matchers"), &line.matchers);
+        let prefix = format!("lines/{position}/");
+        severities(findings, &prefix, &line.severities);
+        matcher::check(findings, &format!("{prefix}matchers"), &line.matchers);
         let timing = Timing {
             group_by: line.group_by.as_deref(),
             group_wait: line.group_wait.as_deref(),
             group_interval: line.group_interval.as_deref(),
             repeat_interval: line.repeat_interval.as_deref(),
         };
-        timing.check(findings, &below);
-        steps(findings, &below, &line.steps);
+        timing.check(findings, &prefix);
+        steps(findings, &prefix, &line.steps);
     }
 }
 
-fn steps(findings: &mut Findings, below: &str, steps: &[PolicyStep]) {
-    if steps.len() > MOST_STEPS {
-        let message = format!("at most {MOST_STEPS} steps: a receiver may have several channels");
-        findings.spec(format_args!("{below}steps"), Code::BadValue, message);
+fn steps(findings: &mut Findings, prefix: &str, steps: &[PolicyStep]) {
+    if steps.len() > MAX_STEPS {
+        let message = format!("at most {MAX_STEPS} steps: a receiver may have several channels");
+        findings.spec(format_args!("{prefix}steps"), Code::BadValue, message);
     }
     for (position, step) in steps.iter().enumerate() {
-        let path = format!("{below}steps/{position}");
-        duration::check(findings, &format!("{path}/after"), Some(&step.after), LEAST_STEP);
+        let path = format!("{prefix}steps/{position}");
+        duration::check(findings, &format!("{path}/after"), Some(&step.after), MIN_STEP_DELAY);
         if step.receiver.is_empty() == step.rotation.is_none() {
             let message = "name either a receiver or a rotation";
             findings.spec(format_args!("{path}/receiver"), Code::BadValue, message);
@@ -77,19 +77,19 @@ fn steps(findings: &mut Findings, below: &str, steps: &[PolicyStep]) {
     }
 }
 
-fn severities(findings: &mut Findings, below: &str, severities: &[String]) {
+fn severities(findings: &mut Findings, prefix: &str, severities: &[String]) {
     let mut seen = BTreeSet::new();
     for (position, severity) in severities.iter().enumerate() {
         if severity.is_empty() || !seen.insert(severity) {
             let message = "each severity only once, and none empty";
-            findings.spec(format_args!("{below}severities/{position}"), Code::BadValue, message);
+            findings.spec(format_args!("{prefix}severities/{position}"), Code::BadValue, message);
         }
     }
 }
 
 pub(super) fn time_interval(interval: &TimeInterval, findings: &mut Findings) {
-    for wrong in time_interval::read(interval).err().into_iter().flatten() {
-        findings.spec(wrong.path, Code::BadValue, wrong.message);
+    for error in time_interval::read(interval).err().into_iter().flatten() {
+        findings.spec(error.path, Code::BadValue, error.message);
     }
 }
 
@@ -117,14 +117,14 @@ struct Timing<'a> {
 }
 
 impl Timing<'_> {
-    fn check(&self, findings: &mut Findings, below: &str) {
-        group_by(findings, &format!("{below}group_by"), self.group_by.unwrap_or_default());
-        let mut check = |field: &str, text: Option<&str>, least: Duration| {
-            duration::check(findings, &format!("{below}{field}"), text, least);
+    fn check(&self, findings: &mut Findings, prefix: &str) {
+        group_by(findings, &format!("{prefix}group_by"), self.group_by.unwrap_or_default());
+        let mut check = |field: &str, text: Option<&str>, min: Duration| {
+            duration::check(findings, &format!("{prefix}{field}"), text, min);
         };
         check("group_wait", self.group_wait, Duration::ZERO);
-        check("group_interval", self.group_interval, LEAST_GROUP_INTERVAL);
-        check("repeat_interval", self.repeat_interval, LEAST_REPEAT_INTERVAL);
+        check("group_interval", self.group_interval, MIN_GROUP_INTERVAL);
+        check("repeat_interval", self.repeat_interval, MIN_REPEAT_INTERVAL);
     }
 }
 

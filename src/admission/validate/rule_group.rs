@@ -76,7 +76,7 @@ fn check_alert(path: &str, alert: &str, rule: &Rule, findings: &mut Findings) {
 }
 
 fn check_record(path: &str, record: &str, rule: &Rule, findings: &mut Findings) {
-    // Since 3.0 any text; braces are what somebody writes who means an expression.
+    // Prometheus 3.0 allows any name, but braces suggest that the author meant a selector.
     if record.contains(['{', '}']) {
         let message = "a metric name cannot contain braces; put labels into `labels`";
         findings.spec(format_args!("{path}/record"), Code::BadValue, message);
@@ -92,7 +92,7 @@ fn check_record(path: &str, record: &str, rule: &Rule, findings: &mut Findings) 
     }
 }
 
-/// Prometheus cannot tell a zero from nothing.
+/// To Prometheus, a zero duration is the same as none.
 fn is_set(text: Option<&str>) -> bool {
     text.is_some_and(|text| parse_duration(text) != Ok(Duration::ZERO))
 }

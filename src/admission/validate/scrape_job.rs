@@ -1,4 +1,4 @@
-//! Scrape jobs: what promtool cannot know. Everything else in them it judges itself.
+//! Scrape jobs: the checks that promtool cannot make. It checks everything else.
 
 use super::{Code, Findings, duration, labels, regexp};
 use serde_json::{Map, Value};
@@ -7,7 +7,7 @@ use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec};
 use watchkeep_render::OWN_JOB;
 
-/// Secrets: none may stand in a job. Files and references are told by how their names end.
+/// Secret fields, which a job must not have. Files and references are recognised by their suffix.
 const SECRETS: [&str; 8] = [
     "password",
     "credentials",
@@ -19,8 +19,8 @@ const SECRETS: [&str; 8] = [
     "key",
 ];
 
-/// Maps whose keys are no fields of Prometheus.
-pub(crate) const NAMED_BY_OTHERS: [&str; 2] = ["params", "http_headers"];
+/// Maps whose keys are chosen by the user.
+pub(crate) const FREE_FORM_MAPS: [&str; 2] = ["params", "http_headers"];
 
 /// Whether a field is a secret, names a file of the node, or refers to a secret of Prometheus' own.
 pub fn is_forbidden_in_job(field: &str) -> bool {
@@ -28,8 +28,8 @@ pub fn is_forbidden_in_job(field: &str) -> bool {
     SECRETS.contains(&field) || is_file || field.ends_with("_ref")
 }
 
-/// Where what a field says belongs instead.
-fn way_out(path: &str) -> &'static str {
+/// Advice on what to use instead of a forbidden field.
+fn advice(path: &str) -> &'static str {
     let (above, field) = path.rsplit_once('/').unwrap_or(("", path));
     match (above, field) {
         ("basic_auth", field) if field.starts_with("password") => {
@@ -79,8 +79,8 @@ pub(super) fn check(
 fn secrets(fields: &Map<String, Value>, path: &str, findings: &mut Findings) {
     for (name, value) in fields {
         let here = if path.is_empty() { name.clone() } else { format!("{path}/{name}") };
-        if is_forbidden_in_job(name) && !NAMED_BY_OTHERS.contains(&path) {
-            findings.spec(&here, Code::UnknownField, way_out(&here));
+        if is_forbidden_in_job(name) && !FREE_FORM_MAPS.contains(&path) {
+            findings.spec(&here, Code::UnknownField, advice(&here));
         } else if let Value::Object(inner) = value {
             secrets(inner, &here, findings);
         }
@@ -95,10 +95,10 @@ fn intervals(job: &Map<String, Value>, state: &DeclaredState, findings: &mut Fin
             findings.spec(field, Code::Duration, message);
         }
     }
-    let least = Duration::from_millis(1);
+    let min = Duration::from_millis(1);
     let mut own = |field: &str| {
         let text = job.get(field).and_then(Value::as_str);
-        duration::check(findings, field, text, least).map(|duration| (duration, true))
+        duration::check(findings, field, text, min).map(|duration| (duration, true))
     };
     let (interval, timeout) = (own("scrape_interval"), own("scrape_timeout"));
     let settings: spec::Settings = state

@@ -35,12 +35,12 @@ pub(super) fn check(
     storage::check(settings, findings);
     let alertmanager = &settings.alertmanager;
     routing::group_by(findings, "alertmanager/group_by", &alertmanager.group_by);
-    for (field, text, least) in [
+    for (field, text, min) in [
         ("group_wait", &alertmanager.group_wait, Duration::ZERO),
-        ("group_interval", &alertmanager.group_interval, routing::LEAST_GROUP_INTERVAL),
-        ("repeat_interval", &alertmanager.repeat_interval, routing::LEAST_REPEAT_INTERVAL),
+        ("group_interval", &alertmanager.group_interval, routing::MIN_GROUP_INTERVAL),
+        ("repeat_interval", &alertmanager.repeat_interval, routing::MIN_REPEAT_INTERVAL),
     ] {
-        duration::check(findings, &format!("alertmanager/{field}"), Some(text), least);
+        duration::check(findings, &format!("alertmanager/{field}"), Some(text), min);
     }
     monitored(&settings.monitor, state, findings);
     for (position, key) in settings.bundles.trusted_keys.iter().enumerate() {
@@ -78,16 +78,17 @@ fn downloads(names: &[String], findings: &mut Findings) {
     }
 }
 
-/// Names of packs for what hosts run.
+/// Checks the packs that are applied automatically to discovered services.
 fn monitored(names: &[String], state: &DeclaredState, findings: &mut Findings) {
     for (position, name) in names.iter().enumerate() {
         let packs = Packs::of(state);
         if packs.get(name).is_some_and(|pack| pack.needs_no_input()) {
             continue;
         }
-        let able = packs.iter().filter(|pack| pack.needs_no_input());
-        let able: Vec<&str> = able.map(|pack| pack.name.as_str()).collect();
-        let message = format!("must be one that needs nobody to fill it in: {}", able.join(", "));
+        let allowed = packs.iter().filter(|pack| pack.needs_no_input());
+        let allowed: Vec<&str> = allowed.map(|pack| pack.name.as_str()).collect();
+        let message =
+            format!("must be one that needs nobody to fill it in: {}", allowed.join(", "));
         findings.spec(format_args!("monitor/{position}"), Code::BadValue, message);
     }
 }
@@ -102,8 +103,8 @@ fn numbers(settings: &Settings, findings: &mut Findings) {
         ("audit/records", audit.records, 1_000..=2_000_000),
     ] {
         if !allowed.contains(&value) {
-            let (least, most) = (allowed.start(), allowed.end());
-            let message = format!("{value} is not between {least} and {most}");
+            let (min, max) = (allowed.start(), allowed.end());
+            let message = format!("{value} is not between {min} and {max}");
             findings.spec(field, Code::BadValue, message);
         }
     }
@@ -141,7 +142,7 @@ fn virtual_address(declared: &VirtualIp, state: &DeclaredState, findings: &mut F
         let message = format!("{address} is that of node {}; take a free one", member.name);
         findings.spec(PATH, Code::BadValue, message);
     }
-    // As the kernel takes them.
+    // The kernel's rules for interface names.
     let is_name = |name: &str| {
         (1..16).contains(&name.len()) && !name.contains(|c: char| c == '/' || c.is_whitespace())
     };
@@ -153,13 +154,13 @@ fn virtual_address(declared: &VirtualIp, state: &DeclaredState, findings: &mut F
 
 fn prometheus(settings: &Settings, findings: &mut Findings) {
     let prometheus = &settings.prometheus;
-    let mut field = |name: &str, text: &str, least: Duration| {
-        duration::check(findings, &format!("prometheus/{name}"), Some(text), least)
+    let mut field = |name: &str, text: &str, min: Duration| {
+        duration::check(findings, &format!("prometheus/{name}"), Some(text), min)
     };
-    let least = Duration::from_millis(1);
-    let interval = field("scrape_interval", &prometheus.scrape_interval, least);
-    let timeout = field("scrape_timeout", &prometheus.scrape_timeout, least);
-    field("evaluation_interval", &prometheus.evaluation_interval, least);
+    let min = Duration::from_millis(1);
+    let interval = field("scrape_interval", &prometheus.scrape_interval, min);
+    let timeout = field("scrape_timeout", &prometheus.scrape_timeout, min);
+    field("evaluation_interval", &prometheus.evaluation_interval, min);
     field("retention_time", &prometheus.retention_time, Duration::from_hours(1));
     if let Some(overlap) = &prometheus.shard_overlap {
         field("shard_overlap", overlap, Duration::from_secs(1));

@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_path_to_error::Segment;
 
-/// The typed spec; else notes the first thing that does not fit.
+/// Deserializes a spec, or records the first error.
 pub(crate) fn read<T: DeserializeOwned>(spec: &Value, findings: &mut Findings) -> Option<T> {
     match serde_path_to_error::deserialize(spec) {
         Ok(typed) => Some(typed),

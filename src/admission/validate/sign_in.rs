@@ -1,4 +1,4 @@
-//! Settings of signing in through somebody else.
+//! Settings of external sign-in.
 
 use super::{Code, Findings, accounts};
 use http::Uri;
@@ -8,7 +8,7 @@ use watchkeep_model::spec::{GroupGrant, LdapSettings, OidcSettings, Settings};
 
 /// Longest contact, in characters.
 const MAX_CONTACT: usize = 200;
-/// A day's work, to the longest that any session lasts.
+/// From an hour to the longest that any session lasts.
 const SESSION_HOURS: std::ops::RangeInclusive<u32> = 1..=168;
 
 pub(super) fn check(settings: &Settings, findings: &mut Findings) {

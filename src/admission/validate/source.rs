@@ -1,4 +1,4 @@
-//! Other systems that say which targets there are: each type has what it needs and nothing else.
+//! Sources: each type must have the fields that it needs, and no others.
 
 use super::{
     Code, Findings, duration,
@@ -10,13 +10,13 @@ use watchkeep_model::{
     spec::{RecordType, Source, SourceType},
 };
 
-/// What is asked more often is in its way.
-const LEAST: Duration = Duration::from_secs(5);
+/// More frequent pulls would burden the other system.
+const MIN_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(super) fn check(it: &Source, findings: &mut Findings) {
     let is = |types: &[SourceType]| types.contains(&it.system);
     let (consul, dns) = (is(&[SourceType::Consul]), is(&[SourceType::Dns]));
-    for (field, is_said, has_effect) in [
+    for (field, is_set, has_effect) in [
         ("url", it.url.is_some(), !dns),
         ("datacenter", it.datacenter.is_some(), consul),
         ("services", !it.services.is_empty(), consul),
@@ -28,7 +28,7 @@ pub(super) fn check(it: &Source, findings: &mut Findings) {
         ("basic_auth", it.basic_auth.is_some(), !dns),
         ("ca", it.ca.is_some(), !dns),
     ] {
-        if is_said && !has_effect {
+        if is_set && !has_effect {
             findings.spec(field, Code::BadValue, "has no effect with this `type`; leave it out");
         }
     }
@@ -54,7 +54,7 @@ pub(super) fn check(it: &Source, findings: &mut Findings) {
         let name = job.parse::<Name>().map(drop).map_err(|error| error.to_string());
         findings.check("job", Code::BadName, name);
     }
-    duration::check(findings, "interval", Some(&it.interval), LEAST);
+    duration::check(findings, "interval", Some(&it.interval), MIN_INTERVAL);
     if it.max_removed > 100 {
         findings.spec("max_removed", Code::BadValue, "must be 0 to 100 (percent)");
     }
@@ -82,7 +82,7 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::{Kind, resource::Key};
 
-    fn wrong(spec: Value) -> Vec<String> {
+    fn error_paths(spec: Value) -> Vec<String> {
         let key = Key { kind: Kind::Source, name: "s".parse().unwrap() };
         let mut findings = Findings::of(&key);
         check(&serde_json::from_value(spec).unwrap(), &mut findings);
@@ -105,7 +105,7 @@ mod tests {
                 &["port", "max_removed"],
             ),
         ] {
-            assert_eq!(wrong(spec.clone()), expected, "{spec}");
+            assert_eq!(error_paths(spec.clone()), expected, "{spec}");
         }
     }
 }

@@ -11,14 +11,14 @@ use watchkeep_model::spec::{
     BackupSettings, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
 };
 
-/// Samples of five minutes are made of blocks of so long, those of an hour of ten days: what is deleted
-/// before is never made smaller. Thanos refuses less.
-const LEAST_RAW: (Duration, &str) = (Duration::from_hours(40), "40h");
-const LEAST_MADE: (Duration, &str) = (Duration::from_hours(240), "10d");
-/// The store is asked for what is older than six hours.
-const LEAST_LOCAL: (Duration, &str) = (Duration::from_hours(12), "12h");
+/// Thanos downsamples to five minutes from blocks of 40 hours, and to an hour from blocks of ten days.
+/// Data deleted earlier would never be downsampled, so Thanos refuses shorter retentions.
+const MIN_RAW: (Duration, &str) = (Duration::from_hours(40), "40h");
+const MIN_DOWNSAMPLED: (Duration, &str) = (Duration::from_hours(240), "10d");
+/// Queries use the object store for data older than six hours.
+const MIN_LOCAL: (Duration, &str) = (Duration::from_hours(12), "12h");
 
-/// Everything wrong with a place that is not declared yet; paths begin at the settings.
+/// The errors of a storage place that is not declared yet. Paths are relative to the settings.
 #[must_use]
 pub fn check_storage(declared: &StoragePlace) -> Vec<FieldError> {
     let mut findings = Findings::alone();
@@ -33,15 +33,15 @@ pub(super) fn check(settings: &Settings, findings: &mut Findings) {
     let Some(storage) = &settings.storage else { return };
     place(&storage.place, findings);
     let StorageRetention { raw, five_minutes, one_hour } = &storage.retention;
-    for (field, text, least) in [
-        ("retention/raw", raw, LEAST_RAW),
-        ("retention/five_minutes", five_minutes, LEAST_MADE),
-        ("retention/one_hour", one_hour, LEAST_MADE),
+    for (field, text, min) in [
+        ("retention/raw", raw, MIN_RAW),
+        ("retention/five_minutes", five_minutes, MIN_DOWNSAMPLED),
+        ("retention/one_hour", one_hour, MIN_DOWNSAMPLED),
     ] {
-        at_least(field, text.as_deref(), least, findings);
+        at_least(field, text.as_deref(), min, findings);
     }
     let local =
-        at_least("local_retention", storage.local_retention.as_deref(), LEAST_LOCAL, findings);
+        at_least("local_retention", storage.local_retention.as_deref(), MIN_LOCAL, findings);
     let all = &settings.prometheus.retention_time;
     if let (Some(local), Ok(all_time)) = (local, parse_duration(all))
         && local > all_time
@@ -79,15 +79,15 @@ fn place(declared: &StoragePlace, findings: &mut Findings) {
 fn at_least(
     field: &str,
     text: Option<&str>,
-    (least, shown): (Duration, &str),
+    (min, shown): (Duration, &str),
     findings: &mut Findings,
 ) -> Option<Duration> {
-    let wrong = match parse_duration(text?) {
-        Ok(time) if time >= least => return Some(time),
+    let message = match parse_duration(text?) {
+        Ok(time) if time >= min => return Some(time),
         Ok(_) => format!("must be at least {shown}"),
         Err(message) => message,
     };
-    findings.spec(format_args!("storage/{field}"), Code::Duration, wrong);
+    findings.spec(format_args!("storage/{field}"), Code::Duration, message);
     None
 }
 
@@ -164,8 +164,8 @@ mod tests {
     use serde_json::{Value, json};
     use watchkeep_model::{Kind, resource::Key};
 
-    /// What is said of `storage`, each as `path: message`.
-    fn said(storage: Value) -> Vec<String> {
+    /// The errors of `storage`, each as `path: message`.
+    fn errors_of(storage: Value) -> Vec<String> {
         let settings: Settings = serde_json::from_value(json!({ "storage": storage })).unwrap();
         let key = Key { kind: Kind::Settings, name: "default".parse().unwrap() };
         let mut findings = Findings::of(&key);
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn usual_places_are_taken() {
+    fn common_places_are_accepted() {
         for good in [
             s3(json!({})),
             s3(
@@ -195,13 +195,13 @@ mod tests {
                 "retention": {"raw": "30d", "five_minutes": "180d", "one_hour": "5y"},
                 "local_retention": "2d"}),
         ] {
-            assert_eq!(said(good), Vec::<String>::new());
+            assert_eq!(errors_of(good), Vec::<String>::new());
         }
     }
 
     #[test]
-    fn each_mistake_is_named_with_its_place_and_what_would_be_right() {
-        for (place, wrong) in [
+    fn each_error_has_a_path_and_a_hint() {
+        for (place, expected) in [
             (
                 json!({"endpoint": "https://s3.example"}),
                 "place/endpoint: must be HOST or HOST:PORT",
@@ -218,29 +218,32 @@ mod tests {
             (json!({"kms_key": "k"}), "place/kms_key: is only for sse-kms"),
             (json!({"ca": "none"}), "place/ca: contains no certificate"),
         ] {
-            let said = said(s3(place.clone()));
-            assert!(said.len() == 1 && said[0].starts_with(wrong), "{place}: {said:?}");
+            let errors = errors_of(s3(place.clone()));
+            assert!(errors.len() == 1 && errors[0].starts_with(expected), "{place}: {errors:?}");
         }
         for folder in ["blocks", "/", "/srv/../etc", ""] {
             let place = json!({"place": {"type": "directory", "directory": folder}});
-            assert_eq!(said(place).len(), 1, "{folder}");
+            assert_eq!(errors_of(place).len(), 1, "{folder}");
         }
     }
 
     #[test]
-    fn nothing_is_deleted_before_smaller_samples_are_made_of_it() {
+    fn retention_must_outlast_downsampling() {
         let with = |more: Value| {
             let mut storage = s3(json!({}));
             storage.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-            said(storage)
+            errors_of(storage)
         };
         let short = json!({"retention": {"raw": "1d", "five_minutes": "9d", "one_hour": "soon"}});
-        let said = with(short);
+        let errors = with(short);
         assert_eq!(
-            said[..2],
+            errors[..2],
             ["retention/raw: must be at least 40h", "retention/five_minutes: must be at least 10d"]
         );
-        assert!(said[2].starts_with("retention/one_hour: `soon` is not a duration"), "{said:?}");
+        assert!(
+            errors[2].starts_with("retention/one_hour: `soon` is not a duration"),
+            "{errors:?}"
+        );
         assert_eq!(
             with(json!({"local_retention": "6h"})),
             ["local_retention: must be at least 12h"]

@@ -1,4 +1,4 @@
-//! Thresholds: what they say, and whether a rule takes it.
+//! Thresholds: their fields, and whether they fit a rule.
 
 use super::{Code, Findings, matcher};
 use crate::plan::{Action, Plan};
@@ -73,8 +73,8 @@ pub(super) fn check(threshold: &Threshold, state: &DeclaredState, findings: &mut
 }
 
 fn field_with(threshold: &Threshold, label: &str) -> String {
-    let is_it = |text: &String| Matcher::parse(text).is_ok_and(|it| it.name == label);
-    match threshold.matchers.iter().position(is_it) {
+    let names_label = |text: &String| Matcher::parse(text).is_ok_and(|it| it.name == label);
+    match threshold.matchers.iter().position(names_label) {
         Some(position) => format!("matchers/{position}"),
         None if label == "project" => "project".to_owned(),
         None => "monitors".to_owned(),

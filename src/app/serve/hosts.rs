@@ -80,7 +80,7 @@ fn central_secrets(data_dir: &Path) -> PathBuf {
 pub(super) fn take_back(store: Store) -> TakeBack {
     Arc::new(move |broken| {
         let goal = Goal::Version(broken.steady.clone());
-        let (_, mut changes) = versions::go(&store, &broken.program, &goal)?;
+        let (_, mut changes) = versions::plan_change(&store, &broken.program, &goal)?;
         let fault = KeptFault {
             code: UNDONE.to_owned(),
             object: format!("component/{}", broken.program),

@@ -37,7 +37,7 @@ impl<'a> Tools<'a> {
     /// Runs them through `checker`.
     #[must_use]
     pub fn new(checker: &'a dyn Checker) -> Self {
-        Self { checker, node: checker.ground() }
+        Self { checker, node: checker.node_facts() }
     }
 
     /// Returns its output. An argument that is the name of one of `files` becomes that file's path.

@@ -73,7 +73,7 @@ fn cases(nodes: Vec<NodeObservation>) -> Vec<Case> {
 impl Case {
     /// Says whether something was undone.
     async fn judge(&self, safety: &Safety, settled: &mut BTreeSet<Streak>) -> bool {
-        let Some((_, facts)) = safety.checkers.ground() else { return false };
+        let Some((_, facts)) = safety.checkers.node_facts() else { return false };
         let state = safety.store.state();
         let good = Revision(self.config.live_index);
         let Ok(mut entries) = safety.store.history_since(good) else { return false };

@@ -24,7 +24,7 @@ pub const PASSWORD: &str = "correct horse battery";
 struct NoBuilds;
 
 impl Checker for NoBuilds {
-    fn ground(&self) -> Option<(NodeId, watchkeep_render::NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, watchkeep_render::NodeFacts)> {
         None
     }
 

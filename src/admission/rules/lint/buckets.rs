@@ -30,7 +30,7 @@ impl Shape {
                 let keeps = match &aggregate.modifier {
                     Some(LabelModifier::Include(labels)) => has_le(&labels.labels),
                     Some(LabelModifier::Exclude(labels)) => !has_le(&labels.labels),
-                    // These give whole series on.
+                    // These keep all labels.
                     None => ["topk", "bottomk", "limitk"].contains(&&*aggregate.op.to_string()),
                 };
                 self.loses_le |= !keeps;
@@ -48,7 +48,7 @@ impl Shape {
     fn selector(&mut self, selector: &VectorSelector) {
         if let Some(name) = name(selector).filter(|name| name.ends_with("_bucket")) {
             self.bucket = Some(name.to_owned());
-            // A recorded one was over time when it was recorded.
+            // A recording rule is assumed to have applied `rate` already.
             self.over_time |= name.contains(':');
         }
     }

@@ -1,4 +1,4 @@
-//! What is known of metrics: what targets say of theirs, and what rules record.
+//! The known metrics: those that targets expose, and those that rules record.
 
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{

@@ -38,7 +38,7 @@ fn warnings(expr: &str) -> Vec<String> {
 }
 
 #[test]
-fn what_fits_the_types_brings_no_warning() {
+fn correct_use_of_types_gives_no_warning() {
     for good in [
         "rate(requests_total[5m]) > 1",
         "sum by (job) (increase(errors_total[1h])) > 0",
@@ -60,7 +60,7 @@ fn what_fits_the_types_brings_no_warning() {
 }
 
 #[test]
-fn what_does_not_fit_is_said_with_the_metric() {
+fn wrong_use_of_a_type_gives_a_warning_with_the_metric() {
     for (expr, code, part) in [
         ("rate(load1[5m]) > 1", "WK-1041", "`load1` is a gauge: rate()"),
         ("increase(up[5m]) > 1", "WK-1041", "`up` is a gauge: increase()"),

@@ -6,7 +6,7 @@ use super::{go_string, located, number};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Token<'a> {
     pub(super) at: usize,
-    pub(super) what: TokenKind<'a>,
+    pub(super) kind: TokenKind<'a>,
 }
 
 /// What a token is. Text outside of actions has none.
@@ -74,8 +74,8 @@ impl<'a> Lexer<'a> {
         &self.text[self.at..]
     }
 
-    fn push(&mut self, what: TokenKind<'a>, length: usize) {
-        self.tokens.push(Token { at: self.at, what });
+    fn push(&mut self, kind: TokenKind<'a>, length: usize) {
+        self.tokens.push(Token { at: self.at, kind });
         self.at += length;
     }
 
@@ -166,13 +166,13 @@ impl<'a> Lexer<'a> {
 
     fn identifier(&mut self) -> Result<(), String> {
         let length = self.word(0)?;
-        let what = match &self.rest()[..length] {
+        let kind = match &self.rest()[..length] {
             "true" | "false" => TokenKind::Constant,
             "nil" => TokenKind::Nil,
             word if KEYWORDS.contains(&word) => TokenKind::Keyword(word),
             word => TokenKind::Identifier(word),
         };
-        self.push(what, length);
+        self.push(kind, length);
         Ok(())
     }
 
@@ -192,13 +192,13 @@ impl<'a> Lexer<'a> {
         }
         let Some(end) = end else { return self.fail("a quote inside {{ }} is not closed") };
         let literal = &rest[..end];
-        let (outcome, what) = match quote {
+        let (outcome, kind) = match quote {
             '"' => (go_string::check_quoted(literal), TokenKind::String(&literal[1..end - 1])),
             '\'' => (go_string::check_character(literal), TokenKind::Constant),
             _ => (Ok(()), TokenKind::String(&literal[1..end - 1])),
         };
         outcome.map_err(|message| located(self.text, self.at, &message))?;
-        self.push(what, end);
+        self.push(kind, end);
         Ok(())
     }
 

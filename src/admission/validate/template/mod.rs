@@ -1,9 +1,8 @@
-//! Go templates in alert labels and annotations. Reads them as the programs do when they load a
-//! rule file: form, functions and variables; what a template yields shows when it is run.
+//! Go templates in alert labels and annotations. Checks what the programs check when they load a rule
+//! file: syntax, functions and variables. Errors at run time are not detected.
 //!
-//! The grammar is that of Go's `text/template`, of which Prometheus says at
-//! <https://prometheus.io/docs/prometheus/latest/configuration/template_reference/> which
-//! functions there are.
+//! The grammar is that of Go's `text/template`. Prometheus lists its functions at
+//! <https://prometheus.io/docs/prometheus/latest/configuration/template_reference/>.
 
 mod go_string;
 mod lex;
@@ -12,7 +11,7 @@ mod parse;
 
 /// Checks one template; the message says what is wrong, and in which line where there are several.
 pub(super) fn check(text: &str) -> Result<(), String> {
-    // The plain text that most of them are.
+    // Most values are plain text.
     if !text.contains("{{") {
         return Ok(());
     }
@@ -20,11 +19,11 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     parse::check(text, &tokens)
 }
 
-/// Whether a template may ask Prometheus: `query` sees every project, whoever wrote the rule. By the
-/// word alone, anywhere from the first `{{` to the last `}}`: identifiers have no other spelling, and
-/// nothing that is read differently here and there can hide it.
+/// Whether a template may call `query`, which sees every project. It searches for the word anywhere from
+/// the first `{{` to the last `}}`. An identifier has no other spelling, so no difference between our
+/// parser and Go's can hide it.
 #[must_use]
-pub fn asks(text: &str) -> bool {
+pub fn may_query(text: &str) -> bool {
     let Some(start) = text.find("{{") else { return false };
     let end = text.rfind("}}").filter(|end| *end > start).unwrap_or(text.len());
     text[start..end].contains("query")
@@ -46,8 +45,8 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn templates_that_ask_prometheus_are_known() {
-        for asking in [
+    fn templates_that_may_query_are_detected() {
+        for querying in [
             "{{ query \"up\" }}",
             "a {{- range query `x` -}} b {{ end }}",
             "{{ (query \"up\" | first).Labels.job }}",
@@ -58,12 +57,12 @@ mod tests {
             r#"{{/*/}}{{ "*/}}{{ range query `up` }}{{ .Value }}{{ end }}" }}"#,
             "{{ $value }} query {{ $value }}",
         ] {
-            assert!(asks(asking), "{asking}");
+            assert!(may_query(querying), "{querying}");
         }
-        for silent in
+        for harmless in
             ["query", "{{ $value }} query", "slow query: {{ $value }}", "{{ $labels.quer }}y"]
         {
-            assert!(!asks(silent), "{silent}");
+            assert!(!may_query(harmless), "{harmless}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! Whether the tokens of a template make one.
+//! Checks the grammar of a template's tokens.
 
 mod pipeline;
 
@@ -7,8 +7,8 @@ use super::{
     located,
 };
 
-/// Deepest nesting of blocks and brackets taken. Nobody writes so; each level costs stack.
-const DEEPEST: usize = 150;
+/// Deepest accepted nesting of blocks and brackets. Each level costs stack, and no real template comes close.
+const MAX_DEPTH: usize = 150;
 
 /// What Prometheus sets before every template.
 const VARIABLES: [&str; 5] = ["$", "$labels", "$externalLabels", "$externalURL", "$value"];
@@ -51,7 +51,7 @@ struct Parser<'a> {
     text: &'a str,
     tokens: &'a [Token<'a>],
     next: usize,
-    /// Those in sight, innermost last.
+    /// The variables in scope, innermost last.
     variables: Vec<&'a str>,
     n_ranges: usize,
     depth: usize,
@@ -60,10 +60,10 @@ struct Parser<'a> {
 
 impl<'a> Parser<'a> {
     fn peek(&self) -> Option<TokenKind<'a>> {
-        self.tokens.get(self.next).map(|token| token.what)
+        self.tokens.get(self.next).map(|token| token.kind)
     }
 
-    /// The next token that is no space; the spaces before it are gone.
+    /// Skips spaces, and returns the next token without consuming it.
     fn after_space(&mut self) -> Option<TokenKind<'a>> {
         while self.peek() == Some(TokenKind::Space) {
             self.next += 1;
@@ -80,7 +80,7 @@ impl<'a> Parser<'a> {
         let Some(token) = self.tokens.get(self.next) else {
             return self.fail("something is missing");
         };
-        if token.what == TokenKind::Close {
+        if token.kind == TokenKind::Close {
             return self.fail("something is missing before }}");
         }
         let end = self.tokens.get(self.next + 1).map_or(self.text.len(), |token| token.at);
@@ -106,10 +106,10 @@ impl<'a> Parser<'a> {
 
     fn deeper(&mut self) -> Result<(), String> {
         self.depth += 1;
-        if self.depth > DEEPEST { self.fail("this is nested too deep") } else { Ok(()) }
+        if self.depth > MAX_DEPTH { self.fail("this is nested too deep") } else { Ok(()) }
     }
 
-    /// After `define`: name and body. Nothing of the outside is in sight there.
+    /// After `define`: name and body. Outer variables are not in scope there.
     fn definition(&mut self) -> Result<(), String> {
         let name = self.name()?;
         self.close()?;
@@ -126,11 +126,11 @@ impl<'a> Parser<'a> {
 
     /// Whether nothing stands between the token before `begin` and the `end` after it.
     fn is_empty(&self, begin: usize) -> bool {
-        let mut body = self.tokens[begin..].iter().filter(|token| token.what != TokenKind::Space);
+        let mut body = self.tokens[begin..].iter().filter(|token| token.kind != TokenKind::Space);
         let (Some(open), Some(end)) = (body.next(), body.next()) else { return false };
         let from = self.tokens[begin - 1].at;
         let text = self.text[from..open.at].trim_start_matches([' ', '-', '}']);
-        end.what == TokenKind::Keyword("end") && text.trim().is_empty()
+        end.kind == TokenKind::Keyword("end") && text.trim().is_empty()
     }
 
     fn body_of_its_own(&mut self, block: &str) -> Result<(), String> {
@@ -210,7 +210,7 @@ impl<'a> Parser<'a> {
 
     fn control(&mut self, block: &'a str) -> Result<(), String> {
         self.deeper()?;
-        let in_sight = self.variables.len();
+        let n_in_scope = self.variables.len();
         self.pipeline(block, TokenKind::Close)?;
         let range = usize::from(block == "range");
         self.n_ranges += range;
@@ -230,7 +230,7 @@ impl<'a> Parser<'a> {
                 }
             }
         }
-        self.variables.truncate(in_sight);
+        self.variables.truncate(n_in_scope);
         self.depth -= 1;
         Ok(())
     }

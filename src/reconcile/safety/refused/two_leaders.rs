@@ -56,7 +56,7 @@ impl Gate {
 }
 
 impl Checker for Gate {
-    fn ground(&self) -> Option<(NodeId, NodeFacts)> {
+    fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
         Some((self.node, fixture::facts()))
     }
 

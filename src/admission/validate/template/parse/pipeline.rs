@@ -1,4 +1,4 @@
-//! What stands in an action: declarations, commands with `|` between them, operands.
+//! The content of an action: declarations, commands separated by `|`, operands.
 
 use super::Parser;
 use crate::validate::template::lex::TokenKind;
@@ -9,8 +9,8 @@ const BUILT_IN: [&str; 19] = [
     "print", "printf", "println", "slice", "urlquery",
 ];
 
-/// What Prometheus adds; `now`, `toDuration` and `urlQueryEscape` since later than 3.5, of which
-/// the checker of the build that runs has the last word.
+/// Prometheus' functions. `now`, `toDuration` and `urlQueryEscape` came after 3.5; the checker of the
+/// running build decides about those.
 const PROMETHEUS: [&str; 29] = [
     "args",
     "externalURL",
@@ -59,7 +59,7 @@ impl<'a> Parser<'a> {
         let mut n_commands = 0;
         loop {
             match self.after_space() {
-                Some(what) if what == end => {
+                Some(kind) if kind == end => {
                     if n_commands == 0 {
                         return self.fail("a value is missing");
                     }

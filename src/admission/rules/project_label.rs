@@ -1,5 +1,5 @@
-//! Whether what a rule gives still says whose it is. A general rule leaves that to the series that it is
-//! about: an expression that takes the label `project` away makes alerts of which no project is told.
+//! Whether a rule's results keep the label `project`. A shared rule gets it from its series, so an
+//! expression that drops it produces alerts of which no project is notified.
 
 use crate::{code::Code, field_error::Findings};
 use promql_parser::{
@@ -33,8 +33,7 @@ pub(crate) fn group(group: &RuleGroup, warnings: &mut Findings) {
     }
 }
 
-/// Whether the series that an expression gives have the label, if those that it is about do; `None` = it
-/// gives a number.
+/// Whether an expression's result has the label, assuming that its input series do; `None` for a scalar.
 fn keeps(expr: &Expr) -> Option<bool> {
     match expr {
         Expr::VectorSelector(_) | Expr::MatrixSelector(_) => Some(true),
@@ -52,7 +51,7 @@ fn aggregated(aggregate: &AggregateExpr) -> bool {
     let stays = match &aggregate.modifier {
         Some(LabelModifier::Include(labels)) => has(labels),
         Some(LabelModifier::Exclude(labels)) => !has(labels),
-        // These give whole series on.
+        // These keep all labels.
         None => ["topk", "bottomk", "limitk"].contains(&&*aggregate.op.to_string()),
     };
     stays && keeps(&aggregate.expr).unwrap_or(false)
