@@ -41,7 +41,7 @@ pub struct Meta {
     pub min_time: i64,
     /// The first millisecond after the block.
     pub max_time: i64,
-    /// What it was made of.
+    /// The blocks that it was merged from.
     #[serde(default)]
     pub compaction: Compaction,
     /// What Thanos adds; Prometheus ignores it.
@@ -75,7 +75,7 @@ pub struct Thanos {
     pub labels: BTreeMap<String, String>,
     /// The resolution.
     pub downsample: Downsample,
-    /// What has uploaded it.
+    /// The component that uploaded it.
     pub source: String,
     /// The index and the chunk files.
     pub files: Vec<BlockFile>,
@@ -99,10 +99,7 @@ pub struct BlockFile {
 }
 
 impl Meta {
-    /// Checks the `meta.json` that commits the block `id`.
-    ///
-    /// # Errors
-    /// What is wrong with it.
+    /// Validates the `meta.json` that commits the block `id`.
     pub fn check(&self, id: &str) -> Result<(), &'static str> {
         let files = &self.thanos.files;
         if self.ulid != id {
@@ -138,23 +135,23 @@ impl Block {
     /// # Errors
     /// A part is missing or cannot be read; the message names it.
     pub fn read(dir: &Path) -> io::Result<Self> {
-        let about = |part: &'static str| {
+        let in_part = |part: &'static str| {
             move |error: io::Error| io::Error::new(error.kind(), format!("{part}: {error}"))
         };
-        let text = fs::read(dir.join(META)).map_err(about(META))?;
+        let text = fs::read(dir.join(META)).map_err(in_part(META))?;
         let mut meta: Meta =
-            serde_json::from_slice(&text).map_err(io::Error::from).map_err(about(META))?;
+            serde_json::from_slice(&text).map_err(io::Error::from).map_err(in_part(META))?;
         let mut files = Vec::new();
-        for entry in fs::read_dir(dir.join(CHUNKS)).map_err(about(CHUNKS))? {
-            let entry = entry.map_err(about(CHUNKS))?;
+        for entry in fs::read_dir(dir.join(CHUNKS)).map_err(in_part(CHUNKS))? {
+            let entry = entry.map_err(in_part(CHUNKS))?;
             let rel_path = format!("{CHUNKS}/{}", entry.file_name().to_string_lossy());
             if is_data_file(&rel_path) {
-                let size_bytes = fs::metadata(entry.path()).map_err(about(CHUNKS))?.len();
+                let size_bytes = fs::metadata(entry.path()).map_err(in_part(CHUNKS))?.len();
                 files.push(BlockFile { rel_path, size_bytes });
             }
         }
         files.sort_by(|a, b| a.rel_path.cmp(&b.rel_path));
-        let size_bytes = fs::metadata(dir.join(INDEX)).map_err(about(INDEX))?.len();
+        let size_bytes = fs::metadata(dir.join(INDEX)).map_err(in_part(INDEX))?.len();
         files.push(BlockFile { rel_path: INDEX.to_owned(), size_bytes });
         meta.thanos.files = files;
         if meta.compaction.sources.is_empty() {

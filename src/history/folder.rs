@@ -14,7 +14,7 @@ use std::{
 /// A folder of blocks.
 pub struct Folder {
     dir: Dir,
-    /// User and group of what is written.
+    /// User and group for new files.
     owner: (u32, u32),
 }
 
@@ -47,10 +47,10 @@ impl Folder {
         let partial = format!("{id}/partial");
         let mut file = self.dir.create(&partial)?.into_std();
         io::copy(content, &mut file)?;
-        self.hand_over(&file)?;
+        self.chown_and_sync(&file)?;
         self.dir.rename(&partial, &self.dir, format!("{id}/{path}"))?;
         for folder in [&chunks, id] {
-            self.hand_over(&self.dir.open(folder)?.into_std())?;
+            self.chown_and_sync(&self.dir.open(folder)?.into_std())?;
         }
         self.dir.open(".")?.sync_all()
     }
@@ -69,7 +69,7 @@ impl Folder {
         self.put(&meta.ulid, META, &mut serde_json::to_vec(meta)?.as_slice())
     }
 
-    fn hand_over(&self, file: &File) -> io::Result<()> {
+    fn chown_and_sync(&self, file: &File) -> io::Result<()> {
         // Only root may give a file away; any other user runs the programs itself.
         if file.metadata()?.uid() == 0 {
             fchown(file, Some(self.owner.0), Some(self.owner.1))?;

@@ -4,7 +4,7 @@ use crate::{block::Block, owners::Owners};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// What the cluster says before an import. Times are Unix milliseconds.
+/// The cluster's limits for an import. Times are Unix milliseconds.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
     /// Whether blocks go to long-term storage, and not to each Prometheus.
@@ -48,7 +48,7 @@ pub struct Step {
     pub group: String,
 }
 
-/// The plan, newest block first: recent history is needed first, and gets the room there is.
+/// The plan, newest block first: recent history is needed first, and gets the available space.
 #[must_use]
 pub fn plan(
     mut blocks: Vec<Block>,

@@ -65,7 +65,7 @@ impl LocalBlocks {
     /// Removes what an interrupted import has left. Blocking.
     ///
     /// # Errors
-    /// The folder for imports cannot be made anew.
+    /// The staging folder cannot be removed.
     pub fn open(components_dir: PathBuf) -> io::Result<Self> {
         let blocks = Self { components_dir };
         match fs::remove_dir_all(blocks.staging()) {
@@ -82,10 +82,7 @@ impl LocalBlocks {
         self.components_dir.join(component).join("data")
     }
 
-    /// A new path for a file that arrives.
-    ///
-    /// # Errors
-    /// Its folder cannot be made.
+    /// A new path for an incoming file.
     pub fn incoming(&self) -> io::Result<PathBuf> {
         fs::create_dir_all(self.staging())?;
         Ok(self.staging().join(format!("{:016x}.tmp", random::next_u64())))
@@ -99,7 +96,7 @@ impl LocalBlocks {
     }
 
     fn execute(&self, request: Request, file: Option<&Path>) -> io::Result<Vec<u8>> {
-        // Queries read all shards, so the past of all targets may lie in the first.
+        // Queries read all shards, so the history of all targets can go into the first.
         let data = self.data(Shard::FIRST.prometheus());
         match (request, file) {
             (Request::List { component, upload_list }, _)
@@ -182,14 +179,14 @@ impl Service for LocalBlocks {
     }
 }
 
-/// The blocks on all nodes, as seen from one. Errors are texts for people.
+/// The blocks on all nodes, as seen from one. Errors are messages for the user.
 #[derive(Clone)]
 pub struct ReplicaBlocks {
     /// This node.
     pub me: NodeId,
     /// The blocks on this node.
     pub local: LocalBlocks,
-    /// The way to the other nodes.
+    /// For calls to the other nodes.
     pub transport: Arc<dyn Transport>,
 }
 
