@@ -1,5 +1,5 @@
-//! Copies of a backup in a folder of each node. A folder that the nodes share is the same case: they find the copy
-//! there.
+//! Copies of a backup in a folder on each node. This also works with a shared folder, where later nodes find the copy
+//! already in place.
 
 use crate::file;
 use bytes::Bytes;
@@ -25,9 +25,9 @@ const PUT: &str = "backup/put";
 const PRUNE: &str = "backup/prune";
 const PUT_TIMEOUT: Duration = Duration::from_mins(10);
 const PRUNE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Ends the names of files that are being written.
+/// Suffix of files that are being written.
 const PARTIAL: &str = ".wkbackup-partial";
-/// A partial file of this age is what a crash has left.
+/// A partial file of this age was left by a crash.
 const ABANDONED: Duration = Duration::from_hours(1);
 
 /// A backup in a folder.
@@ -35,9 +35,9 @@ const ABANDONED: Duration = Duration::from_hours(1);
 pub struct CopyRequest {
     /// `None` = the node's own folder for backups.
     pub directory: Option<String>,
-    /// As [`file::name`] makes it.
+    /// From [`file::name`].
     pub name: String,
-    /// Of the file.
+    /// Checksum of the file.
     pub sha256: String,
 }
 
@@ -58,16 +58,13 @@ impl Drop for PartialFile {
 }
 
 impl LocalCopies {
-    /// `own_folder` is made when it is needed.
+    /// `own_folder` is created when it is needed.
     #[must_use]
     pub const fn new(own_folder: PathBuf) -> Self {
         Self { own_folder }
     }
 
-    /// A new file in the node's own folder. Blocking.
-    ///
-    /// # Errors
-    /// It cannot be made.
+    /// Creates a new file in the node's own folder. Blocking.
     pub fn partial(&self) -> io::Result<(PartialFile, File)> {
         create_in(&self.own_folder)
     }
@@ -84,7 +81,7 @@ impl LocalCopies {
         if file::sha256(&path).is_ok_and(|found| found == request.sha256) {
             return Ok(());
         }
-        // Making it would hide a disk that is not mounted.
+        // Creating it would hide that a disk is not mounted.
         if request.directory.is_some() && !folder.is_dir() {
             return Err(io::Error::other("there is no such folder; create or mount it"));
         }
@@ -171,14 +168,14 @@ impl Service for LocalCopies {
     }
 }
 
-/// The backups on all nodes, as seen from one. Errors are texts for people.
+/// The backups on all nodes, as seen from one. Errors are messages for the user.
 #[derive(Clone)]
 pub struct Copies {
     /// This node.
     pub me: NodeId,
     /// The backups on this node.
     pub local: LocalCopies,
-    /// The way to the other nodes.
+    /// For calls to the other nodes.
     pub transport: Arc<dyn Transport>,
 }
 

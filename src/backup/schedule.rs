@@ -12,9 +12,9 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Of [`Space::Cluster`]. Binaries that do not know it leave it alone.
+/// Its key in [`Space::Cluster`]. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"backups";
-/// After a failure.
+/// Delay before a retry after a failure.
 const RETRY_MS: u64 = 5 * 60 * 1000;
 
 /// The backups of one cluster in one place.
@@ -31,10 +31,10 @@ pub struct Record {
     pub failure: Option<Failure>,
 }
 
-/// One that was stored and read back.
+/// A backup that was stored and read back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
-    /// Of its file.
+    /// Its file name.
     pub name: String,
     /// When it was made.
     pub at: UnixMs,
@@ -46,11 +46,11 @@ pub struct Backup {
 /// Attempts that have failed in a row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// The first.
+    /// Time of the first failure.
     pub since: UnixMs,
-    /// The last.
+    /// Time of the last failure.
     pub at: UnixMs,
-    /// Of the last, for people.
+    /// The error message of the last failure.
     pub reason: String,
 }
 
@@ -104,7 +104,7 @@ impl Schedule {
     /// When the next attempt is made.
     #[must_use]
     pub fn next_attempt(&self, now: UnixMs) -> UnixMs {
-        // A backup from the future is that of a clock that was wrong; it must not hold up all others.
+        // A backup dated in the future comes from a wrong clock, and must not delay all further ones.
         let is_credible =
             self.record.backups.first().is_none_or(|last| last.at.0 <= now.0 + RETRY_MS);
         let due = self.due().filter(|_| is_credible).unwrap_or(now);
