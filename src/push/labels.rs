@@ -7,7 +7,7 @@ use watchkeep_model::label::{DIMENSIONS, Labels};
 pub(crate) const NAME: &str = "__name__";
 pub(crate) const MAX_LABELS: usize = 128;
 const MAX_BYTES: usize = 16 << 10;
-/// Rules and pages of the cluster believe these.
+/// Prefixes of metrics that the cluster's own rules and pages trust.
 const RESERVED_NAMES: [&str; 4] = ["ALERTS", "watchkeep_", "watchkeep:", "region:"];
 
 pub(crate) type Label<'a> = (Cow<'a, str>, &'a str);
@@ -69,7 +69,7 @@ pub(crate) fn value<'a>(labels: &[Label<'a>], name: &str) -> Option<&'a str> {
     labels.iter().find(|(known, _)| known == name).map(|(_, value)| *value)
 }
 
-/// For a message, which people read in a terminal.
+/// Shortens a name and removes control characters, for an error message.
 pub(crate) fn shown(name: &str) -> String {
     name.chars().filter(|c| !c.is_control()).take(100).collect()
 }
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_is_renamed_and_what_agrees_is_not() {
+    fn conflicting_dimensions_are_renamed_and_matching_ones_are_not() {
         assert_eq!(
             confined("project=bank owner=ann exported_project=x department=it module= __name__=up")
                 .unwrap(),
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_cluster_would_take_for_its_own_is_refused() {
+    fn reserved_names_and_invalid_labels_are_refused() {
         for (series, reason) in [
             ("__name__=ALERTS", "name is reserved"),
             ("__name__=watchkeep_job_late", "name is reserved"),

@@ -10,7 +10,7 @@ use watchkeep_model::{
 };
 use watchkeep_store::{Store, StoreError};
 
-/// A refusal is an alert for so long.
+/// How long a refused push keeps its alert firing.
 const REFUSED_MS: u64 = 5 * 60_000;
 
 /// For the scrape port; `None` if `name` is not that of a sender.

@@ -1,4 +1,4 @@
-//! Brings each batch to every replica, in order.
+//! Delivers each batch to every replica, in order.
 
 use crate::{PushError, Replicas, labels::shown};
 use bytes::Bytes;
@@ -24,14 +24,14 @@ const MAX_QUEUE_BYTES: usize = 64 << 20;
 const MAX_AGE: Duration = Duration::from_mins(30);
 /// Below the 30 s that senders wait.
 const DEADLINE: Duration = Duration::from_secs(15);
-/// One replica refuses a repeated batch that the other one has not had yet.
-const SECOND_OPINION: Duration = Duration::from_secs(1);
+/// After one replica rejects a batch, how long to wait for the other: a retried batch may be new to it.
+const OTHER_REPLICA_WAIT: Duration = Duration::from_secs(1);
 const RETRY: Duration = Duration::from_secs(1);
 
 struct Batch {
     body: Bytes,
     accepted: Instant,
-    /// The sender was asked to repeat it.
+    /// The sender was told to retry, so this copy is not delivered.
     is_abandoned: AtomicBool,
     results: mpsc::UnboundedSender<Result<(), PushError>>,
 }
@@ -60,7 +60,7 @@ impl Queues {
             match timeout_at(deadline, received.recv()).await {
                 Ok(Some(Ok(()))) => return Ok(()),
                 Ok(Some(Err(refusal @ PushError::Invalid(_)))) => {
-                    (error, deadline) = (refusal, Instant::now() + SECOND_OPINION);
+                    (error, deadline) = (refusal, Instant::now() + OTHER_REPLICA_WAIT);
                 }
                 Ok(Some(Err(other))) if !matches!(error, PushError::Invalid(_)) => error = other,
                 Ok(Some(Err(_))) => {}
@@ -97,7 +97,7 @@ impl Queues {
         queues.get_mut(&node)?.pop().or_else(|| queues.remove(&node).and(None))
     }
 
-    /// It does not keep a node alive that shuts down.
+    /// The worker of one queue. It holds `cluster` weakly, so that it does not delay a shutdown.
     async fn work(self, cluster: Weak<dyn Cluster>, node: NodeId) {
         while let Some(batch) = self.next(node) {
             while !batch.is_abandoned.load(Ordering::Relaxed) {

@@ -34,7 +34,7 @@ pub struct Receiver {
 
 #[derive(Default)]
 struct Activity {
-    /// The lock also keeps one sender to one processor.
+    /// The lock also limits each sender to one CPU core.
     series: Arc<tokio::sync::Mutex<ActiveSeries>>,
     last_request: UnixMs,
     last_report: UnixMs,

@@ -1,4 +1,4 @@
-//! A job that pushes metrics, as far as a push needs it.
+//! The settings of a job that pushes metrics.
 
 use watchkeep_model::{
     Name, Resource, UnixMs,

@@ -21,9 +21,9 @@ use watchkeep_store::{
     command::{Change, Command, Precondition, Space},
 };
 
-/// Of one group; the store takes a little more.
+/// Limit for one group, a little below the store's limit for a row.
 const MAX_ROW_BYTES: usize = 250 << 10;
-/// Of all groups of one sender, which every push and every scrape reads.
+/// Limit for all groups of one sender, because every push and every scrape reads them all.
 const MAX_STORED_BYTES: usize = 2 << 20;
 const PAGE: usize = 16;
 const DEADLINE: Duration = Duration::from_secs(25);
@@ -50,7 +50,7 @@ pub(crate) struct Row {
     pub(crate) group: Group,
 }
 
-/// Expired ones, too.
+/// The sender's groups, including expired ones.
 pub(crate) fn groups(store: &Store, sender: &Sender) -> Result<Vec<Row>, StoreError> {
     let prefix = row_key(sender.name.as_str(), "group/").into_bytes();
     let (mut rows, mut start) = (Vec::new(), prefix.clone());
@@ -97,7 +97,7 @@ pub(crate) async fn apply(
     }
 }
 
-/// It also deletes the sender's expired groups.
+/// The command for a push. It also deletes the sender's expired groups.
 fn command(
     store: &Store,
     sender: &Sender,

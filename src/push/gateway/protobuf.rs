@@ -16,7 +16,7 @@ struct Family {
     name: String,
     #[prost(uint32, tag = "3")]
     kind: u32,
-    /// Decoded one by one, so that the limit comes before the memory.
+    /// Decoded one by one, so that limits are checked before memory is allocated.
     #[prost(bytes = "vec", repeated, tag = "4")]
     metrics: Vec<Vec<u8>>,
 }

@@ -15,7 +15,7 @@ use watchkeep_model::{
     label::{DIMENSIONS, Labels, is_label_name, is_metric_name},
 };
 
-/// Also after decompression.
+/// Applies before and after decompression.
 pub const MAX_BODY_BYTES: usize = 1 << 20;
 /// More than fit into a row.
 pub(super) const MAX_SAMPLES: usize = 10_000;
