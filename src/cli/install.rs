@@ -55,7 +55,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
         })?;
         let parts = package::parts(&command, Path::new(OWN_EXE), layout);
         let parts = match &args.sbom {
-            Some(list) => package::with_list(parts, list, layout),
+            Some(list) => package::with_sbom(parts, list, layout),
             None => parts,
         };
         package::write(file, layout, &parts)?;

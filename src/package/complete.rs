@@ -1,43 +1,42 @@
-//! What may come next on a command line, for the shells. They ask the program itself, so no list of
-//! commands is ever behind it.
+//! Shell completion. The shells call the program itself, so completions never lag behind its commands.
 
 use clap::{Arg, Command};
 
-/// Something that may be typed.
+/// A completion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Next {
     /// The word.
     pub word: String,
-    /// What it is, in a line.
+    /// A one-line description.
     pub about: String,
 }
 
-/// What the last of `words` may become; they are those after the program's name. Empty where a file or
-/// something of the user's own belongs. `command` is the whole command line, built.
+/// The completions of the last of `words`, which exclude the program's name. Empty where a file name or
+/// a free value is expected. `command` is the built root command.
 #[must_use]
 pub fn next(command: &Command, words: &[String]) -> Vec<Next> {
     let Some((last, before)) = words.split_last() else { return Vec::new() };
-    let (mut command, mut wants, mut n_values) = (command, None::<&Arg>, 0);
+    let (mut command, mut pending_flag, mut n_values) = (command, None::<&Arg>, 0);
     for word in before {
         // Bash takes `--flag=value` apart.
         if word == "=" {
             continue;
         }
-        if wants.take().is_some() {
+        if pending_flag.take().is_some() {
             continue;
         }
         if word == "--" {
             return Vec::new();
         }
         if word.starts_with('-') {
-            wants = flag(command, word).filter(|arg| arg.get_action().takes_values());
+            pending_flag = flag(command, word).filter(|arg| arg.get_action().takes_values());
         } else if let Some(sub) = command.find_subcommand(word) {
             (command, n_values) = (sub, 0);
         } else {
             n_values += 1;
         }
     }
-    let found = match wants {
+    let found = match pending_flag {
         Some(flag) => values(flag),
         None if last.starts_with('-') => flags(command),
         None => {
@@ -48,13 +47,13 @@ pub fn next(command: &Command, words: &[String]) -> Vec<Next> {
     found.into_iter().filter(|next| next.word.starts_with(last.as_str())).collect()
 }
 
-/// The flag that a word is, if its value is still to come.
+/// The flag that `word` names, unless the word includes its value.
 fn flag<'a>(command: &'a Command, word: &str) -> Option<&'a Arg> {
-    let is_it = |arg: &&Arg| match word.strip_prefix("--") {
+    let matches_word = |arg: &&Arg| match word.strip_prefix("--") {
         Some(long) => arg.get_long() == Some(long),
         None => arg.get_short().is_some_and(|short| word.ends_with(short)),
     };
-    command.get_arguments().find(is_it)
+    command.get_arguments().find(matches_word)
 }
 
 fn flags(command: &Command) -> Vec<Next> {

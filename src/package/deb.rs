@@ -1,4 +1,4 @@
-//! `.deb`: an `ar` archive of a version, a gzipped tar about the package, and one with its files.
+//! `.deb`: an `ar` archive of a format version, a gzipped tar of control files, and one of the installed files.
 
 use super::{
     AFTER_INSTALL, BEFORE_REMOVAL, Content, DESCRIPTION, NAME, Part, SUMMARY, tarball, version,
@@ -13,10 +13,10 @@ const HEAD_BYTES: u64 = 60;
 
 /// Writes the package to an empty file.
 pub(super) fn write(out: &mut File, parts: &[Part]) -> io::Result<()> {
-    let about = about(parts)?;
+    let control_files = control_files(parts)?;
     out.write_all(b"!<arch>\n")?;
     member(out, "debian-binary", |out| out.write_all(b"2.0\n"))?;
-    member(out, "control.tar.gz", |out| tarball::write(out, "./", &about))?;
+    member(out, "control.tar.gz", |out| tarball::write(out, "./", &control_files))?;
     member(out, "data.tar.gz", |out| tarball::write(out, "./", parts))
 }
 
@@ -40,8 +40,8 @@ fn member(
     out.seek(SeekFrom::End(0)).map(|_| ())
 }
 
-/// What the package manager reads.
-fn about(parts: &[Part]) -> io::Result<Vec<Part>> {
+/// The control files.
+fn control_files(parts: &[Part]) -> io::Result<Vec<Part>> {
     let sizes = parts.iter().map(|part| part.content.size());
     let kibibytes = sizes.sum::<io::Result<u64>>()?.div_ceil(1024);
     let control = format!(
@@ -50,7 +50,7 @@ fn about(parts: &[Part]) -> io::Result<Vec<Part>> {
         version(),
         Arch::current()
     );
-    let kept = parts.iter().filter(|part| part.is_conf).map(|part| format!("{}\n", part.path));
+    let conffiles = parts.iter().filter(|part| part.is_conf).map(|part| format!("{}\n", part.path));
     let text = |path: &str, mode: u32, text: String| Part {
         path: path.to_owned(),
         mode,
@@ -58,7 +58,7 @@ fn about(parts: &[Part]) -> io::Result<Vec<Part>> {
         is_conf: false,
     };
     Ok(vec![
-        text("conffiles", 0o644, kept.collect()),
+        text("conffiles", 0o644, conffiles.collect()),
         text("control", 0o644, control),
         text("postinst", 0o755, format!("#!/bin/sh\nset -e\n{AFTER_INSTALL}")),
         text(
@@ -78,7 +78,7 @@ mod tests {
     use std::fs;
 
     #[test]
-    fn the_members_follow_each_other_on_even_places() {
+    fn members_start_at_even_offsets() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a.deb");
         let parts = small(&dir.path().join("program"), Layout::Deb);

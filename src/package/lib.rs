@@ -8,7 +8,7 @@
 //! this program ────────┘         └─► tarball, deb, rpm: a file for other machines
 //! ```
 //!
-//! The same files give the same bytes: no times, no owner, sorted. All functions block.
+//! The output is reproducible: no timestamps, no owner, sorted entries. All functions block.
 
 pub mod complete;
 mod deb;
@@ -18,7 +18,7 @@ mod place;
 mod rpm;
 mod tarball;
 
-pub use parts::{Content, Layout, Part, parts, with_list};
+pub use parts::{Content, Layout, Part, parts, with_sbom};
 pub use place::{Outcome, put};
 
 use anyhow::Context as _;
@@ -35,23 +35,22 @@ const DESCRIPTION: &str = "Forms a cluster of machines that runs Prometheus and 
                            alerts that reach people, and no other parts to look after.";
 const LICENCE: &str = env!("CARGO_PKG_LICENSE");
 
-/// After a package is installed. `watchkeep install` has put a unit and a program where they take precedence over the
-/// package's; the unit stays, since people may have changed it, and starts the package's program from now on. systemd
-/// learns of the service; people start it, once they have filled in the configuration.
+/// Runs after a package is installed. An earlier `watchkeep install` leaves a unit and a program that take precedence
+/// over the package's. The unit stays, since users may have changed it, and the program becomes a link to the package's.
+/// systemd is reloaded, but the service is not started, because it has to be configured first.
 const AFTER_INSTALL: &str = r#"if [ -f /usr/local/bin/watchkeep ] && [ ! -L /usr/local/bin/watchkeep ]; then
   ln -sfn /usr/bin/watchkeep /usr/local/bin/watchkeep
   echo "/usr/local/bin/watchkeep now leads to this package's program; restart watchkeep to run it"
 fi
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 "#;
-/// Before a package is removed for good. An upgrade leaves the node alone: restarted on all machines at once, there
-/// would be no quorum.
+/// Runs before a package is removed, but not on an upgrade: restarting all nodes at once would lose the quorum.
 const BEFORE_REMOVAL: &str = r#"if [ -d /run/systemd/system ]; then systemctl disable --now watchkeep || :; fi
 if [ "$(readlink /usr/local/bin/watchkeep)" = /usr/bin/watchkeep ]; then rm /usr/local/bin/watchkeep; fi
 "#;
 
 impl Layout {
-    /// That of a package whose file has this name.
+    /// The layout for a package file, by its extension.
     #[must_use]
     pub fn of(package: &Path) -> Option<Self> {
         let name = package.file_name()?.to_str()?;
@@ -89,7 +88,7 @@ pub fn write(to: &Path, layout: Layout, parts: &[Part]) -> anyhow::Result<()> {
     written.with_context(|| format!("cannot write {}", to.display()))
 }
 
-/// As package managers sort it: what comes before a release is older than that.
+/// The version in package managers' syntax, in which `~` sorts a pre-release before its release.
 fn version() -> String {
     env!("CARGO_PKG_VERSION").replace('-', "~")
 }
@@ -99,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_says_what_a_package_is() {
+    fn the_extension_determines_the_layout() {
         let of = |name: &str| Layout::of(Path::new(name));
         assert_eq!(of("/a.b/watchkeep.deb"), Some(Layout::Deb));
         assert_eq!(of("watchkeep-1.0.rpm"), Some(Layout::Rpm));

@@ -11,7 +11,7 @@ use clap_mangen::{
 const DESCRIPTION: &str = "`watchkeep manual` prints the handbook, by topic. The options at the end are those of \
                            every command.";
 
-/// The page for section 1. `command` is the whole command line, built.
+/// The page for section 1. `command` is the built root command.
 pub(super) fn page(command: &Command) -> String {
     let source = format!("{NAME} {}", env!("CARGO_PKG_VERSION"));
     let man = Man::new(command.clone().about(SUMMARY)).title("WATCHKEEP").source(source);

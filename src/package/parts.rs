@@ -10,13 +10,13 @@ use std::{
 /// Where an installation goes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Layout {
-    /// Onto a machine, beside what its package manager looks after.
+    /// Directly on a machine, in `/usr/local` and `/etc`.
     Machine,
-    /// Into a package of Debian and its kin.
+    /// A package for Debian and its derivatives.
     Deb,
-    /// Into a package of Fedora, SUSE and their kin.
+    /// A package for Fedora, SUSE and their derivatives.
     Rpm,
-    /// Into one folder, for people who put it into place themselves.
+    /// One flat folder, for manual installation.
     Folder,
 }
 
@@ -27,9 +27,8 @@ pub struct Part {
     pub path: String,
     /// `0o755` or `0o644`.
     pub mode: u32,
-    /// What is in it.
     pub content: Content,
-    /// People change it: theirs is kept.
+    /// A configuration file: a user's changes are kept.
     pub is_conf: bool,
 }
 
@@ -38,15 +37,12 @@ pub struct Part {
 pub enum Content {
     /// This text.
     Text(String),
-    /// What this file has in it.
+    /// The content of this file.
     File(PathBuf),
 }
 
 impl Content {
-    /// From the beginning.
-    ///
-    /// # Errors
-    /// The file cannot be opened.
+    /// Opens it for reading.
     pub fn open(&self) -> io::Result<Box<dyn Read + '_>> {
         Ok(match self {
             Self::Text(text) => Box::new(text.as_bytes()),
@@ -54,10 +50,7 @@ impl Content {
         })
     }
 
-    /// In bytes.
-    ///
-    /// # Errors
-    /// The file is not there.
+    /// Its size in bytes.
     pub fn size(&self) -> io::Result<u64> {
         Ok(match self {
             Self::Text(text) => text.len() as u64,
@@ -77,11 +70,11 @@ enum Purpose {
     Zsh,
     Fish,
     Licence,
-    List,
+    Sbom,
 }
 
 impl Purpose {
-    /// What every program can make by itself.
+    /// The files that the program can generate by itself.
     const ALL: [Self; 8] = [
         Self::Program,
         Self::Unit,
@@ -93,13 +86,13 @@ impl Purpose {
         Self::Licence,
     ];
 
-    /// Below which folder, and where there; in one folder only the name counts.
+    /// The prefix and the path below it. A flat folder uses only the file name.
     const fn place(self, layout: Layout) -> (&'static str, &'static str) {
-        let is_ours = matches!(layout, Layout::Machine);
-        let usr = if is_ours { "/usr/local/" } else { "/usr/" };
+        let is_local = matches!(layout, Layout::Machine);
+        let usr = if is_local { "/usr/local/" } else { "/usr/" };
         match self {
             Self::Program => (usr, "bin/watchkeep"),
-            Self::Unit if is_ours => ("/etc/systemd/system/", "watchkeep.service"),
+            Self::Unit if is_local => ("/etc/systemd/system/", "watchkeep.service"),
             Self::Unit => ("/usr/lib/systemd/system/", "watchkeep.service"),
             Self::Conf => ("/etc/watchkeep/", "watchkeep.toml"),
             Self::Man => (usr, "share/man/man1/watchkeep.1"),
@@ -115,7 +108,7 @@ impl Purpose {
                 Layout::Rpm => (usr, "share/licenses/watchkeep/LICENSE"),
                 Layout::Machine | Layout::Folder => (usr, "share/doc/watchkeep/LICENSE"),
             },
-            Self::List => (usr, "share/doc/watchkeep/watchkeep.cdx.json"),
+            Self::Sbom => (usr, "share/doc/watchkeep/watchkeep.cdx.json"),
         }
     }
 
@@ -128,16 +121,16 @@ impl Purpose {
     }
 }
 
-/// The files of an installation in a layout, sorted by path. `command` is the whole command line.
+/// The files of an installation in a layout, sorted by path. `command` is the root command.
 #[must_use]
 pub fn parts(command: &clap::Command, program: &Path, layout: Layout) -> Vec<Part> {
     let installed = match layout {
-        // Whoever unpacks it puts it there, as the manual says.
+        // The manual tells users to copy the program there.
         Layout::Folder => Purpose::Program.path(Layout::Machine),
         _ => Purpose::Program.path(layout),
     };
     let text = |purpose: Purpose| match purpose {
-        Purpose::Program | Purpose::List => None,
+        Purpose::Program | Purpose::Sbom => None,
         Purpose::Unit => {
             let unit = include_str!("../../conf/watchkeep.service");
             Some(unit.replace(&Purpose::Program.path(Layout::Machine), &installed))
@@ -160,11 +153,11 @@ pub fn parts(command: &clap::Command, program: &Path, layout: Layout) -> Vec<Par
     parts
 }
 
-/// Adds the list of what the program is made of, which whoever builds it has.
+/// Adds the software bill of materials, which only the build has.
 #[must_use]
-pub fn with_list(mut parts: Vec<Part>, list: &Path, layout: Layout) -> Vec<Part> {
-    let content = Content::File(list.to_owned());
-    let path = Purpose::List.path(layout);
+pub fn with_sbom(mut parts: Vec<Part>, sbom: &Path, layout: Layout) -> Vec<Part> {
+    let content = Content::File(sbom.to_owned());
+    let path = Purpose::Sbom.path(layout);
     parts.push(Part { path, mode: 0o644, content, is_conf: false });
     parts.sort_by(|a, b| a.path.cmp(&b.path));
     parts
@@ -197,13 +190,16 @@ pub(super) mod tests {
             let parts = small(&dir.path().join("program"), layout);
             let unit = text(&parts, "watchkeep.service");
             assert!(unit.contains(&format!("ExecStart={program} up ")), "{unit}");
-            let there = parts.iter().find(|part| part.path == program).unwrap();
-            assert_eq!((there.mode, there.content.size().unwrap()), (0o755, 4));
+            let installed_program = parts.iter().find(|part| part.path == program).unwrap();
+            assert_eq!(
+                (installed_program.mode, installed_program.content.size().unwrap()),
+                (0o755, 4)
+            );
         }
     }
 
     #[test]
-    fn people_keep_their_configuration_and_nothing_lies_outside_the_usual_folders() {
+    fn only_the_configuration_is_kept_and_all_files_are_in_usr_or_etc() {
         let dir = tempfile::tempdir().unwrap();
         for layout in [Layout::Machine, Layout::Deb, Layout::Rpm] {
             let parts = small(&dir.path().join("program"), layout);

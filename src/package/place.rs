@@ -1,4 +1,4 @@
-//! Puts an installation onto a machine. Doing it twice does no harm.
+//! Installs the files on a machine. Idempotent.
 
 use super::{Content, Part};
 use anyhow::Context as _;
@@ -14,18 +14,18 @@ use watchkeep_bundle::sum;
 /// What became of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// It is there now.
+    /// It was written.
     Written,
-    /// It was there already.
+    /// It already had this content.
     Same,
-    /// People have changed it, and theirs stays.
+    /// It is a changed configuration file, and was kept.
     Kept,
 }
 
-/// Writes the parts below `root`, each as a whole.
+/// Writes the parts below `root`, each atomically.
 ///
 /// # Errors
-/// Which file cannot be written; those before it are.
+/// Names the file that cannot be written; those before it have been.
 pub fn put<'a>(root: &Path, parts: &'a [Part]) -> anyhow::Result<Vec<(&'a Part, Outcome)>> {
     let mut outcomes = Vec::new();
     for part in parts {
@@ -40,20 +40,20 @@ pub fn put<'a>(root: &Path, parts: &'a [Part]) -> anyhow::Result<Vec<(&'a Part, 
 }
 
 fn place(part: &Part, path: &Path) -> io::Result<Outcome> {
-    let there = match fs::File::open(path) {
-        Ok(mut there) => Some(sum::of_reader(&mut there)?),
+    let existing = match fs::File::open(path) {
+        Ok(mut existing) => Some(sum::of_reader(&mut existing)?),
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         Err(error) => return Err(error),
     };
-    if there == Some(sum::of_reader(&mut *part.content.open()?)?) {
+    if existing == Some(sum::of_reader(&mut *part.content.open()?)?) {
         return Ok(Outcome::Same);
     }
-    if there.is_some() && part.is_conf {
+    if existing.is_some() && part.is_conf {
         return Ok(Outcome::Kept);
     }
     match &part.content {
         Content::Text(text) => atomic_file::write(path, text.as_bytes(), part.mode)?,
-        // Beside it first: a program that runs cannot be written to.
+        // Copy and rename, because a running program cannot be overwritten.
         Content::File(from) => {
             let new = path.with_extension("new");
             let copied = copy(from, &new, part.mode).and_then(|()| fs::rename(&new, path));

@@ -1,4 +1,4 @@
-//! A gzipped tar of an installation: the archive for people, and the inside of `.deb`.
+//! A gzipped tar of an installation: the release archive, and the inside of `.deb`.
 
 use super::Part;
 use flate2::{Compression, GzBuilder, write::GzEncoder};
