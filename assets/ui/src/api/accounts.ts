@@ -3,10 +3,10 @@ import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { MadePassword, MadeToken, SessionLine, SignInChecked, Token, TokenUse, User } from "./types";
 
-/** The API gives so many at most. */
+/** The API's largest page. */
 const LIMIT = 1000;
 
-/** One's own sessions; of another account, or `*`, for administrators. */
+/** The user's own sessions; administrators may name another account, or `*` for all. */
 export const sessions = (user?: string) =>
   queryOptions({
     queryKey: ["sessions", user ?? ""],
@@ -17,7 +17,7 @@ export function endSession(id: string): Promise<void> {
   return call("DELETE", `/api/v1/sessions/${encodeURIComponent(id)}`);
 }
 
-/** Ends all but the one that asks; of another account all. */
+/** Ends all sessions but the current one, or all sessions of another account. */
 export function endSessions(user?: string): Promise<{ n_ended: number }> {
   return call("DELETE", "/api/v1/sessions", { params: { user } });
 }
@@ -28,7 +28,7 @@ export const users = () =>
     queryFn: ({ signal }) => get<{ items: User[] }>("/api/v1/users", { limit: LIMIT }, signal),
   });
 
-/** One's own needs the one until now; no new one = a random one, which is answered. */
+/** Changing one's own password needs the current one. Without a new password, a random one is set and returned. */
 export function setPassword(
   user: string,
   body: { password?: string; current?: string },
@@ -57,7 +57,7 @@ export interface NewToken {
   expires?: string;
 }
 
-/** The answer is the only time the token is shown. */
+/** The response is the only time that the token is shown. */
 export function makeToken(body: NewToken): Promise<MadeToken> {
   return call("POST", "/api/v1/tokens", { body });
 }
@@ -66,7 +66,7 @@ export function revokeToken(name: string): Promise<void> {
   return call("DELETE", `/api/v1/tokens/${encodeURIComponent(name)}`);
 }
 
-/** Asks the providers of these settings, saved or not. Nothing is written. */
+/** Tests the providers in these settings, saved or not. Nothing is written. */
 export function checkSignIn(settings: unknown): Promise<SignInChecked> {
   return call("POST", "/api/v1/sign-in/check", { body: settings });
 }

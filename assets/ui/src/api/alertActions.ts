@@ -1,16 +1,16 @@
-/** Who looks after an alert: taking it, giving it to somebody, saying something, giving it back. */
+/** Actions on an alert: acknowledge, assign, comment, release. */
 import { call } from "./http";
 
-/** Who has an alert. */
+/** Who has acknowledged an alert. */
 export interface Acknowledged {
   /** An account, or `contact/…`, `channel/…`, `token/…`. */
   by: string;
-  /** For people. */
+  /** Display name. */
   name: string;
   since: string;
 }
 
-/** What people do, as the timeline of an alert names it. */
+/** The actions, as named in the timeline of an alert. */
 export type AlertAction = "acknowledged" | "assigned" | "commented" | "released";
 
 interface Holder {
@@ -20,7 +20,7 @@ interface Holder {
 const act = (fingerprint: string, what: string, body: object) =>
   call<Holder>("POST", `/api/v1/alerts/${encodeURIComponent(fingerprint)}/${what}`, { body });
 
-/** Refused where somebody else has it, unless it is taken over. */
+/** Fails if someone else has acknowledged it, unless `takeOver` is set. */
 export const acknowledge = (fingerprint: string, takeOver = false) =>
   act(fingerprint, "acknowledge", { take_over: takeOver });
 
@@ -31,7 +31,7 @@ export const comment = (fingerprint: string, text: string) => act(fingerprint, "
 
 export const release = (fingerprint: string) => act(fingerprint, "release", {});
 
-/** A step of a policy's line: who is told so long after whoever was told before. */
+/** An escalation step of a policy's line: a recipient, and the delay after the previous step. */
 export interface PolicyStep {
   after: string;
   receiver: string;
@@ -39,7 +39,7 @@ export interface PolicyStep {
   rotation?: string | null;
 }
 
-/** The same, with who is behind it. */
+/** An escalation step with the people that it reaches. */
 export interface NotifiedStep {
   after: string;
   /** `rotation/NAME` for whoever is on call. */

@@ -1,4 +1,4 @@
-/** Who did, or tried, what: the audit, and whether it is still what was written down. */
+/** The audit log, and the verification of its hash chain. */
 import { infiniteQueryOptions, queryOptions } from "@tanstack/react-query";
 import { address, get } from "./http";
 import type { AuditPage, Verified } from "./types";
@@ -22,7 +22,7 @@ export const audit = (filter: AuditFilter) =>
     getNextPageParam: (last) => last.next ?? undefined,
   });
 
-/** Follows the whole chain on the node that answers. */
+/** Verifies the whole chain on the node that responds. */
 export function verifyAudit(): Promise<Verified> {
   return get<Verified>("/api/v1/audit/verify");
 }
@@ -30,7 +30,7 @@ export function verifyAudit(): Promise<Verified> {
 /** Everything that is kept, as JSON lines with the hashes. */
 export const exportAddress = () => address("/api/v1/audit/export");
 
-/** One record; `null` when it is not kept any more, or not for whoever asks. */
+/** One record; `null` if it has expired or the user may not see it. */
 export const oneRecord = (seq: string) =>
   queryOptions({
     queryKey: ["audit", "one", seq],

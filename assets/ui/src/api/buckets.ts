@@ -1,9 +1,8 @@
 /**
- * Native histograms as the classic ones that everything here draws: a series a bucket, with `le` as its
- * label, that counts all that is not larger.
+ * Converts native histograms to the classic form that the charts draw: one cumulative series per bucket, labelled `le`.
  */
 
-/** How its edges count, both edges, and how often something between them was seen. */
+/** The boundary rule, the lower and upper bound, and the count of observations between them. */
 export type Bucket = readonly [rule: number, above: string, upTo: string, count: string];
 /** At one instant. */
 export type Histogram = readonly [at: number, { readonly buckets?: readonly Bucket[] }];
@@ -13,13 +12,13 @@ export interface BucketSeries {
   values: [number, string][];
 }
 
-/** Its buckets change with what is seen: one that is missing at some instant has nothing of its own then. */
+/** The set of buckets can change over time. A bucket that is missing at an instant counts as empty. */
 export function bucketSeries(histograms: readonly Histogram[]): BucketSeries[] {
   const bounds = new Set(histograms.flatMap(([, { buckets = [] }]) => buckets.map(([, , upTo]) => upTo)));
   const order = [...bounds].sort((a, b) => boundOf(a) - boundOf(b));
   const series = order.map((le): BucketSeries => ({ le, values: [] }));
   for (const [at, { buckets = [] }] of histograms) {
-    // Prometheus tells them from the smallest to the largest.
+    // Prometheus returns the buckets in ascending order.
     let next = 0;
     let sum = 0;
     for (const { le, values } of series) {

@@ -1,8 +1,8 @@
-/** What the portal changes. Every function throws `Problem` and changes nothing when refused. */
+/** Writes to the configuration. When the server refuses, every function throws `Problem` and nothing is changed. */
 import { call, type Params } from "./http";
 import type { Labels, Plan, Schemas, TestResult } from "./types";
 
-/** What a client wants gone. */
+/** An object to delete. */
 export interface Removed {
   kind: string;
   name: string;
@@ -11,7 +11,7 @@ export interface Removed {
   if_match?: string;
 }
 
-/** What a client declares. */
+/** An object to create or replace. */
 export interface Declared<Spec = unknown> {
   kind: string;
   name: string;
@@ -21,14 +21,14 @@ export interface Declared<Spec = unknown> {
   spec: Spec;
 }
 
-/** What a write did; `revision` leads to its undo. */
+/** The result of a write; `revision` is needed to undo it. */
 export interface Done {
   revision: string | undefined;
   /** The lines of its plan, where `ApplyDialog` wrote it. */
   changes?: Plan["changes"];
 }
 
-/** What a batch would do, and what speaks against it. Nothing is written. */
+/** A dry run of a batch: its changes and errors. Nothing is written. */
 export function plan(documents: (Declared | Removed)[]): Promise<Plan> {
   return call<Plan>("POST", "/api/v1/apply", { params: { dry_run: true }, body: documents });
 }
@@ -46,7 +46,7 @@ export function replace(plural: string, document: Declared, revision: string, wh
   });
 }
 
-/** Makes one object, if there is none of that name. */
+/** Creates one object, unless its name is taken. */
 export function create(plural: string, document: Declared, why = ""): Promise<Done> {
   return write("PUT", `/api/v1/${plural}/${encodeURIComponent(document.name)}`, {
     body: document,
@@ -54,7 +54,7 @@ export function create(plural: string, document: Declared, why = ""): Promise<Do
   });
 }
 
-/** Removes one object, if it still is as it was shown. */
+/** Deletes one object, if it is still at the revision that was shown. */
 export function remove(plural: string, object: { name: string; revision: string }): Promise<Done> {
   return write("DELETE", `/api/v1/${plural}/${encodeURIComponent(object.name)}`, {
     headers: { "If-Match": `"${object.revision}"` },
@@ -78,7 +78,7 @@ export async function allowOutgoing(addresses: readonly string[]): Promise<Done>
   ]);
 }
 
-/** What of a revision is undone: all of it, or what it did to one object. */
+/** What to undo: a whole revision, or its change to one object. */
 export interface Reverted {
   revision: string;
   object?: { kind: string; name: string };
@@ -91,7 +91,7 @@ export function revert(what: Reverted, why = ""): Promise<Done> {
   return write("POST", pathOf(what), { params: paramsOf(what), headers: reason(why) });
 }
 
-/** What undoing would do. Nothing is written. */
+/** A dry run of the undo. Nothing is written. */
 export function foreseeRevert(what: Reverted): Promise<Plan> {
   return call<Plan>("POST", pathOf(what), { params: { ...paramsOf(what), dry_run: true } });
 }
@@ -104,7 +104,7 @@ function paramsOf({ object, force }: Reverted): Params {
   return { ...object, force: force || undefined };
 }
 
-/** Changes something and keeps the revision that it became. */
+/** Sends a write and returns its revision. */
 export async function write(
   method: string,
   path: string,
@@ -124,13 +124,13 @@ function indexOf(headers: Headers): string | undefined {
   return headers.get("X-WK-Index") ?? undefined;
 }
 
-/** Sends a real message to a receiver or over a channel, and tells what the other side answered. */
+/** Sends a real test message to a receiver or channel, and returns the service's response. */
 export async function sendTest(plural: "receivers" | "channels", name: string): Promise<TestResult[]> {
   const path = `/api/v1/${plural}/${encodeURIComponent(name)}/test`;
   return (await call<{ results: TestResult[] }>("POST", path)).results;
 }
 
-/** Somebody has seen it: it is not listed any longer. */
+/** Dismisses a fault, so that it is no longer listed. */
 export function dismissFault(code: string, object: string): Promise<void> {
   return call("POST", `/api/v1/faults/${encodeURIComponent(code)}/dismiss`, { body: { object } });
 }

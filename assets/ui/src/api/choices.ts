@@ -1,4 +1,4 @@
-/** What Prometheus has to choose from, for the variables of dashboards. */
+/** Queries Prometheus for the options of dashboard variables. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { intervalOf, type TimeSearch } from "../app/timeRange";
 import { pattern } from "../parts/dashboard/json";
@@ -12,7 +12,7 @@ interface Names {
 }
 type Result = Parameters<typeof samplesOf>[0];
 
-/** What there is to choose for a variable, within the reader's own scope. */
+/** The options of a variable, within the user's scope. */
 export const choices = (question: string, ask: Ask, time: TimeSearch) =>
   queryOptions({
     queryKey: ["choices", question, time],
@@ -47,7 +47,7 @@ export const choices = (question: string, ask: Ask, time: TimeSearch) =>
     retry: false,
   });
 
-/** As Grafana writes them, with value and time at the end: patterns look for what stands between spaces. */
+/** In Grafana's format, with value and time at the end, because variable regexes rely on the spaces. */
 export function resultsOf(result: Result, at: number): string[] {
   const isPlain = result.data.resultType === "scalar" || result.data.resultType === "string";
   return samplesOf(result).map(({ labels, values: [value = ""] }) =>
@@ -55,7 +55,7 @@ export function resultsOf(result: Result, at: number): string[] {
   );
 }
 
-/** A series as Prometheus writes it: patterns of variables look for parts of it. */
+/** A series in Prometheus' notation, which variable regexes match against. */
 function written({ __name__ = "", ...labels }: Labels): string {
   const pairs = Object.entries(labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return `${__name__}{${pairs.join(",")}}`;

@@ -7,7 +7,7 @@ interface CodeTitle {
   title: string;
 }
 
-/** The server's own words are English: whoever reads that needs no titles. */
+/** The server's messages are in English, so English needs no titles. */
 export const codeTitles = (language: string) =>
   queryOptions({
     queryKey: ["codes", language],

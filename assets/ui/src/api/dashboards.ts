@@ -9,13 +9,13 @@ export type Model = Readonly<Record<string, unknown>>;
 
 export type Dashboard = Omit<Schemas["TargetResource"], "spec"> & { spec: Model };
 
-/** One of the list, without its panels. */
+/** A dashboard in the list, without its panels. */
 export interface DashboardLine {
   name: string;
   title: string;
   description: string;
   tags: string[];
-  /** Empty: it is for everybody. */
+  /** Empty for a shared dashboard. */
   project: string;
   panels: number;
   built_in: boolean;
@@ -34,7 +34,7 @@ export interface BuiltInDashboard {
   spec: Model;
 }
 
-/** What an import makes of one panel. */
+/** The import's result for one panel. */
 export interface ImportedPanel {
   id?: number | null;
   title: string;
@@ -43,7 +43,7 @@ export interface ImportedPanel {
   reason?: string;
 }
 
-/** The API gives so many at most. */
+/** The API's largest page. */
 const LIMIT = 1000;
 
 export const dashboards = (scope: Scope, q: string | undefined, language: string) =>
@@ -67,6 +67,6 @@ export const builtInDashboard = (name: string, language: string) =>
     queryKey: ["built-in-dashboards", name, language],
     queryFn: ({ signal }) =>
       get<BuiltInDashboard>(`/api/v1/dashboards/built-in/${encodeURIComponent(name)}`, { language }, signal),
-    // Only another release has another one.
+    // It changes only with a release.
     staleTime: Number.POSITIVE_INFINITY,
   });

@@ -1,9 +1,9 @@
-/** Why somebody was notified of an alert, or nobody. */
+/** Explains who was notified of an alert, or why nobody was. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call } from "./http";
 import type { Labels } from "./types";
 
-/** A sentence that the portal has in each of its languages. */
+/** A finding that the portal has a translated sentence for. */
 export type TraceFinding =
   | "rule"
   | "rule_dependency"
@@ -40,7 +40,7 @@ export type TraceFinding =
   | "sent_forgotten"
   | "changed";
 
-/** One stage that the alert came by. */
+/** One stage that the alert passed through. */
 export interface TraceStep {
   what: TraceFinding;
   verdict: "passed" | "stopped" | "unknown";
@@ -50,14 +50,14 @@ export interface TraceStep {
 }
 
 export interface DeliveryTrace {
-  /** Without: that is no longer known. */
+  /** Absent if it is no longer known. */
   notified?: boolean | null;
   steps: TraceStep[];
 }
 
 export interface TraceQuery {
   labels: Labels;
-  /** RFC 3339; now without it. */
+  /** RFC 3339. Default: now. */
   at?: string;
 }
 

@@ -1,37 +1,37 @@
-/** Exporters that come to many hosts, wave by wave. */
+/** Deployment of an exporter to many hosts, in waves. */
 import { call } from "./http";
 
-/** How far one is. */
+/** The progress of a deployment. */
 export interface Deployment {
   phase: "going" | "stopped" | "done";
-  /** Hosts that have been told to run it. */
+  /** Hosts that it has been assigned to. */
   reached: number;
   total: number;
   since: string;
   by: string;
 }
 
-/** A newer version of an exporter's program, which comes to hosts by itself. */
+/** The automatic rollout of a newer version of an exporter's program. */
 export interface Renewal {
   version: string;
-  /** What hosts run until it has reached them. */
+  /** The version that hosts run until the rollout reaches them. */
   before: string;
   phase: "going" | "stopped" | "taken-back";
   since: string;
-  /** None once it was taken back. */
+  /** Absent after a rollback. */
   waves?: { wave: number; waves: number; running: number; reached: number; total: number } | null;
-  /** By host, with what it says; for operators. */
+  /** The error message of each failed host; for operators. */
   failed: Record<string, string>;
 }
 
 export interface DeploymentWish {
   hosts: string[];
   matchers: string[];
-  /** Percent that get it first. */
+  /** Percentage of hosts in the first wave. */
   canary: number;
   /** Percent of each further wave. */
   wave: number;
-  /** Goes on without those that cannot run it. */
+  /** Continue without the hosts that cannot run it. */
   leave_out: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface DeploymentHost {
   host: string;
   os: string;
   arch: string;
-  /** From 1; none = it is left out. */
+  /** From 1; absent if the host is left out. */
   wave?: number | null;
   /** What keeps it from running there. */
   obstacles: { what: "silent" | "down" | "machine" | "port" | "disk"; about: string }[];
@@ -50,7 +50,7 @@ export type DeploymentAction = "stop" | "resume" | "undo";
 const pathOf = (exporter: string, what: "deployment" | "renewal" = "deployment") =>
   `/api/v1/exporters/${encodeURIComponent(exporter)}/${what}`;
 
-/** Looks at every host; with `dry_run` nothing more. */
+/** Checks every host, and starts the deployment unless `dry_run` is set. */
 export async function deploy(exporter: string, body: DeploymentWish, dry_run: boolean) {
   const options = { params: { dry_run }, body };
   return (await call<{ hosts: DeploymentHost[] }>("POST", pathOf(exporter), options)).hosts;

@@ -1,4 +1,4 @@
-/** What somebody typed and did not save, kept by the server: one for each kind of object. */
+/** Unsaved drafts, stored on the server: one per user and kind of object. */
 import { call, get } from "./http";
 import type { Schemas } from "./types";
 
@@ -8,7 +8,7 @@ export async function readDraft<Content>(kind: string): Promise<Content | undefi
   return kept?.content as Content | undefined;
 }
 
-/** Takes the place of the one before. `last`: also while the page goes away. */
+/** Replaces the previous draft. With `last`, the request survives leaving the page. */
 export function keepDraft(kind: string, name: string, content: unknown, last = false): Promise<void> {
   return call("PUT", path(kind), { body: { name, content }, last, quiet: true });
 }

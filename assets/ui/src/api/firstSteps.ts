@@ -3,11 +3,11 @@ import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 
 export interface FirstSteps {
-  /** Something is left, and nobody has closed the list. */
+  /** Steps remain, and the list has not been closed. */
   open: boolean;
   named: boolean;
   monitored: boolean;
-  /** Somebody who is notified of alerts. */
+  /** A receiver that is notified of alerts. */
   receiver?: string | null;
   /** A message has arrived. */
   arrived: boolean;
@@ -23,12 +23,12 @@ export const firstSteps = () =>
   queryOptions({
     queryKey: ["members", "first-steps"],
     queryFn: ({ signal }) => get<FirstSteps>("/api/v1/first-steps", {}, signal),
-    // What is declared elsewhere crosses them off.
+    // Changes made elsewhere can complete steps.
     refetchInterval: ({ state }) => (state.data?.open ? LOOK_MS : false),
     retry: false,
   });
 
-/** Says what no object does; gives what is left. */
+/** Records a step that no object shows, and returns the new state. */
 export function takeFirstStep(step: { arrived?: boolean; closed?: boolean }): Promise<FirstSteps> {
   return call<FirstSteps>("POST", "/api/v1/first-steps", { body: step });
 }

@@ -1,11 +1,11 @@
-/** Monitored machines that run the agent: what they say of themselves, whether Prometheus reaches them. */
+/** Monitored machines that run the agent: their reports, and whether Prometheus reaches them. */
 import { queryOptions } from "@tanstack/react-query";
 import type { Deployment, Renewal } from "./deployments";
 import { get } from "./http";
 import type { Objects } from "./objects";
 import type { Health, Labels } from "./types";
 
-/** Something that is wrong with a host. */
+/** A problem of a host. */
 export interface Wrong {
   what:
     | "clock"
@@ -16,9 +16,9 @@ export interface Wrong {
     | "agent"
     | "exporter"
     | "service";
-  /** Which disk, exporter, other hosts, what words. */
+  /** The disk, exporter or other hosts concerned, or an error message. */
   about: string;
-  /** Milliseconds of a clock, bytes of a disk. */
+  /** The clock offset in milliseconds, or the free bytes of a disk. */
   value?: number | null;
   message: string;
 }
@@ -30,7 +30,7 @@ export interface Disk {
   read_only: boolean;
 }
 
-/** How a host is, in the words of its agent. */
+/** The state of a host, as its agent reports it. */
 export interface ObservedHost {
   at: string;
   version: string;
@@ -42,26 +42,26 @@ export interface ObservedHost {
   disks: Disk[];
   addresses: string[];
   clock_ahead_ms?: number | null;
-  /** By name; none of an agent that is too old to run what was declared. */
+  /** By name; absent if the agent is too old to run declared exporters. */
   exporters?: Record<string, ObservedExporter>;
   /** What runs there and could be monitored, but is not. */
   found?: FoundService[];
   wrong: Wrong[];
 }
 
-/** A program that takes connections on a host. */
+/** A program that listens on a host. */
 export interface FoundService {
-  /** What monitors it. */
+  /** The pack that can monitor it. */
   pack: string;
-  /** As `MariaDB`, where the host knows it for sure; with its version then. */
+  /** Such as `MariaDB`, if the host has identified it; the version is then known too. */
   product?: string | null;
   version?: string | null;
   port: number;
-  /** Fields of the form that are known by that. */
+  /** Values for the pack's form that were discovered. */
   values: Record<string, string>;
 }
 
-/** How an exporter does on one host. */
+/** The state of an exporter on one host. */
 export interface ObservedExporter {
   state: "running" | "starting" | "failing" | "waiting";
   version: string;
@@ -69,7 +69,7 @@ export interface ObservedExporter {
   /** None = not yet. */
   first_scrape?: string | null;
   port?: number | null;
-  /** For operators, as the log is. */
+  /** Only for operators, like the log. */
   error?: string | null;
   log: string[];
 }
@@ -92,13 +92,13 @@ export interface ExporterSpec {
   parameters?: Record<string, string>;
   environment?: Record<string, string>;
   secrets?: ExporterSecret[];
-  /** Other machines that it asks, devices for instance. */
+  /** Remote machines that it queries, such as network devices. */
   asks?: { path: string; targets: string[]; params?: Record<string, string> } | null;
   project?: string | null;
   labels?: Labels;
 }
 
-/** An exporter that was declared, and how it does on each host. */
+/** A declared exporter, and its state on each host. */
 export interface ExporterResource {
   kind?: "exporter";
   name: string;
@@ -109,20 +109,20 @@ export interface ExporterResource {
   updated: string;
   by: string;
   observed?: {
-    /** Nothing = that host has not said anything of it yet. */
+    /** `null` if the host has not reported on it yet. */
     hosts: Record<string, ObservedExporter | null>;
     /** On nodes, where it is to run there. */
     nodes?: Record<string, ObservedExporter | null>;
-    /** Named, and not enrolled. */
+    /** Hosts that it names and that have not enrolled. */
     missing: string[];
-    /** How it comes to more hosts. */
+    /** Its deployment in progress. */
     deployment?: Deployment;
-    /** How a newer version comes to hosts, or why the last one did not. */
+    /** The rollout of a newer version, or why the last one failed. */
     renewal?: Renewal;
   };
 }
 
-/** A program that hosts can run, and what a form for it begins with. */
+/** A program that hosts can run, with the defaults of its form. */
 export interface ExporterProgram {
   name: string;
   title: string;
@@ -141,20 +141,20 @@ export const exporterPrograms = () =>
     queryFn: ({ signal }) => get<ExporterProgram[]>("/api/v1/exporter-programs", {}, signal),
   });
 
-/** What a host said last; nothing until its agent has, and of one that is too old to. */
+/** A host's latest report; `undefined` before the first one, or if its agent is too old to report. */
 export function observed(host: Objects["host"]): ObservedHost | undefined {
   return (host as { observed?: ObservedHost }).observed;
 }
 
-/** What every host runs: the job of its series. Their `instance` is the host's name. */
+/** The job of the exporter that every host runs. The `instance` of its series is the host's name. */
 export const hostJob = "node_exporter";
 
-/** What makes a machine a host. */
+/** The command that installs the agent on a machine. */
 export interface HostInstaller {
-  /** To be run there; it asks for a token. */
+  /** To be run on that machine; it prompts for a token. */
   line: string;
   servers: string[];
-  /** None where the node speaks no TLS: then nobody vouches for what comes. */
+  /** Absent if the node has no TLS, in which case the download is not authenticated. */
   pin?: string | null;
 }
 
@@ -185,7 +185,7 @@ export const hostHealth = () =>
     retry: 1,
   });
 
-/** An exporter on one host, as `exporterHealth` knows it. */
+/** The key of an exporter on one host in `exporterHealth`. */
 export const placeOf = (exporter: string, host: string) => `${exporter} ${host}`;
 
 /** By exporter and host: `placeOf`. */

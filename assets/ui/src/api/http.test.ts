@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { call, isTransient, onSignedOut, type Problem } from "./http";
 
-function answer(status: number, body: unknown, headers: Record<string, string> = {}) {
+function respond(status: number, body: unknown, headers: Record<string, string> = {}) {
   const fake = vi.fn<typeof fetch>(async () => new Response(JSON.stringify(body), { status, headers }));
   vi.stubGlobal("fetch", fake);
   return fake;
@@ -16,7 +16,7 @@ const caught = (promise: Promise<unknown>) =>
 
 describe("a call of the API", () => {
   it("marks every change as coming from the portal, and no read", async () => {
-    const fake = answer(200, {});
+    const fake = respond(200, {});
     await call("PUT", "/api/v1/targets/a", { body: {} });
     await call("GET", "/api/v1/targets/a");
     const [put, get] = fake.mock.calls.map(([, init]) => init?.headers as Record<string, string>);
@@ -25,7 +25,7 @@ describe("a call of the API", () => {
   });
 
   it("leaves out parameters that are not set", async () => {
-    const fake = answer(200, {});
+    const fake = respond(200, {});
     await call("GET", "/api/v1/targets", { params: { q: "", state: undefined, limit: 0, job: "a b" } });
     const url = new URL(String(fake.mock.calls[0]?.[0]));
     expect(url.search).toBe("?limit=0&job=a+b");
@@ -33,7 +33,7 @@ describe("a call of the API", () => {
 
   it("throws what the server said, with everything a person needs", async () => {
     const errors = [{ path: "target/a/spec/job", code: "WK-1010", message: "there is no scrape-job x" }];
-    answer(422, { code: "WK-2010", detail: "1 problem", hint: "Correct it.", errors, request_id: "r1" });
+    respond(422, { code: "WK-2010", detail: "1 problem", hint: "Correct it.", errors, request_id: "r1" });
     const problem = await caught(call("PUT", "/api/v1/targets/a", { body: {} }));
     expect(problem).toMatchObject({
       status: 422,
@@ -46,7 +46,7 @@ describe("a call of the API", () => {
   });
 
   it("throws what Prometheus said of a question that was passed on to it", async () => {
-    answer(400, {
+    respond(400, {
       status: "error",
       errorType: "bad_data",
       error: "1:3: parse error: unclosed left parenthesis",
@@ -72,7 +72,7 @@ describe("a call of the API", () => {
   it("reports a session that ended, except where that is the question", async () => {
     const ended = vi.fn();
     const stop = onSignedOut(ended);
-    answer(401, { code: "WK-2020" });
+    respond(401, { code: "WK-2020" });
     await caught(call("POST", "/api/v1/session", { body: {}, quiet: true }));
     expect(ended).not.toHaveBeenCalled();
     await caught(call("GET", "/api/v1/status"));

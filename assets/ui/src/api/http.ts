@@ -1,12 +1,12 @@
 /**
- * The one way to the server: JSON in and out below the base path, problem documents as
- * exceptions, the header that every change with a cookie needs.
+ * All requests to the server go through here: JSON in and out below the base path, problem documents as exceptions, and
+ * the header that every write with a cookie needs.
  */
 import type { FieldError, ProblemDocument } from "./types";
 
 export type Params = Record<string, string | number | boolean | undefined | null>;
 
-/** What the server refused, or why it could not be asked (`status` 0). */
+/** An error response, or a network error (`status` 0). */
 export class Problem extends Error {
   readonly status: number;
   readonly code: string | undefined;
@@ -27,21 +27,21 @@ export class Problem extends Error {
     this.requestId = document.request_id;
   }
 
-  /** The node did not answer at all. */
+  /** The node did not respond at all. */
   get unreachable(): boolean {
     return this.status === 0;
   }
 }
 
-/** Asking again may help: no answer, or the server says it cannot for now. */
+/** Whether a retry may help: there was no response, or the server is temporarily unavailable. */
 export function isTransient(error: unknown): boolean {
   return error instanceof Problem && (error.status === 0 || error.status >= 502);
 }
 
-/** What this page shows instead of a session: the link of a screen on a wall. */
+/** The token of a wall link, used instead of a session. */
 let token: string | undefined;
 
-/** From here on every call shows this token. */
+/** Sends this token with every further request. */
 export function showToken(shown: string): void {
   token = shown;
 }
@@ -70,15 +70,15 @@ export interface Call {
   text?: { type: string; body: string | Blob };
   headers?: Record<string, string>;
   signal?: AbortSignal | undefined;
-  /** A refused session is this call's own business (signing in, asking who we are). */
+  /** The caller handles a rejected session itself (when signing in or checking the session). */
   quiet?: boolean;
-  /** Goes out even while the page is left. */
+  /** Keep the request alive when the page is left. */
   last?: boolean;
-  /** Looks at the headers of a good answer. */
+  /** Called with the headers of a successful response. */
   seen?: (headers: Headers) => void;
 }
 
-/** One exchange in JSON. Throws `Problem`; an abandoned call throws what `fetch` throws. */
+/** One JSON request. Throws `Problem`; an aborted request throws what `fetch` throws. */
 export async function call<Answer>(method: string, path: string, options: Call = {}): Promise<Answer> {
   const body = await (await exchange(method, path, options)).text();
   return (body === "" ? undefined : JSON.parse(body)) as Answer;
@@ -87,7 +87,7 @@ export async function call<Answer>(method: string, path: string, options: Call =
 export async function exchange(method: string, path: string, options: Call): Promise<Response> {
   const headers: Record<string, string> = {
     Accept: "application/json",
-    // What the page speaks, which the browser may not.
+    // The page's language, which may differ from the browser's.
     "Accept-Language": document.documentElement.lang || "en",
     ...options.headers,
   };
@@ -132,7 +132,7 @@ async function problemOf(response: Response): Promise<Problem> {
   });
 }
 
-/** How Prometheus says what is wrong with a question that was passed on to it. */
+/** Prometheus' error format, for proxied queries. */
 interface Refusal {
   error?: string;
 }

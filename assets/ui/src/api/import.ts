@@ -1,4 +1,4 @@
-/** What people have already, read by the server: lists of hosts, rule files, configurations. */
+/** Import of existing files, which the server parses: lists of hosts, rule files, configurations. */
 import { type Call, call } from "./http";
 import type { Schemas } from "./types";
 
@@ -16,7 +16,7 @@ export interface Source {
   bytes: Uint8Array;
 }
 
-/** What holds where a file does not say it. */
+/** Defaults for what a file does not specify. */
 export interface Usual {
   project?: string;
   job?: string;
@@ -43,7 +43,7 @@ export function textOf({ bytes }: Source): string | undefined {
   }
 }
 
-/** What the files are and hold; nothing is checked against what is declared. */
+/** Parses the files, without checking them against the declared state. */
 export function readFiles(sources: readonly Source[], usual: Usual, signal?: AbortSignal): Promise<Imported> {
   return send(sources, { ...usual, only_read: true }, { signal });
 }
@@ -53,7 +53,7 @@ export function planImport(sources: readonly Source[], usual: Usual, partial: bo
   return send(sources, { ...usual, partial, dry_run: true });
 }
 
-/** Imports them as the plan of this id said; gives the revision that undoes it. */
+/** Runs the import as planned under this id, and returns the revision for undoing it. */
 export function runImport(sources: readonly Source[], usual: Usual, partial: boolean, plan: string) {
   return send(sources, { ...usual, partial, plan });
 }
@@ -67,7 +67,7 @@ function send(sources: readonly Source[], params: Call["params"], options: Call 
   });
 }
 
-/** Piece by piece: a call takes only so many arguments. */
+/** In chunks, because the number of arguments of a call is limited. */
 function base64(bytes: Uint8Array): string {
   let binary = "";
   for (let at = 0; at < bytes.length; at += 8192) {

@@ -2,7 +2,7 @@ import { QueryClient } from "@tanstack/react-query";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { LiveStream, topicsOf } from "./live";
 
-/** An EventSource in the hands of the test. */
+/** An EventSource that the test controls. */
 class FakeSource extends EventTarget {
   static all: FakeSource[] = [];
   onopen: (() => void) | null = null;

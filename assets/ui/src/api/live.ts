@@ -1,6 +1,6 @@
 /**
- * Live updates: one event stream, open while the tab is visible. Events only say what changed;
- * the queries about it are asked again, at most once a second.
+ * Live updates: one event stream, open while the tab is visible. Events only name what changed; the affected queries
+ * are refetched, at most once a second.
  */
 import type { QueryClient } from "@tanstack/react-query";
 import { address } from "./http";
@@ -16,7 +16,7 @@ export interface Live {
 /** Attempts after which the connection counts as lost; the queries' own polling goes on. */
 const PATIENCE = 3;
 const RETRY_MS = 3_000;
-/** A node says every two seconds that it lives; one that was silent for so long is frozen or cut off. */
+/** A node sends a heartbeat every two seconds. After this much silence it is frozen or unreachable. */
 const SILENCE_MS = 4_000;
 const BURST_MS = 1_000;
 /** Topics whose events also change what other queries show. */
@@ -41,7 +41,7 @@ export class LiveStream {
   private retry: ReturnType<typeof setTimeout> | undefined;
   private silence: ReturnType<typeof setTimeout> | undefined;
   private burst: ReturnType<typeof setTimeout> | undefined;
-  /** Nodes of an older version say nothing while nothing changes. */
+  /** Whether the node sends heartbeats; older versions do not. */
   private speaks = false;
   private readonly topics = new Set<string>();
 
@@ -68,7 +68,7 @@ export class LiveStream {
     };
   }
 
-  /** Asks for a connection at once, for instance because somebody pressed Retry. */
+  /** Reconnects at once, for instance when the user presses Retry. */
   resume(): void {
     this.close();
     this.open();
@@ -114,7 +114,7 @@ export class LiveStream {
     this.silence = setTimeout(missed, SILENCE_MS);
   }
 
-  /** The node lives. That it stops saying so is certain enough to tell at once. */
+  /** Called on every sign of life. A missing heartbeat is reliable enough to be shown at once. */
   private hear(): void {
     this.set("live");
     if (!this.speaks) return;
@@ -148,7 +148,7 @@ export class LiveStream {
   private set(state: LiveState): void {
     const before = this.live.state;
     this.live = { state, heard: state === "live" ? Date.now() : this.live.heard };
-    // A sign of life every two seconds must not draw the page anew.
+    // Heartbeats must not re-render the page.
     if (state !== before) for (const watcher of this.watchers) watcher();
   }
 }
@@ -157,7 +157,7 @@ export class LiveStream {
 export function topicsOf(data: string): string[] {
   try {
     const { topics, index } = JSON.parse(data) as { topics?: unknown; index?: unknown };
-    // What has an index was written to the log, and so to the history.
+    // An event with an index is a write, so the history has changed too.
     if (Array.isArray(topics)) return [...topics.map(String), ...(index == null ? [] : ["history"])];
   } catch {
     // Falls through: better one refetch too many than a page that is silently old.

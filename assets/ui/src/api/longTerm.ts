@@ -1,9 +1,9 @@
-/** Where metrics are kept for years. */
+/** Long-term storage of metrics. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { StorageChecked, StorageState } from "./types";
 
-/** The place is part of the settings; the rest its programs say, which send no events. */
+/** The place is in the settings. The rest comes from its programs, which send no events. */
 export const longTerm = () =>
   queryOptions({
     queryKey: ["settings", "storage"],

@@ -1,16 +1,16 @@
-/** Machines that come and go: the tokens that let them in, and taking one out. */
+/** Adding and removing machines: join tokens, and the removal of a node. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { JoinToken, Level, MadeJoinToken } from "./types";
 
-/** What is left of them; the tokens themselves are shown once. Administrators only. */
+/** The remaining join tokens, without their secrets. Administrators only. */
 export const joinTokens = () =>
   queryOptions({
     queryKey: ["join-tokens"],
     queryFn: ({ signal }) => get<{ items: JoinToken[] }>("/api/v1/join-tokens", {}, signal),
   });
 
-/** Lets so many machines in, for so many seconds. The answer is the only time the token is shown. */
+/** Creates a token for a number of machines and seconds. The response is the only time that it is shown. */
 export function makeJoinToken(
   expires_in_s: number,
   uses: number,
@@ -26,7 +26,7 @@ export function revokeJoinToken(id: string): Promise<void> {
   return call("DELETE", `/api/v1/join-tokens/${encodeURIComponent(id)}`);
 }
 
-/** Begins to take a node out for good; the list of members shows how far it is. */
+/** Starts to remove a node permanently; the list of members shows the progress. */
 export function removeMember(id: string): Promise<void> {
   return call("DELETE", `/api/v1/members/${encodeURIComponent(id)}`);
 }
@@ -39,7 +39,7 @@ export const level = () =>
     refetchInterval: 10_000,
   });
 
-/** Takes the step to this feature level; there is no way back. */
+/** Raises the feature level. This cannot be undone. */
 export function confirmLevel(to: number): Promise<Level> {
   return call("POST", "/api/v1/level", { body: { level: to } });
 }

@@ -1,9 +1,9 @@
-/** What messages say. */
+/** Previews of notification messages. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call } from "./http";
 import type { Alert, TemplateDraft, TemplatePreview } from "./types";
 
-/** What a receiver's template makes of an alert; of one that is made up where there is none. */
+/** Renders a receiver's template for an alert, or for a sample alert if none is given. */
 export const templatePreview = (template: string, alert: Alert | undefined) => {
   const body: TemplateDraft = alert === undefined ? { template } : { template, alert: sampleOf(alert) };
   return queryOptions({
@@ -19,7 +19,7 @@ export const templatePreview = (template: string, alert: Alert | undefined) => {
 const sampleOf = ({ labels, annotations, state, starts_at }: Alert) => ({
   labels,
   annotations,
-  // One by itself may be over.
+  // A single alert may be resolved.
   resolved: (state as string) === "resolved",
   since: starts_at,
 });

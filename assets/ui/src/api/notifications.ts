@@ -1,4 +1,4 @@
-/** Who is told of what: routing, notifications, silences. */
+/** Routing, notifications and silences. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import type { NotifiedStep } from "./alertActions";
 import type { Declared, Removed } from "./changes";
@@ -9,12 +9,12 @@ import type { Alert, Labels, Receipts, Schemas } from "./types";
 
 /** A matcher as Alertmanager knows it; `any_of` where a pattern is only a list of values. */
 export type Matcher = Omit<Schemas["MatcherPart"], "op"> & { op: "=" | "!=" | "=~" | "!~" };
-/** One step of the way through the tree. */
+/** One step of a path through the route tree. */
 export type Part = Omit<Schemas["Part"], "what" | "matchers"> & {
   what: "policy" | "line" | "route" | "team" | "default";
   matchers: Matcher[];
 };
-/** Without a receiver: nobody is told. */
+/** Without a receiver, nobody is notified. */
 export type TreeNode = Omit<Schemas["RouteNode"], "part" | "children"> & {
   part: Part;
   children: TreeNode[];
@@ -36,7 +36,7 @@ export type RouteExplanation = Omit<Schemas["Explained"], "told"> & { told: Noti
 
 export interface RouteQuery {
   labels: Labels;
-  /** RFC 3339; now without it. */
+  /** RFC 3339. Default: now. */
   at?: string | undefined;
   /** Unsaved changes that count as if they were saved. */
   changes?: (Declared | Removed)[];
@@ -51,7 +51,7 @@ export const explain = (question: RouteQuery) =>
     gcTime: 30_000,
   });
 
-/** Sets the value of a secret; nobody reads it back. */
+/** Sets the value of a secret, which cannot be read back. */
 export function setSecret(name: string, value: string): Promise<void> {
   return call("POST", `/api/v1/secrets/${encodeURIComponent(name)}/value`, { body: { value } });
 }
@@ -104,7 +104,7 @@ export interface ReceiptFilter {
   limit?: number;
 }
 
-/** What became of notifications, newest first. */
+/** The delivery results of notifications, newest first. */
 export const notifications = (scope: Scope, filter: ReceiptFilter) =>
   queryOptions({
     queryKey: ["receipts", "list", scope, filter],

@@ -1,4 +1,4 @@
-/** Declared objects that are few enough to be read at once: who is told, and how. */
+/** Kinds of declared objects that are few enough to be read at once, such as receivers and channels. */
 import { queryOptions } from "@tanstack/react-query";
 import type { ExporterResource } from "./hosts";
 import { get } from "./http";
@@ -65,7 +65,7 @@ export const plurals: Record<ObjectKind, string> = {
 
 export type Spec<Kind extends ObjectKind> = Objects[Kind]["spec"];
 
-/** The API gives so many at most. */
+/** The API's largest page. */
 const LIMIT = 1000;
 
 /** All objects of a kind, by name. */
@@ -85,7 +85,7 @@ export const object = <Kind extends ObjectKind>(kind: Kind, name: string) =>
       get<Objects[Kind]>(`/api/v1/${plurals[kind]}/${encodeURIComponent(name)}`, {}, signal),
   });
 
-/** What people call it. */
+/** An object's display name. */
 export function titleOf(object: { name: string; spec: unknown }): string {
   const { title } = object.spec as { title?: string };
   return title || object.name;

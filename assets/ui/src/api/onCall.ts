@@ -1,10 +1,10 @@
-/** Who is on call: people who take turns, their days, and when they are left in peace. */
+/** On-call rotations, swaps and quiet hours. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import type { Weekday } from "../parts/weekdays";
 import { get } from "./http";
 import type { Labels } from "./types";
 
-/** Somebody on call without a break. */
+/** One uninterrupted shift. */
 export interface OnCallTurn {
   /** Name of the contact; empty = nobody. */
   contact: string;
@@ -15,13 +15,13 @@ export interface OnCallTurn {
 
 /** From one handover to the next. */
 export interface OnCallDay {
-  /** `2026-01-05`, as the rotation's clocks show it. */
+  /** `2026-01-05`, in the rotation's time zone. */
   date: string;
   from: string;
   until: string;
   contact: string;
   title: string;
-  /** Whose turn it would be, for people. */
+  /** Display name of the person who would be on call without a swap. */
   instead_of?: string | null;
   /** From the handover on, one after the other. */
   shifts: OnCallTurn[];
@@ -33,7 +33,7 @@ export interface OnCallRotation {
   project: string;
   now: OnCallTurn;
   next?: OnCallTurn | null;
-  /** Whoever is on call has no channel that works. */
+  /** The person on call has no working channel. */
   unreachable: boolean;
   /** Times in the next four weeks in which nobody is available. */
   gaps: { from: string; until: string }[];
@@ -45,7 +45,7 @@ export interface OnCallList {
   items: OnCallRotation[];
 }
 
-/** Days of somebody, both included. */
+/** A range of days for one contact, both ends included. */
 export interface DaysOf {
   contact: string;
   from: string;
@@ -83,11 +83,11 @@ export interface QuietHours {
   from: string;
   to: string;
   zone?: string;
-  /** The worst severity that waits. */
+  /** The highest severity that is held back. */
   up_to?: "info" | "warning" | "critical";
 }
 
-/** Whoever is on call, where it is said who would be told. */
+/** The person on call, for showing who would be notified. */
 export interface OnCallNow {
   rotation: string;
   name: string;
@@ -95,12 +95,12 @@ export interface OnCallNow {
   until?: string | null;
 }
 
-/** Every rotation, with so many days from the first one on. */
+/** Every rotation, with `days` days from `first` on. */
 export const onCall = (first: string, days: number) =>
   queryOptions({
     queryKey: ["rotations", "on-call", first, days],
     queryFn: ({ signal }) => get<OnCallList>("/api/v1/on-call", { first, days }, signal),
-    // Turns end without anybody's change.
+    // Shifts end without an event.
     refetchInterval: 60_000,
     placeholderData: keepPreviousData,
   });

@@ -20,7 +20,7 @@ export const overview = (scope: Scope, filter: OverviewFilter) =>
     placeholderData: keepPreviousData,
   });
 
-/** Whoever looks at all projects at once looks at no more than these. */
+/** The most projects that are loaded at once. */
 export const ALL_PROJECTS = 1000;
 
 /** Availability and the load of machines between two instants. */

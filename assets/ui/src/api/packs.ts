@@ -1,4 +1,4 @@
-/** Packs: what can be monitored by filling in one form, and what is. */
+/** Packs, which set up monitoring from one form, and the services that they monitor. */
 import { queryOptions } from "@tanstack/react-query";
 import { type Done, reason, write } from "./changes";
 import { call, get } from "./http";
@@ -10,15 +10,15 @@ export interface PackField {
   type: "text" | "secret" | "list" | "words" | "hosts" | "project" | "lines" | "headers" | "flag";
   title: string;
   help: string;
-  /** All that it takes; none = anything. */
+  /** The allowed values; empty = any. */
   choices: string[];
   default: string;
   optional: boolean;
-  /** Few need it: it is folded away. */
+  /** Rarely needed, so it is collapsed. */
   advanced?: boolean;
 }
 
-/** What was declared together for one thing. */
+/** The objects that a pack declared for one service. */
 export interface PackService {
   name: string;
   /** Empty if it was given no name. */
@@ -37,7 +37,7 @@ export interface Pack {
   type: MonitorType;
   about: string;
   fields: PackField[];
-  /** What hosts run for it; none where what is monitored answers by itself. */
+  /** The exporter that hosts run for it; absent if the service exposes metrics itself. */
   program?: string | null;
   /** No bundle has the program. */
   program_missing: boolean;
@@ -69,7 +69,7 @@ export const packs = (language: string) =>
 const pathOf = (pack: string) => `/api/v1/packs/${encodeURIComponent(pack)}/services`;
 const pathTo = (pack: string, service: string) => `${pathOf(pack)}/${encodeURIComponent(service)}`;
 
-/** What monitoring it would declare. Texts of alerts and graphs are in this language. */
+/** A dry run of adding a service. Texts of alerts and graphs are in this language. */
 export function foreseeService(pack: string, body: Filled, language: string): Promise<Plan> {
   return call<Plan>("POST", pathOf(pack), { params: { language, dry_run: true }, body });
 }
@@ -109,7 +109,7 @@ export function tryWebsite(
   return call<Of<"WebsiteTrialResult", { finding: Finding }>>("POST", "/api/v1/websites/trial", { body });
 }
 
-/** What would go with it. */
+/** A dry run of removing a service. */
 export function foreseeStop(pack: string, service: string): Promise<Plan> {
   return call<Plan>("DELETE", pathTo(pack, service), { params: { dry_run: true } });
 }

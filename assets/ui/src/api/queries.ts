@@ -1,6 +1,6 @@
 /**
- * What the portal asks, one factory a resource. The first part of every key is a topic of
- * `/api/v1/events`, so that an event refetches exactly what it is about.
+ * The portal's queries, one factory per resource. The first part of every key is a topic of `/api/v1/events`, so that
+ * an event refetches exactly the affected queries.
  */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { get, text } from "./http";
@@ -40,7 +40,7 @@ export interface ListFilter {
   q?: string | undefined;
   state?: string | undefined;
   severity?: string | undefined;
-  /** `false`: only what nobody has. */
+  /** `false`: only unacknowledged alerts. */
   acknowledged?: string | undefined;
   job?: string | undefined;
   sort?: string | undefined;
@@ -48,7 +48,7 @@ export interface ListFilter {
   offset?: number;
 }
 
-/** What happens outside the store (scrapes, alerts, processes) sends no event: ask again. */
+/** Scrapes, alerts and processes change outside the store and send no events, so poll. */
 const observed = { refetchInterval: 10_000, placeholderData: keepPreviousData } as const;
 
 export const observedTargets = (scope: Scope, filter: ListFilter) =>
@@ -87,7 +87,7 @@ export const alerts = (scope: Scope, filter: ListFilter) =>
     ...observed,
   });
 
-/** The list asks for so many at first, and then for as many at a time. */
+/** The page size of the alert list. */
 export const ALERT_PAGE = 200;
 
 /** What the list of alerts shows first. */
@@ -101,7 +101,7 @@ export const alert = (fingerprint: string) =>
     refetchInterval: 10_000,
   });
 
-/** The newest notifications; enough to say of every alert on a page who was told. */
+/** The newest notifications; enough to show who was notified of each alert on a page. */
 export const receipts = (limit: number) =>
   queryOptions({
     queryKey: ["receipts", limit],

@@ -1,9 +1,9 @@
-/** Other clusters that this one is the centre of, as the answering node sees them. */
+/** Regions: other clusters that this one aggregates, as the responding node sees them. */
 import { queryOptions } from "@tanstack/react-query";
 import { get } from "./http";
 import type { ObservedRegion, RegionDetail } from "./types";
 
-/** As often as a node asks them. */
+/** The interval at which nodes poll regions. */
 const LOOK_MS = 5_000;
 
 export const observedRegions = () =>

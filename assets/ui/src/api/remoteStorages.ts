@@ -1,4 +1,4 @@
-/** Storage elsewhere that gets the series of this cluster, and how sending there goes. */
+/** Remote storages that this cluster writes its series to, and the state of sending. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { Labels } from "./types";
@@ -29,7 +29,7 @@ export interface RemoteStorageResource {
 
 export type RemoteState = "current" | "unknown" | "behind" | "losing";
 
-/** What an answer, or none, comes down to. */
+/** The classification of a response, or of a failure to get one. */
 export type Meaning =
   | "good"
   | "login"
@@ -44,7 +44,7 @@ export type Meaning =
   | "silent"
   | "inside";
 
-/** How one Prometheus does with sending. */
+/** The sending state of one Prometheus. */
 export interface Sender {
   /** Name of its node. */
   node: string;
@@ -56,7 +56,7 @@ export interface Sender {
   /** Samples within the last hour. */
   failed: number;
   dropped: number;
-  /** For operators, as the log is. */
+  /** Only for operators, like the log. */
   error?: { at: string; meaning: Meaning; said: string } | null;
 }
 
@@ -68,17 +68,17 @@ export interface ObservedStorage {
   senders: Sender[];
 }
 
-/** What a storage answered to an empty write request. */
+/** A storage's response to an empty write request. */
 export interface Tried {
   ok: boolean;
   meaning: Meaning;
   said: string;
-  /** Name of the node that asked. */
+  /** Name of the node that sent the request. */
   node: string;
   took_ms: number;
 }
 
-/** How sending goes, for all of them. */
+/** The sending state of all remote storages. */
 export const observedStorages = () =>
   queryOptions({
     queryKey: ["remote-storages", "observed"],
@@ -86,6 +86,6 @@ export const observedStorages = () =>
     refetchInterval: 10_000,
   });
 
-/** Asks a storage whether it takes series, saved or not. Writes nothing. */
+/** Tests whether a storage accepts writes, saved or not. Writes nothing. */
 export const tryStorage = (name: string, spec: RemoteStorageSpec) =>
   call<Tried>("POST", `/api/v1/remote-storages/${encodeURIComponent(name)}/test`, { body: { spec } });

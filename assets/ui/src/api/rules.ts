@@ -1,4 +1,4 @@
-/** Rules: what is declared, how it does, and what would happen. */
+/** Rules: their declarations, their state, and previews. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call, get, text } from "./http";
 import type { Scope } from "./queries";
@@ -93,7 +93,7 @@ export interface Tried {
   threshold?: { monitors: string[]; matchers: string[]; value: number | null };
 }
 
-/** A newer question cancels the older one: the key changes, and with it the signal. */
+/** A newer preview cancels the older one, because the key changes. */
 export const preview = (tried: Tried) =>
   queryOptions({
     queryKey: ["rule-preview", tried],
@@ -171,7 +171,7 @@ export function exportRules(project: string | undefined, group?: string): Promis
   return text("/api/v1/rules/export", { project, group });
 }
 
-/** Without the empty texts, which are not durations. */
+/** Drops empty strings, which are not valid durations. */
 function filled<Body extends object>(body: Body): Partial<Body> {
   return Object.fromEntries(Object.entries(body).filter(([, value]) => value !== "")) as Partial<Body>;
 }

@@ -1,4 +1,4 @@
-/** Series of Prometheus, asked with the reader's own scope, laid on an even grid. */
+/** Range queries to Prometheus within the user's scope, aligned to an even grid. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { type Interval, intervalOf, type TimeSearch } from "../app/timeRange";
 import { bucketSeries, type Histogram } from "./buckets";
@@ -15,7 +15,7 @@ interface Measured {
 
 interface Matrix {
   data: { result: Measured[] };
-  /** Nodes whose Prometheus could not be asked. */
+  /** Nodes whose Prometheus could not be queried. */
   missing?: string[];
 }
 
@@ -27,23 +27,23 @@ export interface Series {
 
 export interface Answer extends Interval {
   series: Series[];
-  /** Nodes whose Prometheus did not answer: what it alone has measured is not in `series`. */
+  /** Nodes whose Prometheus did not respond. Data that only they have is missing from `series`. */
   missing: readonly string[];
 }
 
-/** So many points say all that a chart can show. */
+/** A chart cannot usefully show more points. */
 const POINTS = 300;
 const steps = [
   1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 14_400, 21_600, 43_200, 86_400,
 ];
 
-/** Distance of the points: even, not finer than what was measured nor than what can be seen. */
+/** The query step: a round number, no finer than the scrape interval or the chart's resolution. */
 export function stepOf({ from, to }: Interval, interval: number): number {
   const least = Math.max(interval, (to - from) / POINTS);
   return steps.find((step) => step >= least) ?? Math.ceil(least / 86_400) * 86_400;
 }
 
-/** Moves on by itself where the time is relative; the step keeps the grid, and Prometheus' caches, still. */
+/** Refetches if the range is relative. Aligning to the step keeps the grid stable and Prometheus' caches useful. */
 export const series = (expr: string, time: TimeSearch, step: number) =>
   queryOptions({
     queryKey: ["series", expr, time, step],
@@ -63,7 +63,7 @@ export const series = (expr: string, time: TimeSearch, step: number) =>
     retry: 1,
   });
 
-/** With plain values alone; what became a native histogram meanwhile is both. */
+/** Converts to plain series. A series that became a native histogram within the range yields both forms. */
 function plain({ metric, values, histograms }: Measured): Measured[] {
   const buckets = bucketSeries(histograms ?? []);
   return [
@@ -93,12 +93,12 @@ export const metricNames = (matchers: string, time: TimeSearch) =>
     queryFn: async ({ signal }) => {
       const { from, to } = intervalOf(time, Date.now() / 1000);
       const params = { "match[]": `{${matchers}}`, start: Math.floor(from), end: Math.ceil(to) };
-      const answer = await get<{ data: string[] }>(
+      const response = await get<{ data: string[] }>(
         "/prometheus/api/v1/label/__name__/values",
         params,
         signal,
       );
-      return answer.data;
+      return response.data;
     },
     // A target that was just added is scraped within seconds.
     refetchInterval: ({ state }) => (state.data?.length ? 300_000 : 5_000),
@@ -106,7 +106,7 @@ export const metricNames = (matchers: string, time: TimeSearch) =>
     retry: 1,
   });
 
-/** Seconds between two scrapes, as they were; where there are no two, the usual time. */
+/** The measured scrape interval in seconds, or the default if there are fewer than two scrapes. */
 export const scrapeInterval = (matchers: string, time: TimeSearch) =>
   queryOptions({
     queryKey: ["scrape-interval", matchers, time],

@@ -1,4 +1,4 @@
-/** Other systems that say which targets there are, and how asking them goes. */
+/** Sources of targets, and the state of their pulls. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { Schemas } from "./types";
@@ -17,6 +17,6 @@ export const observedSources = () =>
     refetchInterval: 5_000,
   });
 
-/** Has a source asked now; with `letPass` whatever its list takes away. */
+/** Pulls a source now. With `letPass`, its list may remove any number of targets. */
 export const pullSource = (name: string, letPass: boolean) =>
   call<void>("POST", `/api/v1/sources/${encodeURIComponent(name)}/pull${letPass ? "?let_pass=true" : ""}`);

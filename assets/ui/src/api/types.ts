@@ -1,6 +1,6 @@
 /**
- * Names for the generated types. Where the OpenAPI document says only "text" or "any", the words
- * that the server documents for it are narrowed here, and nowhere else.
+ * Names for the generated types. Where the OpenAPI document has only a string or any value, the documented values are
+ * narrowed here, and nowhere else.
  */
 import type { Acknowledged, AlertAction } from "./alertActions";
 import type { Declared } from "./changes";
@@ -8,11 +8,11 @@ import type { components } from "./schema";
 
 /** All of them by name. */
 export type Schemas = components["schemas"];
-/** `Base` with some fields known more closely. */
+/** `Base` with narrower types for some fields. */
 type Narrow<Base, Known> = Omit<Base, keyof Known> & Known;
-/** A schema, with some fields known more closely. */
+/** A schema with narrower types for some fields. */
 export type Of<Name extends keyof Schemas, Known = unknown> = Narrow<Schemas[Name], Known>;
-/** A schema that lists items which are known more closely. */
+/** A list schema with a narrower type for its items. */
 export type ListOf<Name extends keyof Schemas, Item> = Of<Name, { items: Item[] }>;
 
 export type Labels = Record<string, string>;
@@ -36,7 +36,7 @@ export type Target = Schemas["TargetResource"];
 export type ProjectPage = Schemas["ProjectPage"];
 export type ScrapeJobPage = Schemas["ScrapeJobPage"];
 
-/** `none`: the account's role is there no more. */
+/** `none`: the account's role was deleted. */
 export type Role = "none" | "viewer" | "developer" | "operator" | "admin";
 export type Session = Of<"Session", { role: Role; everywhere?: Role | null; home?: HomeView | null }>;
 
@@ -59,7 +59,7 @@ export type SecondFactorState = Schemas["SecondFactor"];
 
 export type Health = "up" | "down" | "unknown";
 export type ObservedTarget = Narrow<Schemas["Page_ObservedTarget"]["items"][number], { state: Health }> & {
-  /** The other system that said that it is there. */
+  /** The source that reported it. */
   source?: string | null;
 };
 export type ObservedTargets = ListOf<"ObservedTargets", ObservedTarget>;
@@ -76,7 +76,7 @@ export type Overview = Of<
   "Overview",
   { items: ProjectHealth[]; departments: DepartmentHealth[]; lacking?: Lacking | null }
 >;
-/** Why people may not hear that alerts no longer reach them. */
+/** Why a failure of notifications might go unnoticed. */
 export type Lacking = "no_channel" | "one_channel" | "dns";
 /** What the first page is about. */
 export type HomeView = "manager" | "developer" | "operations";
@@ -92,7 +92,7 @@ export type Alert = Of<
   }
 >;
 /** One thing that happened to an alert. */
-export type TimelineEntry = Of<"TimelineEntry", { what: TimelineEvent; by?: string | null } & Told>;
+export type TimelineEntry = Of<"TimelineEntry", { what: TimelineEvent; by?: string | null } & ServiceReply>;
 export type TimelineEvent =
   | "pending"
   | "firing"
@@ -107,13 +107,13 @@ export type TimelineEvent =
   | AlertAction;
 export type Alerts = ListOf<"Alerts", Alert>;
 
-/** What an answer comes down to, and the part of it that is the other side's own. */
-interface Told {
+/** The classified cause of a service's response, and the service's own message. */
+interface ServiceReply {
   cause?: string;
   said?: string;
 }
 
-/** What became of one notification over one channel to one recipient. */
+/** The delivery result of one notification over one channel to one recipient. */
 export type Receipt = Of<
   "Receipt",
   {
@@ -127,7 +127,7 @@ export type Receipt = Of<
 export interface ReceiptPerson {
   /** Name of the contact. */
   contact: string;
-  /** That has them on call; empty = a channel names them. */
+  /** The rotation that has them on call; empty if a channel names them. */
   rotation: string;
   quiet_until?: string | null;
   not_told: { contact: string; why: "not_on_call" | "away" | "unreachable" }[];
@@ -136,7 +136,9 @@ export type ReceiptState = "pending" | "delivered" | "accepted" | "failed" | "me
 export type ReceiptAlert = Schemas["ReceiptAlert"];
 export type ReceiptAttempt = Of<
   "ReceiptAttempt",
-  { outcome: "delivered" | "accepted" | "retry" | "limited" | "rejected" | "unknown" | "sending" } & Told
+  {
+    outcome: "delivered" | "accepted" | "retry" | "limited" | "rejected" | "unknown" | "sending";
+  } & ServiceReply
 >;
 export type Receipts = ListOf<"Receipts", Receipt>;
 export type TemplateDraft = Schemas["TemplateDraft"];
@@ -167,10 +169,10 @@ export type Plan = Of<
     affected: Affected[];
   }
 >;
-/** Alerts of which others are notified than before. */
+/** Alerts whose recipients change. */
 export type NotifiedLine = Schemas["NotifiedLine"];
 export type NotifiedReceiver = Schemas["NotifiedReceiver"];
-/** A component on one node that notices; `diff` is empty where the file is too large for one. */
+/** An affected component on one node; `diff` is empty if the file is too large. */
 export type Affected = Of<"AffectedLine", { effect: Effect }>;
 /** How a component takes new files; `targets` goes without a reload. */
 export type Effect = "targets" | "reload" | "restart" | "start" | "stop";
@@ -211,11 +213,11 @@ export type Metrics = Schemas["RuleMetrics"];
 export type Transition = Schemas["AlertChange"];
 export type AlertHistory = Schemas["AlertHistory"];
 export type Tested = Schemas["Tested"];
-export type TestResult = Of<"TestResult", Told>;
+export type TestResult = Of<"TestResult", ServiceReply>;
 
 export type RegionState = Schemas["RegionState"];
 export type RegionFigures = Schemas["RegionFigures"];
-/** Why a region cannot be asked. */
+/** Why a region cannot be reached. */
 type RegionMeaning =
   | "secret"
   | "token"

@@ -1,4 +1,4 @@
-/** What an expression gives at one instant, asked with the reader's own scope. */
+/** Instant queries to Prometheus within the user's scope. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { intervalOf, type TimeSearch } from "../app/timeRange";
 import { get } from "./http";
@@ -17,7 +17,7 @@ interface One {
   /** Instead of a value, of a native histogram. */
   histogram?: [number, Histogram];
 }
-/** One type for each word, so that the word tells them apart. */
+/** One type per result type, so that it works as a discriminated union. */
 type Of<Word extends string, Result> = Word extends string ? { resultType: Word; result: Result } : never;
 interface Answer {
   data: Of<"vector" | "matrix", One[]> | Of<"scalar" | "string", Value>;
@@ -26,7 +26,7 @@ interface Answer {
 
 export interface Sample {
   labels: Labels;
-  /** As Prometheus writes them, every digit; several, the oldest first, where a range was asked for. */
+  /** In Prometheus' spelling, with all digits. A range gives several, the oldest first. */
   values: readonly string[];
 }
 
@@ -36,14 +36,14 @@ export interface Samples {
   missing: readonly string[];
 }
 
-/** At the end of a span of time; moves on by itself where that is now. */
+/** At the end of the time range; refetches if that is now. */
 export const valuesAt = (expr: string, { from, to }: TimeSearch) =>
   queryOptions({
     queryKey: ["values", expr, to],
     queryFn: async ({ signal }): Promise<Samples> => {
       const time = to === undefined ? undefined : intervalOf({ from, to }, Date.now() / 1000).to;
-      const answer = await get<Answer>("/prometheus/api/v1/query", { query: expr, time }, signal);
-      return { samples: samplesOf(answer), missing: answer.missing ?? [] };
+      const response = await get<Answer>("/prometheus/api/v1/query", { query: expr, time }, signal);
+      return { samples: samplesOf(response), missing: response.missing ?? [] };
     },
     refetchInterval: to === undefined ? 15_000 : false,
     placeholderData: keepPreviousData,

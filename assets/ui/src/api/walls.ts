@@ -1,4 +1,4 @@
-/** Links that show a page on a screen without a person, and what such a screen asks. */
+/** Wall links, which show a page on an unattended screen, and the queries of such a screen. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get, isTransient, Problem } from "./http";
 
@@ -11,7 +11,7 @@ export interface WallLink {
   /** Which screen it is for. */
   title: string;
   page: WallPage;
-  /** Matchers; none = all projects that its maker may show. */
+  /** Matchers; empty = all projects that its creator may show. */
   scope: string[];
   by: string;
   created: string;
@@ -30,11 +30,11 @@ export interface NewWallLink {
   expires: string;
 }
 
-/** The answer is the only time the token is shown. */
+/** The response is the only time that the token is shown. */
 export interface MadeWallLink {
   name: string;
   token: string;
-  /** Where people reach the portal, if the settings say so. */
+  /** The portal's public URL, if the settings have one. */
   portal?: string | null;
 }
 
@@ -47,7 +47,7 @@ export interface WallView {
   version: string;
 }
 
-/** One's own, as admin everybody's. */
+/** The user's own links; all links for an admin. */
 export const wallLinks = () =>
   queryOptions({
     queryKey: ["tokens", "walls"],
@@ -62,13 +62,13 @@ export function endWallLink(name: string): Promise<void> {
   return call("DELETE", `/api/v1/wall-links/${encodeURIComponent(name)}`);
 }
 
-/** A frozen node takes the question and never answers. */
+/** A frozen node accepts the request and never responds. */
 const PATIENCE_MS = 10_000;
 const BEAT_MS = 15_000;
-/** What has ended is asked for seldom, but may come back: a role that was given again. */
+/** An ended link is polled rarely, because it can become valid again when a role is restored. */
 const ENDED_MS = 60_000;
 
-/** Whether the link still counts, and so whether the portal answers at all. */
+/** Whether the link is still valid, which also shows whether the portal responds. */
 export const wallView = () =>
   queryOptions({
     queryKey: ["wall"],

@@ -1,6 +1,6 @@
 /**
- * In the place of a screen on a wall that could not be drawn. Nobody is there to press a button: the page
- * begins anew once the portal answers.
+ * Replaces a wall screen that failed to render. Nobody is there to press a button, so the page reloads once the portal
+ * responds.
  */
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
@@ -11,7 +11,7 @@ const AGAIN_MS = 30_000;
 export function Restart() {
   const { t } = useTranslation();
   useEffect(() => {
-    // Loaded while nobody answers, a page is the browser's own error for good.
+    // Reloading while the server is down would leave the browser's error page up for good.
     const begin = () =>
       text("/-/ready").then(
         () => window.location.reload(),

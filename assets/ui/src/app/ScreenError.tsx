@@ -1,6 +1,6 @@
 /**
- * In the place of a screen, or of a drawer, that could not be drawn. What is around it goes on
- * working; a bug of ours is told as one, with the words to report it by.
+ * Replaces a screen or drawer that failed to render. The rest of the page keeps working, and a bug is shown as such,
+ * with the details to report.
  */
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { IconBug } from "@tabler/icons-react";
@@ -12,8 +12,8 @@ import { boot } from "./boot";
 export function ScreenError({ error, reset }: ErrorComponentProps) {
   const { t } = useTranslation();
   const place = useRef<HTMLDivElement>(null);
-  // A drawer's place is below the list that it belongs to.
-  // In braces: browsers have begun to answer with a promise, which is no clean-up.
+  // A drawer sits below its list. The braces matter: some browsers return a promise here, which React would take for a
+  // clean-up.
   useEffect(() => {
     place.current?.scrollIntoView({ block: "nearest" });
   }, []);

@@ -1,11 +1,11 @@
-/** Where Grafana sends whoever is not signed in: once they are, the same address leads there. */
+/** Grafana redirects here for sign-in. Afterwards the same address leads to Grafana. */
 import { useEffect } from "react";
 import { Loading } from "../parts/Loading";
 import { boot } from "./boot";
 import { Missing } from "./Missing";
 
 export function ToGrafana() {
-  // Whoever was signed in already would not be here if there were a way.
+  // A user who was already signed in would only get here if Grafana is unavailable.
   const leadsOn = boot.grafana && boot.session === null;
   useEffect(() => {
     if (leadsOn) window.location.replace(boot.loaded);

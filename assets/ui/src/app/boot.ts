@@ -11,20 +11,20 @@ export interface Boot {
   signIn: { contact: string; oidc: { title: string } | null };
   /** Characters that a password must have. */
   passwordLeast: number;
-  /** Seconds from one scrape to the next, where a job says nothing else. */
+  /** The default scrape interval in seconds. */
   scrapeSeconds: number;
   /** Whether Grafana runs beside the portal. */
   grafana: boolean;
   nonce: string;
   /** Path prefix of the portal, without a slash at its end: `` or `/wk`. */
   prefix: string;
-  /** The address that was loaded, before the router made it its own. */
+  /** The address that was loaded, before the router rewrote it. */
   loaded: string;
   /** The page is a screen on a wall, opened by its link. */
   isWall: boolean;
 }
 
-/** Whoever comes to the node itself, past the web server in front of it, knows of no prefix. */
+/** A request that reaches the node directly, bypassing the reverse proxy, has no prefix. */
 function below(prefix: string): void {
   const { pathname, search, hash } = window.location;
   if (pathname !== prefix && !pathname.startsWith(`${prefix}/`)) {
@@ -48,7 +48,7 @@ function read(): Boot {
     brand: sent.brand ?? { name: "Watchkeep", logo: false },
     session: sent.session ?? null,
     signIn: sent.sign_in ?? { contact: "", oidc: null },
-    // The server judges in any case.
+    // The server validates it in any case.
     passwordLeast: sent.password_least ?? 0,
     scrapeSeconds: Math.max(1, Math.round((sent.scrape_ms ?? 15_000) / 1000)),
     grafana: sent.grafana ?? false,

@@ -10,7 +10,7 @@ import * as search from "./search";
 import { ToGrafana } from "./ToGrafana";
 
 interface NewSearch {
-  /** What it begins with: another dashboard, a built-in one, expressions. */
+  /** The starting point: another dashboard, a built-in one, or expressions. */
   of?: string | undefined;
   built_in?: string | undefined;
   add?: string[] | undefined;
@@ -22,7 +22,7 @@ const dashboards = createRoute({
   validateSearch: (raw: search.Raw): { q?: string | undefined } => ({ q: search.text(raw.q) }),
   component: screen(() => import("../screens/dashboards/Dashboards"), "Dashboards", "dashboards"),
 });
-/** Two parts: an own dashboard may be called `new`. */
+/** Two path segments, because a user's dashboard may be called `new`. */
 const dashboardNew = createRoute({
   getParentRoute: () => dashboards,
   path: "add/new",

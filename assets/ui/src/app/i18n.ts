@@ -1,6 +1,6 @@
 /**
- * Languages. English's core texts are bundled as the fallback; everything else is loaded when it
- * is asked for: the core of another language at the start, an area together with its screen.
+ * Languages. The English core texts are bundled as the fallback. Everything else is loaded on demand: the core of
+ * another language at the start, an area together with its screen.
  */
 import i18next from "i18next";
 import { initReactI18next } from "react-i18next";
@@ -32,7 +32,7 @@ async function read(language: Language, area: Area | "core"): Promise<void> {
   i18next.addResourceBundle(language, "translation", texts, true);
 }
 
-/** Once for each file; a failed one is asked for again. */
+/** Loads each file once; a failed load is retried next time. */
 function load(language: Language, area: Area | "core"): Promise<void> {
   const name = `${language}/${area}`;
   if (name === "en/core") return Promise.resolve();
@@ -66,7 +66,7 @@ export async function startLanguages(language: string): Promise<void> {
   await speak(known(language));
 }
 
-/** Has the texts of an area ready, in the language that is spoken. */
+/** Loads the texts of these areas in the current language. */
 export async function texts(...wanted: Area[]): Promise<void> {
   for (const area of wanted) areas.add(area);
   await Promise.all(wanted.map((area) => load(known(i18next.language), area)));
@@ -78,7 +78,7 @@ async function speak(language: Language): Promise<void> {
   document.documentElement.lang = language;
 }
 
-/** Speaks another language from now on; the cookie tells the server for the next first paint. */
+/** Switches the language. The cookie lets the server use it for the next first paint. */
 export async function prefer(language: Language): Promise<void> {
   await speak(language);
   // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS

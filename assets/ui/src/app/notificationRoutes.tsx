@@ -1,4 +1,4 @@
-/** Addresses of who is told: routing, people, channels, silences, notifications. */
+/** Routes of the notification screens: routing, people, channels, silences, notifications. */
 import { createRoute } from "@tanstack/react-router";
 import { type RoutesTab, routesTabs } from "../screens/routes/tabs";
 import { root } from "./root";
@@ -35,7 +35,7 @@ interface NotificationsSearch {
   before?: string | undefined;
 }
 interface ChannelNewSearch {
-  /** Of which kind; none = it is still to be chosen. */
+  /** The channel type; absent until it is chosen. */
   type?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What was asked of the server and when to ask again; one for the page, also for the router. */
+/** The query cache and its refetch policy, shared by the page and the router. */
 import { QueryClient } from "@tanstack/react-query";
 import { isTransient } from "../api/http";
 

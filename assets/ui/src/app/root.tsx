@@ -1,4 +1,4 @@
-/** The root of every address: the shell around it, the scope in its search. */
+/** The root route: the shell around every screen, and the scope in the search parameters. */
 import { createRootRoute, retainSearchParams } from "@tanstack/react-router";
 import { type Scope, scopeKeys } from "../api/queries";
 import { Shell } from "../shell/Shell";
@@ -6,7 +6,7 @@ import { Missing } from "./Missing";
 import * as search from "./search";
 
 interface RootSearch extends Scope {
-  /** For a screen that nobody sits at: large, and without navigation. */
+  /** Wall mode, for an unattended screen: large, and without navigation. */
   wall?: true | undefined;
 }
 

@@ -40,7 +40,7 @@ interface AlertSearch {
   q?: string | undefined;
   state?: string | undefined;
   severity?: string | undefined;
-  /** `false`: only what nobody has. */
+  /** `false`: only unacknowledged alerts. */
   acknowledged?: string | undefined;
   group?: Grouping | undefined;
 }
@@ -99,7 +99,7 @@ const alerts = createRoute({
     acknowledged: search.oneOf(["false", "true"] as const, raw.acknowledged),
     group: search.oneOf(groupings, raw.group),
   }),
-  // Asked for while the screen is still on its way, on the hand's first approach already.
+  // Prefetch while the screen loads, already when the pointer hovers over the link.
   beforeLoad: ({ search, cause }) => {
     if (cause !== "stay") void queryClient.prefetchQuery(firstAlerts(scopeOf(search), search));
   },

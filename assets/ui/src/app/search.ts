@@ -6,7 +6,7 @@ import type { Scope } from "../api/queries";
 
 export type Raw = Record<string, unknown>;
 
-/** What stands there more than once comes as a list. */
+/** A repeated parameter becomes a list. */
 export function parse(text: string): Raw {
   const params = new URLSearchParams(text);
   const read = (key: string) => {
@@ -37,7 +37,7 @@ export function long(value: unknown): string | undefined {
   return typeof value === "string" && value !== "" && value.length <= 8000 ? value : undefined;
 }
 
-/** The good ones of what may stand there several times; never an empty list. */
+/** The valid values of a repeatable parameter; never an empty list. */
 export function longs(value: unknown, most: number): string[] | undefined {
   const found = (Array.isArray(value) ? value : [value]).filter((each) => long(each) !== undefined);
   return found.length === 0 ? undefined : (found.slice(0, most) as string[]);
@@ -56,8 +56,8 @@ export function oneOf<Word extends string>(words: readonly Word[], value: unknow
 
 /** The allowed ones of a comma-separated list, in the order of `words`. */
 export function someOf<Word extends string>(words: readonly Word[], value: unknown): string | undefined {
-  const asked = String(value ?? "").split(",");
-  const found = words.filter((word) => asked.includes(word));
+  const requested = String(value ?? "").split(",");
+  const found = words.filter((word) => requested.includes(word));
   return found.length === 0 ? undefined : found.join(",");
 }
 

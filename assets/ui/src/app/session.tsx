@@ -1,6 +1,6 @@
 /**
- * Who is signed in. Three states: nobody (the sign-in page), somebody, and somebody whose session
- * ended (the page stays, sign-in comes over it, nothing typed is lost).
+ * The session. Three states: signed out (the sign-in page), signed in, and expired (the page stays under the sign-in
+ * dialog, so that no input is lost).
  */
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, type ReactNode, useCallback, useContext, useEffect, useMemo, useState } from "react";
@@ -15,7 +15,7 @@ interface SessionState {
   expired: boolean;
   signIn: (user: string, password: string, totp?: string) => Promise<void>;
   signOut: () => Promise<void>;
-  /** Changes what the page knows of the account; the server has been told already. */
+  /** Updates the local copy of the account after the server has stored the change. */
   change: (change: Partial<Session>) => void;
 }
 
@@ -28,7 +28,7 @@ export function SessionProvider({ children }: { children: ReactNode }) {
 
   useEffect(() => onSignedOut(() => setExpired(true)), []);
 
-  // What the account chose counts in every browser.
+  // The account's language applies in every browser.
   const chosen = session?.language;
   useEffect(() => {
     if (chosen) void prefer(known(chosen));
@@ -76,37 +76,40 @@ export function useSession(): SessionState {
 
 const ranks: Record<Role, number> = { none: -1, viewer: 0, developer: 1, operator: 2, admin: 3 };
 
-/** Whether it may do what concerns everybody and needs `role`. Only for what is offered: the server decides. */
+/** Whether the user has `role` globally. This only decides what is offered; the server enforces it. */
 export function useMayEverywhere(role: Role): boolean {
   const { session } = useSession();
   const held = session?.everywhere;
   return held != null && ranks[held] >= ranks[role];
 }
 
-/** Whether it has at least this role in some project. */
+/** Whether the user has at least this role in some project. */
 export function useMaySomewhere(role: Role): boolean {
   const { session } = useSession();
   return session !== null && ranks[session.role] >= ranks[role];
 }
 
-/** Whether it may change objects of a kind (`rule-group`) that belong to projects, somewhere at least. */
+/** Whether the user may change objects of a kind (`rule-group`) in at least one project. */
 export function useMayChange(kind: string): boolean {
   return useSession().session?.changes.includes(kind) ?? false;
 }
 
-/** Whether it may also change those of the kind that belong to nobody. */
+/** Whether the user may also change shared objects of the kind. */
 export function useMayChangeShared(kind: string): boolean {
   return useSession().session?.changes_shared.includes(kind) ?? false;
 }
 
-/** Whose an object is, as its spec says. */
+/** The fields of a spec that name its owner. */
 interface Owned {
   project?: string | null;
   projects?: string[];
   departments?: string[];
 }
 
-/** Whether it may change an object with this spec. Within a scope everything that is seen and owned is one's own. */
+/**
+ * Whether the user may change an object with this spec. For a scoped user, every visible object with a project is in
+ * scope.
+ */
 export function useMayChangeThis(kind: string, spec: object | undefined): boolean {
   const [own, shared] = [useMayChange(kind), useMayChangeShared(kind)];
   const { project, projects = [], departments = [] } = (spec ?? {}) as Owned;
@@ -114,7 +117,7 @@ export function useMayChangeThis(kind: string, spec: object | undefined): boolea
   return shared || (own && owned);
 }
 
-/** Whether it may change anything at all. */
+/** Whether the user may change anything at all. */
 export function useMayChangeSome(): boolean {
   return (useSession().session?.changes.length ?? 0) > 0;
 }

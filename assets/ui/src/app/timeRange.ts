@@ -1,6 +1,6 @@
 /**
- * A span of time as it stands in the address: `from` and `to`, relative (`now-6h`) or an instant.
- * What is relative moves on; an instant means the same for whoever gets the link.
+ * The time range in the URL: `from` and `to`, each relative (`now-6h`) or an instant. Relative times move with the
+ * clock; an instant means the same to everyone who gets the link.
  */
 import type { Raw } from "./search";
 
@@ -15,12 +15,12 @@ export interface Interval {
   to: number;
 }
 
-/** Offered; the first is what an address without a span means. */
+/** The preset ranges; the first is the default. */
 export const usualRanges = ["1h", "15m", "6h", "1d", "7d", "30d"] as const;
 export type UsualRange = (typeof usualRanges)[number];
 
 const sizes: Record<string, number> = { s: 1, m: 60, h: 3_600, d: 86_400, w: 604_800, y: 31_536_000 };
-/** Shorter ones have no two points, longer ones nobody keeps. */
+/** A shorter range has no two points, and no retention covers a longer one. */
 const SHORTEST_S = 30;
 const LONGEST_S = 5 * 366 * 86_400;
 
@@ -31,7 +31,7 @@ export function secondsOf(length: string): number | undefined {
   return parts.reduce((sum, part) => sum + Number(part.slice(0, -1)) * (sizes[part.slice(-1)] ?? 0), 0);
 }
 
-/** An instant in seconds; `undefined` for what is none. */
+/** An instant in seconds; `undefined` if the text is invalid. */
 function instant(text: string, now: number): number | undefined {
   if (text === "now") return now;
   if (text.startsWith("now-")) {
@@ -44,7 +44,7 @@ function instant(text: string, now: number): number | undefined {
   return Number.isNaN(at) ? undefined : at / 1000;
 }
 
-/** As of `now` (seconds); the last hour where the address says nothing that can be read. */
+/** The range as of `now` (seconds); the last hour if the URL has no valid one. */
 export function intervalOf(search: TimeSearch, now: number): Interval {
   const to = instant(search.to ?? "now", now);
   const from = instant(search.from ?? `now-${usualRanges[0]}`, now);
@@ -54,7 +54,7 @@ export function intervalOf(search: TimeSearch, now: number): Interval {
 
 const sane = ({ from, to }: Interval) => to - from >= SHORTEST_S && to - from <= LONGEST_S;
 
-/** Search parameters; a span that cannot be is dropped as a whole, and so is the usual one. */
+/** Search parameters. An invalid range is dropped entirely, and so is the default. */
 export function timeSearch(raw: Raw): TimeSearch {
   const [from, to] = [raw.from, raw.to].map((value) =>
     typeof value === "string" && value ? value : undefined,
@@ -69,12 +69,12 @@ export function timeSearch(raw: Raw): TimeSearch {
   return from === undefined || from === `now-${usualRanges[0]}` ? {} : { from };
 }
 
-/** An instant as it stands in the address. */
+/** An instant in its URL form. */
 export function written(seconds: number): string {
   return new Date(Math.round(seconds) * 1000).toISOString().replace(".000Z", "Z");
 }
 
-/** A fixed span; widened where it is too short to show anything, ended where the future begins. */
+/** An absolute range, widened if it is too short to show anything, and ending no later than now. */
 export function fixed({ from, to }: Interval, now: number): TimeSearch {
   const middle = (from + to) / 2;
   const half = Math.min(Math.max(to - from, 2 * SHORTEST_S), LONGEST_S) / 2;
@@ -82,7 +82,7 @@ export function fixed({ from, to }: Interval, now: number): TimeSearch {
   return { from: written(end - 2 * half), to: written(end) };
 }
 
-/** The usual range that an address means, if it means one. */
+/** The preset that a URL's range equals, if any. */
 export function usualOf({ from, to }: TimeSearch): UsualRange | undefined {
   if (to !== undefined && to !== "now") return undefined;
   return usualRanges.find((range) => `now-${range}` === (from ?? `now-${usualRanges[0]}`));

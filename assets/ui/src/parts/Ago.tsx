@@ -6,7 +6,7 @@ import { absolute, relative, useNow } from "./time";
 interface AgoProps {
   /** RFC 3339; nothing or Go's zero time means never. */
   at: string | null | undefined;
-  /** Can be reached by the keyboard; off in tables, where the drawer says the same. */
+  /** Reachable by keyboard; off in tables, where the drawer has the same information. */
   focusable?: boolean;
   /** The phrase around the time, so that each language can place it. */
   phrase?: (time: string) => string;
@@ -23,7 +23,7 @@ export function Ago({ at, focusable = false, phrase = String }: AgoProps) {
   const words = phrase(
     now - instant < JUST_NOW_MS ? t("time.just_now") : relative(instant, now, i18n.language),
   );
-  // Rows are many, and a tooltip is the dearest part of one: there the browser's own does.
+  // A tooltip is the most expensive part of a row, so tables use the browser's own.
   if (!focusable) {
     return (
       <time dateTime={at ?? ""} title={exact}>

@@ -129,7 +129,7 @@ function useSave({ documents, said, foresee, write, done }: ApplyDialogProps, on
       setError(problem);
       setBusy(false);
       onFailure();
-      // Somebody else was faster: the form below learns what is saved by now.
+      // A concurrent change: refetch, so that the form below sees the saved version.
       if (problem instanceof Problem && problem.status === 412) void queries.invalidateQueries();
     }
   };

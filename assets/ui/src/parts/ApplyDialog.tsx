@@ -14,15 +14,15 @@ export interface ApplyDialogProps {
   title: string;
   /** Always reviewed: it removes something, or can lock people out, in a way that its plan does not show. */
   confirm?: boolean;
-  /** Declared objects, and those that go. */
+  /** The objects to declare and to delete. */
   documents: (Declared | Removed)[];
   /** What changes, in the user's words; without them the objects are named. */
   words?: readonly string[];
-  /** Said when it is done, with the way back. */
+  /** The success message, shown with the undo button. */
   said: string;
-  /** Foresees otherwise than as one batch: a revert, for instance. */
+  /** Replaces the default dry run of one batch, for instance for a revert. */
   foresee?: () => Promise<Plan>;
-  /** Writes otherwise than as one batch: with the revision that was read, for instance. */
+  /** Replaces the default write of one batch, for instance to send the revision that was read. */
   write?: (why: string) => Promise<Done>;
   close: () => void;
   done: (done: Done) => void;

@@ -15,7 +15,7 @@ afterEach(async () => {
 const fault = { code: "WK-3016", message: "prometheus has exited" };
 const refused = new Problem({ status: 403, code: "WK-2022", title: "没有权限", detail: "needs operator" });
 
-function Said() {
+function Message() {
   return (
     <>
       <p>{useProblemText(refused)}</p>
@@ -31,7 +31,7 @@ function show() {
   vi.stubGlobal("fetch", fake);
   render(
     <QueryClientProvider client={new QueryClient()}>
-      <Said />
+      <Message />
     </QueryClientProvider>,
   );
   return fake;

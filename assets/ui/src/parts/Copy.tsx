@@ -16,9 +16,9 @@ async function copy(text: string): Promise<void> {
 }
 
 interface CopyButtonProps {
-  /** Or how to make it, where it is another one each time. */
+  /** The text, or a function that produces it on each click. */
   value: string | (() => string);
-  /** What it is called while nothing was copied. */
+  /** The button's label before copying. */
   label?: string;
 }
 

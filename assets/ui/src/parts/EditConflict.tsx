@@ -1,4 +1,4 @@
-/** Somebody else saved what is being edited here: both versions, side by side. */
+/** Shown when someone else has saved the object that is being edited: both versions, side by side. */
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { IconUsers } from "@tabler/icons-react";
 import type { RefObject } from "react";
@@ -17,7 +17,7 @@ interface MeanwhileProps {
   /** Who saved it last, and when. */
   saved: { by: string; updated: string };
   rows: readonly EditConflictRow[];
-  /** Gets the focus when somebody wants to save before having decided. */
+  /** Gets the focus if the user tries to save before deciding. */
   box: RefObject<HTMLDivElement | null>;
   keep: () => void;
   take: () => void;

@@ -1,4 +1,4 @@
-/** What is wrong in what was declared: each place, and why. */
+/** The errors of a declaration, each with its path. */
 import { List } from "@mantine/core";
 import type { FieldError } from "../api/types";
 import { Coded } from "./Coded";

@@ -1,4 +1,4 @@
-/** Details that are folded away until somebody wants them. */
+/** Details that are collapsed until the user opens them. */
 import { UnstyledButton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight } from "@tabler/icons-react";
 import { type ReactNode, useId, useState } from "react";

@@ -13,7 +13,7 @@ export function LastSent({ receipts }: { receipts: readonly Receipt[] | undefine
   const good = receipts.find(isTold);
   const bad = receipts.find(({ state }) => state === "failed");
   const failed = bad && (!good || sentAt(bad) > sentAt(good)) ? bad : undefined;
-  const answer = failed ? answerWords(t, answerOf(failed)) : "";
+  const replyText = failed ? answerWords(t, answerOf(failed)) : "";
   if (!good && !failed) return <span className={style.quiet}>{t("sent.never")}</span>;
   return (
     <span className={style.last}>
@@ -22,7 +22,7 @@ export function LastSent({ receipts }: { receipts: readonly Receipt[] | undefine
           <IconAlertTriangle size={15} aria-hidden />
           <span>
             <Ago at={sentAt(failed)} phrase={(time) => t("sent.failed", { time })} />
-            {answer === "" ? null : <span className={style.answer}>{answer}</span>}
+            {replyText === "" ? null : <span className={style.answer}>{replyText}</span>}
           </span>
         </span>
       ) : null}

@@ -1,7 +1,7 @@
 /**
- * Tables of any length: only the rows in sight exist. Real `table`s, so that screen readers know
- * rows and columns; spacers stand for what is not there. `LongTable` asks the server for the pages
- * in sight, `ListTable` has everything at hand.
+ * Virtualized tables: only the visible rows are rendered. They are real `table`s, so that screen readers know rows and
+ * columns, with spacers for the rest. `LongTable` fetches the visible pages from the server; `ListTable` has all items
+ * in memory.
  */
 import { Skeleton } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
@@ -12,9 +12,9 @@ import { offsetsOf } from "./longTable";
 import style from "./Table.module.css";
 import { usePainted } from "./usePainted";
 
-/** So many rows are kept ready beyond the edges. */
+/** Rows rendered beyond each edge of the viewport. */
 const BEYOND = 12;
-/** What the page has above the rows, as in the style sheet; a first guess of their room. */
+/** Height of the page above the rows, as in the style sheet, for a first estimate of their space. */
 const ABOVE = 250;
 const LEAST = 420;
 
@@ -61,7 +61,7 @@ export function LongTable<Item, Answer extends Paged<Item>, Key extends QueryKey
   const offsets = offsetsOf(rows.shown.at(0)?.index ?? 0, rows.shown.at(-1)?.index ?? 0, size);
   const pages = useQueries({
     queries: offsets.map((offset) =>
-      // What stood at another offset before says nothing about this one.
+      // Do not show the previous offset's data while this page loads.
       offset === 0 ? page(0) : { ...page(offset), placeholderData: undefined },
     ),
   });
@@ -91,7 +91,7 @@ function useRows(count: number, height = 48, keyAt?: (index: number) => number |
     count,
     getScrollElement: () => scroller.current,
     estimateSize: () => height,
-    // The rows in sight come first, and alone.
+    // Render only the visible rows at first.
     initialRect: { width: 0, height: Math.max(LEAST, window.innerHeight - ABOVE) },
     overscan: painted ? BEYOND : 0,
     ...(keyAt ? { getItemKey: keyAt } : {}),
@@ -111,7 +111,7 @@ function useRows(count: number, height = 48, keyAt?: (index: number) => number |
 interface FrameProps<Item> extends Common<Item> {
   rows: ReturnType<typeof useRows>;
   total: number;
-  /** `undefined` while it is on its way. */
+  /** `undefined` while it is loading. */
   itemAt: (index: number) => Item | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What only those see whose role may change objects of a kind: the form of a new one, which an address opens
- * for everybody. Others see whom to ask, and what they may change themselves.
+ * Guards content that needs the right to change a kind, such as a creation form whose URL anyone can open. Other users
+ * see whom to ask, and what they may change themselves.
  */
 import { Group } from "@mantine/core";
 import { IconLock } from "@tabler/icons-react";
@@ -12,10 +12,10 @@ import { Empty } from "./Empty";
 import type { Kind } from "./kindWords";
 import { ButtonLink } from "./links";
 
-/** Of which only administrators make any. */
+/** Kinds that only administrators create. */
 const byAdmins: readonly Kind[] = ["region", "role", "settings", "token", "user"];
 
-/** Where people change what is theirs. */
+/** Screens where users change their own objects. */
 const places = [
   { kind: "rule-group", to: "/rules", text: "nav.rules" },
   { kind: "dashboard", to: "/dashboards", text: "nav.dashboards" },
@@ -27,7 +27,7 @@ const places = [
 
 interface NeedsRightProps {
   kind: Kind;
-  /** It stands on a page, not in a drawer. */
+  /** It is on a page, not in a drawer. */
   onPage?: boolean;
   children: ReactNode;
 }

@@ -15,11 +15,11 @@ interface ObjectListProps<Kind extends ObjectKind> {
   label: string;
   head: ReactNode;
   /**
-   * One row. It runs after its owner, so that must itself have read what it takes from another query:
-   * a query tells of a change only whoever has read the changed part.
+   * Renders one row. It runs after its owner has rendered, so the owner must itself read any data that it uses from
+   * another query: a query re-renders only components that have read the changed property.
    */
   row: (object: Objects[Kind]) => ReactNode;
-  /** What to say, and to do, while there is none. */
+  /** Title and text of the empty state. */
   empty: { title: string; text: string };
   /** Keeps the server's order by name otherwise. */
   order?: (a: Objects[Kind], b: Objects[Kind]) => number;
@@ -55,7 +55,7 @@ export function ObjectList<Kind extends ObjectKind>(props: ObjectListProps<Kind>
   );
 }
 
-/** The title as the way in, the name below where it differs. */
+/** The title as a link, with the name below if it differs. */
 export function TitleCell({
   object,
   children,

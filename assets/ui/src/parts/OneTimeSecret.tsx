@@ -1,4 +1,4 @@
-/** What is shown this once: a password, a token, the line to run with one. */
+/** Shows a secret once: a password, a token, or a command that contains one. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -15,7 +15,7 @@ interface ShownProps {
   close: () => void;
 }
 
-/** A text to be taken elsewhere as it is. */
+/** A text to copy verbatim. */
 export function CopyableText({ value }: { value: string }) {
   return (
     <div className={style.shown}>

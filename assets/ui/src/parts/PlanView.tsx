@@ -14,7 +14,7 @@ import { notifiedWords } from "./notifiedWords";
 import { byEffect } from "./planWords";
 import { Unrouted } from "./Unrouted";
 
-/** So many are named; the rest is counted. */
+/** The most objects that are listed by name; the rest are counted. */
 const NAMED = 12;
 
 export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[] }) {
@@ -70,7 +70,7 @@ function Refused({ plan }: { plan: Plan }) {
   );
 }
 
-/** Whom the change takes alerts from, and whom it gives them to. */
+/** The recipients that lose and gain alerts by the change. */
 function Notified({ plan }: { plan: Plan }) {
   const { t, i18n } = useTranslation();
   if (plan.notified.length === 0) return null;

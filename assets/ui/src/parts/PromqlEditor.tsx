@@ -29,7 +29,7 @@ export interface PromqlEditorProps {
   /** Id of the text that says what is wrong or what to do. */
   describedBy?: string;
   leave?: () => void;
-  /** Enter asks for the answer; a new line takes Shift. Without it Enter is a new line. */
+  /** Enter runs the query, and Shift+Enter adds a line. Without this prop, Enter adds a line. */
   submit?: (value: string) => void;
 }
 

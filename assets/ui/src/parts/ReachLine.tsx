@@ -9,8 +9,8 @@ export function ReachLine({ receiver }: { receiver: string }) {
   const reach = useReach()(receiver);
   const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
   const ways = reach.channels.map(({ title, type, to }) => {
-    const way = type === "" ? title : t(wayKey(type));
-    return to.length === 0 ? way : t("reach.to", { way, to: list(to) });
+    const channelType = type === "" ? title : t(wayKey(type));
+    return to.length === 0 ? channelType : t("reach.to", { way: channelType, to: list(to) });
   });
   if (reach.rotation) ways.push(t("nav.on_call"));
   return (

@@ -1,4 +1,4 @@
-/** What a service answered: what that comes down to, then its own words as they came. */
+/** A service's response: our explanation, then its own message verbatim. */
 import { useTranslation } from "react-i18next";
 import { type Answered, meaningOf } from "./receipt";
 import style from "./ServiceResponse.module.css";
@@ -6,11 +6,11 @@ import style from "./ServiceResponse.module.css";
 export function ServiceResponse({ of }: { of: Answered }) {
   const { t } = useTranslation();
   const meaning = meaningOf(t, of);
-  const said = meaning === "" ? of.answer : (of.said ?? "");
+  const replyText = meaning === "" ? of.answer : (of.said ?? "");
   return (
     <>
       {meaning === "" ? null : <div className={style.words}>{meaning}</div>}
-      {said === "" ? null : <pre className={style.said}>{said}</pre>}
+      {replyText === "" ? null : <pre className={style.said}>{replyText}</pre>}
     </>
   );
 }

@@ -1,4 +1,4 @@
-/** Small graphs that stand in a line of text. What they show is said in `label`. */
+/** Sparklines for a line of text. `label` describes them for screen readers. */
 import style from "./Spark.module.css";
 
 const BAR = 7;

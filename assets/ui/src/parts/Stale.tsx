@@ -1,4 +1,4 @@
-/** Says that what is shown is old: since when, why, and how to try again. */
+/** Warns that the data shown is stale: since when, why, and how to retry. */
 import { Alert, Button, Group } from "@mantine/core";
 import { IconPlugConnectedX } from "@tabler/icons-react";
 import type { UseQueryResult } from "@tanstack/react-query";
@@ -12,7 +12,7 @@ interface StaleProps {
   title: string;
 }
 
-/** Nothing while the query is well; a line above old data; the whole problem where there is none. */
+/** Nothing while the query succeeds; one line above stale data; the full error if there is no data. */
 export function Stale({ query, title }: StaleProps) {
   const { t } = useTranslation();
   const text = useProblemText(query.error);

@@ -17,7 +17,7 @@ interface TestButtonProps {
   kind: "channel" | "receiver";
   name: string;
   title: string;
-  /** Spec of the object, which says whose it is; none = nobody's. */
+  /** The object's spec, which names its project; absent = shared. */
   spec?: object;
   size?: string;
 }

@@ -1,4 +1,4 @@
-/** When somebody is on call in the next weeks; nothing for who is not. */
+/** A contact's on-call shifts in the next weeks; nothing if there are none. */
 import { List } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -8,7 +8,7 @@ import { Card } from "./Card";
 import { spansOf, today } from "./days";
 import { shortSpan } from "./time";
 
-/** So many days are looked ahead. */
+/** Days to look ahead. */
 const AHEAD = 42;
 
 export function UpcomingShifts({ contact }: { contact: string }) {

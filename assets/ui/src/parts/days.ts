@@ -1,9 +1,9 @@
-/** Days as texts (`2026-01-05`), counted without a time zone; and who is on call on them. */
+/** Dates as strings (`2026-01-05`) without a time zone, and who is on call on them. */
 import type { OnCallDay, OnCallList } from "../api/onCall";
 
 const DAY_MS = 86_400_000;
 
-/** Its midnight in UTC: only for counting and for formats that are told so. */
+/** Midnight in UTC: only for arithmetic and for formatters set to UTC. */
 export const midnight = (date: string) => Date.parse(`${date}T00:00:00Z`);
 const dateOf = (ms: number) => new Date(ms).toISOString().slice(0, 10);
 
@@ -18,7 +18,7 @@ export function mondayOf(date: string): string {
   return addDays(date, -((weekday + 6) % 7));
 }
 
-/** Today, as clocks here show it. */
+/** Today in local time. */
 export function today(now = new Date()): string {
   return dateOf(now.getTime() - now.getTimezoneOffset() * 60_000);
 }
@@ -27,13 +27,13 @@ export function today(now = new Date()): string {
 export interface Span {
   /** Name of the rotation. */
   name: string;
-  /** What people call it. */
+  /** The rotation's title. */
   title: string;
   from: string;
   until: string;
 }
 
-/** The shifts of a day, each with both of its ends. */
+/** A day's shifts, each with its start and end. */
 export const shiftsOf = ({ from, until, shifts }: OnCallDay) =>
   shifts.map((shift, at) => ({ ...shift, from: shifts[at - 1]?.until ?? from, until: shift.until ?? until }));
 

@@ -1,4 +1,4 @@
-/** Which labels tell sets of them apart. */
+/** Finds the labels that tell label sets apart. */
 import type { Labels } from "../api/types";
 
 /** Labels whose values differ, the machine first; where all sets are alike, none. */

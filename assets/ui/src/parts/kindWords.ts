@@ -1,4 +1,4 @@
-/** What people call the kinds of objects. */
+/** Display names of the object kinds. */
 import { useTranslation } from "react-i18next";
 
 /** Kinds of objects whose history is kept, as the API calls them. */
@@ -39,7 +39,7 @@ export const kinds = [
 export type Kind = (typeof kinds)[number];
 
 interface KindWords {
-  /** `Rule group`; a kind that is not known is called as the API does. */
+  /** `Rule group`; an unknown kind keeps its API name. */
   word: (kind: string) => string;
   /** `Rule group web`, to begin a sentence with. */
   called: (kind: string, name: string) => string;

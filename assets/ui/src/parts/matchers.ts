@@ -6,7 +6,7 @@ import type { Labels } from "../api/types";
 
 const FORM = /^\s*([A-Za-z_][A-Za-z0-9_]*)\s*(=~|!~|!=|=)\s*(.*?)\s*$/s;
 
-/** `undefined` for what is no matcher; quotes may be left out. */
+/** `undefined` if the text is not a matcher; quotes are optional. */
 export function parseMatcher(text: string): Matcher | undefined {
   const [, name, op, raw] = FORM.exec(text) ?? [];
   if (name === undefined || op === undefined || raw === undefined) return undefined;
@@ -28,7 +28,7 @@ export function writeMatcher({ name, op, value }: Pick<Matcher, "name" | "op" | 
   return `${name}${op}"${escaped}"`;
 }
 
-/** What the scope of the page selects, as matchers of series. */
+/** The page's scope as series matchers. */
 export function scopeMatchers(scope: Scope): string[] {
   return scopeKeys.flatMap((name) => {
     const value = scope[name];
@@ -36,7 +36,7 @@ export function scopeMatchers(scope: Scope): string[] {
   });
 }
 
-/** The same matcher however it was typed; what cannot be read stays as it is. */
+/** Normalises a matcher; invalid input is returned unchanged. */
 export function tidyMatcher(text: string): string {
   const matcher = parseMatcher(text);
   return matcher === undefined ? text.trim() : writeMatcher(matcher);
@@ -51,12 +51,12 @@ export function toSilence({ name, op, value }: Matcher): SilenceMatcher {
   return { name, value, isRegex: op.endsWith("~"), isEqual: op.startsWith("=") };
 }
 
-/** In this order; whatever else tells an alert from its like comes after them. */
+/** These labels come first, in this order. */
 const FIRST = ["alertname", "project", "instance"];
-/** Say whose or how bad it is, and so follow from the rest or change with it. */
+/** Ownership and severity labels: they follow from the others or change with them. */
 const ASIDE = ["severity", "job", "department", "owner", "environment", "system", "module", "team"];
 
-/** Matchers for these alerts and no others: of the labels that all of them have. */
+/** Matchers for exactly these alerts, from their common labels. */
 export function matchersOf(alerts: readonly { labels: Labels }[]): string[] {
   const others = Object.keys(alerts[0]?.labels ?? {}).filter((name) => ![...FIRST, ...ASIDE].includes(name));
   return [...FIRST, ...others.sort()].flatMap((name) => {
@@ -67,7 +67,7 @@ export function matchersOf(alerts: readonly { labels: Labels }[]): string[] {
   });
 }
 
-/** A text as a pattern that matches it alone. */
+/** Escapes a text for use in a regular expression. */
 export function escapePattern(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 }

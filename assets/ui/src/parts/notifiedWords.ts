@@ -4,7 +4,7 @@ import type { NotifiedLine, NotifiedReceiver } from "../api/types";
 import { severityOf } from "./severity";
 
 export interface NotifiedWords {
-  /** Of which alerts. */
+  /** The affected alerts. */
   which: string;
   before: string;
   after: string;
@@ -12,7 +12,7 @@ export interface NotifiedWords {
   lost: boolean;
 }
 
-/** So many projects are named; the rest is counted. */
+/** The number of projects named; the rest are counted. */
 const NAMED = 5;
 const all = ["critical", "warning", "info"];
 

@@ -6,7 +6,7 @@ const letters: [number, string][] = [
   [1e4, "k"],
 ];
 
-/** What no unit can be put to. */
+/** Formats a non-finite number, which takes no unit. */
 export function withoutEnd(value: number): string {
   if (Number.isNaN(value)) return "NaN";
   return value > 0 ? "∞" : "-∞";

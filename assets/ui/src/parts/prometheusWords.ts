@@ -1,18 +1,18 @@
-/** What the editor completes with: names and values out of the running Prometheus. */
+/** The editor's completions: names and values from the running Prometheus. */
 import type { PrometheusClient } from "@prometheus-io/codemirror-promql/dist/esm/client/prometheus";
 import { get } from "../api/http";
 
 interface Answer<Data> {
   data: Data;
 }
-/** Names older than this are history. */
+/** Older names are not offered. */
 const LOOK_BACK_S = 12 * 3600;
 
 async function ask<Data>(path: string, fallback: Data, params: Record<string, string> = {}): Promise<Data> {
   try {
     return (await get<Answer<Data>>(`/prometheus/api/v1/${path}`, { start: since(), ...params })).data;
   } catch {
-    // Completion is a convenience: without Prometheus one types.
+    // Completion is optional, so errors are ignored.
     return fallback;
   }
 }

@@ -1,17 +1,17 @@
-/** What a receipt says. */
+/** Describes delivery receipts. */
 import i18next, { type TFunction } from "i18next";
 import type { Receipt } from "../api/types";
 import type core from "../locales/en/core.json";
 
 type Cause = keyof (typeof core)["answer"];
 
-/** What came back of an attempt. */
+/** The result of a delivery attempt. */
 export interface Answered {
-  /** All of it, as the server words it. */
+  /** The full answer, as the server words it. */
   answer: string;
-  /** What it comes down to, where the message was not taken. */
+  /** The cause, if the message was rejected. */
   cause?: string;
-  /** The part that is the other side's own. */
+  /** The remote service's own text. */
   said?: string;
 }
 
@@ -27,8 +27,8 @@ export const isWaiting = ({ state, person, n_attempts }: Receipt) =>
 export const sentAt = (receipt: Receipt) => receipt.ended ?? receipt.attempts.at(-1)?.at ?? receipt.at;
 
 /**
- * Whom it went to: a receiver by its name, `rotation/night` as whoever was on call there, `contact/li` as that
- * person, `role/admin` as the admins.
+ * The recipient: a receiver by its name, `rotation/night` as whoever was on call there, `contact/li` as that person,
+ * `role/admin` as the admins.
  */
 export function receiverWords(t: TFunction, receiver: string): string {
   const [kind, name] = receiver.split("/");
@@ -37,24 +37,24 @@ export function receiverWords(t: TFunction, receiver: string): string {
   return kind === "rotation" ? `${t("nav.on_call")} · ${name}` : name;
 }
 
-/** The other side's last word, or why there is none. */
+/** The remote service's last answer, or why there is none. */
 export function answerOf({ reason, attempts }: Receipt): Answered {
   const last = attempts.at(-1) ?? { answer: "" };
   return reason === "" || reason === last.answer ? last : { answer: reason };
 }
 
-/** What it comes down to, in the reader's language; empty where there is no word for it. */
+/** The cause in the user's language; empty if there is no translation. */
 export function meaningOf(t: TFunction, { cause = "" }: Answered): string {
   // A newer server may know others.
   const isKnown = cause !== "" && i18next.exists(`answer.${cause}`);
   return isKnown ? t(`answer.${cause as Cause}`) : "";
 }
 
-/** The same with the other side's own words, in one line. */
+/** The cause and the remote service's text, in one line. */
 export function answerWords(t: TFunction, answered: Answered): string {
-  const [meaning, said] = [meaningOf(t, answered), answered.said ?? ""];
+  const [meaning, replyText] = [meaningOf(t, answered), answered.said ?? ""];
   if (meaning === "") return answered.answer;
-  return said === "" ? meaning : t("sent.words", { meaning, said });
+  return replyText === "" ? meaning : t("sent.words", { meaning, said: replyText });
 }
 
 /** From queued to ended, in milliseconds. */

@@ -9,7 +9,7 @@ const words: Record<Severity, readonly string[]> = {
   info: ["info", "information", "notice", "none", "p3", "s3"],
 };
 
-/** The severity that a label value means; `undefined` for a word that nobody agreed on. */
+/** The severity for a label value; `undefined` for an unknown value. */
 export function severityOf(value: string): Severity | undefined {
   const word = value.toLowerCase();
   return (Object.keys(words) as Severity[]).find((severity) => words[severity].includes(word));

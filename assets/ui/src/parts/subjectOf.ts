@@ -1,4 +1,4 @@
-/** What an alert is about, as people call it. */
+/** The display name of an alert's subject. */
 import type { Labels } from "../api/types";
 
 interface About {

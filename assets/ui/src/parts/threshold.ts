@@ -54,7 +54,7 @@ export function thresholdLast(expr: string): string {
   return split?.guard ? `(${split.left}${split.guard}) ${split.op} ${split.threshold}` : expr;
 }
 
-/** What a rule looks at, and from which value on it is wrong; without one the whole expression. */
+/** Splits a rule into the watched expression and its threshold; without a threshold, returns the whole expression. */
 export function watched(expr: string): { expr: string; threshold?: number; above?: boolean } {
   const split = splitGuarded(expr);
   if (split === undefined) return { expr };

@@ -38,7 +38,7 @@ const minutes = kept(
   (language) => new Intl.DateTimeFormat(language, { dateStyle: "medium", timeStyle: "short", hour12: false }),
 );
 
-/** From when to when, in seconds; what both have in common is said once. */
+/** Formats a range given in seconds; parts common to both ends appear once. */
 export function shortSpan({ from, to }: { from: number; to: number }, language: string): string {
   return minutes(language).formatRange(from * 1000, to * 1000);
 }
@@ -46,7 +46,7 @@ export function shortSpan({ from, to }: { from: number; to: number }, language: 
 const days = kept((language) => new Intl.DateTimeFormat(language, { dateStyle: "medium" }));
 const DAY_MS = 86_400_000;
 
-/** A day to come; the hour, too, where it is near. */
+/** A future date, with the time if it is soon. */
 export function soon(at: number, language: string): string {
   return (at - Date.now() < DAY_MS ? minutes : days)(language).format(at);
 }
@@ -78,6 +78,6 @@ function subscribe(watcher: () => void): () => void {
 /** The time, every five seconds; one timer for the whole page. */
 export function useNow(): number {
   const at = useSyncExternalStore(subscribe, () => now);
-  // The shared clock stands still while nobody watches.
+  // The shared clock stops while it has no subscribers.
   return Math.max(at, Date.now() - 5_000);
 }

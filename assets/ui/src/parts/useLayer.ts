@@ -1,19 +1,19 @@
 /**
- * What lies open above the page, the last one on top. Escape closes only that one: a question over
- * a form must not take the form with it. What had the focus before gets it back.
+ * The stack of open overlays. Escape closes only the top one, so that dismissing a confirmation does not close the form
+ * below it. Focus returns to where it was.
  */
 import { useEffect, useRef } from "react";
 
 const layers: symbol[] = [];
-/** Closing may unmount the top one before the listeners below it hear of the same key. */
+/** Closing may unmount the top layer before the lower layers' listeners receive the same key. */
 const taken = new WeakSet<KeyboardEvent>();
 
-/** While `opened`: Escape closes, if nothing lies above. Without `close` it does nothing. */
+/** While `opened`, Escape closes this layer if it is on top. Does nothing without `close`. */
 export function useLayer(opened: boolean, close: (() => void) | undefined): void {
   const latest = useRef(close);
   latest.current = close;
   const before = useRef<Element | null>(null);
-  // While it renders: what is inside takes the focus before any effect runs.
+  // Done during render, because the content takes the focus before any effect runs.
   if (opened && before.current === null) before.current = document.activeElement;
 
   useEffect(() => {
@@ -37,14 +37,14 @@ export function useLayer(opened: boolean, close: (() => void) | undefined): void
   }, [opened]);
 }
 
-/** An open list of choices has this key to itself; an editor ends a completion or a selection by it. */
+/** An open dropdown handles Escape itself; an editor uses it to end a completion or selection. */
 function hasOwnEscape(target: EventTarget | null): boolean {
   const element = target as Element | null;
   if (element?.closest?.(".cm-editor")) return true;
   return element?.getAttribute?.("data-mantine-stop-propagation") === "true";
 }
 
-/** To where it was; where that is gone, to what is open now. Nobody loses it who has it already. */
+/** Restores the focus, or moves it to the open layer if that element is gone. Never steals the focus. */
 function giveBack(from: Element | null): void {
   if (document.activeElement !== null && document.activeElement !== document.body) return;
   const open = [...document.querySelectorAll("[role=dialog]")].at(-1);

@@ -1,4 +1,4 @@
-/** False until what was rendered first has been painted: what nobody sees yet can wait for that. */
+/** False until the first paint, so that content that is not visible yet can be deferred. */
 import { startTransition, useEffect, useState } from "react";
 
 export function usePainted(): boolean {

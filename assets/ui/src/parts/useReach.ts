@@ -5,19 +5,19 @@ import { useMayChange } from "../app/session";
 import type core from "../locales/en/core.json";
 
 export interface Reach {
-  /** As people call it. */
+  /** The display name. */
   title: string;
-  /** Channels in order, with whom each one tells. */
+  /** The channels in order, with their recipients. */
   channels: { name: string; title: string; type: string; to: string[] }[];
-  /** Name of the rotation whose person on call is told, too. */
+  /** The rotation whose person on call is also notified. */
   rotation?: string;
   known: boolean;
 }
 
-/** By the receiver's name. Empty until everything is read. */
+/** Looks up by receiver name. Empty until everything has loaded. */
 export function useReach(): (receiver: string) => Reach {
   const receivers = useQuery(objects("receiver")).data?.items;
-  // Their addresses may hold secrets: not everybody sees them.
+  // Channel URLs may hold secrets, so not everybody may read them.
   const channels = useQuery({ ...objects("channel"), enabled: useMayChange("channel") }).data?.items;
   const contacts = useQuery(objects("contact")).data?.items;
   return (name) => reachOf(name, receivers ?? [], channels ?? [], contacts ?? []);
@@ -45,7 +45,7 @@ export function reachOf(
   return { title: titleOf(receiver), channels: reached, known: true, ...(rotation ? { rotation } : {}) };
 }
 
-/** What a channel may say of whom it tells. */
+/** The channel fields that name recipients. */
 interface Ends {
   type: string;
   contacts?: string[];
@@ -59,8 +59,8 @@ interface Ends {
 }
 
 /**
- * People by title, addresses as they are; of others only the host, since a path may be secret. Empty where
- * the service alone knows.
+ * People by title and addresses as they are; of URLs only the host, since a path may be secret. Empty if only the
+ * service knows the recipients.
  */
 export function recipients(
   spec: Objects["channel"]["spec"],
@@ -71,7 +71,7 @@ export function recipients(
     const contact = contacts.find((each) => each.name === name);
     return contact ? titleOf(contact) : name;
   });
-  const told = [
+  const recipients = [
     ...people,
     ...(ends.to ?? []),
     ...(ends.users ?? []),
@@ -79,14 +79,14 @@ export function recipients(
     ends.topic ?? "",
     ends.program ?? "",
   ].filter(Boolean);
-  if (told.length > 0) return told;
+  if (recipients.length > 0) return recipients;
   return ends.host ? [ends.host] : hostOf(ends.url ?? "");
 }
 
 const hostOf = (url: string) => (URL.canParse(url) ? [new URL(url).host] : []);
 
-/** A kind of channel: `spec.type` of it. */
+/** A channel's `spec.type`. */
 export type Way = Exclude<keyof (typeof core)["reach"], "to">;
 
-/** What a kind of channel is called. */
+/** The translation key of a channel type. */
 export const wayKey = (type: string) => `reach.${type as Way}` as const;

@@ -1,4 +1,4 @@
-/** After a change: says that it is done and offers to take it back for half a minute. */
+/** Confirms a change and offers to undo it for half a minute. */
 import { Button, Group } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 import { useQueryClient } from "@tanstack/react-query";

@@ -10,7 +10,7 @@ import type { Opened } from "./OnDemand";
 export default function LanguageChoices({ button }: Opened) {
   const { i18n } = useTranslation();
   const { session } = useSession();
-  const spoken = known(i18n.language);
+  const current = known(i18n.language);
   const choose = (language: Language) => {
     void prefer(language);
     // The cookie has it already; the server keeps it for the account's other browsers.
@@ -24,8 +24,8 @@ export default function LanguageChoices({ button }: Opened) {
           <Menu.Item
             key={language}
             lang={language}
-            aria-current={language === spoken || undefined}
-            rightSection={language === spoken ? <IconCheck size={16} aria-hidden /> : undefined}
+            aria-current={language === current || undefined}
+            rightSection={language === current ? <IconCheck size={16} aria-hidden /> : undefined}
             onClick={() => choose(language)}
           >
             {languages[language]}

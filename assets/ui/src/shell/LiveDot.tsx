@@ -1,4 +1,4 @@
-/** Whether what is shown follows the server. */
+/** Shows whether the page receives live updates. */
 import { Tooltip } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import style from "./LiveDot.module.css";

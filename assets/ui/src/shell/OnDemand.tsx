@@ -1,4 +1,4 @@
-/** A button whose menu is loaded when somebody reaches for it: the first page does without. */
+/** A button whose menu is loaded on demand, to keep it out of the first page. */
 import {
   type ComponentType,
   cloneElement,
@@ -9,7 +9,7 @@ import {
 } from "react";
 
 export interface Opened {
-  /** The button, to hang the menu on. */
+  /** The menu's anchor. */
   button: ReactElement<Pressed>;
 }
 
@@ -23,13 +23,13 @@ interface Pressed {
 interface OnDemandProps extends Opened {
   kind: "menu" | "dialog";
   load: () => Promise<unknown>;
-  /** Shows itself open. */
+  /** Renders already open. */
   content: LazyExoticComponent<ComponentType<Opened>>;
 }
 
 export function OnDemand({ button, kind, load, content: Content }: OnDemandProps) {
-  const [asked, setAsked] = useState(false);
-  if (asked) {
+  const [requested, setRequested] = useState(false);
+  if (requested) {
     return (
       <Suspense fallback={button}>
         <Content button={button} />
@@ -38,7 +38,7 @@ export function OnDemand({ button, kind, load, content: Content }: OnDemandProps
   }
   return cloneElement(button, {
     "aria-haspopup": kind,
-    onClick: () => setAsked(true),
+    onClick: () => setRequested(true),
     onMouseEnter: () => void load(),
     onFocus: () => void load(),
   });

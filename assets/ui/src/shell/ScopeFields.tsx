@@ -75,7 +75,7 @@ function Fields({ close }: { close: () => void }) {
   );
 }
 
-/** What one dimension can be, given the others; what is chosen is always among it. */
+/** A dimension's possible values given the others, always including the selected one. */
 export function valuesOf(key: Dimension, all: readonly Project[], scope: Scope): string[] {
   const value = (project: Project, of: Dimension) => (of === "project" ? project.name : project.spec[of]);
   const fits = (project: Project) =>

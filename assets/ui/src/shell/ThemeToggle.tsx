@@ -1,4 +1,4 @@
-/** Light, dark, or what the system says. */
+/** Switches between light, dark and the system setting. */
 import { ActionIcon, Tooltip, useMantineColorScheme } from "@mantine/core";
 import { IconDeviceDesktop, IconMoon, IconSun } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";

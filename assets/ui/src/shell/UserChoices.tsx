@@ -1,4 +1,4 @@
-/** What an account can do about itself. */
+/** The account menu. */
 import { Menu, Text } from "@mantine/core";
 import { IconCertificate, IconDeviceMobile, IconLogout, IconUser } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
@@ -20,7 +20,7 @@ export default function UserChoices({ button }: Opened) {
   const { session, signOut } = useSession();
   const navigate = useNavigate();
   if (session === null) return null;
-  // Names of accounts of this site have no slash; others have their second factor elsewhere.
+  // Local account names have no slash; other accounts have their second factor elsewhere.
   const own = !session.user.includes("/");
   const declared = session.declared_roles;
   const roles = declared.length > 0 ? declared : [t(`role.${session.role}`)];

@@ -1,6 +1,6 @@
 /**
- * Keys of one letter. A screen says which it has; `?` lists them. They never fire while somebody
- * types or while a dialog is open, and can be switched off.
+ * Single-letter shortcuts. Each screen registers its own and `?` lists them. They never fire while typing or in a
+ * dialog, and can be switched off.
  */
 import { useEffect, useRef, useSyncExternalStore } from "react";
 
@@ -55,7 +55,7 @@ export function switchKeys(on: boolean): void {
   else localStorage.setItem(OFF, "1");
 }
 
-/** What is typed into, or open above the page, has its keys to itself. */
+/** Inputs and open overlays keep their keys to themselves. */
 function isBusy(target: EventTarget | null): boolean {
   const element = target as HTMLElement | null;
   if (element?.closest?.("input, textarea, select, [contenteditable=true], [role=menu], [role=listbox]"))
@@ -63,7 +63,7 @@ function isBusy(target: EventTarget | null): boolean {
   return document.querySelector("[role=dialog]") !== null;
 }
 
-/** Listens for the whole page; returns how to stop. */
+/** Listens on the whole page; returns the function that stops it. */
 export function listen(): () => void {
   let prefix = "";
   let timer: ReturnType<typeof setTimeout> | undefined;

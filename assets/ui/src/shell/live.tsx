@@ -1,4 +1,4 @@
-/** The one event stream of this tab, for whoever wants to know how it is. */
+/** This tab's single event stream and its connection state. */
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, type ReactNode, useContext, useEffect, useState, useSyncExternalStore } from "react";
 import { type Live, LiveStream } from "../api/live";

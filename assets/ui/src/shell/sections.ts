@@ -23,9 +23,9 @@ export interface SectionPage {
   tab?: Title;
   /** `g` and this letter lead there. */
   key?: string;
-  /** A role in all projects that it takes. */
+  /** The role required in all projects. */
   role?: "viewer" | "admin";
-  /** Whoever may change this kind sees it without that role. */
+  /** Users who may change this kind see the page without that role. */
   orChanges?: string;
   /** It has a tab only while it is open. */
   secondary?: boolean;

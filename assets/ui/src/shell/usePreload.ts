@@ -1,12 +1,12 @@
-/** Fetches the screen that is gone to in a hurry before somebody goes there. */
+/** Preloads the alerts screen, which people open in a hurry. */
 import { useIsFetching } from "@tanstack/react-query";
 import { useRouter } from "@tanstack/react-router";
 import { useEffect, useRef } from "react";
 
-/** A browser that never rests gets to it after this. */
+/** Preload after this long even if the browser never becomes idle. */
 const PATIENCE_MS = 5_000;
 
-/** Its code and texts, not its data; once what the page in sight needs is there. */
+/** Loads its code and texts, not its data, once the current page has loaded. */
 export function usePreload() {
   const router = useRouter();
   const asking = useIsFetching() > 0;
@@ -16,7 +16,7 @@ export function usePreload() {
     const fetchIt = () => {
       done.current = true;
       performance.mark("wk-ahead");
-      // Not in reach now: it is asked for again when somebody goes there.
+      // A failure is harmless: the chunk is requested again on navigation.
       router.loadRouteChunk(router.routesByPath["/alerts"])?.catch(() => undefined);
     };
     // Safari has no such callback.

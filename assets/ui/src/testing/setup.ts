@@ -4,7 +4,7 @@ import { configure } from "@testing-library/react";
 import type { Area } from "../app/areas";
 import { startLanguages, texts } from "../app/i18n";
 
-// What is there sooner is not waited for.
+// Only an upper bound: waiting ends as soon as the condition holds.
 configure({ asyncUtilTimeout: 30_000 });
 
 window.matchMedia = (media) =>

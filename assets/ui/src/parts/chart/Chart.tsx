@@ -1,6 +1,6 @@
 /**
- * Time series, with an optional threshold and spans. uPlot draws on a canvas, so the figure tells
- * in words what is on it, keys move the cursor and zoom, and a table shows the same.
+ * Time series, with an optional threshold and spans. uPlot draws on a canvas, so for accessibility the figure has a
+ * text summary, keys move the cursor and zoom, and a table shows the same data.
  */
 import { ActionIcon, Tooltip, useComputedColorScheme } from "@mantine/core";
 import { IconChartLine, IconExternalLink, IconTable } from "@tabler/icons-react";
@@ -30,7 +30,7 @@ export interface ChartProps {
   sync?: string;
   /** The threshold line was dragged. */
   moveThreshold?: ((value: number) => void) | undefined;
-  /** Another span of time is asked for: drawn with the pointer, or by `+` and `-`. */
+  /** Called when the user zooms, by dragging or with `+` and `-`. */
   zoom?: ((from: number, to: number) => void) | undefined;
   /** Address of the same graph in Grafana. */
   inGrafana?: string | undefined;
@@ -57,7 +57,7 @@ export default function Chart(props: ChartProps) {
   const colours = useMemo(() => lineColours(lines, scheme), [lines, scheme]);
   const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
   const [asTable, setAsTable] = useState(false);
-  const [said, setSaid] = useState("");
+  const [announcement, setAnnouncement] = useState("");
   const toggle = (name: string) => {
     const next = new Set(hidden);
     if (!next.delete(name)) next.add(name);
@@ -100,18 +100,18 @@ export default function Chart(props: ChartProps) {
             label={summary()}
             drawn={{ lines, colours, from, to, unit, threshold, above, spans, language: i18n.language }}
             {...{ height, sync, hidden, zoom, moveThreshold }}
-            say={setSaid}
+            say={setAnnouncement}
           />
           <Legend lines={lines} colours={colours} unit={unit} hidden={hidden} toggle={toggle} />
         </>
       )}
       <div className={style.said} aria-live="polite">
-        {said}
+        {announcement}
       </div>
     </figure>
   );
 
-  /** What somebody who does not see it needs first. */
+  /** A summary for screen readers. */
   function summary(): string {
     const first = lines.slice(0, 4).flatMap((line) => {
       const found = extent(line);

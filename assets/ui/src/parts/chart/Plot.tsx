@@ -1,4 +1,4 @@
-/** The drawn part of a chart. Keys move its cursor and zoom; what it shows then is said. */
+/** The canvas of a chart. Keys move its cursor and zoom, and the values at the cursor are announced. */
 import { type KeyboardEvent, useRef } from "react";
 import { absolute } from "../time";
 import style from "./Chart.module.css";

@@ -4,7 +4,7 @@ import type { Unit } from "./unit";
 
 export interface Line {
   name: string;
-  /** Its place among the colours; without one the name decides. */
+  /** Its index in the palette; by default derived from the name. */
   colour?: number | undefined;
   /** Seconds since the epoch, ascending; `null` is a gap, and so is what is infinite. */
   values: readonly (readonly [number, number | null])[];
@@ -14,14 +14,14 @@ export interface Line {
   unit?: Unit;
 }
 
-/** Something that lasted: from, to (`null` = still), which line. */
+/** A period on one line, such as a firing alert. */
 export interface Span {
   from_s: number;
-  /** Without one it lasts. */
+  /** Absent if it is ongoing. */
   to_s?: number | null;
 }
 
-/** No line goes through what is infinite, and no axis reaches it. */
+/** Infinite values cannot be drawn, and become gaps. */
 const drawable = (value: number | null) => (Number.isFinite(value) ? value : null);
 
 /** One column of times for all lines, and a column of values each; gaps stay gaps. */
@@ -38,7 +38,7 @@ export function columnsOf(lines: readonly Line[]): uPlot.AlignedData {
   return [times, ...columns];
 }
 
-/** Places of values without one beside them: no line goes through them, so each is a dot. */
+/** Indexes of values with a gap on both sides. No line passes through them, so they are drawn as dots. */
 export function alone(values: ArrayLike<number | null | undefined>): number[] | null {
   const found: number[] = [];
   for (let at = 0; at < values.length; at += 1) {
@@ -47,7 +47,7 @@ export function alone(values: ArrayLike<number | null | undefined>): number[] | 
   return found.length > 0 ? found : null;
 }
 
-/** What it has at an instant. */
+/** A line's value at an instant. */
 export function valueAt({ values }: Line, time: number): number | null | undefined {
   return values.find(([at]) => at === time)?.[1];
 }
@@ -59,7 +59,7 @@ export interface Extent {
   last: number;
 }
 
-/** What a line comes to, gaps aside. */
+/** Summary values of a line, ignoring gaps. */
 export function extent(line: Line): Extent | undefined {
   const values = line.values.map(([, value]) => drawable(value)).filter((value) => value !== null);
   const last = values.at(-1);
@@ -68,7 +68,7 @@ export function extent(line: Line): Extent | undefined {
   return { min: Math.min(...values), max: Math.max(...values), average, last };
 }
 
-/** With a name each that no other has: colours and hiding go by it. */
+/** Makes the names unique, because colours and hiding are keyed by name. */
 export function distinct(lines: readonly Line[]): Line[] {
   const seen = new Map<string, number>();
   return lines.map((line) => {
@@ -78,7 +78,7 @@ export function distinct(lines: readonly Line[]): Line[] {
   });
 }
 
-/** As they are where there are no more than `most`, else those that are highest now. */
+/** At most `most` lines: those with the highest current values. */
 export function highest(lines: readonly Line[], most: number): readonly Line[] {
   if (lines.length <= most) return lines;
   const last = new Map(lines.map((line) => [line, extent(line)?.last ?? Number.NEGATIVE_INFINITY]));

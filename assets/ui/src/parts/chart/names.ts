@@ -18,14 +18,14 @@ export function withNames(sets: readonly Labels[], names: InstanceNames): Labels
   });
 }
 
-/** What tells series apart, as a short name: the metric where there are several, then labels. */
+/** Short names that distinguish the series: the metric if there are several, then labels. */
 export function namesOf(sets: readonly Labels[]): string[] {
   const metrics = new Set(sets.map((labels) => labels.__name__ ?? ""));
   const names = byLabels(sets);
   return sets.map(({ __name__ = "" }, at) => {
     const labels = names[at] ?? "";
     if (metrics.size < 2) return labels || __name__ || "{}";
-    // Each its own: that is name enough.
+    // If every series has a different metric, that is enough.
     const parts = metrics.size === sets.length ? [__name__ || labels] : [__name__, labels];
     return parts.filter(Boolean).join(" ") || "{}";
   });
@@ -51,5 +51,5 @@ function byLabels(sets: readonly Labels[]): string[] {
   });
 }
 
-/** An instance speaks for itself. */
+/** An instance needs no `instance=` prefix. */
 const pair = (key: string, value: string) => (key === "instance" ? value : `${key}=${value}`);

@@ -7,14 +7,14 @@ import { tooltip } from "./tooltip";
 import { marksOf, onAxis, type Unit } from "./unit";
 
 /**
- * How a dashboard draws otherwise. Functions, so that what they need is loaded with dashboards alone;
- * another `key` is another look.
+ * A dashboard's overrides of the drawing options. They are functions, so that their code is loaded only with
+ * dashboards. Change `key` when they change.
  */
 export interface Look {
   key: string;
   columns: (hidden: ReadonlySet<string>) => uPlot.AlignedData;
   bands: (hidden: ReadonlySet<string>) => uPlot.Band[];
-  /** Of the line at a place. */
+  /** The options of the line at this index. */
   series: (at: number, colour: string) => uPlot.Series;
   /** In place of the one vertical axis. */
   axes: readonly ValueAxis[];
@@ -29,7 +29,7 @@ export interface ValueAxis {
   range?: (usual: [number, number]) => [number, number];
 }
 
-/** What is on the chart now; it changes under a chart that stays. */
+/** The chart's current data, which changes without the chart being recreated. */
 export interface Drawn {
   lines: readonly Line[];
   /** One a line. */
@@ -52,16 +52,16 @@ interface Fixed {
   element: HTMLElement;
   /** Charts with the same key move their cursors together. */
   sync: string | undefined;
-  /** A span was drawn with the pointer; without it nothing can be. */
+  /** Called when the user drags out a range; without it, dragging is disabled. */
   zoom: ((from: number, to: number) => void) | undefined;
 }
 
 /** A span of fewer pixels was a click. */
 const CLICK = 6;
-/** More lines than this are a crowd. */
+/** Above this many lines, they are drawn thinner. */
 const CROWD = 20;
 
-/** Lines of a crowd are one pixel of the screen: they hide less of each other, and are drawn much sooner. */
+/** Many lines are drawn one device pixel wide: they overlap less and render much faster. */
 export const widthAmong = (count: number, wanted = 1.5) =>
   count > CROWD ? Math.min(wanted, 1 / devicePixelRatio) : wanted;
 
@@ -87,7 +87,7 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
       drag: { x: zoom !== undefined, y: false, setScale: false, dist: CLICK },
       points: { size: 6 },
       bind: { dblclick: () => null },
-      // Only the cursor: a span that was drawn on one chart is told once.
+      // Sync only the cursor, so that a zoom on one chart is reported once.
       ...(sync
         ? {
             sync: {
@@ -156,7 +156,7 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
   };
 }
 
-/** For what no line goes through. */
+/** Dots for isolated values. */
 export const dots = (fill: string | undefined): uPlot.Series.Points => ({
   show: false,
   size: 5,

@@ -4,26 +4,26 @@ import { fromZero, type Unit } from "./unit";
 
 /** Values that differ by a smaller share of their size are the same, save for how they were rounded. */
 const SAME = 1e-10;
-/** What lies between two numbers of this size is still a number. */
+/** The difference of two numbers of this size is still finite. */
 const LARGEST = Number.MAX_VALUE / 4;
 
 /**
- * Whether an axis can go from one to the other. Where they are too near, the step between two marks is lost
- * when it is added to a mark: uPlot would make marks without end.
+ * Whether an axis can span the two values. If they are too close, adding the tick step is lost to rounding and uPlot
+ * makes ticks forever.
  */
 export function isApart(from: number, to: number): boolean {
   const length = to - from;
   return Number.isFinite(length) && length > Math.max(Math.abs(from), Math.abs(to)) * SAME;
 }
 
-/** Of the clock. Points may be farther apart than all that is shown: then one instant is in the middle. */
+/** The range of the time axis. Points may be farther apart than the whole range: then one instant is centred. */
 export const spanOf = ({ from, to }: Interval): [number, number] =>
   to > from ? [from, to] : [from - 30, from + 30];
 
-/** Highest marks of shares: all of it, unless all values are small. */
+/** Upper bounds for ratios: 100%, unless all values are small. */
 const shares = [0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1];
 
-/** From zero where the unit or the values are near it; the threshold is always in sight. */
+/** Starts at zero if the unit asks for it or the values are near it. The threshold is always visible. */
 export function rangeOf(
   low: number | null,
   high: number | null,

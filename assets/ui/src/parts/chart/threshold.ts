@@ -1,7 +1,7 @@
-/** Lets the pointer take the threshold line; tells its value when it is let go. */
+/** Makes the threshold line draggable and reports its value on release. */
 import type uPlot from "uplot";
 
-/** How near the pointer must be to take hold of it, in pixels. */
+/** How close the pointer must be to grab it, in pixels. */
 const GRIP = 7;
 
 export function dragThreshold(

@@ -1,11 +1,11 @@
-/** What stands under the pointer: time and values, the highest first, the nearest line in bold. */
+/** The tooltip: time and values under the pointer, highest first, the nearest line in bold. */
 import type uPlot from "uplot";
 import { absolute } from "../time";
 import { valueAt } from "./lines";
 import type { Drawn } from "./options";
 import { inUnit } from "./unit";
 
-/** More rows are no help. */
+/** The row limit. */
 const ROWS = 12;
 const GAP = 14;
 
@@ -19,7 +19,7 @@ export function tooltip(now: () => Drawn): uPlot.Plugin {
       setCursor: (chart) => {
         const { idx, left = -1 } = chart.cursor;
         const time = idx == null ? undefined : chart.data[0][idx];
-        // Charts of one page share the cursor; only the one that is looked at speaks.
+        // Charts on a page share the cursor; only the hovered or focused one shows a tooltip.
         const meant = chart.over.matches(":hover") || chart.root.parentElement === document.activeElement;
         box.hidden = time === undefined || left < 0 || !meant;
         if (idx == null || time === undefined || box.hidden) return;
@@ -32,7 +32,7 @@ export function tooltip(now: () => Drawn): uPlot.Plugin {
   };
 }
 
-/** Right of the cursor, left of it where there is no room; on a small screen as far as there is some. */
+/** Right of the cursor, or left if there is no room; clamped on a small screen. */
 function beside(left: number, { over, root }: uPlot, width: number): number {
   const room = root.clientWidth - over.offsetLeft - width;
   const place = left + GAP <= room ? left + GAP : left - GAP - width;
@@ -44,7 +44,7 @@ function rowsOf(chart: uPlot, at: number, { lines, colours, unit }: Drawn): HTML
   const values = lines.flatMap((line, index) => {
     const height = chart.data[index + 1]?.[at];
     const shown = chart.series[index + 1]?.show !== false;
-    // A line may stand on others.
+    // The line may be stacked on others.
     const value = valueAt(line, time);
     if (height == null || value == null || !shown) return [];
     const y = chart.valToPos(height, chart.series[index + 1]?.scale ?? "y");

@@ -1,4 +1,4 @@
-/** What a number of a chart is, and how it reads: one rule for axis, legend, tooltip and table. */
+/** A chart's unit and its formatting: one rule for axis, legend, tooltip and table. */
 import { binaryBytes, humanNumber, withoutEnd } from "../number";
 
 export type Unit =
@@ -12,19 +12,19 @@ export type Unit =
   | "celsius"
   | OwnUnit;
 
-/** Of a dashboard, which knows many more. */
+/** A dashboard's unit; dashboards have many more than charts do. */
 export interface OwnUnit {
-  /** Another one has another key. */
+  /** Differs for different units. */
   key: string;
-  /** `decimals`: more than it has by itself. */
+  /** `decimals`: extra digits beyond the default. */
   write: (value: number, decimals?: number) => string;
-  /** Steps between the marks of an axis, where bare numbers would not be round. */
+  /** Tick steps, for units in which plain numbers would not be round. */
   marks: number[] | undefined;
-  /** 1 is all of it. */
+  /** 1 means 100%. */
   isShare: boolean;
 }
 
-/** Short, with its unit; `–` where there is none. */
+/** A short value with its unit; `–` for no value. */
 export function inUnit(value: number | null | undefined, unit: Unit): string {
   if (value === null || value === undefined) return "–";
   if (!Number.isFinite(value)) return withoutEnd(value);
@@ -51,7 +51,7 @@ export function inUnit(value: number | null | undefined, unit: Unit): string {
 
 const MOST_DECIMALS = 6;
 
-/** The marks of an axis, with as many digits as tell them apart. */
+/** Tick labels, with enough digits to tell them apart. */
 export function onAxis(values: readonly number[], unit: Unit): string[] {
   const written = (decimals?: number) =>
     values.map((value) =>
@@ -62,7 +62,7 @@ export function onAxis(values: readonly number[], unit: Unit): string[] {
   const isClear = (marks: readonly string[]) => new Set(marks).size === marks.length;
   const usual = written();
   if (typeof unit !== "object" || isClear(usual)) return usual;
-  // Rounded ones would seem to lie at uneven distances: 1.0, 1.3, 1.5.
+  // Rounded ticks would look unevenly spaced: 1.0, 1.3, 1.5.
   const isExact = (marks: readonly string[], finer: readonly string[]) =>
     marks.every((mark, at) => withoutZeros(mark) === withoutZeros(finer[at] ?? ""));
   const finer = Array.from({ length: MOST_DECIMALS + 1 }, (_, at) => written(at + 1));
@@ -74,7 +74,7 @@ export function onAxis(values: readonly number[], unit: Unit): string[] {
 /** `1.50 s` as `1.5 s`. */
 const withoutZeros = (text: string) => text.replace(/(\.\d*?)0+(?!\d)/, "$1").replace(/\.(?!\d)/, "");
 
-/** Three digits say enough beside a line. */
+/** Three digits are enough next to a line. */
 function rounded(value: number): string {
   if (Math.abs(value) >= 10_000) return humanNumber(value);
   return String(Math.abs(value) >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
@@ -107,14 +107,14 @@ function span(seconds: number): string {
   return `${rounded(seconds / length)} ${name}`;
 }
 
-/** Whether a unit begins at zero whatever the values are. */
+/** Whether the unit's axis always starts at zero. */
 export function fromZero(unit: Unit): boolean {
   return typeof unit === "string" && unit !== "number" && unit !== "celsius";
 }
 
-/** Steps between the marks of an axis: round in the unit, not in bare numbers. */
+/** Tick steps that are round in the unit rather than as plain numbers. */
 export function marksOf(unit: Unit): number[] | undefined {
-  // uPlot rounds the marks of a step that it does not know to whole numbers.
+  // uPlot rounds ticks to whole numbers if it does not know their step.
   if (typeof unit === "object") return unit.marks?.every(Number.isInteger) ? unit.marks : undefined;
   if (unit === "bytes" || unit === "bytes/s") {
     // 1, 2, 5 ... 500 of each size would not be round: powers of two are.

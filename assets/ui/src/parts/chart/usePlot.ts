@@ -1,6 +1,6 @@
 /**
- * A uPlot that lives as long as its lines are the same ones: new values go into the chart that is
- * there, so that cursor and pinned values stay while it refreshes.
+ * Keeps one uPlot while the set of lines is unchanged. New values go into the existing chart, so that the cursor and
+ * pinned values survive a refresh.
  */
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
@@ -13,7 +13,7 @@ interface Wanted {
   drawn: Drawn;
   height: number;
   sync: string | undefined;
-  /** Places of the lines that are not shown. */
+  /** The lines that are hidden. */
   hidden: ReadonlySet<string>;
   zoom: ((from: number, to: number) => void) | undefined;
   moveThreshold: ((value: number) => void) | undefined;
@@ -27,7 +27,7 @@ export function usePlot(place: RefObject<HTMLElement | null>, wanted: Wanted): R
   latest.current = wanted;
   const { drawn, height, sync, hidden, zoom, moveThreshold } = wanted;
   const { lines, colours, unit, language, threshold, from, to, spans, look } = drawn;
-  // What uPlot cannot change once it is made.
+  // The options that uPlot cannot change after construction.
   const made = JSON.stringify([
     lines.map(({ name }) => name),
     look?.key,
@@ -56,7 +56,7 @@ export function usePlot(place: RefObject<HTMLElement | null>, wanted: Wanted): R
       element,
     );
     chart.current = plot;
-    // It tells of the first size, too, and uPlot draws anew whether or not that is another.
+    // The observer also reports the initial size, and uPlot redraws even if the size is unchanged.
     const observer = new ResizeObserver(() => {
       if (width() !== plot.width) plot.setSize({ width: width(), height });
     });

@@ -1,4 +1,4 @@
-/** Many values as one: what panels, legends and tables call a calculation. */
+/** Reduces many values to one: the "calculations" of panels, legends and tables. */
 import type { Value } from "./frames";
 
 type Calc = (known: readonly number[], all: readonly Value[]) => Value;
@@ -17,7 +17,7 @@ const change = (values: readonly number[]) => {
   return last - first;
 };
 
-/** Of what was measured; there is at least one value. */
+/** Over the non-null values; there is at least one. */
 const calcs: Record<string, Calc> = {
   lastNotNull: (known) => known.at(-1) ?? null,
   firstNotNull: (known) => known[0] ?? null,
@@ -30,7 +30,7 @@ const calcs: Record<string, Calc> = {
   sum,
   count: (known) => known.length,
   range: (known) => most(known) - least(known),
-  // What a counter grew by; it begins anew when its program does.
+  // A counter's increase; it resets when its program restarts.
   delta: (known) =>
     known.slice(1).reduce((grown, value, at) => {
       const before = known[at] ?? 0;
@@ -51,7 +51,7 @@ const calcs: Record<string, Calc> = {
   allIsNull: () => 0,
 };
 
-/** The sample that a share of all samples lies below. */
+/** The percentile: the sample below which a given share of all samples lies. */
 function ranked(values: readonly number[], share: number, round = Math.round): number {
   return [...values].sort((a, b) => a - b)[round(share * (values.length - 1))] ?? 0;
 }
@@ -63,7 +63,7 @@ export function calculated(values: readonly Value[], calc: string): Value {
     if (calc === "count") return texts.length;
     if (calc === "distinctCount") return new Set(texts).size;
     if (calc === "allIsNull") return Number(texts.length === 0);
-    // Texts have a first and a last, and nothing between.
+    // Only first and last apply to strings.
     return (calc.startsWith("first") ? texts[0] : texts.at(-1)) ?? null;
   }
   const [, percent] = /^p(\d{1,2})$/.exec(calc) ?? [];
@@ -71,11 +71,11 @@ export function calculated(values: readonly Value[], calc: string): Value {
   return (calcs[calc] ?? calcs.lastNotNull)?.(known, values) ?? null;
 }
 
-/** Those that have a name in the portal's texts. */
+/** The calculations that have a translated name. */
 export const namedCalcs = ["lastNotNull", "mean", "min", "max", "sum"] as const;
 export type NamedCalc = (typeof namedCalcs)[number];
 
-/** `last` is what people call the last known one, too. */
+/** `last` is shown under the same name as the last non-null value. */
 export function namedCalc(calc: string): NamedCalc | undefined {
   return namedCalcs.find((known) => known === (calc === "last" ? "lastNotNull" : calc));
 }

@@ -12,7 +12,7 @@ export interface Head {
 }
 
 export interface Cell extends Told {
-  /** What has the colour: nothing, the text, all of the cell, or a bar beside the text. */
+  /** Where the colour goes: nowhere, the text, the background, or a bar beside the text. */
   look: "plain" | "text" | "background" | "gauge";
   /** The length of that bar, 0 to 1. */
   share?: number;
@@ -21,7 +21,7 @@ export interface Cell extends Told {
 export interface Cells {
   head: readonly Head[];
   rows: readonly (readonly Cell[])[];
-  /** Rows there are, also those that are not shown. */
+  /** The total number of rows, including those not shown. */
   total: number;
 }
 
@@ -38,11 +38,11 @@ export function tablesOf(
   return series.length > 0 ? [...tables, ofSeries(series, words)] : tables;
 }
 
-/** A series over time that nobody made a table of. */
+/** A time series that was not transformed into a table. */
 const isSeries = (sheet: Sheet) =>
   sheet.length === 2 && timesOf(sheet) !== undefined && numbers(sheet)[0]?.field.labels !== undefined;
 
-/** The places of the rows in the order that the panel asks for. */
+/** The row indexes in the panel's sort order. */
 function orderOf(sheet: Sheet, options: Fields): number[] {
   const places = [...(sheet[0]?.field.values.keys() ?? [])];
   const [{ displayName, index, desc } = {} as Fields] = items(options.sortBy);
@@ -70,9 +70,9 @@ function ofSheet(sheet: Sheet, options: Fields): Cells {
 }
 
 function cellOf(value: Value, config: Config): Cell {
-  const look = lookOf(config.custom);
-  const hasBar = look === "gauge" && typeof value === "number";
-  return { ...told(value, config), look, share: hasBar ? shareOf(value, config.ends) : undefined };
+  const cellMode = lookOf(config.custom);
+  const hasBar = cellMode === "gauge" && typeof value === "number";
+  return { ...told(value, config), look: cellMode, share: hasBar ? shareOf(value, config.ends) : undefined };
 }
 
 function lookOf(custom: Record<string, unknown>): Cell["look"] {
@@ -82,7 +82,7 @@ function lookOf(custom: Record<string, unknown>): Cell["look"] {
   return type === "color-text" ? "text" : "plain";
 }
 
-/** Each with its last value. */
+/** Lists each series with its last value. */
 function ofSeries(sheets: readonly Sheet[], { series, value }: { series: string; value: string }): Cells {
   const all = sheets.flatMap(numbers);
   return {

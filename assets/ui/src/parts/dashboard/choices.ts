@@ -1,28 +1,28 @@
 /**
- * What is chosen of each variable right now: from the address, from how the dashboard was saved, or
- * from what there is. A variable may mention others in its question and in its patterns, and waits for them.
+ * Each variable's current value: from the URL, the saved dashboard, or the available options. A variable may refer to
+ * others in its query and patterns, and waits for them.
  */
 import { type Chosen, type Chosens, inExpr, inPattern, inWildcard, mentioned } from "./interpolate";
 import { ALL, AUTO, choicesOf, type Option, type Variable } from "./variables";
 
-/** Values by variable, as they stand in the address. */
+/** Values by variable, as in the URL. */
 export type Picked = Readonly<Record<string, readonly string[] | undefined>>;
 
-/** The answer to a question; `undefined` while there is none. */
+/** A query's result; `undefined` while it is pending. */
 export type Found = (question: string) => readonly string[] | undefined;
 
 export interface Settled {
   chosens: Chosens;
-  /** What can be chosen, as far as it is known. */
+  /** The options known so far. */
   options: Readonly<Record<string, readonly Option[]>>;
-  /** What has to be asked, by variable. */
+  /** The queries to run, by variable. */
   questions: readonly { name: string; question: string }[];
-  /** Variables that nobody knows a value of yet. */
+  /** Variables that have no value yet. */
   waiting: ReadonlySet<string>;
 }
 
 interface Words {
-  /** Stands for "all of them". */
+  /** The label for "All". */
   all: string;
 }
 
@@ -45,7 +45,7 @@ export function settle(
     waiting.delete(variable.name);
   };
   let rest = variables;
-  // Those that nothing else has to be known for come first, wherever they stand.
+  // Resolve variables without dependencies first, whatever their order.
   for (;;) {
     const ready = rest.filter((variable) => !neededBy(variable).some((name) => waiting.has(name)));
     if (ready.length === 0) break;
@@ -55,23 +55,23 @@ export function settle(
       if (kind === "query" && query !== "") {
         const question = inExpr(query, { ...clock, ...chosens });
         questions.push({ name, question });
-        const answer = found(question);
-        if (answer) options[name] = choicesOf({ regex: inPattern(regex, chosens), sort }, answer);
+        const values = found(question);
+        if (values) options[name] = choicesOf({ regex: inPattern(regex, chosens), sort }, values);
       } else options[name] = variable.options;
       take(variable, options[name]);
     }
   }
-  // What is left waits for an answer, or for itself in a circle.
+  // The rest wait for a query, or form a cycle.
   if (questions.every(({ question }) => found(question))) for (const variable of rest) take(variable, []);
   return { chosens, options, questions, waiting };
 }
 
-/** Variables that have to be known first. */
+/** The variables that this one depends on. */
 function neededBy({ kind, query, regex, pattern = "" }: Variable): string[] {
   return [...(kind === "query" ? [query, regex] : []), pattern].flatMap(mentioned);
 }
 
-/** An interval may be left to the graph. */
+/** An interval variable may be set to "auto". */
 function withAuto(chosen: Chosen, { __interval }: Chosens): Chosen {
   const [value = ""] = chosen.values;
   return value.startsWith(AUTO) && __interval ? { ...chosen, values: __interval.values } : chosen;
@@ -100,12 +100,12 @@ function chosenOf(
     if (pattern !== undefined) return { ...each, values: [pattern], pattern };
     return options && { ...each, values: options.map(({ value }) => value) };
   }
-  // Whoever opens a link sees what it says, even if it is gone.
+  // A value from a link is kept even if it no longer exists.
   if (picked) return of(multi ? picked : picked.slice(0, 1));
   if (options === undefined) return undefined;
-  const there = wanted?.filter((value) => options.some((option) => option.value === value)) ?? [];
-  if (there.length > 0) return of(multi ? there : there.slice(0, 1));
-  // It was saved where other machines are.
+  const available = wanted?.filter((value) => options.some((option) => option.value === value)) ?? [];
+  if (available.length > 0) return of(multi ? available : available.slice(0, 1));
+  // The dashboard was saved somewhere with other machines.
   if (all) return chosenOf(variable, [ALL], options, words);
   return of([options[0]?.value ?? ""]);
 }

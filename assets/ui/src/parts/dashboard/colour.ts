@@ -1,6 +1,6 @@
 /**
- * Colours of dashboards: Grafana's names and what people wrote, always as `#rrggbb`, so that nothing
- * else gets into a style. As text they are brought to a contrast that can be read.
+ * Dashboard colours, named or custom, always normalised to `#rrggbb` so that nothing else gets into a style. Text
+ * colours are adjusted for contrast.
  */
 
 export type Scheme = "light" | "dark";
@@ -26,10 +26,10 @@ const tints: Record<string, number> = {
   dark: -0.3,
 };
 const surfaces: Record<Scheme, Rgb> = { light: [255, 255, 255], dark: [30, 33, 37] };
-/** A little more than needed: some panels stand on the page itself, which is darker than they are. */
+/** A little more than required: some panels sit directly on the darker page background. */
 const READABLE = 5;
 
-/** `undefined` for none, or one that cannot be read. */
+/** `undefined` if the colour is missing or invalid. */
 export function colourOf(written: string | undefined): string | undefined {
   const rgb = written === undefined ? undefined : read(written.trim());
   return rgb && hex(rgb);
@@ -73,7 +73,7 @@ export function contrast(one: string, other: string): number {
   return (high + 0.05) / (low + 0.05);
 }
 
-/** A colour for text on the page: the same hue, as much darker or lighter as reading takes. */
+/** A text colour of the same hue, darkened or lightened until it is readable. */
 export function inked(colour: string, scheme: Scheme): string {
   const surface = hex(surfaces[scheme]);
   const end: Rgb = scheme === "light" ? [0, 0, 0] : [255, 255, 255];
@@ -84,7 +84,7 @@ export function inked(colour: string, scheme: Scheme): string {
   return hex(end);
 }
 
-/** Black or white, whichever can be read on a colour. */
+/** Black or white, whichever is readable on the colour. */
 export function inkOn(colour: string): string {
   return contrast("#000000", colour) >= contrast("#ffffff", colour) ? "#000000" : "#ffffff";
 }
@@ -102,7 +102,7 @@ const scales: Record<string, string[]> = {
   "continuous-purples": ["super-light-purple", "dark-purple"],
 };
 
-/** The place of a share (0 to 1) on a scale of colours; `undefined` for what is no scale. */
+/** The colour at a position (0 to 1) on a scale; `undefined` if the mode is not a scale. */
 export function onScale(mode: string, share: number): string | undefined {
   const stops = Object.hasOwn(scales, mode) ? (scales[mode] ?? []) : [];
   if (stops.length === 0) return undefined;

@@ -1,7 +1,4 @@
-/**
- * How the values of a field read and look: `fieldConfig` with its overrides, for one field. What is
- * shown of a value is made here and nowhere else.
- */
+/** A field's formatting: `fieldConfig` with its overrides applied. All display values are built here. */
 import { calculated } from "./calc";
 import { colourOf, onScale } from "./colour";
 import { type Field, type Frame, titleOf, type Value } from "./frames";
@@ -10,7 +7,7 @@ import { type Mapping, mapped, mappingsOf } from "./mappings";
 import { type Write, writer } from "./units";
 
 export interface Step {
-  /** From this value on; the first has none. */
+  /** Applies from this value up; the first step has no lower bound. */
   from: number;
   colour: string | undefined;
 }
@@ -23,28 +20,28 @@ export interface Ends {
 export interface Config {
   unit: string | undefined;
   write: Write;
-  /** The same with so many digits behind the point; `undefined`: as many as the value needs. */
+  /** The same with a fixed number of decimals; `undefined` for as many as the value needs. */
   writeWith: (decimals: number | undefined) => Write;
   min: number | undefined;
   max: number | undefined;
-  /** Of its scale, for colours and bars: `min` and `max`, else the unit's, else from zero to the largest value. */
+  /** The scale for colours and bars: `min` and `max`, else the unit's range, else zero to the largest value. */
   ends: Ends;
   /** A gap counts as zero. */
   isGapZero: boolean;
-  /** In place of a value that is not there. */
+  /** The text shown for a missing value. */
   empty: string | undefined;
   mappings: readonly Mapping[];
   steps: readonly Step[];
-  /** The steps are percents of what lies between `min` and `max`. */
+  /** The steps are percentages of the range from `min` to `max`. */
   relative: boolean;
-  /** `thresholds`, `fixed`, `palette-classic`, `continuous-…`; `undefined` = as the panel usually has it. */
+  /** `thresholds`, `fixed`, `palette-classic`, `continuous-…`; `undefined` for the panel's default. */
   colour: string | undefined;
   fixed: string | undefined;
-  /** Of the type of panel: `fillOpacity`, `stacking`, …. */
+  /** Options specific to the panel type: `fillOpacity`, `stacking`, …. */
   custom: Fields;
 }
 
-/** What a panel says of its fields. */
+/** A panel's field configuration. */
 export interface Configs {
   defaults: Fields;
   overrides: readonly Fields[];
@@ -87,7 +84,7 @@ export function configOf(field: Field, frame: Frame, configs: Configs): Config {
   };
 }
 
-/** They include zero. */
+/** The range always includes zero. */
 export function extremesOf(all: readonly Field[]): Ends {
   const ends = { min: 0, max: 0 };
   for (const { values } of all.filter(({ type }) => type === "number")) {
@@ -104,7 +101,7 @@ function put(into: Fields, [name = "", ...path]: readonly string[], value: unkno
   return { ...into, [name]: path.length === 0 ? value : put(fields(into[name]), path, value) };
 }
 
-/** The field's name as an override gives it; it may say labels. */
+/** The field's name after overrides; it may refer to labels. */
 export function renamed(field: Field, frame: Frame, configs: Configs): Field {
   const names = [configs.defaults.displayName];
   for (const override of configs.overrides) {
@@ -162,7 +159,7 @@ export const isHiddenFrom = (place: "viz" | "legend", { custom }: Config) =>
 /** A value as it is shown. */
 export interface Told {
   text: string;
-  /** `undefined`: as the text around it. */
+  /** `undefined` inherits the text colour. */
   colour: string | undefined;
 }
 
@@ -179,7 +176,7 @@ function written(value: Value, config: Config): string {
   return typeof value === "string" ? value : config.write(value);
 }
 
-/** The colour that a value has by its size. */
+/** The colour for a value's magnitude. */
 export function colourAt(value: Value, config: Config): string | undefined {
   if (config.colour === "fixed") return config.fixed;
   if (typeof value !== "number") return undefined;

@@ -1,4 +1,4 @@
-/** What differs between versions of a dashboard, and two changes of the same version as one. */
+/** Compares versions of a dashboard and merges two edits of the same version. */
 import { idOf } from "./edit";
 import { type Fields, items } from "./json";
 import { arranged, placeOf, put } from "./layout";
@@ -6,18 +6,18 @@ import { allPanels, partsOf, withParts } from "./parts";
 
 export interface Difference {
   what: "added" | "removed" | "changed" | "moved" | "settings";
-  /** Of the panel. */
+  /** The panel's title. */
   title: string;
 }
 
-/** Whatever order the fields of an object come in. */
+/** Makes the comparison independent of key order. */
 const sorted = (_: string, value: unknown) =>
   value !== null && typeof value === "object" && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;
 const same = (a: unknown, b: unknown) => JSON.stringify(a, sorted) === JSON.stringify(b, sorted);
 const byId = (model: Fields) => new Map(allPanels(model).map((panel) => [idOf(panel), panel]));
-/** Without its place and, of a row, what it holds. */
+/** The panel without its position and, for a row, its children. */
 const inside = ({ gridPos: _, panels: __, ...rest }: Fields) => rest;
 const settings = ({ panels: _, ...rest }: Fields) => rest;
 
@@ -26,19 +26,19 @@ export function differences(before: Fields, after: Fields): Difference[] {
   const found: Difference[] = same(settings(before), settings(after))
     ? []
     : [{ what: "settings", title: "" }];
-  const say = (what: Difference["what"], panel: Fields) =>
+  const add = (what: Difference["what"], panel: Fields) =>
     found.push({ what, title: String(panel.title ?? "") });
   for (const [id, panel] of now) {
     const known = old.get(id);
-    if (known === undefined) say("added", panel);
-    else if (!same(inside(known), inside(panel))) say("changed", panel);
-    else if (panel.type !== "row" && !same(known.gridPos, panel.gridPos)) say("moved", panel);
+    if (known === undefined) add("added", panel);
+    else if (!same(inside(known), inside(panel))) add("changed", panel);
+    else if (panel.type !== "row" && !same(known.gridPos, panel.gridPos)) add("moved", panel);
   }
-  for (const [id, panel] of old) if (!now.has(id)) say("removed", panel);
+  for (const [id, panel] of old) if (!now.has(id)) add("removed", panel);
   return found;
 }
 
-/** Both changes of `base` in one model; `undefined` where both changed the same. */
+/** Merges two edits of `base`; `undefined` if they conflict. */
 export function merged(base: Fields, mine: Fields, theirs: Fields): Fields | undefined {
   const fields = new Set([...Object.keys(settings(mine)), ...Object.keys(settings(base))]);
   const all: Record<string, unknown> = { ...theirs };
@@ -60,7 +60,7 @@ function mergedPanels(base: Fields[], mine: Fields[], theirs: Fields[]): Fields[
     const [old, own, other] = [find(base, id), find(mine, id), find(theirs, id)];
     const [isMine, isTheirs] = [!same(old, own), !same(old, other)];
     const isMoved = own && other && old && same(inside(own), inside(old)) && same(own.panels, old.panels);
-    // Who only moved a panel gives way to who changed it.
+    // An edit of a panel wins over a mere move.
     if (isMine && isTheirs && !same(own, other) && !isMoved) return undefined;
     const kept = isMine && !(isTheirs && isMoved) ? own : other;
     if (kept) result.push(kept);
@@ -68,7 +68,7 @@ function mergedPanels(base: Fields[], mine: Fields[], theirs: Fields[]): Fields[
   return result;
 }
 
-/** Two panels that came from two people may stand in one place. */
+/** Panels added by two people may overlap. */
 function tidied(model: Fields): Fields {
   const parts = partsOf(model).map((part) => {
     const places = arranged(part.panels.map(placeOf));

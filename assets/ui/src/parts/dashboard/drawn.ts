@@ -1,4 +1,4 @@
-/** What a panel has to show: its columns, each with its name and the way it reads. */
+/** A panel's data, ready to draw: columns with their names and formatting. */
 import { type Config, type Configs, configOf, extremesOf, renamed } from "./config";
 import { type Field, type Frame, titleOf } from "./frames";
 import { type Chosens, inOptions, inText } from "./interpolate";

@@ -1,4 +1,4 @@
-/** Changes of a dashboard: each gives the model as it is after one step. */
+/** Dashboard edits: each function returns the model after one step. */
 import { type Fields, number, text } from "./json";
 import { allowed, arranged, COLUMNS, endOf, type Place, placeOf, put } from "./layout";
 import { allPanels, isFolded, isRow, type Part, partsOf, withParts } from "./parts";
@@ -7,7 +7,7 @@ export const idOf = (panel: Fields) => number(panel.id);
 
 const freeId = (model: Fields) => Math.max(0, ...allPanels(model).map((panel) => idOf(panel) ?? 0)) + 1;
 
-/** What can be edited: every panel has a number of its own and no two are in each other's way. */
+/** Prepares a model for editing: unique panel ids and no overlaps. */
 export function editable(model: Fields): Fields {
   let free = freeId(model);
   const known = new Set<number>();
@@ -39,13 +39,13 @@ function inParts(model: Fields, change: (part: Part, at: number) => Part): Field
   return withParts(model, partsOf(model).map(change));
 }
 
-/** `change` gets the panel of that number; rows are panels, too. */
+/** `change` receives the panel with that id; rows are panels, too. */
 export function withPanel(model: Fields, id: number, change: (panel: Fields) => Fields): Fields {
   const apply = (panel: Fields) => (idOf(panel) === id ? change(panel) : panel);
   return inParts(model, ({ row, panels }) => ({ row: row && apply(row), panels: panels.map(apply) }));
 }
 
-/** A row that goes leaves its panels to the part above. */
+/** A removed row's panels move to the section above. */
 export function withoutPanel(model: Fields, id: number): Fields {
   const parts = partsOf(model);
   const row = parts.findIndex((part) => part.row && idOf(part.row) === id);
@@ -74,7 +74,7 @@ export interface Added {
   id: number;
 }
 
-/** Below all that is open; a copy stands after its original. */
+/** Adds below everything that is expanded; a copy goes after its original. */
 export function withNewPanel(model: Fields, panel: Fields, after?: number): Added {
   const id = freeId(model);
   const made = { ...panel, id };
@@ -99,7 +99,7 @@ function free(places: readonly Place[], wanted: Place): Place {
   return isRoom ? { ...wanted, x: last.x + last.w, y: last.y } : { ...wanted, x: 0, y: end };
 }
 
-/** Within its part. */
+/** Moves a panel within its section. */
 export function movedPanel(model: Fields, id: number, to: Place): Fields {
   return inParts(model, (part) =>
     part.panels.some((panel) => idOf(panel) === id)
@@ -108,7 +108,7 @@ export function movedPanel(model: Fields, id: number, to: Place): Fields {
   );
 }
 
-/** To another part, by its place among the parts. */
+/** Moves a panel to the section at index `at`. */
 export function movedToPart(model: Fields, id: number, at: number, to: Place): Fields {
   const panel = allPanels(model).find((each) => idOf(each) === id);
   if (panel === undefined || isRow(panel) || partsOf(model)[at] === undefined) return model;
@@ -125,12 +125,12 @@ export function withNewRow(model: Fields, title: string): Added {
   return { model: withParts(model, [...partsOf(model), { row, panels: [] }]), id };
 }
 
-/** A row with its panels changes places with the part above or below. */
+/** Swaps a row and its panels with the section above or below. */
 export function movedRow(model: Fields, id: number, by: -1 | 1): Fields {
   const parts = partsOf(model);
   const at = parts.findIndex(({ row }) => row && idOf(row) === id);
   const [own, other] = [parts[at], parts[at + by]];
-  // What stands above the first row has none to be moved by.
+  // The panels above the first row have no row to move.
   if (own === undefined || other?.row === undefined) return model;
   parts[at] = other;
   parts[at + by] = own;

@@ -1,7 +1,4 @@
-/**
- * Filters that hold for a whole dashboard (variables of the type `adhoc`): matchers that are put into
- * every selector of an expression.
- */
+/** Dashboard-wide filters (`adhoc` variables): matchers added to every selector of an expression. */
 import { writeMatcher } from "../matchers";
 import type { Chosens } from "./interpolate";
 import type { Variable } from "./variables";
@@ -41,7 +38,7 @@ export function withMatchers(expr: string, matchers: readonly string[]): string 
     .join("");
 }
 
-/** `key|op|value`, as it stands in the address, as a matcher; `undefined` for what is none. */
+/** Converts `key|op|value` from the URL to a matcher; `undefined` if it is invalid. */
 export function matcherOf(filter: string): string | undefined {
   const [name = "", op = "", ...rest] = filter.split("|");
   const known = (["=", "!=", "=~", "!~"] as const).find((each) => each === op);
@@ -50,7 +47,7 @@ export function matcherOf(filter: string): string | undefined {
     : undefined;
 }
 
-/** Of all such variables of a dashboard. */
+/** The matchers of all `adhoc` variables. */
 export function filtersOf(variables: readonly Variable[], chosens: Chosens): string[] {
   const filters = variables
     .filter(({ kind }) => kind === "adhoc")

@@ -1,16 +1,16 @@
-/** The fields of a panel that people edit, out of its model and back into it. What is not among them stays. */
+/** Maps a panel's editable fields from and to its model. Other fields are preserved. */
 import { type Fields, fields, items, number, text, within } from "./json";
 import { upgraded } from "./legacyPanels";
 
 export interface FormQuery {
-  /** Keeps what else the query says. */
+  /** Preserves the query's other fields. */
   raw: Fields;
   expr: string;
   legend: string;
 }
 
 export interface FormStep {
-  /** Empty for the first, which holds from the lowest value on. */
+  /** Empty for the first step, which has no lower bound. */
   from: string;
   colour: string;
 }
@@ -25,12 +25,12 @@ export interface Form {
   min: string;
   max: string;
   steps: FormStep[];
-  /** Of a text. */
+  /** A text panel's content. */
   content: string;
   repeat: string;
 }
 
-/** Types that somebody can choose; others stay as they were imported. */
+/** The selectable types; others stay as they were imported. */
 export const offeredTypes = [
   "timeseries",
   "stat",
@@ -45,7 +45,7 @@ export const offeredTypes = [
 export type OfferedType = (typeof offeredTypes)[number];
 export const offeredColours = ["green", "yellow", "orange", "red", "blue", "purple", "gray"] as const;
 
-const said = (value: unknown) => (number(value) === undefined ? "" : String(value));
+const numberText = (value: unknown) => (number(value) === undefined ? "" : String(value));
 
 export function formOf(raw: Fields): Form {
   const panel = upgraded(raw);
@@ -60,11 +60,11 @@ export function formOf(raw: Fields): Form {
       legend: text(target.legendFormat) ?? "",
     })),
     unit: text(defaults.unit) ?? "",
-    decimals: said(defaults.decimals),
-    min: said(defaults.min),
-    max: said(defaults.max),
+    decimals: numberText(defaults.decimals),
+    min: numberText(defaults.min),
+    max: numberText(defaults.max),
     steps: items(within(defaults, "thresholds", "steps")).map(({ value, color }, at) => ({
-      from: at === 0 ? "" : said(value),
+      from: at === 0 ? "" : numberText(value),
       colour: text(color) ?? "green",
     })),
     content: text(within(panel, "options", "content")) ?? "",
@@ -72,7 +72,7 @@ export function formOf(raw: Fields): Form {
   };
 }
 
-/** Types of one value each: an instant is all they need. */
+/** Single-value types, which need only an instant query. */
 const ofNow = ["stat", "gauge", "bargauge", "piechart", "table"];
 const letter = (at: number) => String.fromCharCode(65 + (at % 26));
 
@@ -106,7 +106,7 @@ export function panelOfForm(raw: Fields, form: Form): Fields {
         min: number(form.min),
         max: number(form.max),
         thresholds: steps.length > 0 ? { mode: "absolute", ...fields(before.thresholds), steps } : undefined,
-        // Somebody who sets limits wants to see them.
+        // A user who sets thresholds wants to see them.
         color:
           steps.length > 0 && before.color === undefined && ofNow.includes(type)
             ? { mode: "thresholds" }
@@ -115,7 +115,7 @@ export function panelOfForm(raw: Fields, form: Form): Fields {
       },
       overrides: config.overrides ?? [],
     },
-    // What another type of panel was told means nothing to this one.
+    // Options of the previous panel type do not apply to the new one.
     options: isChanged ? {} : panel.options,
     targets: form.queries.map(({ raw: target, expr, legend }, at) => ({
       refId: letter(at),

@@ -1,4 +1,4 @@
-/** What queries answer, as columns: the form in which a panel transforms and shows it. */
+/** Query results as columns: the form in which a panel transforms and shows them. */
 import { numberOf } from "../../api/sample";
 import type { Labels } from "../../api/types";
 import { type InstanceNames, namesOf, withNames } from "../chart/names";
@@ -10,21 +10,21 @@ export type Value = number | string | null;
 export interface Field {
   name: string;
   type: "time" | "number" | "string";
-  /** Of a series. */
+  /** The series' labels. */
   labels?: Labels;
-  /** What people see, where that is not the name. */
+  /** The display name, if it differs from the name. */
   title?: string;
   values: readonly Value[];
 }
 
 /** Columns of one length. */
 export interface Frame {
-  /** Of the query; several where they were joined. */
+  /** The query's id; several if frames were joined. */
   refId: string;
   fields: readonly Field[];
 }
 
-/** What a query answered: series over time, or the samples of one instant. */
+/** A query result: series over time, or the samples of one instant. */
 export type Answered =
   | { series: readonly { labels: Labels; values: readonly (readonly [number, number | null])[] }[] }
   | { samples: readonly { labels: Labels; values: readonly string[] }[]; at: number };
@@ -40,13 +40,13 @@ export const VALUE = "Value";
 export const lengthOf = ({ fields }: Frame): number => fields[0]?.values.length ?? 0;
 export const titleOf = ({ title, name }: Field): string => title ?? name;
 
-/** An instant without its fractions; empty for what is none. */
+/** An ISO time without fractions; empty if invalid. */
 export function isoTime(millis: number): string {
   const at = new Date(millis);
   return Number.isNaN(at.getTime()) ? "" : at.toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** A frame a series, or one with all rows where a table is asked for. */
+/** One frame per series, or one frame with all rows for the table format. */
 export function framesOf(
   query: Query,
   answered: Answered,
@@ -56,9 +56,9 @@ export function framesOf(
 ): Frame[] {
   const rows = rowsOf(answered);
   if (query.table) {
-    // A gap over time is no row; what has no number at its one instant is one.
-    const told = "series" in answered ? rows.map(withoutGaps) : rows;
-    return [tableOf(query.refId, told, several ? `${VALUE} #${query.refId}` : VALUE)];
+    // A gap in a series gives no row; an instant sample without a number does.
+    const tableRows = "series" in answered ? rows.map(withoutGaps) : rows;
+    return [tableOf(query.refId, tableRows, several ? `${VALUE} #${query.refId}` : VALUE)];
   }
   const titles = titlesOf(
     query.legend,
@@ -114,7 +114,7 @@ function tableOf(refId: string, rows: readonly Row[], value: string): Frame {
   };
 }
 
-/** `{{instance}}` filled in; without a form, what tells the series apart. */
+/** Fills in `{{instance}}`; without a template, uses the labels that tell the series apart. */
 function titlesOf(legend: string | undefined, sets: readonly Labels[], unnamed: string): string[] {
   // A series without any of the labels is named after them, so that it has a name at all.
   if (legend !== undefined)

@@ -1,9 +1,9 @@
-/** How often each size was measured over time: buckets of a histogram, or sizes of plain series. */
+/** Heatmap data: counts per bucket over time, from a histogram or from plain series. */
 import { type Drawn, numbers, timesOf } from "./drawn";
 import type { Write } from "./units";
 
 export interface Heat {
-  /** Seconds since the epoch, one a column. */
+  /** Seconds since the epoch, one per column. */
   times: readonly number[];
   /** Names of the rows, from the bottom. */
   rows: readonly string[];
@@ -39,9 +39,9 @@ const bound = (le: string) =>
 type Rows = Pick<Heat, "rows" | "counts">;
 type Series = readonly (readonly (number | null)[])[];
 
-/** Each bucket counts the smaller ones, too: what is in it alone is the difference. */
+/** Buckets are cumulative, so a bucket's own count is the difference to the previous one. */
 function ofBuckets(bounds: readonly number[], values: Series, write: Write): Rows {
-  // Those of several machines are one.
+  // Sums the buckets of several machines.
   const sums = new Map<number, number[]>();
   for (const [at, bound] of bounds.entries()) {
     const sum = sums.get(bound);

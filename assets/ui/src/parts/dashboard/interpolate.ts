@@ -1,20 +1,20 @@
 /**
- * Variables in texts and expressions: `$name`, `${name}`, `${name:format}`, `[[name]]`. What is no
- * known variable stays: `label_replace(…, "$1", …)` has dollars of its own.
+ * Interpolates variables in texts and expressions: `$name`, `${name}`, `${name:format}`, `[[name]]`. Unknown names are
+ * kept, since `label_replace(…, "$1", …)` uses dollars, too.
  */
 import { escapePattern } from "../matchers";
 import { isoTime } from "./frames";
 
 export interface Chosen {
-  /** What stands in queries. */
+  /** The values used in queries. */
   values: readonly string[];
-  /** What people see. */
+  /** The display texts. */
   texts: readonly string[];
-  /** Several can be chosen: dashboards compare such a variable with `=~`, and its values are no patterns. */
+  /** Multi-value: dashboards match such a variable with `=~`, so its values must be escaped. */
   many: boolean;
-  /** All are chosen, and this pattern stands for them. */
+  /** The custom pattern for "All", if that is selected. */
   pattern?: string | undefined;
-  /** All are chosen: one by one, once they are known. */
+  /** With "All" selected: the individual values, once known. */
   each?: readonly { value: string; text: string }[] | undefined;
 }
 export type Chosens = Readonly<Record<string, Chosen>>;
@@ -44,7 +44,7 @@ export function mentioned(text: string): string[] {
   return [...text.matchAll(variable)].map(([, plain, braced, , , old]) => plain ?? braced ?? old ?? "");
 }
 
-/** For people: titles, legends, descriptions. */
+/** For display: titles, legends, descriptions. */
 export function inText(text: string, chosens: Chosens): string {
   return filled(text, chosens, (chosen, format) =>
     format === undefined || format === "text" ? chosen.texts.join(" + ") : inFormat(chosen, format),
@@ -60,34 +60,36 @@ export function inOptions<Options>(options: Options, chosens: Chosens): Options 
   );
 }
 
-/** For Prometheus: as much is escaped as the place asks for. */
+/** For PromQL: escapes as the position requires. */
 export function inExpr(expr: string, chosens: Chosens): string {
   return filled(expr, chosens, (chosen, format, at) =>
-    format === undefined || format === "value" ? asked(chosen, placeOf(expr, at)) : inFormat(chosen, format),
+    format === undefined || format === "value"
+      ? queryText(chosen, placeOf(expr, at))
+      : inFormat(chosen, format),
   );
 }
 
-/** For patterns: a value stands for itself alone. */
+/** For regular expressions: values match literally. */
 export function inPattern(pattern: string, chosens: Chosens): string {
   return filled(pattern, chosens, (chosen, format = "regex") => inFormat(chosen, format));
 }
 
-/** For what stands for "all of them", which may be `$cluster-.*`. */
+/** For the custom "All" value, which may be `$cluster-.*`. */
 export function inWildcard(pattern: string, chosens: Chosens): string {
   const place: Place = { quote: '"', isPattern: false };
   return filled(pattern, chosens, (chosen, format) =>
-    format === undefined ? asked(chosen, place) : inFormat(chosen, format),
+    format === undefined ? queryText(chosen, place) : inFormat(chosen, format),
   );
 }
 
 interface Place {
-  /** The sign that ends the string it stands in; empty outside of strings. */
+  /** The enclosing string's quote; empty outside strings. */
   quote: string;
   /** The string is a pattern: it is compared with `=~` or `!~`. */
   isPattern: boolean;
 }
 
-/** Where a part of an expression stands. */
+/** The syntactic context at an offset of an expression. */
 function placeOf(expr: string, at: number): Place {
   let quote = "";
   let start = 0;
@@ -100,7 +102,7 @@ function placeOf(expr: string, at: number): Place {
   return { quote, isPattern: quote !== "" && /[=!]~\s*$/.test(expr.slice(0, start)) };
 }
 
-function asked({ values, many, pattern }: Chosen, { quote, isPattern }: Place): string {
+function queryText({ values, many, pattern }: Chosen, { quote, isPattern }: Place): string {
   if (pattern !== undefined) return pattern;
   // `by ($labels)`: a list.
   if (quote === "") return values.join(", ");
@@ -145,7 +147,7 @@ function inFormat(chosen: Chosen, format: string): string {
   const [name = "", part] = format.split(":");
   if (name === "date" && part === "seconds") return String(Math.floor(Number(chosen.values[0]) / 1000));
   const values = chosen.pattern === undefined ? chosen.values : [chosen.pattern];
-  // A pattern is one already.
+  // It is already a pattern.
   if (name === "regex" && chosen.pattern !== undefined) return chosen.pattern;
   const write = Object.hasOwn(formats, name) ? formats[name] : undefined;
   return (write ?? formats.glob)?.(values, chosen) ?? "";

@@ -1,4 +1,4 @@
-/** Reads JSON that others wrote: what is not as it should be is as if it were not there. */
+/** Reads untrusted JSON: a value of the wrong type counts as missing. */
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -13,26 +13,23 @@ export function list(value: unknown): readonly unknown[] {
 /** The objects of a list. */
 export const items = (value: unknown): Fields[] => list(value).map(fields);
 
-/** A text that is there and not empty. */
+/** A non-empty string. */
 export function text(value: unknown): string | undefined {
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 
-/** A number, also one that was written as a text. */
+/** A number, or a numeric string. */
 export function number(value: unknown): number | undefined {
   const read = typeof value === "string" && value.trim() !== "" ? Number(value) : value;
   return typeof read === "number" && Number.isFinite(read) ? read : undefined;
 }
 
-/** What stands below several names, one within the other. */
+/** The value at a nested path. */
 export function within(value: unknown, ...path: string[]): unknown {
   return path.reduce<unknown>((inner, name) => fields(inner)[name], value);
 }
 
-/**
- * `/pattern/flags` as people write it. Without the slashes all of a text has to match, as in Grafana.
- * `undefined` for what is none.
- */
+/** Parses `/pattern/flags`. Without slashes the whole text must match, as in Grafana. `undefined` if invalid. */
 export function pattern(written: string): RegExp | undefined {
   const [, inner, flags = ""] = /^\/([\s\S]*)\/([a-z]*)$/.exec(written) ?? [];
   try {

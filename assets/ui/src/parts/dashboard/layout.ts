@@ -1,6 +1,6 @@
 /**
- * Where panels stand in a part of a dashboard: 24 columns, lines of one height. Whoever moves or
- * resizes one pushes those in the way down, and the rest moves up as far as there is room.
+ * Panel positions within a section: 24 columns and lines of equal height. Moving or resizing a panel pushes overlapping
+ * ones down; the rest move up as far as they can.
  */
 import { type Fields, fields, number } from "./json";
 
@@ -31,7 +31,7 @@ export function placeOf(panel: Fields): Place {
 
 export const put = (panel: Fields, { x, y, w, h }: Place): Fields => ({ ...panel, gridPos: { x, y, w, h } });
 
-/** Within the columns, and no smaller than can be read. */
+/** Clamps to the grid and to a readable minimum size. */
 export function allowed({ x, y, w, h }: Place): Place {
   const width = clamp(w, LEAST.w, COLUMNS);
   return { x: clamp(x, 0, COLUMNS - width), y: clamp(y, 0, 1e6), w: width, h: clamp(h, LEAST.h, HIGHEST) };
@@ -39,10 +39,10 @@ export function allowed({ x, y, w, h }: Place): Place {
 
 const meet = (a: Place, b: Place) => a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h;
 
-/** The line below all of them. */
+/** The first line below all panels. */
 export const endOf = (places: readonly Place[]) => places.reduce((end, { y, h }) => Math.max(end, y + h), 0);
 
-/** Each right below what stands above it, in this order: as Grafana draws them, without gaps between. */
+/** Moves each panel up, in order, until no gap is left, as Grafana does. */
 export function risen(places: readonly Place[]): Place[] {
   const ends = new Array<number>(COLUMNS).fill(0);
   return places.map((place) => {
@@ -53,15 +53,15 @@ export function risen(places: readonly Place[]): Place[] {
   });
 }
 
-/** The one that was put somewhere, and where it stood before. */
+/** The moved panel and its previous position. */
 export interface Moved {
   at: number;
   before: Place;
 }
 
 /**
- * Places once every panel has room and none could stand higher, in the order in which they were given.
- * What is in the way of a moved one gives way: downwards, or upwards where that one came from above.
+ * Resolves overlaps and closes gaps; returns the positions in input order. Panels in the way of a moved one go down, or
+ * up if it came from above.
  */
 export function arranged(places: readonly Place[], moved?: Moved): Place[] {
   const held = moved && places[moved.at];

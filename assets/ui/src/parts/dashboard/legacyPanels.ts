@@ -1,6 +1,6 @@
 /**
- * Panels of Grafana 6 and before (`graph`, `singlestat`, the old `table`) in the words of today's.
- * Most dashboards that exporters come with still have them.
+ * Converts panels of Grafana 6 and earlier (`graph`, `singlestat`, the old `table`) to the current model. Most
+ * exporters' dashboards still use them.
  */
 import { type Fields, fields, items, list, number, text, within } from "./json";
 

@@ -11,7 +11,7 @@ import { marksOf, writer } from "./units";
 export interface Axis {
   unit: OwnUnit;
   isRight: boolean;
-  /** Where it was set. */
+  /** Only if configured. */
   min: number | undefined;
   max: number | undefined;
   levels: readonly { value: number; colour: string }[];
@@ -19,13 +19,13 @@ export interface Axis {
 
 export interface PanelLine extends Line {
   config: Config;
-  /** Its place among the axes. */
+  /** The index of its axis. */
   axis: number;
   /** Lines with the same key are stacked; `isPercent`: to shares of their sum. */
   stack: { key: string; isPercent: boolean; isDownward: boolean } | undefined;
   /** It is drawn below zero; its values keep their sign. */
   isMirrored: boolean;
-  /** How dense the colour is below it, 0 to 1. */
+  /** The fill opacity, 0 to 1. */
   fill: number;
   /** Pixels. */
   width: number | undefined;
@@ -143,7 +143,7 @@ export interface LegendLook {
   isShown: boolean;
   isTable: boolean;
   isRight: boolean;
-  /** What stands behind each name. */
+  /** The calculations shown after each name. */
   calcs: readonly string[];
   /** The calculation that orders the entries. */
   sortBy: string | undefined;

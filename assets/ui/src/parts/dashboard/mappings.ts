@@ -1,4 +1,4 @@
-/** Texts and colours that stand for values: `0` is "down" in red. */
+/** Value mappings: for example, `0` is "down" in red. */
 import type { Value } from "./frames";
 import { type Fields, fields, items, number, pattern, text } from "./json";
 
@@ -48,8 +48,8 @@ function isSpecial(value: Value, match: unknown): boolean {
 }
 
 /** As Grafana 7 wrote them: the type is a number. */
-function ofOld({ type, value, from, to, text: said }: Fields): Mapping | undefined {
-  const result = { text: text(said), colour: undefined };
+function ofOld({ type, value, from, to, text: label }: Fields): Mapping | undefined {
+  const result = { text: text(label), colour: undefined };
   if (type === 1) return (each) => (String(each ?? "null") === String(value) ? result : undefined);
   if (type !== 2) return undefined;
   const [low, high] = [number(from), number(to)];
@@ -57,7 +57,7 @@ function ofOld({ type, value, from, to, text: said }: Fields): Mapping | undefin
   return (each) => (typeof each === "number" && each >= low && each <= high ? result : undefined);
 }
 
-/** The first that fits. */
+/** The first matching mapping. */
 export function mapped(value: Value, mappings: readonly Mapping[]): Mapped | undefined {
   for (const mapping of mappings) {
     const found = mapping(value);

@@ -1,6 +1,6 @@
 /**
- * Texts of panels, in Markdown or HTML, as a tree of a few harmless elements. Whoever draws it makes
- * elements of it, so that nothing of the text is ever taken for a part of the page.
+ * Parses a panel's Markdown or HTML into a tree of a few safe elements. The renderer builds elements from the tree, so
+ * the text is never interpreted as part of the page.
  */
 import { safeLink } from "../safeLink";
 
@@ -24,7 +24,7 @@ export type Tag =
 
 export interface Element {
   tag: Tag;
-  /** Of a link; a safe one. */
+  /** A link's sanitised target. */
   href?: string;
   inner: readonly Markup[];
 }
@@ -43,10 +43,10 @@ const inline =
 export function inlineOf(text: string): Markup[] {
   const found = inline.exec(text);
   if (!found) return text === "" ? [] : [text];
-  const [whole, , code, said, to, , bold, , slanted, address, escaped] = found;
+  const [whole, , code, label, to, , bold, , slanted, address, escaped] = found;
   const made = (): Markup[] => {
     if (code !== undefined) return [element("code", code)];
-    if (to !== undefined) return [link(to, ...inlineOf(said || to))];
+    if (to !== undefined) return [link(to, ...inlineOf(label || to))];
     if (bold !== undefined) return [element("strong", ...inlineOf(bold))];
     if (slanted !== undefined) return [element("em", ...inlineOf(slanted))];
     if (address !== undefined) return [link(address, address)];
@@ -76,7 +76,7 @@ export function markdown(text: string): Element[] {
   const lines = text.replace(/\r\n?/g, "\n").split("\n");
   const blocks: Element[] = [];
   let at = 0;
-  /** The lines from here on for which something holds. */
+  /** Takes lines while the predicate holds. */
   const take = (holds: (line: string, at: number) => boolean) => {
     const from = at;
     while (at < lines.length && holds(lines[at] ?? "", at)) at += 1;
@@ -125,7 +125,7 @@ const itemOf = (text: string) => element("li", ...inlineOf(text));
 const rowOf = (line: string) =>
   element("tr", ...cells(line).map((cell) => element("td", ...inlineOf(cell.trim()))));
 
-/** What HTML's elements become; those that are not here stand aside for what is in them. */
+/** The supported HTML elements; any other is replaced by its children. */
 const known: Record<string, Tag> = {
   h1: "title",
   h2: "title",
@@ -170,12 +170,12 @@ export function html(text: string): Markup[] {
   // Between the parts of lists and tables there is no text.
   const isBetween = () => /^(|ul|ol|table|tr)$/.test(open.at(-1)?.name ?? "");
   const add = (markup: Markup) => open.at(-1)?.into.push(markup);
-  for (const [, end, name = "", attributes = "", said] of plain.matchAll(
+  for (const [, end, name = "", attributes = "", label] of plain.matchAll(
     /<(\/?)([a-z][\da-z]*)([^<>]*)>|([^<]+|<)/gi,
   )) {
     const tag = Object.hasOwn(known, name.toLowerCase()) ? known[name.toLowerCase()] : undefined;
-    if (said !== undefined) {
-      if (said.trim() !== "" || !isBetween()) add(decoded(said));
+    if (label !== undefined) {
+      if (label.trim() !== "" || !isBetween()) add(decoded(label));
     } else if (tag === "br" || tag === "rule") add(element(tag));
     else if (tag && end) {
       const place = open.findLastIndex((each) => each.name === name.toLowerCase());
@@ -201,5 +201,5 @@ const plain = (markup: readonly Markup[]): string =>
     })
     .join("");
 
-/** The words of a Markdown text, in one line. */
+/** A Markdown text as one plain line. */
 export const wordsOf = (text: string): string => plain(markdown(text)).replace(/\s+/g, " ").trim();

@@ -13,7 +13,7 @@ import { meaningsOf, tracksOf } from "./timeline";
 import { endsOf, singlesOf, stretchesOf } from "./values";
 
 const read = (raw: Fields) => panelOf({ targets: [{ expr: "x", legendFormat: "{{a}}" }], ...raw }, new Map());
-const answer = (...lines: [Record<string, string>, (number | null)[]][]): Answered => ({
+const result = (...lines: [Record<string, string>, (number | null)[]][]): Answered => ({
   series: lines.map(([labels, values]) => ({ labels, values: values.map((value, at) => [at * 10, value]) })),
 });
 function drawn(raw: Fields, answered: Answered) {
@@ -51,7 +51,7 @@ describe("a panel", () => {
         aliasColors: { one: "#ff0000" },
         thresholds: [{ value: 5, colorMode: "critical" }],
       },
-      answer([{ a: "one" }, [1, 2]], [{ a: "two" }, [3, null]]),
+      result([{ a: "one" }, [1, 2]], [{ a: "two" }, [3, null]]),
     );
     const { axes, lines } = graphOf(graph.drawn);
     expect(axes).toMatchObject([{ min: 0, levels: [{ value: 5, colour: colourOf("red") }] }]);
@@ -79,14 +79,14 @@ describe("a panel", () => {
       mappingType: 1,
       rangeMaps: [{ from: "null", to: "null", text: "N/A" }],
     };
-    const stat = drawn({ ...old, colors: ["green", "orange", "red"] }, answer([{ a: "one" }, [10, 60]]));
+    const stat = drawn({ ...old, colors: ["green", "orange", "red"] }, result([{ a: "one" }, [10, 60]]));
     expect(singlesOf(stat.drawn, stat.panel.options)).toMatchObject([
       { name: "one", text: "60 %", colour: colourOf("orange") },
     ]);
   });
 
   it("sorts its legend by the column that it names", () => {
-    const three = answer([{ a: "none" }, [null]], [{ a: "low" }, [1, 2]], [{ a: "high" }, [9, 0]]);
+    const three = result([{ a: "none" }, [null]], [{ a: "low" }, [1, 2]], [{ a: "high" }, [9, 0]]);
     const names = (raw: Fields) => {
       const graph = drawn(raw, three);
       return listedOf(graphOf(graph.drawn).lines, legendOf(graph.panel.options)).map(({ name }) => name);
@@ -107,7 +107,7 @@ describe("a panel", () => {
   it("rounds values to its decimals, but not the marks of its axis", () => {
     const graph = drawn(
       { type: "graph", decimals: 0, yaxes: [{ format: "short" }] },
-      answer([{ a: "x" }, [7]]),
+      result([{ a: "x" }, [7]]),
     );
     const { axes, lines } = graphOf(graph.drawn);
     expect([axes[0]?.unit.write(2.5), lines[0]?.config.write(2.5)]).toEqual(["2.5", "3"]);
@@ -122,13 +122,13 @@ describe("a panel", () => {
   });
 
   it("of the old pie plugin is a pie chart", () => {
-    const pie = drawn({ type: "grafana-piechart-panel", valueName: "total" }, answer([{ a: "x" }, [1, 2]]));
+    const pie = drawn({ type: "grafana-piechart-panel", valueName: "total" }, result([{ a: "x" }, [1, 2]]));
     expect(pie.panel.drawing).toBe("pie");
     expect(singlesOf(pie.drawn, pie.panel.options)).toMatchObject([{ name: "x", value: 3 }]);
   });
 
   it("has an axis for each unit, the second one on the right", () => {
-    const two = answer([{ a: "b" }, [1]], [{ a: "t" }, [2]]);
+    const two = result([{ a: "b" }, [1]], [{ a: "t" }, [2]]);
     const override = { matcher: { id: "byName", options: "t" }, properties: [{ id: "unit", value: "s" }] };
     for (const raw of [
       { type: "timeseries", fieldConfig: { defaults: { unit: "bytes", min: 0 }, overrides: [override] } },
@@ -164,7 +164,7 @@ describe("a panel", () => {
     ];
     const stat = drawn(
       { type: "stat", fieldConfig: { overrides } },
-      answer([{ a: "D" }, [2]], [{ a: "Z" }, [0]]),
+      result([{ a: "D" }, [2]], [{ a: "Z" }, [0]]),
     );
     expect(singlesOf(stat.drawn, {}).map(({ name, text }) => `${name} ${text}`)).toEqual([
       "Disk 2 s",
@@ -211,7 +211,7 @@ describe("a panel", () => {
       { name: "x", value: 25 },
       { name: "y", value: 50 },
     ]);
-    const series = drawn({ type: "barchart" }, answer([{ a: "x" }, [1, 2]]));
+    const series = drawn({ type: "barchart" }, result([{ a: "x" }, [1, 2]]));
     expect(series.panel.drawing).toBe("timeseries");
     expect(graphOf(series.drawn).lines).toMatchObject([{ shape: "bars" }]);
   });
@@ -223,7 +223,7 @@ describe("a panel", () => {
     ];
     const { drawn: gauge } = drawn(
       { type: "gauge", fieldConfig: { defaults: { unit: "percentunit", thresholds: { steps } } } },
-      answer([{ a: "x" }, [0.25]]),
+      result([{ a: "x" }, [0.25]]),
     );
     const singles = singlesOf(gauge, {});
     const ends = { min: 0, max: 1 };
@@ -239,7 +239,7 @@ describe("a panel", () => {
     const mappings = [{ type: "value", options: { "0": { text: "down" }, "1": { text: "up" } } }];
     const { drawn: states } = drawn(
       { type: "state-timeline", fieldConfig: { defaults: { mappings } } },
-      answer([{ a: "x" }, [1, 1, null, 0, 1]]),
+      result([{ a: "x" }, [1, 1, null, 0, 1]]),
     );
     const tracks = tracksOf(states, true);
     expect(tracks[0]?.runs.map(({ from, to, text }) => [from, to, text])).toEqual([
@@ -253,7 +253,7 @@ describe("a panel", () => {
   it("counts in buckets, each without the smaller ones", () => {
     const { drawn: heat } = drawn(
       { type: "heatmap", targets: [{ expr: "x", legendFormat: "{{le}}" }] },
-      answer([{ le: "+Inf" }, [9, 9]], [{ le: "0.1" }, [2, 0]], [{ le: "1" }, [5, 4]]),
+      result([{ le: "+Inf" }, [9, 9]], [{ le: "0.1" }, [2, 0]], [{ le: "1" }, [5, 4]]),
     );
     const { rows, counts, most } = heatOf(heat, false);
     expect(rows).toEqual(["0.1", "1", "∞"]);
@@ -265,7 +265,7 @@ describe("a panel", () => {
     expect(most).toBe(5);
     const { drawn: two } = drawn(
       { type: "heatmap", targets: [{ expr: "x" }] },
-      answer(
+      result(
         [{ le: "1", a: "x" }, [1]],
         [{ le: "2", a: "x" }, [3]],
         [{ le: "1", a: "y" }, [5]],
@@ -294,7 +294,7 @@ describe("a panel", () => {
       rows: [[{ text: "x" }, { text: "7" }]],
       total: 1,
     });
-    const { drawn: series } = drawn(raw, answer([{ a: "x" }, [1, 2, null]]));
+    const { drawn: series } = drawn(raw, result([{ a: "x" }, [1, 2, null]]));
     expect(tablesOf(series, words)[0]?.rows).toMatchObject([[{ text: "x" }, { text: "2" }]]);
   });
 
@@ -310,7 +310,7 @@ describe("a panel", () => {
   });
 
   it("says what is infinite, and puts it on no scale", () => {
-    const { drawn: ratio } = drawn({ type: "stat" }, answer([{ a: "x" }, [0.5, Number.POSITIVE_INFINITY]]));
+    const { drawn: ratio } = drawn({ type: "stat" }, result([{ a: "x" }, [0.5, Number.POSITIVE_INFINITY]]));
     const singles = singlesOf(ratio, {});
     expect(singles.map(({ text }) => text)).toEqual(["∞"]);
     expect(singles.map(({ config }) => endsOf(config, singles))).toEqual([{ min: 0, max: 1 }]);

@@ -6,7 +6,7 @@ import { type Drawing, drawingOf, type Hindrance, hindranceOf, type Plugins } fr
 
 export interface Query {
   refId: string;
-  /** With its variables. */
+  /** Variables are not interpolated yet. */
   expr: string;
   /** `{{instance}}`; without one the labels that differ name each series. */
   legend: string | undefined;
@@ -14,32 +14,32 @@ export interface Query {
   instant: boolean;
   /** Rows of a table, in place of series. */
   table: boolean;
-  /** The least distance of points, `30s`. */
+  /** The minimum step, such as `30s`. */
   interval: string | undefined;
 }
 
 export interface Panel {
   /** Unique in its dashboard, copies of repeated panels aside. */
   id: number;
-  /** With their variables. */
+  /** Variables are not interpolated yet. */
   title: string;
   description: string;
   type: string;
   /** `undefined`: only its queries are shown. */
   drawing: Drawing | undefined;
   hindrance: Hindrance | undefined;
-  /** Settings that it is drawn without. */
+  /** The settings that are ignored when drawing. */
   ignored: readonly string[];
   queries: readonly Query[];
-  /** `fieldConfig`: of all fields, and of some. */
+  /** `fieldConfig`: defaults and overrides. */
   defaults: Fields;
   overrides: readonly Fields[];
   options: Fields;
   transformations: readonly Fields[];
   interval: string | undefined;
-  /** So many points at most. */
+  /** The maximum number of points. */
   points: number | undefined;
-  /** Its own span of time, `1h`, and how much earlier it ends. */
+  /** The panel's own time range, such as `1h`, and its time shift. */
   last: string | undefined;
   back: string | undefined;
 }
@@ -70,7 +70,7 @@ export function panelOf(raw: Fields, plugins: Plugins): Panel {
   };
 }
 
-/** Of several tables Grafana shows one at a time; what they say of the same thing belongs into one row. */
+/** Grafana shows one of several tables at a time; here, rows about the same thing are merged. */
 function forTable(steps: readonly Fields[], queries: readonly Query[]): readonly Fields[] {
   const merge = { id: "merge" };
   if (steps.length === 0) return queries.filter(({ table }) => table).length > 1 ? [merge] : [];
@@ -79,7 +79,7 @@ function forTable(steps: readonly Fields[], queries: readonly Query[]): readonly
   return isJoined ? steps : steps.flatMap((step) => (step.id === "labelsToFields" ? [step, merge] : [step]));
 }
 
-/** A bar chart has a bar for every row: of series that is a graph over time. */
+/** A bar chart has one bar per row, so with time series it becomes a graph over time. */
 function ofBarChart(panel: Fields): Fields {
   if (panel.type !== "barchart") return panel;
   const options = fields(panel.options);
@@ -100,7 +100,7 @@ function ofBarChart(panel: Fields): Fields {
   return { ...panel, type: "timeseries", fieldConfig: { ...config, defaults: { ...defaults, custom } } };
 }
 
-/** None of a query that is switched off or still empty. */
+/** Skips a disabled or empty query. */
 function queryOf(target: Fields, at: number): Query[] {
   const expr = text(target.expr)?.trim();
   if (target.hide === true || !expr) return [];
@@ -110,7 +110,7 @@ function queryOf(target: Fields, at: number): Query[] {
       refId: text(target.refId) ?? String.fromCharCode(65 + at),
       expr,
       legend: legend === "__auto" ? undefined : legend,
-      // Grafana's Explore asks for both; the range has the instant in it.
+      // Grafana's Explore sets both; the range includes the instant.
       instant: target.instant === true && target.range !== true,
       table: target.format === "table",
       interval: text(target.interval),

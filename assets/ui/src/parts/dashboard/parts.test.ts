@@ -143,27 +143,25 @@ describe("the time of a panel", () => {
     const span = { from: 0, to: 21_600 };
     const clock = clockOf({ interval: undefined, points: undefined }, { interval: undefined }, span, 15, {});
     expect(clock.step).toBe(120);
-    const said = ofClock(clock);
-    expect([said.__interval, said.__rate_interval, said.__range].map((each) => each?.values[0])).toEqual([
-      "120s",
-      "135s",
-      "21600s",
-    ]);
+    const builtIns = ofClock(clock);
+    expect(
+      [builtIns.__interval, builtIns.__rate_interval, builtIns.__range].map((each) => each?.values[0]),
+    ).toEqual(["120s", "135s", "21600s"]);
     const coarse = clockOf({ interval: "$each", points: 100 }, { interval: "10m" }, span, 15, {});
     expect(coarse.step).toBe(600);
   });
 
   it("has no finer points than its series, however short it is", () => {
     const span = { from: 0, to: 900 };
-    const said = (panel: string | undefined, query: string | undefined) => {
+    const intervalOf = (panel: string | undefined, query: string | undefined) => {
       const clock = clockOf({ interval: panel, points: undefined }, { interval: query }, span, 15, {});
       const { __interval, __rate_interval } = ofClock(clock);
       return [__interval, __rate_interval].map((each) => each?.values[0]);
     };
-    expect(said(undefined, undefined)).toEqual(["15s", "60s"]);
-    expect(said("5s", undefined)).toEqual(["5s", "60s"]);
-    expect(said("1m", undefined)).toEqual(["60s", "75s"]);
-    // A query says by this how often its series are scraped: a rate needs some points.
-    expect(said(undefined, "1m")).toEqual(["60s", "240s"]);
+    expect(intervalOf(undefined, undefined)).toEqual(["15s", "60s"]);
+    expect(intervalOf("5s", undefined)).toEqual(["5s", "60s"]);
+    expect(intervalOf("1m", undefined)).toEqual(["60s", "75s"]);
+    // This is how a query states its scrape interval: a rate needs several points.
+    expect(intervalOf(undefined, "1m")).toEqual(["60s", "240s"]);
   });
 });

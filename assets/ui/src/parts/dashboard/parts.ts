@@ -1,6 +1,6 @@
 /**
- * A dashboard as its reader sees it: parts one below the other, each under a row or at the top. In the
- * model an open row is followed by its panels and a folded one holds them.
+ * A dashboard as a list of sections, each under a row or at the top. In the model an expanded row is followed by its
+ * panels and a collapsed one contains them.
  */
 import { type Fields, fields, items, text } from "./json";
 import { COLUMNS, endOf, placeOf, put } from "./layout";
@@ -56,10 +56,10 @@ export function withParts(model: Fields, parts: readonly Part[]): Fields {
   return { ...model, panels };
 }
 
-/** Every panel, rows and what they hold as well. */
+/** Every panel, including rows and their children. */
 export function allPanels(model: Fields): Fields[] {
   return items(model.panels).flatMap((panel) => [panel, ...items(panel.panels)]);
 }
 
-/** The title that a dashboard has for people. */
+/** A dashboard's display title. */
 export const titleOfModel = (model: unknown, name = "") => text(fields(model).title) ?? name;

@@ -37,7 +37,7 @@ describe("a number", () => {
 
   it("stands for many", () => {
     const values = [null, 4, 2, 3, null];
-    const said = [
+    const results = [
       "lastNotNull",
       "last",
       "first",
@@ -50,7 +50,7 @@ describe("a number", () => {
       "delta",
       "p50",
     ];
-    expect(said.map((calc) => calculated(values, calc))).toEqual([3, null, 4, 3, 2, 4, 9, 3, 2, 3, 3]);
+    expect(results.map((calc) => calculated(values, calc))).toEqual([3, null, 4, 3, 2, 4, 9, 3, 2, 3, 3]);
     expect(calculated([null, null], "mean")).toBeNull();
     expect(calculated(["a", null, "b"], "lastNotNull")).toBe("b");
   });

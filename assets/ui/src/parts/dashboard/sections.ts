@@ -1,4 +1,4 @@
-/** What is on the page: parts and panels, each as often as its variable has values. */
+/** The page's sections and panels, repeated for each value of their variable. */
 import { type Chosen, type Chosens, inText } from "./interpolate";
 import { type Fields, number, text } from "./json";
 import { COLUMNS, type Place, placeOf, risen } from "./layout";
@@ -14,13 +14,13 @@ export interface Shown {
 
 export interface Section {
   key: string;
-  /** With the values of its variables; `undefined` above the first row. */
+  /** With variables interpolated; `undefined` above the first row. */
   title: string | undefined;
   isFolded: boolean;
   panels: readonly Shown[];
 }
 
-/** More copies are no help, and a page has to be drawn. */
+/** Limits repeats so that the page still renders. */
 const COPIES = 60;
 
 export function sectionsOf(model: Fields, chosens: Chosens): Section[] {
@@ -45,7 +45,7 @@ function repeated(raw: Fields, chosens: Chosens): { key: string; chosens: Chosen
   const chosen = name === undefined ? undefined : chosens[name];
   if (name === undefined || chosen === undefined) return [{ key: "", chosens }];
   const known = chosen.values.map((value, at) => ({ value, text: chosen.texts[at] ?? value }));
-  // All of them, of which nobody knows yet who they are.
+  // "All" is selected, but its values are not known yet.
   if (chosen.pattern !== undefined && chosen.each === undefined) return [{ key: "", chosens }];
   return (chosen.each ?? known).slice(0, COPIES).map(({ value, text }) => {
     const one: Chosen = { values: [value], texts: [text], many: chosen.many };
@@ -53,7 +53,7 @@ function repeated(raw: Fields, chosens: Chosens): { key: string; chosens: Chosen
   });
 }
 
-/** Copies stand beside or below each other, and what is below them moves down. */
+/** Places copies beside or below each other and moves what follows down. */
 function spread(panels: readonly Fields[], part: string, chosens: Chosens): Shown[] {
   const order = panels.map((raw) => ({ raw, place: placeOf(raw) }));
   order.sort((a, b) => a.place.y - b.place.y || a.place.x - b.place.x);

@@ -1,6 +1,6 @@
 /**
- * Which panels can be drawn: those of a known type that ask Prometheus. The server judges alike when
- * it imports a dashboard (`src/dashboard/report.rs`). The types are those of `supported.json`.
+ * Decides which panels can be drawn: those of a type in `supported.json` that query Prometheus. The server applies the
+ * same rule on import (`src/dashboard/report.rs`).
  */
 import { type Fields, fields, items, text } from "./json";
 
@@ -35,7 +35,7 @@ export type Hindrance =
   | { why: "other_panel" }
   | { why: "library" };
 
-/** Plugins of Grafana that are asked in PromQL. */
+/** Grafana plugins that accept PromQL. */
 const speakPromql = [
   "prometheus",
   "grafana-amazonprometheus-datasource",
@@ -43,11 +43,11 @@ const speakPromql = [
   "victoriametrics-datasource",
   "victoriametrics-metrics-datasource",
 ];
-/** Parts of the names that people give to other sources; old dashboards say a name and no plugin. */
+/** Typical parts of other data sources' names; old dashboards give a name and no plugin. */
 const others =
   /loki|elastic|influx|graphite|tempo|jaeger|zipkin|mysql|postgres|cloudwatch|zabbix|clickhouse/i;
 
-/** Variables that choose a source → the plugin of these sources. */
+/** Maps data source variables to their plugin. */
 export type Plugins = ReadonlyMap<string, string>;
 
 export function pluginsOf(model: Fields): Plugins {
@@ -65,7 +65,7 @@ export function hindranceOf(panel: Fields, plugins: Plugins): Hindrance | undefi
   return found.find((hindrance) => hindrance !== undefined);
 }
 
-/** What stands in the place of Prometheus. */
+/** The data source used instead of Prometheus, if any. */
 function foreign(source: unknown, plugins: Plugins): Hindrance | undefined {
   const plugin = text(fields(source).type) ?? "";
   const name = text(source) ?? text(fields(source).uid) ?? "";

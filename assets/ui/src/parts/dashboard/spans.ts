@@ -1,11 +1,11 @@
-/** The span of time that a panel is about, the distance of its points, and what variables say of both. */
+/** A panel's time range and step, and the variables derived from them. */
 import { stepOf } from "../../api/series";
 import { type Interval, intervalOf, secondsOf, type TimeSearch } from "../../app/timeRange";
 import { type Chosens, inText, single } from "./interpolate";
 import { type Fields, fields, text } from "./json";
 import type { Panel, Query } from "./panel";
 
-/** What the dashboard begins with: `now/d` and its like are rounded to whole spans here. */
+/** The dashboard's initial range; `now/d` and the like are rounded to whole spans. */
 export function timeOf(model: Fields): TimeSearch {
   const { from, to } = fields(model.time);
   const plain = (value: unknown) => {
@@ -20,7 +20,7 @@ export function timeOf(model: Fields): TimeSearch {
   };
 }
 
-/** Seconds of `1m`, `>10s` or `500ms`; `undefined` for what is no length. */
+/** Parses `1m`, `>10s` or `500ms` to seconds; `undefined` if invalid. */
 export function lengthOf(written: string | undefined): number | undefined {
   const plain = written?.trim().replace(/^[><]/, "");
   const millis = /^(\d{1,9})ms$/.exec(plain ?? "");
@@ -30,7 +30,7 @@ export function lengthOf(written: string | undefined): number | undefined {
 export const writtenLength = (seconds: number) =>
   Number.isInteger(seconds) ? `${seconds}s` : `${Math.round(seconds * 1000)}ms`;
 
-/** Of one panel: it may have a span of its own, or show another time. */
+/** A panel may override or shift the time range. */
 export function panelTime({ last, back }: Pick<Panel, "last" | "back">, time: TimeSearch): TimeSearch {
   const [own, earlier] = [lengthOf(last?.replace(/^now-/, "")), lengthOf(back)];
   if (own === undefined && earlier === undefined) return time;
@@ -42,7 +42,7 @@ export function panelTime({ last, back }: Pick<Panel, "last" | "back">, time: Ti
   return { from: iso(end - length), to: iso(end) };
 }
 
-/** In the largest unit that says it exactly: addresses of time have six digits at most. */
+/** Uses the largest exact unit, since times in URLs have at most six digits. */
 function ago(seconds: number): string {
   const whole = Math.round(seconds);
   const [size, unit] = (
@@ -57,17 +57,17 @@ function ago(seconds: number): string {
 
 const iso = (seconds: number) => new Date(seconds * 1000).toISOString();
 
-/** What queries of a panel go by. */
+/** The time parameters of a panel's queries. */
 export interface Clock extends Interval {
   /** Seconds between two points. */
   step: number;
-  /** Seconds between two scrapes, or more where a query says that its series have fewer points. */
+  /** The scrape interval in seconds, or more if a query sets a minimum interval. */
   scrape: number;
 }
 
 /**
- * A query may ask for coarser points than the panel. None are finer than what is scraped, unless the panel
- * says that its series are.
+ * A query may ask for a coarser step than its panel. The step is never below the scrape interval unless the panel sets
+ * a lower one.
  */
 export function clockOf(
   panel: Pick<Panel, "interval" | "points">,
@@ -83,7 +83,7 @@ export function clockOf(
   return { ...span, step, scrape: Math.max(scrape, own) };
 }
 
-/** `$__interval` and its kin. */
+/** `$__interval` and related variables. */
 export function ofClock({ from, to, step, scrape }: Clock): Chosens {
   const rate = Math.max(step + scrape, 4 * scrape);
   const range = Math.round(to - from);
@@ -96,7 +96,7 @@ export function ofClock({ from, to, step, scrape }: Clock): Chosens {
     ...length("__rate_interval", rate),
     ...length("__range", range),
     __range_s: single(String(range)),
-    // They move on with the points: otherwise each look would be another question.
+    // Aligned to the step; otherwise every refresh would be a different query.
     __from: single(String(Math.floor(from / step) * step * 1000)),
     __to: single(String(Math.floor(to / step) * step * 1000)),
   };

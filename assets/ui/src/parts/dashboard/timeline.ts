@@ -1,4 +1,4 @@
-/** States over time: runs of the same value, one row a series. */
+/** States over time: runs of the same value, one row per series. */
 import { type Config, told } from "./config";
 import { type Drawn, timesOf } from "./drawn";
 import type { Value } from "./frames";
@@ -20,7 +20,7 @@ export interface Track {
 /** More rows cannot be told apart. */
 const MOST = 100;
 
-/** `merge`: neighbours that say the same are one run. Where nothing was measured there is none. */
+/** `merge` joins equal neighbours into one run. Gaps have no run. */
 export function tracksOf({ sheets }: Drawn, merge: boolean): Track[] {
   const tracks = sheets.flatMap((sheet) => {
     const times = timesOf(sheet)?.map((time) => Number(time) / 1000) ?? [];
@@ -39,7 +39,7 @@ function runsOf(times: readonly number[], values: readonly Value[], config: Conf
     if (value === null) continue;
     const shown = told(value, config);
     const last = runs.at(-1);
-    // What reads and looks alike is alike.
+    // Values with the same text and colour count as equal.
     if (merge && last?.to === from && last.text === shown.text && last.colour === shown.colour)
       last.to = from + step;
     else runs.push({ from, to: from + step, value, ...shown });
@@ -52,7 +52,7 @@ export interface Meaning {
   colour: string | undefined;
 }
 
-/** What the colours mean, each once. */
+/** The legend: each colour's meaning, once. */
 export function meaningsOf(tracks: readonly Track[]): Meaning[] {
   const known = new Map<string, Meaning>();
   for (const { text, colour } of tracks.flatMap(({ runs }) => runs)) known.set(text, { text, colour });

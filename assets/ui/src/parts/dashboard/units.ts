@@ -1,10 +1,10 @@
-/** Grafana's units: how a number reads in each of about two hundred. */
+/** Formats numbers in about two hundred of Grafana's units. */
 import { duration, humanNumber, withoutEnd } from "../number";
 import { absolute, relative } from "../time";
 
 export type Write = (value: number) => string;
 
-/** Sizes of a thousand or of 1024, from a first one on. */
+/** A unit scaled by powers of 1000 or 1024, from a starting power. */
 interface Scaled {
   base: 1000 | 1024;
   name: string;
@@ -37,7 +37,7 @@ size(1000, "VA", "voltamp kvoltamp");
 size(1000, "J", "joule");
 size(1000, "H/s", "Hs KHs MHs GHs THs PHs EHs");
 
-/** A number with a word behind it; large ones are shortened. */
+/** Units shown as a suffix; large numbers are abbreviated. */
 const worded: Record<string, string> = {
   percent: "%",
   humidity: "%H",
@@ -83,7 +83,7 @@ const worded: Record<string, string> = {
   rowspm: "rows/min",
 };
 
-/** Seconds of one. */
+/** Seconds per unit. */
 const times: Record<string, number> = {
   ns: 1e-9,
   µs: 1e-6,
@@ -94,7 +94,7 @@ const times: Record<string, number> = {
   d: 86_400,
   timeticks: 0.01,
 };
-/** Told in two parts: `3d 4h`. */
+/** Shown in two parts: `3d 4h`. */
 const lengths: Record<string, number> = {
   dtdurationms: 1e-3,
   dtdurations: 1,
@@ -155,11 +155,11 @@ const short = (value: number, decimals: number | undefined) => {
   return `${digits(value / 1000 ** steps, decimals)}${letter === "k" ? "K" : letter}`;
 };
 
-/** All digits before the point, as many behind it as say something. */
+/** All integer digits, and only the significant decimals. */
 const plain = (value: number, decimals: number | undefined) =>
   decimals === undefined && Math.abs(value) >= 1000 ? String(Math.round(value)) : digits(value, decimals);
 
-/** `prefix:`, `suffix:` and the like: units that people made themselves. */
+/** Custom units: `prefix:`, `suffix:` and the like. */
 function own(unit: string, decimals: number | undefined): Write | undefined {
   const [, kind, name = ""] = /^(prefix|suffix|si|count|currency|time):(.*)$/.exec(unit) ?? [];
   switch (kind) {
@@ -176,10 +176,10 @@ function own(unit: string, decimals: number | undefined): Write | undefined {
   }
 }
 
-/** How numbers of a unit are written. An unknown one stands behind the number as it is. */
+/** The formatter for a unit. An unknown unit is appended as it is. */
 export function writer(unit: string | undefined, decimals: number | undefined, language: string): Write {
   const write = writerOf(unit, decimals, language);
-  // A time that no calendar has would be an error, not a text.
+  // Formatting a date outside the calendar would throw.
   const most = isTime(unit) ? 8.64e15 : Number.MAX_VALUE;
   return (value) => {
     if (!Number.isFinite(value)) return withoutEnd(value);
@@ -232,9 +232,9 @@ function writerOf(unit: string | undefined, decimals: number | undefined, langua
   return own(unit, decimals) ?? ((value) => `${plain(value, decimals)} ${unit}`);
 }
 
-/** Steps between the marks of an axis, where bare numbers would not be round. */
+/** Tick steps, for units in which plain numbers would not be round. */
 export function marksOf(unit: string | undefined): number[] | undefined {
-  // Nothing lies between no and yes: their marks are whole numbers, too.
+  // Boolean units also get whole-number ticks.
   const isWhole = scaled.get(unit ?? "")?.base === 1024 || unit?.startsWith("bool");
   if (isWhole) return Array.from({ length: 54 }, (_, power) => 2 ** power);
   const second = Object.hasOwn(times, unit ?? "") ? times[unit ?? ""] : undefined;
@@ -246,7 +246,7 @@ export function marksOf(unit: string | undefined): number[] | undefined {
   return [...small, ...middle, ...large].map((seconds) => seconds / second);
 }
 
-/** Offered when somebody chooses one; others stay as they were imported. */
+/** The selectable units; others stay as they were imported. */
 export const offeredUnits = [
   "none",
   "short",

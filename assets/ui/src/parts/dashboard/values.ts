@@ -9,13 +9,13 @@ export interface Single extends Told {
   name: string;
   value: Value;
   config: Config;
-  /** What came before, for a small graph: seconds, values. */
+  /** The history for a sparkline: seconds and values. */
   line: readonly (readonly [number, number | null])[];
 }
 
 const MOST = 200;
 
-/** Whether it has a place on a scale. */
+/** Whether the value can be placed on a scale. */
 export const isPlaced = (value: Value): value is number => Number.isFinite(value);
 
 export function singlesOf({ sheets }: Drawn, options: Fields): Single[] {
@@ -31,7 +31,7 @@ export function singlesOf({ sheets }: Drawn, options: Fields): Single[] {
   return singles.slice(0, MOST);
 }
 
-/** Numbers, unless somebody says which. */
+/** The numeric fields, unless the panel selects others. */
 function meant(sheet: Sheet, wanted: string | undefined): Sheet {
   if (wanted === undefined) return numbers(sheet);
   const named = pattern(wanted);
@@ -60,7 +60,7 @@ function columns(sheet: Sheet, shown: Sheet, calcs: readonly string[]): Single[]
   });
 }
 
-/** One a row; the texts beside it are its name. */
+/** One value per row, named by the row's text columns. */
 function rows(sheet: Sheet, shown: Sheet, most: number): Single[] {
   const names = sheet.filter((column) => column.field.type === "string" && !shown.includes(column));
   const length = Math.min(shown[0]?.field.values.length ?? 0, most);
@@ -74,7 +74,7 @@ function rows(sheet: Sheet, shown: Sheet, most: number): Single[] {
   }).flat();
 }
 
-/** Of a gauge: as it was set, else so that all its values and steps are on it. */
+/** A gauge's range: as configured, else wide enough for all values and thresholds. */
 export function endsOf(own: Config, singles: readonly Single[]): Ends {
   const sizes = singles.flatMap(({ value, config }) => [
     ...(isPlaced(value) ? [value] : []),
@@ -84,7 +84,7 @@ export function endsOf(own: Config, singles: readonly Single[]): Ends {
   const usual = unit === "percent" ? 100 : unit === "percentunit" ? 1 : Math.max(0, ...sizes);
   const min = own.min ?? Math.min(0, ...sizes);
   const max = own.max ?? usual;
-  // Beside an enormous number, one more is no distance.
+  // Adding 1 to a huge number is lost to rounding.
   return { min, max: max > min ? max : min + Math.max(1, Math.abs(min) * 1e-9) };
 }
 
@@ -94,7 +94,7 @@ export function shareOf(value: Value, { min, max }: Ends): number {
   return Math.min(Math.max((value - min) / (max - min || 1), 0), 1);
 }
 
-/** The coloured stretches of a scale, by share. */
+/** The coloured segments of a scale, as fractions. */
 export function stretchesOf(
   config: Config,
   { min, max }: Ends,

@@ -19,7 +19,7 @@ describe("a variable in an expression", () => {
   };
 
   it("is escaped as much as its place asks for", () => {
-    for (const [expr, asked] of [
+    for (const [expr, expected] of [
       ['up{i=~"$host"}', 'up{i=~"a\\\\.example:9100"}'],
       ['up{i="$host"}', 'up{i="a.example:9100"}'],
       ['up{i=~"${hosts}"}', 'up{i=~"(a\\\\.b|c\\\\|d)"}'],
@@ -29,7 +29,7 @@ describe("a variable in an expression", () => {
       ['up{i=~"${hosts:regex}"}', 'up{i=~"(a\\.b|c\\|d)"}'],
       ["${hosts:csv} ${hosts:pipe} ${hosts:json}", 'a.b,c|d a.b|c|d ["a.b","c|d"]'],
     ] as const)
-      expect(inExpr(expr, chosens)).toBe(asked);
+      expect(inExpr(expr, chosens)).toBe(expected);
   });
 
   it("leaves alone what is none", () => {
@@ -92,12 +92,12 @@ describe("what is chosen", () => {
     },
   });
   const clock = { __interval: single("30s") };
-  const answers: Record<string, string[]> = {};
-  const look = (picked: Picked = {}) =>
-    settle(variables, picked, (question) => answers[question], clock, { all: "All" });
+  const choices: Record<string, string[]> = {};
+  const resolve = (picked: Picked = {}) =>
+    settle(variables, picked, (question) => choices[question], clock, { all: "All" });
 
   it("needs no answer where the value is known, and asks one after the other elsewhere", () => {
-    const first = look();
+    const first = resolve();
     expect([...first.waiting]).toEqual(["instance", "job"]);
     expect(first.questions.map(({ question }) => question)).toEqual([
       "label_values(up, job)",
@@ -106,19 +106,19 @@ describe("what is chosen", () => {
     expect(first.chosens.any).toMatchObject({ values: [".+"], texts: ["All"] });
     expect(first.chosens.quantile).toMatchObject({ values: ["0.99"], texts: ["slow"] });
     expect(first.chosens.each?.values).toEqual(["30s"]);
-    answers["label_values(up, job)"] = ["node", "web"];
-    const second = look();
+    choices["label_values(up, job)"] = ["node", "web"];
+    const second = resolve();
     expect([...second.waiting]).toEqual(["instance"]);
     expect(second.questions[2]?.question).toBe('label_values(up{job=~"(node|web)"}, instance)');
-    answers['label_values(up{job=~"(node|web)"}, instance)'] = ["a:1", "b:1"];
-    const { chosens, waiting, options } = look();
+    choices['label_values(up{job=~"(node|web)"}, instance)'] = ["a:1", "b:1"];
+    const { chosens, waiting, options } = resolve();
     expect(waiting.size).toBe(0);
     expect(chosens.instance?.values).toEqual(["a:1"]);
     expect(texts(options.instance ?? [])).toEqual(["a:1", "b:1"]);
   });
 
   it("is known at once of what asks nothing", () => {
-    const { chosens } = look();
+    const { chosens } = resolve();
     const names = ["quantile", "each", "word", "fixed", "source", "only"];
     expect(names.map((name) => chosens[name]?.values)).toEqual([
       ["0.99"],
@@ -157,7 +157,7 @@ describe("what is chosen", () => {
   });
 
   it("is what the address says, also where it is gone", () => {
-    const { chosens } = look({ job: ["old"], instance: ["x", "y"], word: ["z"] });
+    const { chosens } = resolve({ job: ["old"], instance: ["x", "y"], word: ["z"] });
     expect([chosens.job?.values, chosens.instance?.values, chosens.word?.values]).toEqual([
       ["old"],
       ["x", "y"],
@@ -183,7 +183,7 @@ describe("what is chosen", () => {
   });
 
   it("as a filter stands in every selector", () => {
-    const matchers = filtersOf(variables, look().chosens);
+    const matchers = filtersOf(variables, resolve().chosens);
     expect(matchers).toEqual(['zone="a"']);
     const expr =
       'sum by (job) (rate(x{a="b"}[5m])) / on (job) group_left () count(y offset 5m) > bool 2 or {a="}"}';

@@ -21,26 +21,26 @@ export interface Variable {
   name: string;
   label: string;
   kind: VariableKind;
-  /** Nobody chooses it. */
+  /** Not shown to the user. */
   hidden: boolean;
-  /** Several at once. */
+  /** Allows several values. */
   multi: boolean;
-  /** "All" is among the choices; `pattern` stands for it where there is one. */
+  /** Offers "All"; `pattern` is its custom value, if set. */
   all: boolean;
   pattern: string | undefined;
-  /** What is asked, or what is offered. */
+  /** The query, or the list of options. */
   query: string;
   regex: string;
   sort: number;
-  /** What was chosen when it was saved. */
+  /** The selection saved with the dashboard. */
   saved: readonly string[];
-  /** That needs no question. */
+  /** The options known without a query. */
   options: readonly Option[];
 }
 
-/** Stands in addresses and saved dashboards for "all of them". */
+/** The value for "All" in URLs and saved dashboards. */
 export const ALL = "$__all";
-/** How the value of an interval begins that fits the span of time by itself. */
+/** The prefix of an automatic interval's value. */
 export const AUTO = "$__auto";
 
 export function variablesOf(model: Fields): Variable[] {
@@ -52,7 +52,7 @@ export function variablesOf(model: Fields): Variable[] {
 }
 
 function variableOf(raw: Fields, kind: VariableKind, name: string): Variable {
-  // Newer ones keep the question with its parts.
+  // Newer dashboards store the query as an object.
   const query = text(raw.query) ?? text(fields(raw.query).query) ?? text(raw.definition) ?? "";
   const current = fields(raw.current).value;
   const saved = (Array.isArray(current) ? current : [current]).flatMap(
@@ -80,7 +80,7 @@ function variableOf(raw: Fields, kind: VariableKind, name: string): Variable {
   };
 }
 
-/** `key|op|value`, as they stand in addresses. */
+/** `key|op|value`, as in URLs. */
 function savedFilters(raw: Fields): string[] {
   return items(raw.filters).map(({ key, operator, value }) =>
     [key, operator ?? "=", value].map(String).join("|"),
@@ -102,7 +102,7 @@ function optionsOf(kind: VariableKind, query: string): Option[] {
   }
 }
 
-/** The first with each value: a field takes none twice. */
+/** Keeps the first option with each value: a select rejects duplicates. */
 export function unique(options: readonly Option[]): Option[] {
   const known = new Set<string>();
   return options.filter(({ value }) => !known.has(value) && known.add(value));
@@ -110,18 +110,18 @@ export function unique(options: readonly Option[]): Option[] {
 
 const plainOption = (value: string): Option => ({ value, text: value });
 
-/** `a, b : c, d\,e`: the text stands before the value. */
+/** `a, b : c, d\,e`: the text comes before the value. */
 function customOptions(query: string): Option[] {
   const parts = query.match(/(?:\\,|[^,])+/g) ?? [];
   return parts.flatMap((part) => {
     const plain = part.replaceAll("\\,", ",").trim();
-    const [, said, value] = /^(.+)\s:\s(.+)$/s.exec(plain) ?? [];
+    const [, label, value] = /^(.+)\s:\s(.+)$/s.exec(plain) ?? [];
     if (plain === "") return [];
-    return [said && value ? { text: said.trim(), value: value.trim() } : plainOption(plain)];
+    return [label && value ? { text: label.trim(), value: value.trim() } : plainOption(plain)];
   });
 }
 
-/** What Prometheus has under a question, as choices: filtered and cut by `regex`, then in order. */
+/** Turns a query result into options: filtered and cut by `regex`, then sorted. */
 export function choicesOf(
   { regex, sort }: Pick<Variable, "regex" | "sort">,
   found: readonly string[],
@@ -134,12 +134,12 @@ export function choicesOf(
 function cut(wanted: RegExp, value: string): Option | undefined {
   const match = wanted.exec(value);
   if (!match) return undefined;
-  const { value: own, text: said } = match.groups ?? {};
-  const found = own ?? said ?? match[1] ?? value;
-  return { value: found, text: said ?? found };
+  const { value: own, text: label } = match.groups ?? {};
+  const found = own ?? label ?? match[1] ?? value;
+  return { value: found, text: label ?? found };
 }
 
-/** 1 to 8: by text, by the first number in it, without regard to case, as people count; even ones backwards. */
+/** 1 to 8: by text, by first number, case-insensitive, natural order; even numbers are descending. */
 function sorted(options: Option[], sort: number): Option[] {
   const size = (option: Option) => Number(/-?\d+(\.\d+)?/.exec(option.text)?.[0] ?? Number.POSITIVE_INFINITY);
   const orders: ((a: Option, b: Option) => number)[] = [
@@ -154,7 +154,7 @@ function sorted(options: Option[], sort: number): Option[] {
   return options.sort((a, b) => direction * order(a, b));
 }
 
-/** What Prometheus is asked for choices. */
+/** The Prometheus request for a variable's options. */
 export type Ask =
   | { ask: "values"; label: string; match: string | undefined }
   | { ask: "names"; match: string | undefined }
@@ -168,9 +168,9 @@ export function askOf(query: string): Ask {
   switch (name) {
     case "label_values": {
       const [, match, label] = /^(?:([\s\S]*),)?\s*([\w.]+)\s*$/.exec(inner) ?? [];
-      // Prometheus says what is wrong with it.
+      // Prometheus will report the error.
       if (label === undefined) return { ask: "series", match: query.trim() };
-      // Prometheus refuses a selector of everything.
+      // Prometheus rejects a selector that matches everything.
       const isAny = /^\s*(\{\s*\})?\s*$/.test(match ?? "");
       return { ask: "values", label, match: isAny ? undefined : match?.trim() };
     }

@@ -1,4 +1,4 @@
-/** Makes what a field may choose, without leaving the form that the field is in. */
+/** Creates an object for a field to choose, without leaving the form. */
 import { Button } from "@mantine/core";
 import { IconPlus } from "@tabler/icons-react";
 import { type ReactNode, Suspense, useState } from "react";
@@ -6,10 +6,10 @@ import { Dialog } from "../Dialog";
 import { useReadOnly } from "./ReadOnly";
 
 interface AddInlineProps {
-  /** On the button and over the dialog. */
+  /** The button's label and the dialog's title. */
   text: string;
   added: (name: string) => void;
-  /** The form of the new object; closes with the name of what was made. */
+  /** The new object's form; closes with the created name. */
   form: (close: (name?: string) => void) => ReactNode;
 }
 
@@ -33,7 +33,7 @@ export function AddInline({ text, added, form }: AddInlineProps) {
         {text}
       </Button>
       {open ? (
-        // Around the dialog: it gives the focus to what is in it when it opens.
+        // Outside the dialog, which focuses its content when it opens.
         <Suspense>
           <Dialog opened title={text} close={() => close()} size={640}>
             {form(close)}

@@ -23,15 +23,15 @@ export interface Named {
 
 interface EditorProps<Kind extends ObjectKind, Draft extends Named> {
   kind: Kind;
-  /** What is edited; none = a new one is made. */
+  /** The object being edited; `undefined` creates one. */
   existing: Objects[Kind] | undefined;
   fields: Fields<Draft>;
   document: Declared;
-  /** What is declared together with something new, in the same change. */
+  /** Further objects to declare with a new one, in the same change. */
   along?: ((document: Declared) => Declared[]) | undefined;
-  /** Gets the name of what is there now; none when it was deleted. */
+  /** Receives the saved object's name, or nothing after a delete. */
   close: (name?: string) => void;
-  /** Below the fields: what the change would mean. */
+  /** Shown below the fields: the effect of the change. */
   preview?: ReactNode;
   children: ReactNode;
 }
@@ -40,8 +40,8 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
   const { kind, existing, fields, close, preview, children } = props;
   const { t } = useTranslation();
   const { document, notice, decided } = useEditConflict(existing, props.document);
-  const [asked, setAsked] = useState<"save" | "delete" | null>(null);
-  // What is there decides; of something new what it would be, and its owner may still be chosen.
+  const [dialog, setDialog] = useState<"save" | "delete" | null>(null);
+  // Permission depends on the saved object, or on the draft of a new one, whose owner may still change.
   const mayThis = useMayChangeThis(kind, existing?.spec);
   const mayNew = useMayChange(kind);
   const may = existing ? mayThis : mayNew;
@@ -51,12 +51,14 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
   const [called, within] = [words.called(kind, title), words.within(kind, title)];
   const all = useQuery({ ...objects(kind), enabled: existing === undefined }).data?.items ?? [];
   const isTaken =
-    !existing && asked === null && all.some((it) => titleOf(it).toLowerCase() === title.trim().toLowerCase());
+    !existing &&
+    dialog === null &&
+    all.some((it) => titleOf(it).toLowerCase() === title.trim().toLowerCase());
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    // A form opened over another form is its own.
+    // A nested form must not submit the outer one.
     event.stopPropagation();
-    if (decided() && fields.settle() && !isTaken) setAsked("save");
+    if (decided() && fields.settle() && !isTaken) setDialog("save");
   };
   return (
     <form onSubmit={submit} noValidate>
@@ -91,7 +93,7 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
               variant="default"
               mr="auto"
               leftSection={<IconTrash size={16} aria-hidden />}
-              onClick={() => setAsked("delete")}
+              onClick={() => setDialog("delete")}
             >
               {t("action.delete")}
             </Button>
@@ -102,7 +104,7 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
           {may ? <Button type="submit">{t("action.save")}</Button> : null}
         </Group>
       </Stack>
-      {asked === "save" ? (
+      {dialog === "save" ? (
         <ApplyDialog
           title={t("form.save_title", { object: within })}
           documents={[document, ...others]}
@@ -114,17 +116,17 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
                 ? apply([document, ...others], why)
                 : create(plurals[kind], document, why)
           }
-          close={() => setAsked(null)}
+          close={() => setDialog(null)}
           done={() => close(document.name)}
         />
       ) : null}
-      {asked === "delete" && existing ? (
+      {dialog === "delete" && existing ? (
         <ApplyDialog
           title={t("form.delete_title", { object: within })}
           documents={[{ kind, name: existing.name, delete: true }]}
           said={t("form.deleted", { object: called })}
           write={() => remove(plurals[kind], existing)}
-          close={() => setAsked(null)}
+          close={() => setDialog(null)}
           done={() => close()}
         />
       ) : null}

@@ -1,11 +1,11 @@
-/** The end of a form: cancel or save. */
+/** A form's Cancel and Save buttons. */
 import { Button, type ButtonProps, Group } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 
 interface FormButtonsProps extends Pick<ButtonProps, "disabled" | "leftSection" | "loading"> {
   cancel: () => void;
-  /** What the form does; by default it saves. */
+  /** The submit button's label; "Save" by default. */
   children?: ReactNode;
 }
 

@@ -1,4 +1,4 @@
-/** The drawer of one object: loads what is edited, or starts with nothing. */
+/** The drawer for one object: loads it for editing, or starts empty. */
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -11,9 +11,9 @@ import { StartAgain } from "./StartAgain";
 
 interface ObjectPanelProps<Kind extends ObjectKind> {
   kind: Kind;
-  /** None = a new one. */
+  /** `undefined` creates one. */
   name: string | undefined;
-  /** Over the form of a new one. */
+  /** The title when creating. */
   title: string;
   close: () => void;
   size?: number;

@@ -1,4 +1,4 @@
-/** Which project an object belongs to. Who may not change what is shared chooses one of theirs. */
+/** The project that owns an object. Users who may not change shared objects choose one of their projects. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { objects } from "../../api/objects";
@@ -6,7 +6,7 @@ import { useMayChangeShared, useSession } from "../../app/session";
 import { ObjectSelect } from "./inputs";
 import type { FieldProps } from "./useFields";
 
-/** The project of something new: the only one there is, where it must have one. */
+/** A new object's default project: the only available one, if a project is required. */
 export function useOwner(kind: string): string {
   const { session } = useSession();
   const shared = useMayChangeShared(kind);
@@ -19,7 +19,7 @@ interface OwnerFieldProps {
   value: string;
   change: (project: string) => void;
   field: (name: "project", help?: string) => FieldProps;
-  /** What it means, where it is said otherwise. */
+  /** Overrides the help text. */
   help?: string;
 }
 

@@ -1,10 +1,10 @@
-/** Fields that are there to be read: whoever may not save types nothing that would be lost. */
+/** Makes fields read-only, so that a user who may not save cannot type changes that would be lost. */
 import { MantineThemeProvider } from "@mantine/core";
 import { createContext, type ReactNode, useContext } from "react";
 
 const Context = createContext(false);
 
-/** For buttons that change a draft: they are left out where the fields around them are fixed. */
+/** For buttons that change a draft: they are hidden in a read-only form. */
 export const useReadOnly = () => useContext(Context);
 
 const inputs = [

@@ -1,11 +1,11 @@
-/** What is imported: a text, or files in its place. */
+/** The input of an import: pasted text or files. */
 import { Button, FileButton, Group, Text, Textarea } from "@mantine/core";
 import { IconUpload } from "@tabler/icons-react";
 import { fileSource, type Source, textOf, textSource } from "../../api/import";
 
 export interface Sources {
   text: string;
-  /** Instead of the text: several files, or one that is no text. */
+  /** Used instead of the text for several files or a binary one. */
   files: Source[];
 }
 
@@ -20,9 +20,9 @@ interface SourcesInputProps {
   label: string;
   description?: string;
   placeholder?: string;
-  /** Words on the button that chooses files. */
+  /** The label of the file button. */
   choose: string;
-  /** Endings of files and their types. */
+  /** Accepted file extensions and types. */
   accept?: string;
   rows: [least: number, most: number];
   value: Sources;

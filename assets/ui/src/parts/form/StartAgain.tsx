@@ -1,19 +1,19 @@
-/** Gives a form back what is saved: it is put up anew. */
+/** Resets a form to the saved state by remounting it. */
 import { createContext, Fragment, type ReactNode, useContext, useState } from "react";
 
 const Again = createContext<() => void>(() => {});
 
-/** For what is within `StartAgain`. */
+/** For components inside `StartAgain`. */
 export const useStartAgain = () => useContext(Again);
 
 export function StartAgain({ children }: { children: ReactNode }) {
-  const [turn, setTurn] = useState(0);
-  // Whoever has just read what is saved is told of it after the answer to the reading: the page would put up the form
-  // with what was there before.
-  const startAgain = () => void setTimeout(() => setTurn((now) => now + 1));
+  const [generation, setGeneration] = useState(0);
+  // Deferred, because query subscribers are notified after the refetch resolves: the form would remount with stale
+  // data.
+  const startAgain = () => void setTimeout(() => setGeneration((now) => now + 1));
   return (
     <Again value={startAgain}>
-      <Fragment key={turn}>{children}</Fragment>
+      <Fragment key={generation}>{children}</Fragment>
     </Again>
   );
 }

@@ -1,4 +1,4 @@
-/** The fields of a draft that say something: what is empty is left out, and no text has space around it. */
+/** A draft's non-empty fields, with strings trimmed. */
 export function filled<Value>(fields: Record<string, Value>): Record<string, Value> {
   const trimmed = Object.entries(fields).map(([name, value]) => [
     name,

@@ -6,7 +6,7 @@ import { type ObjectKind, objects, titleOf } from "../../api/objects";
 import { tidyMatcher } from "../matchers";
 import type { FieldProps } from "./useFields";
 
-/** The objects of a kind as choices; what is chosen is among them even if it is gone. */
+/** The objects of a kind as options; a selected one is included even if it was deleted. */
 function useChoices(kind: ObjectKind, chosen: readonly string[]) {
   const { data } = useQuery(objects(kind));
   const known = (data?.items ?? []).map((object) => ({ value: object.name, label: titleOf(object) }));
@@ -23,7 +23,7 @@ interface OneProps {
   /** May stay empty. */
   optional?: boolean;
   placeholder?: string;
-  /** It is shown and stays. */
+  /** Shown, but not editable. */
   fixed?: boolean;
 }
 
@@ -85,7 +85,7 @@ interface MatchersProps {
   required?: boolean;
 }
 
-/** `severity="critical"`, as many as are wanted; quotes come by themselves. */
+/** Any number of matchers such as `severity="critical"`; quotes are added automatically. */
 export function MatchersInput({ label, value, change, field, required = false }: MatchersProps) {
   const { t } = useTranslation();
   return (

@@ -2,20 +2,20 @@ import { describe, expect, it } from "vitest";
 import { differences, merged } from "./merge";
 
 const began = { receiver: "ops", order: 0, projects: ["shop"] };
-/** As a form writes it: without what is usual. */
+/** As a form writes it: without defaults. */
 const start = { receiver: "ops", projects: ["shop"] };
 
 describe("an object that two people change at once", () => {
   it("keeps both changes where they are of different fields", () => {
-    const there = { ...began, projects: ["shop", "till"] };
-    const versions = { began, there, start, here: { ...start, receiver: "retail" } };
+    const stored = { ...began, projects: ["shop", "till"] };
+    const versions = { began, there: stored, start, here: { ...start, receiver: "retail" } };
     expect(merged(versions)).toEqual({ receiver: "retail", projects: ["shop", "till"] });
     expect(differences(versions)).toEqual([{ name: "projects", there: ["shop", "till"], here: ["shop"] }]);
   });
 
   it("shows both values where both changed the same field, and keeps the one typed here", () => {
-    const there = { ...began, receiver: "night" };
-    const versions = { began, there, start, here: { ...start, receiver: "retail" } };
+    const stored = { ...began, receiver: "night" };
+    const versions = { began, there: stored, start, here: { ...start, receiver: "retail" } };
     expect(differences(versions)).toEqual([{ name: "receiver", there: "night", here: "retail" }]);
     expect(merged(versions).receiver).toBe("retail");
   });
@@ -29,7 +29,7 @@ describe("an object that two people change at once", () => {
 
   it("takes over that a field is gone or new", () => {
     const { order: _, ...without } = began;
-    const there = { ...without, continue: true };
-    expect(merged<object>({ began, there, start: began, here: began })).toEqual(there);
+    const stored = { ...without, continue: true };
+    expect(merged<object>({ began, there: stored, start: began, here: began })).toEqual(stored);
   });
 });

@@ -1,11 +1,11 @@
-/** The same object, changed by two people at once: what of it is whose. */
+/** Three-way merge of an object that two people changed at once. */
 
-/** A field that somebody else changed and that is not the same here. */
+/** A field that somebody else changed and that differs from this form. */
 export interface Difference {
   name: string;
-  /** As it is saved by now. */
+  /** The value saved now. */
   there: unknown;
-  /** As it would be saved from here. */
+  /** The value this form would save. */
   here: unknown;
 }
 
@@ -15,18 +15,18 @@ export interface Versions<Fields extends object> {
   began: Fields;
   /** What is saved now. */
   there: Fields;
-  /** What the form made of `began` before anything was typed. */
+  /** The form's output for `began` before any input. */
   start: Fields;
-  /** What the form makes of it now. */
+  /** The form's output now. */
   here: Fields;
 }
 
-/** Whether both say the same; the order of their fields is always that of the server or of the form. */
+/** Whether both are equal. Key order is stable: always the server's or the form's. */
 export const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 type Loose = Record<string, unknown>;
 
-/** What somebody else changed since, where it is not what stands here. */
+/** The other person's changes that differ from this form. */
 export function differences<Fields extends object>(versions: Versions<Fields>): Difference[] {
   const { began, there, here } = versions as unknown as Versions<Loose>;
   return [...new Set([...Object.keys(there), ...Object.keys(began)])]
@@ -34,7 +34,7 @@ export function differences<Fields extends object>(versions: Versions<Fields>): 
     .map((name) => ({ name, there: there[name], here: here[name] }));
 }
 
-/** What stands here, with the other's value in each field that nobody touched here. */
+/** This form's values, with the other person's value in each untouched field. */
 export function merged<Fields extends object>(versions: Versions<Fields>): Fields {
   const { began, there, start, here } = versions as unknown as Versions<Loose>;
   const result: Loose = { ...here };
@@ -46,7 +46,7 @@ export function merged<Fields extends object>(versions: Versions<Fields>): Field
   return result as Fields;
 }
 
-/** A value as people can compare it. */
+/** Formats a value for comparison. */
 export function shown(value: unknown): string {
   if (value === undefined || value === null || value === "") return "–";
   if (Array.isArray(value) && value.every((item) => typeof item !== "object")) return value.join("\n") || "–";

@@ -1,4 +1,4 @@
-/** What makes a field wrong before the server is asked. The server has the last word. */
+/** Client-side validation. The server has the last word. */
 import { parseMatcher } from "../matchers";
 
 export type Fault =
@@ -22,7 +22,7 @@ export type Fault =
   | "window"
   | "pairs";
 
-/** Of the checks given, the first that does not hold. */
+/** The fault of the first failing check. */
 export function first(...checks: [boolean, Fault][]): Fault | undefined {
   return checks.find(([holds]) => !holds)?.[1];
 }
@@ -60,6 +60,6 @@ export function idOf(title: string, kind: string, taken: readonly string[]): str
   return id;
 }
 
-/** Who may not change what is shared says whose it is. */
+/** A user who may not change shared objects must choose a project. */
 export const ownerFault = ({ project }: { project: string }, shared: boolean) =>
   first([shared || project !== "", "required"]);

@@ -1,4 +1,4 @@
-/** What an open form says once somebody else saved the same object, and what saving would write now. */
+/** The notice shown when somebody else saved the object being edited, and the document that saving would write. */
 import { type ReactNode, useRef } from "react";
 import type { Declared } from "../../api/changes";
 import type { Labels } from "../../api/types";
@@ -17,7 +17,7 @@ interface Saved {
 
 interface Decision {
   document: Declared;
-  /** Nothing while nobody else did. */
+  /** Empty without a conflict. */
   notice: ReactNode;
   /** Whether it may be saved; otherwise the notice gets the focus. */
   decided: () => boolean;

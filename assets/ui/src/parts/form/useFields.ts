@@ -1,11 +1,11 @@
-/** The state of a form: what is in it, what is wrong with it, and which fields were left already. */
+/** A form's state: its values, its errors and the touched fields. */
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Fault } from "./rules";
 
 export type Faults<Draft> = { [Field in keyof Draft & string]?: Fault | undefined };
 
-/** An error takes the place of the help: nothing moves under the pointer. */
+/** An error replaces the help text, so that nothing moves under the pointer. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
 
 export interface FieldProps {
@@ -20,9 +20,9 @@ export interface Fields<Draft> {
   draft: Draft;
   set: (change: Partial<Draft>) => void;
   faults: Faults<Draft>;
-  /** What an input needs besides its value; errors show once the field was left. */
+  /** An input's props besides its value; errors show once the field was touched. */
   field: (name: keyof Draft & string, help?: string) => FieldProps;
-  /** Shows every error and says whether there is none. */
+  /** Shows all errors and returns whether the form is valid. */
   settle: () => boolean;
 }
 
@@ -31,7 +31,7 @@ export function useFields<Draft extends object>(
   check: (draft: Draft) => Faults<Draft>,
 ): Fields<Draft> {
   const { t } = useTranslation();
-  // Forms may lie over forms: the same field of each has its own id.
+  // Forms can be nested, so field ids must be unique per form.
   const form = useId();
   const [draft, setDraft] = useState(start);
   const [left, setLeft] = useState<ReadonlySet<string>>(new Set());

@@ -1,4 +1,4 @@
-/** Notices that somebody else saved an object while its form is open, and joins both changes. */
+/** Detects that somebody else saved an object while its form is open, and merges both changes. */
 import { useState } from "react";
 import type { Declared } from "../../api/changes";
 import { type Difference, differences, merged } from "./merge";
@@ -10,15 +10,15 @@ interface Saved {
 }
 
 interface Newer {
-  /** What saving would write: nothing that another changed is taken back unseen. */
+  /** What saving would write; it never silently reverts the other person's changes. */
   document: Declared;
-  /** To be looked at before saving. */
+  /** To review before saving. */
   different: Difference[];
-  /** They were looked at. */
+  /** Marks the differences as reviewed. */
   keep: () => void;
 }
 
-/** Before anybody had saved one. */
+/** The state before the first save. */
 const nothing: Saved = { spec: {}, revision: "" };
 
 export function useNewerVersion(existing: Saved | undefined, document: Declared): Newer {

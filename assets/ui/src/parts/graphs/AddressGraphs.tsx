@@ -1,6 +1,6 @@
 /**
- * Graphs of one scraped address: what its exporter offers, the best first, or a sentence that says
- * what would give some. The time they show stands in the address of the page.
+ * The graphs of one scraped address, most useful first, or a hint on how to get some. The time range is kept in the
+ * URL.
  */
 
 import { Button, Select } from "@mantine/core";
@@ -28,7 +28,7 @@ export interface GraphSearch extends TimeSearch {
 }
 
 interface AddressGraphsProps {
-  /** Of its series. */
+  /** The labels of its series. */
   labels: Labels;
   /** Selects its series; by default made of the labels. */
   matchers?: string;
@@ -36,7 +36,7 @@ interface AddressGraphsProps {
   change: (search: GraphSearch) => void;
 }
 
-/** So many graphs are shown at first, so that what follows them stays near. */
+/** The number of graphs shown at first, so that the content below stays close. */
 const FIRST = 3;
 /** What tells the series of one address from all others. */
 const identity = ["instance", "job", "project"];

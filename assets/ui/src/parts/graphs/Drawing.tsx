@@ -1,4 +1,4 @@
-/** A chart with what must be said of it: lines left out, none at all, a replica that is missing. */
+/** A chart with its notices: omitted lines, no data, a missing replica. */
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import Chart, { type ChartProps } from "../chart/Chart";
@@ -6,7 +6,7 @@ import { distinct, highest } from "../chart/lines";
 import style from "./Graphs.module.css";
 
 interface DrawingProps extends ChartProps {
-  /** More lines say less; the highest are kept. */
+  /** The line limit; the highest lines are kept. */
   most: number;
   /** Nodes whose Prometheus did not answer. */
   missing: readonly string[];

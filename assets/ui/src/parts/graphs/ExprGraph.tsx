@@ -17,13 +17,13 @@ import { unitOfExpr } from "./exprUnit";
 interface ExprGraphProps extends Omit<ChartProps, "lines" | "from" | "to" | "unit"> {
   expr: string;
   time: TimeSearch;
-  /** Of the line, for an expression that has only one. */
+  /** The line's name, for an expression with a single series. */
   name?: string;
-  /** The series that are meant; all where none is. */
+  /** Filters the series; all are shown if none matches. */
   only?: (labels: Labels) => boolean;
 }
 
-/** More lines are no picture. */
+/** The line limit. */
 const MOST = 100;
 /** Nobody scrapes much more often. */
 const FINEST_S = 5;
@@ -31,7 +31,7 @@ const FINEST_S = 5;
 export default function ExprGraph({ expr, time, name, only, title, ...chart }: ExprGraphProps) {
   const { t } = useTranslation();
   const step = stepOf(intervalOf(time, Date.now() / 1000), FINEST_S);
-  // What is wrong with an expression is wrong the second time, too.
+  // Retrying does not fix an invalid expression.
   const query = useQuery({ ...series(expr, time, step), retry: false });
   const machines = useInstanceNames(name === undefined);
   const lines = useMemo(() => {

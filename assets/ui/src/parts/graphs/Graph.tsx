@@ -1,4 +1,4 @@
-/** One graph of an address: asks for its curves and draws them together. */
+/** One graph of an address: queries its curves and draws them together. */
 
 import { type UseQueryResult, useQueries } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
@@ -21,13 +21,13 @@ interface GraphProps {
   offer: Offer;
   matchers: string;
   time: TimeSearch;
-  /** Seconds: between scrapes, and between points. */
+  /** The scrape interval and the step, in seconds. */
   interval: number;
   step: number;
   zoom: (from: number, to: number) => void;
 }
 
-/** More lines say less; the highest are kept. */
+/** The line limit; the highest lines are kept. */
 const MOST = 20;
 
 export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProps) {
@@ -45,8 +45,8 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
   const exprs = curves.map(({ expr }) => expr);
   const inGrafana = useGrafanaLink(exprs, time);
   const title = "known" in offer.title ? t(`graphs.of.${offer.title.known}`) : offer.title.metric;
-  const first = answers.find((answer) => answer !== undefined);
-  const missing = [...new Set(answers.flatMap((answer) => answer?.missing ?? []))];
+  const first = answers.find((response) => response !== undefined);
+  const missing = [...new Set(answers.flatMap((response) => response?.missing ?? []))];
   return (
     <div className={style.graph}>
       {failed ? <Stale query={failed} title={t("graphs.failed", { title })} /> : null}
@@ -83,11 +83,11 @@ function combine(queries: UseQueryResult<Answer>[]) {
 function linesOf(
   t: TFunction,
   curves: readonly Curve[],
-  answers: readonly (Answer | undefined)[],
+  responses: readonly (Answer | undefined)[],
   machines: InstanceNames,
 ): Line[] {
   return curves.flatMap((curve, at) => {
-    const found = answers[at]?.series ?? [];
+    const found = responses[at]?.series ?? [];
     const names = namesIn(
       t,
       curve,

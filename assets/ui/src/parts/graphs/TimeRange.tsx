@@ -93,7 +93,7 @@ function Tool({ label, icon: Icon, act, off = false }: ToolProps) {
 function Exact({ time, change }: TimeRangeProps) {
   const { t } = useTranslation();
   const [open, setOpen] = useState(false);
-  const [wrong, setWrong] = useState(false);
+  const [invalid, setInvalid] = useState(false);
   const { from, to } = intervalOf(time, Date.now() / 1000);
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -102,7 +102,7 @@ function Exact({ time, change }: TimeRangeProps) {
       (name) => Date.parse(String(fields.get(name))) / 1000,
     );
     const good = start < end && start < Date.now() / 1000;
-    setWrong(!good);
+    setInvalid(!good);
     if (!good) return;
     change(fixed({ from: start, to: end }, Date.now() / 1000));
     setOpen(false);
@@ -135,7 +135,7 @@ function Exact({ time, change }: TimeRangeProps) {
               type="datetime-local"
               label={t("graphs.range.to")}
               defaultValue={local(to)}
-              error={wrong ? t("graphs.range.wrong") : undefined}
+              error={invalid ? t("graphs.range.wrong") : undefined}
             />
             <Button type="submit">{t("graphs.range.show")}</Button>
           </Stack>

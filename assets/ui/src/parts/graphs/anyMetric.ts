@@ -1,9 +1,9 @@
-/** A graph of any metric, from what its name says: Prometheus' naming rules tell kind and unit. */
+/** A graph for any metric, with type and unit inferred from Prometheus' naming conventions. */
 import type { Unit } from "../chart/unit";
 import type { Offer } from "./offer";
 
 const counter = /_(total|count|sum)$/;
-/** Of the exporter itself, or no measurement. */
+/** Metrics about the exporter itself, or that measure nothing. */
 const aside =
   /^(go|process|promhttp|scrape|python|net_conntrack|prometheus_sd|up$|ALERTS)|_(info|created|bucket|timestamp_seconds)$/;
 /** What people look for first, the strongest words first. */
@@ -15,7 +15,7 @@ const telling = [
   /(usage|used|utili[sz]ation|load|temperature|power|size|free)/,
 ];
 
-/** Of a metric as it is drawn; `rate`: as growth per second. */
+/** A metric's unit as drawn; with `rate`, per second. */
 export function unitOf(name: string, rate = counter.test(name)): Unit {
   const base = name.replace(counter, "");
   if (base.endsWith("_bytes")) return rate ? "bytes/s" : "bytes";
@@ -25,7 +25,7 @@ export function unitOf(name: string, rate = counter.test(name)): Unit {
   return rate ? "per_second" : "number";
 }
 
-/** Drawn as it is; what only grows, as how fast it does. */
+/** Gauges are drawn as they are, counters as rates. */
 export function offerOfMetric(name: string, names: readonly string[]): Offer {
   const stem = name.replace(/_(sum|count|bucket)$/, "");
   const timed = stem !== name && names.includes(`${stem}_sum`) && names.includes(`${stem}_count`);
@@ -46,7 +46,7 @@ export function offerOfMetric(name: string, names: readonly string[]): Offer {
   };
 }
 
-/** The metrics that say most, of an exporter that nobody described. */
+/** The most informative metrics of an unknown exporter. */
 export function mostTelling(names: readonly string[], most: number): string[] {
   const rank = (name: string) => {
     const at = telling.findIndex((pattern) => pattern.test(name));

@@ -1,8 +1,8 @@
-/** The unit of an expression, where it is one metric, perhaps put together or as a rate, or a share of one. */
+/** Infers the unit of an expression that is one metric, possibly aggregated, as a rate or as a ratio. */
 import type { Unit } from "../chart/unit";
 import { unitOf } from "./anyMetric";
 
-/** What keeps the unit, with its grouping; `topk` and the like have a number before the series. */
+/** Functions that keep the unit, with their grouping; `topk` and the like take a number first. */
 const around =
   /^(?:sum|avg|min|max|topk|bottomk|quantile|(?:avg|min|max|last|quantile)_over_time|abs|sort|sort_desc)\s*(?:(?:by|without)\s*\([^()]*\)\s*)?\((?:\s*[\d.]+\s*,)?([\s\S]*)\)\s*(?:(?:by|without)\s*\([^()]*\))?$/;
 const rates = /^(?:rate|irate|deriv)\s*\(([\s\S]*)\)$/;
@@ -23,6 +23,6 @@ export function unitOfExpr(expr: string): Unit {
   const rated = rates.exec(text)?.[1];
   const name = selector.exec((rated ?? text).trim())?.[1];
   if (name === undefined) return "number";
-  // A counter as it is only grows: seconds, bytes or a number.
+  // A raw counter's unit: seconds, bytes or a number.
   return unitOf(name, rated !== undefined);
 }

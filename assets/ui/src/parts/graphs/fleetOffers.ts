@@ -1,6 +1,5 @@
 /**
- * What is drawn of many machines and programs together, as those of a project: a line each, so that the one that is
- * at its end is seen.
+ * Graphs across many machines and programs, such as a project's: one line each, so that an exhausted one stands out.
  */
 
 import type { Curve, Offer, Select } from "./offer";
@@ -13,7 +12,7 @@ const ofMachines = /^(node|windows)_/;
 
 const share = (free: string, size: string) => `1 - ${free} / ${size}`;
 
-/** Both ways; a machine whose wires are not real ones (a container) shows what it has. */
+/** Both directions. A machine with only virtual interfaces (a container) shows those. */
 function traffic({ rate }: Select): string {
   const both = (...more: string[]) =>
     `(${rate("node_network_receive_bytes_total", ...more)} + ${rate("node_network_transmit_bytes_total", ...more)})`;
@@ -70,14 +69,14 @@ export function fleetOffers(names: readonly string[]): readonly Offer[] {
   const known = new Set(names);
   const found = machines.filter(({ needs }) => needs.some((name) => known.has(name)));
   const { offers } = offersOf(names.filter((name) => !ofMachines.test(name)));
-  // Beside what it measures nobody asks for the memory of an exporter.
+  // An exporter's own memory is of no interest next to what it measures.
   const isOwn = ({ needs }: Offer) => needs.some((name) => name.startsWith("process_"));
   const services = found.length > 0 ? offers.filter((offer) => !isOwn(offer)) : offers;
   return [...services.map(apart), ...found].slice(0, MOST);
 }
 
-/** Curves that have a word say whose they are, too. */
+/** Named curves also name their instance. */
 function apart(offer: Offer): Offer {
-  const told = (curve: Curve): Curve => (curve.name && !curve.by ? { ...curve, by } : curve);
-  return { ...offer, curves: (select) => offer.curves(select).map(told) };
+  const withGrouping = (curve: Curve): Curve => (curve.name && !curve.by ? { ...curve, by } : curve);
+  return { ...offer, curves: (select) => offer.curves(select).map(withGrouping) };
 }

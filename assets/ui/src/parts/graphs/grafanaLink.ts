@@ -1,13 +1,13 @@
-/** The address of what a graph shows in Grafana's own Explore. */
+/** Links a graph to Grafana's Explore. */
 import { intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
 
-/** Our source of data there. */
+/** Our data source in Grafana. */
 const datasource = { type: "prometheus", uid: "prometheus" };
 
-/** Path of the portal that leads there. `now` in seconds. */
+/** The portal path that redirects there. `now` is in seconds. */
 export function grafanaLink(exprs: readonly string[], time: TimeSearch, now: number): string {
   const span = intervalOf(time, now);
-  // What moves on here moves on there; instants, and `now-1h30m`, it takes in milliseconds.
+  // Relative times stay relative; instants and `now-1h30m` are passed in milliseconds.
   const moment = (text: string, seconds: number) =>
     /^now(-\d+\D)?$/.test(text) ? text : String(Math.round(seconds * 1000));
   const range = {

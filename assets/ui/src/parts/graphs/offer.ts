@@ -1,4 +1,4 @@
-/** What can be drawn of a machine: graphs in the order in which people look for them. */
+/** The graphs available for a machine, in the order in which people look for them. */
 import type { Unit } from "../chart/unit";
 
 /** Writes selectors of one scraped address. */
@@ -21,7 +21,7 @@ export interface Offer {
   /** Key below `graphs.of`, or the metric that is drawn as it is. */
   title: { known: OfferName } | { metric: string };
   unit: Unit;
-  /** Without one of these metrics there is nothing to draw. */
+  /** The graph needs at least one of these metrics. */
   needs: readonly string[];
   curves: (select: Select) => readonly Curve[];
 }
@@ -74,7 +74,7 @@ export type CurveName =
   | "found"
   | "missed";
 
-/** Seconds a rate looks back: four scrapes, so that one may be missing, and no point left out. */
+/** The rate window in seconds: four scrapes, so that one may be missing, and wide enough to skip no point. */
 export function windowOf(interval: number, step: number): number {
   return Math.max(interval * 4, step);
 }

@@ -1,4 +1,4 @@
-/** Graphs of what runs on machines: probes, databases, and any program that tells of itself. */
+/** Graphs for software on machines: probes, databases and any instrumented program. */
 import type { Offer } from "./offer";
 
 /** blackbox_exporter. */
@@ -96,7 +96,7 @@ const databases: Offer[] = [
   },
 ];
 
-/** What every client library of Prometheus tells of its own process. */
+/** The process metrics that every Prometheus client library exposes. */
 export const process: readonly Offer[] = [
   {
     title: { known: "process_cpu" },

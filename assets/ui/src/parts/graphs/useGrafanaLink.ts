@@ -5,7 +5,7 @@ import { useMayChange } from "../../app/session";
 import type { TimeSearch } from "../../app/timeRange";
 import { grafanaLink } from "./grafanaLink";
 
-/** Nothing where it does not run, and for whoever only reads: Grafana has no Explore for them. */
+/** `undefined` without Grafana, and for viewers, who have no Explore there. */
 export function useGrafanaLink(exprs: readonly string[], time: TimeSearch): string | undefined {
   const may = useMayChange("dashboard");
   if (!boot.grafana || !may || exprs.length === 0) return undefined;

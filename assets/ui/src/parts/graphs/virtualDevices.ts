@@ -1,4 +1,4 @@
-/** Matchers for what people mean by a disk, a wire, a drive: not what only exists inside the machine. */
+/** Matchers that exclude virtual file systems, network interfaces and drives. */
 
 export const noDisk = 'fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*"';
 export const noMount =

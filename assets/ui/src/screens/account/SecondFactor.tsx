@@ -1,4 +1,4 @@
-/** One's own second factor: turn it on with an authenticator app, or off. */
+/** The user's own second factor: turn it on with an authenticator app, or off. */
 import { Alert, Button, Group, Loader, PasswordInput, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useState } from "react";
@@ -103,7 +103,7 @@ interface StepProps {
   children: ReactNode;
 }
 
-/** One question with its button. What it is refused for stands above. */
+/** One step with its button. An error is shown above it. */
 function Step({ lead, action, color, ready, run, children }: StepProps) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);

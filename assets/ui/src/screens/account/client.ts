@@ -1,4 +1,4 @@
-/** What a client is, from what it says of itself: browser and system, as far as people know them. */
+/** Names the browser and system of a user agent. */
 const browsers: [RegExp, string][] = [
   [/\bEdg(?:e|A|iOS)?\//, "Edge"],
   [/\bOPR\//, "Opera"],

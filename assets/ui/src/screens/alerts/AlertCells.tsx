@@ -30,7 +30,7 @@ export interface Selection {
   toggle: (alert: Alert) => void;
 }
 
-/** Of an alert with its summary, in pixels. */
+/** The height of an alert with its summary, in pixels. */
 export const ROW_HEIGHT = 52;
 
 /** In the order of the cells below. */
@@ -50,7 +50,7 @@ export function useColumns(): Column[] {
 interface AlertCellsProps {
   alert: Alert;
   selection: Selection;
-  /** The newest, to say who was told; not yet there at first. */
+  /** The newest receipts, to show who was notified; `undefined` while loading. */
   receipts: Receipts | undefined;
   /** The wide columns are left out. */
   narrow: boolean;
@@ -134,7 +134,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
   );
 }
 
-/** Who has it; nothing while nobody has. */
+/** Who acknowledged the alert, if anybody. */
 function Holder({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
   if (alert.acknowledged == null) return null;

@@ -20,7 +20,7 @@ interface AlertGraphProps {
   over: boolean;
 }
 
-/** Rules whose name has the alert's in it. */
+/** The limit when searching rules by the alert's name. */
 const RULES = 200;
 
 export default function AlertGraph({ alert, over }: AlertGraphProps) {
@@ -28,7 +28,7 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
   const rules = useQuery(observedRules({}, { q: alert.name, limit: RULES }));
   const rule = ruleOf(alert, rules.data?.items ?? []);
   const carried = exprOf(alert.generator_url) ?? rule?.shared?.expr;
-  // One that waits carries no link yet.
+  // A pending alert has no generator link yet.
   const group = useQuery({
     ...ruleGroup(rule?.group ?? ""),
     enabled: carried === undefined && rule !== undefined,

@@ -1,4 +1,7 @@
-/** Who has an alert, and the buttons that change it. Two taps on a phone: the alert, and the first one. */
+/**
+ * Who handles an alert, and the buttons that change that. On a phone it takes two taps: the alert, then the first
+ * button.
+ */
 
 import { Button, Group, Text } from "@mantine/core";
 import { IconArrowBackUp, IconUserCheck, IconUserShare } from "@tabler/icons-react";
@@ -17,7 +20,7 @@ const AssignDialog = lazy(() => import("./AssignDialog"));
 
 interface CareProps {
   alert: Alert;
-  /** What else can be done. */
+  /** Further actions. */
   children?: ReactNode;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The rows of the page. Up to a thousand alerts are read at once and grouped; more of them come
- * page by page, the worst first, since a group would have to be read as a whole.
+ * The alert rows. Up to a thousand alerts are loaded at once and grouped. More are paged, worst first, without
+ * grouping, which needs the whole list.
  */
 import { Alert as Notice } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -15,9 +15,9 @@ import { AlertGroups } from "./AlertGroups";
 import style from "./Alerts.module.css";
 import type { Grouping } from "./group";
 
-/** As many as the API gives at once. */
+/** The API's page limit. */
 const MOST = 1000;
-/** So many of the newest receipts are looked through to say who was told. */
+/** The number of recent receipts searched to show who was notified. */
 const NEWEST = 500;
 /** Projects offered when there are too many alerts. */
 const PROJECTS = 12;
@@ -32,8 +32,8 @@ interface AlertListProps {
 }
 
 export function AlertList({ scope, filter, first, by, selection, busy }: AlertListProps) {
-  // One request for the whole list; the table stays as it is while it is on its way.
-  const told = useQuery(receipts(NEWEST)).data;
+  // One request for the whole list; the table is unchanged while it loads.
+  const receiptsPage = useQuery(receipts(NEWEST)).data;
   const fits = first.total <= ALERT_PAGE;
   const whole = useQuery({
     ...alerts(scope, { ...filter, limit: MOST }),
@@ -41,9 +41,9 @@ export function AlertList({ scope, filter, first, by, selection, busy }: AlertLi
     placeholderData: keepPreviousData,
   });
   if (first.total > MOST)
-    return <Endless scope={scope} filter={filter} first={first} selection={selection} told={told} />;
+    return <Endless scope={scope} filter={filter} first={first} selection={selection} told={receiptsPage} />;
   const items = fits ? first.items : (whole.data?.items ?? first.items);
-  return <AlertGroups alerts={items} by={by} selection={selection} receipts={told} busy={busy} />;
+  return <AlertGroups alerts={items} by={by} selection={selection} receipts={receiptsPage} busy={busy} />;
 }
 
 interface EndlessProps extends Omit<AlertListProps, "by" | "busy"> {

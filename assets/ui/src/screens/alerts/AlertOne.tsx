@@ -62,7 +62,7 @@ function Details({ alert: one }: { alert: Alert }) {
   const mayTune = useMayChange("threshold");
   const { summary, description, runbook_url: book = "", ...others } = one.annotations;
   const runbook = safeLink(book);
-  // Whatever else stands there is shown as it is.
+  // Other annotations are shown as they are.
   const rest = runbook || book === "" ? others : { ...others, runbook_url: book };
   const phase: string = one.state;
   const over = phase === "resolved" || phase === "inactive";

@@ -1,4 +1,4 @@
-/** What is wrong now, and who has been told. */
+/** What is wrong now, and who has been notified. */
 import { Button, Group, Alert as Notice, SegmentedControl } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { IconBellOff, IconFilterOff, IconUserCheck, IconX } from "@tabler/icons-react";
@@ -65,7 +65,7 @@ export function Alerts() {
         <Facets
           label={t("alerts.filter_care")}
           chosen={list(acknowledged)}
-          // Both together would be no filter: the one that is pressed last counts.
+          // Selecting both would filter nothing, so the last one pressed wins.
           choose={(values) => filter({ acknowledged: values.at(-1) ?? "" })}
           values={[
             { value: "false", text: t("alerts.care.nobodys"), count: facets.acknowledged?.false ?? 0 },
@@ -168,7 +168,7 @@ function Lead({ alerts: { total, facets } }: { alerts: AlertPage }) {
     : t("alerts.lead_firing", { count: total, firing });
 }
 
-/** What can be done with the selected ones. */
+/** Actions for the selected alerts. */
 function Selected({ selection }: { selection: SelectedAlerts }) {
   const { t } = useTranslation();
   const may = useMayChange("silence");
@@ -211,7 +211,7 @@ function Selected({ selection }: { selection: SelectedAlerts }) {
   );
 }
 
-/** The scope hides no firing alert silently. */
+/** Points out firing alerts that the scope hides. */
 function Outside() {
   const { t } = useTranslation();
   const scope = useScope();

@@ -1,4 +1,4 @@
-/** No alert: said only together with whether that can be believed. */
+/** The empty state: "no alerts" is always shown together with whether alerting works. */
 import { Text } from "@mantine/core";
 import { IconCircleCheck, IconEyeOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";

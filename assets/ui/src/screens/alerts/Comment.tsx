@@ -1,4 +1,4 @@
-/** Something to say about an alert: for whoever looks at it next. */
+/** Adds a comment to an alert for whoever looks at it next. */
 import { Button, Textarea } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -7,20 +7,20 @@ import { ProblemBox } from "../../parts/Problem";
 import style from "./Alerts.module.css";
 import { useAlertAction } from "./useAlertAction";
 
-/** As many characters as the API takes. */
+/** The API's length limit. */
 const MOST = 2000;
 
 export function Comment({ fingerprint }: { fingerprint: string }) {
   const { t } = useTranslation();
   const [text, setText] = useState("");
   const care = useAlertAction();
-  const say = () => care.mutate(() => comment(fingerprint, text), { onSuccess: () => setText("") });
+  const submit = () => care.mutate(() => comment(fingerprint, text), { onSuccess: () => setText("") });
   return (
     <form
       className={style.comment}
       onSubmit={(event) => {
         event.preventDefault();
-        say();
+        submit();
       }}
     >
       <Textarea

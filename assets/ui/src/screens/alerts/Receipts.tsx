@@ -1,4 +1,4 @@
-/** What happened to one alert, who was told and how it ended: from the first sign to the last. */
+/** An alert's timeline: what happened, who was notified and how it ended. */
 
 import {
   IconAlertTriangle,
@@ -50,7 +50,7 @@ const ofDelivery: readonly TimelineEvent[] = ["queued", "sent", "delivered", "fa
 export function Receipts({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
   const entries = withoutPassedSteps(alert.timeline ?? []);
-  const told = entries.some(({ what }) => ofDelivery.includes(what));
+  const hasDelivery = entries.some(({ what }) => ofDelivery.includes(what));
   return (
     <ol className={style.steps}>
       {entries.length === 0 ? <Step icon={IconFlame} head={t("receipt.fired")} at={alert.starts_at} /> : null}
@@ -58,7 +58,7 @@ export function Receipts({ alert }: { alert: Alert }) {
         // biome-ignore lint/suspicious/noArrayIndexKey: what happened stays in its order
         <One key={at} entry={entry} />
       ))}
-      {told || alert.state === "pending" ? null : (
+      {hasDelivery || alert.state === "pending" ? null : (
         <Step icon={IconUserOff} head={t("receipt.none")}>
           <NotNotified key={alert.fingerprint} alert={alert} />
         </Step>
@@ -73,7 +73,7 @@ function One({ entry }: { entry: TimelineEntry }) {
   const end = otherEnd(entry.end);
   if (end) return <Step icon={IconTag} head={t(`alerts.end.${end}`)} at={entry.at} />;
   const [icon, tone] = looks[entry.what] ?? [IconClock, undefined];
-  const answer = answerWords(t, { ...entry, answer: entry.text });
+  const replyText = answerWords(t, { ...entry, answer: entry.text });
   return (
     <Step
       icon={icon}
@@ -96,7 +96,7 @@ function One({ entry }: { entry: TimelineEntry }) {
         <div>
           {t(entry.text === "" ? "timeline.attempt_open" : "timeline.attempt", {
             n: entry.attempt,
-            answer,
+            answer: replyText,
           })}
         </div>
       )}
@@ -109,7 +109,7 @@ function One({ entry }: { entry: TimelineEntry }) {
             ? t("timeline.value", {
                 value: Number.isFinite(Number(entry.text)) ? humanNumber(Number(entry.text)) : entry.text,
               })
-            : answer}
+            : replyText}
         </div>
       )}
     </Step>

@@ -5,14 +5,14 @@ import { severityRank } from "../../parts/severity";
 export type Grouping = "project" | "alertname" | "none";
 
 export interface AlertGroup {
-  /** Value they share; empty for alerts without one and for no grouping. */
+  /** The shared value; empty for alerts without one and when ungrouped. */
   key: string;
   /** Highest severity inside that is not silenced or inhibited, else the highest at all. */
   severity: string;
   alerts: Alert[];
 }
 
-/** What waits for a person comes before what tells nobody: silenced, held back, not for long enough. */
+/** Firing alerts come before silenced, inhibited and pending ones. */
 const needs = ({ state }: Alert) => (state === "firing" ? 0 : state === "pending" ? 1 : 2);
 
 /** Groups in which something fires first, then by severity, size and name. The order inside is the server's. */
@@ -46,7 +46,7 @@ function worst(alerts: readonly Alert[]): string {
   return first?.severity ?? "";
 }
 
-/** One row of the list: the head of a group, or an alert of it. */
+/** One row of the list: a group's header or one of its alerts. */
 export type Line = { group: AlertGroup } | { alert: Alert };
 
 export function linesOf(groups: readonly AlertGroup[], heads: boolean, folded: ReadonlySet<string>): Line[] {

@@ -5,19 +5,21 @@ import { notifiedOf, receiptsOf } from "./notified";
 
 const alert = sampleAlert({});
 const page = (items: Receipt[], next: string | null = null): Receipts => ({ items, next });
-const told = (items: Receipt[], next?: string) => notifiedOf(alert, page(items, next)).told;
+const notified = (items: Receipt[], next?: string) => notifiedOf(alert, page(items, next)).told;
 
 describe("who was told", () => {
   it("says nobody only when every receipt was read", () => {
-    expect(told([])).toBe("nobody");
-    expect(told([], "older")).toBe("unread");
+    expect(notified([])).toBe("nobody");
+    expect(notified([], "older")).toBe("unread");
     expect(notifiedOf(alert, undefined).told).toBe("unread");
   });
 
   it("says the best news that is true", () => {
-    expect(told([sampleReceipt({ state: "pending" })])).toBe("waiting");
-    expect(told([sampleReceipt({ state: "failed" }), sampleReceipt({ state: "pending" })])).toBe("failed");
-    expect(told([sampleReceipt({ state: "failed" }), sampleReceipt({ state: "accepted" })])).toBe(
+    expect(notified([sampleReceipt({ state: "pending" })])).toBe("waiting");
+    expect(notified([sampleReceipt({ state: "failed" }), sampleReceipt({ state: "pending" })])).toBe(
+      "failed",
+    );
+    expect(notified([sampleReceipt({ state: "failed" }), sampleReceipt({ state: "accepted" })])).toBe(
       "delivered",
     );
   });
@@ -28,6 +30,6 @@ describe("who was told", () => {
       alerts: [{ fingerprint: "f2", name: "Slow", project: "", severity: "", status: "firing", labels: {} }],
     });
     expect(receiptsOf(alert, [earlier, other])).toEqual([]);
-    expect(told([earlier, other])).toBe("nobody");
+    expect(notified([earlier, other])).toBe("nobody");
   });
 });

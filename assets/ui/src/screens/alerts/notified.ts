@@ -1,12 +1,12 @@
-/** Who was told about an alert, from the receipts at hand. */
+/** Who was notified of an alert, according to the loaded receipts. */
 import type { Alert, Receipt, Receipts } from "../../api/types";
 
 export type Notified = "delivered" | "failed" | "waiting" | "nobody" | "unread";
 
-/** Clocks of Prometheus and of the notifier may differ by so much. */
+/** The allowed clock skew between Prometheus and the notifier. */
 const SLACK_MS = 60_000;
 
-/** By fingerprint, oldest first: a receipt may name hundreds of alerts, and every row asks. */
+/** An index by fingerprint, oldest first: a receipt may name hundreds of alerts, and every row looks one up. */
 const indexes = new WeakMap<readonly Receipt[], ReadonlyMap<string, readonly Receipt[]>>();
 
 function indexOf(receipts: readonly Receipt[]): ReadonlyMap<string, readonly Receipt[]> {
@@ -32,8 +32,8 @@ export function receiptsOf(alert: Alert, receipts: readonly Receipt[]): Receipt[
 }
 
 /**
- * The best news that is true. "Nobody" is only said when every receipt was read; with a page that
- * was cut it stays `unread`.
+ * The best outcome among the receipts. "Nobody" requires that all receipts were read; with a truncated page the result
+ * is `unread`.
  */
 export function notifiedOf(
   alert: Alert,

@@ -9,13 +9,13 @@ export function exprOf(link: string): string | undefined {
   return expr && unwrapped(expr);
 }
 
-/** Without what gives the alerts of a rule for all projects the labels of its own, which would hide the threshold. */
+/** Strips the wrapper that adds project labels to a shared rule's alerts, which would hide the threshold. */
 function unwrapped(expr: string): string {
   const inner = /^label_replace\(([\s\S]*), "\w+", "[^"]*", "project", "[^"]*\|"\)$/.exec(expr)?.[1];
   return inner === undefined ? expr : unwrapped(inner);
 }
 
-/** Of rules that share a name, the alert's project and severity tell which is meant. */
+/** Among rules with the same name, picks by the alert's project and severity. */
 export function ruleOf(alert: Alert, rules: readonly ObservedRule[]): ObservedRule | undefined {
   const points = ({ project, severity }: ObservedRule) =>
     Number(project === alert.project) * 2 + Number(severity === alert.severity);
@@ -24,14 +24,14 @@ export function ruleOf(alert: Alert, rules: readonly ObservedRule[]): ObservedRu
     .sort((a, b) => points(b) - points(a))[0];
 }
 
-/** Whether a series is the one that the alert is about: it has none of its labels otherwise. */
+/** Whether a series is the alert's own: none of its labels contradicts the alert. */
 export function isOf(alert: Labels, series: Labels): boolean {
   return Object.entries(series).every(
     ([name, value]) => name === "__name__" || alert[name] === undefined || alert[name] === value,
   );
 }
 
-/** Seconds since the epoch. Of one that is over nothing but its end may be known, and its history. */
+/** In seconds since the epoch. For a resolved alert, only its end and its timeline may be known. */
 export function beganOf({ starts_at, timeline = [] }: Alert): number {
   const fired = timeline.findLast(({ what }) => what === "firing");
   return Math.min(...[starts_at, fired?.at ?? starts_at].map((at) => Date.parse(at))) / 1000;

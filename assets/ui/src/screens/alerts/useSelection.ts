@@ -12,7 +12,7 @@ import { useKeys } from "../../shell/keys";
 import type { Selection } from "./AlertCells";
 import { useAlertAction } from "./useAlertAction";
 
-/** The ways into alerts that are on the page, in order. */
+/** The alert links on the page, in order. */
 const links = () => [...document.querySelectorAll<HTMLElement>("a[data-row]")];
 
 function step(by: 1 | -1): void {
@@ -30,10 +30,10 @@ export interface SelectedAlerts extends Selection {
   alerts: Alert[];
   clear: () => void;
   silence: () => void;
-  /** Takes those that nobody has. */
+  /** Acknowledges the unacknowledged ones. */
   acknowledge: () => void;
   busy: boolean;
-  /** Why an alert could not be taken. */
+  /** Why acknowledging failed. */
   error: unknown;
 }
 
@@ -83,7 +83,7 @@ export function useSelection(): SelectedAlerts {
     },
     { key: "a", text: t("alerts.key_take"), act: take },
     { key: "s", text: t("alerts.key_silence"), act: silence },
-    // Enter is the link's own; it is only listed.
+    // The link handles Enter itself; it is only listed here.
     { key: "Enter ", text: t("alerts.key_open"), act: () => {} },
     { key: "Escape", text: t("alerts.key_clear"), act: clear },
   ]);

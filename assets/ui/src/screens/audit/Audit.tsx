@@ -1,4 +1,4 @@
-/** Who did, or tried, what: newest first, searched and filtered; and whether it still holds. */
+/** The audit log, newest first, with search, filters and verification. */
 import { Button, Group, Select, Text, TextInput } from "@mantine/core";
 import { useDebouncedCallback } from "@mantine/hooks";
 import { IconDownload, IconListSearch } from "@tabler/icons-react";
@@ -136,7 +136,7 @@ export function Audit() {
   );
 }
 
-/** The account, as typed; asked for after a short pause. */
+/** The account filter, debounced. */
 function Actor({ value, change }: { value: string; change: (value: string) => void }) {
   const { t } = useTranslation();
   const [text, setText] = useState(value);

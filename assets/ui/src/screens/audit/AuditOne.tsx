@@ -21,7 +21,7 @@ import { useSubject } from "./subject";
 import { useVerbWords } from "./verbWords";
 
 const route = getRouteApi("/system/audit/$seq");
-/** So many diffs are drawn; an import may have thousands. */
+/** The number of diffs shown; an import may have thousands. */
 const DRAWN = 50;
 
 export function AuditOne() {

@@ -1,4 +1,4 @@
-/** Follows the chain of hashes and says what was found. */
+/** Verifies the hash chain and shows the result. */
 import { Alert, Button, Stack, Text } from "@mantine/core";
 import { IconAlertOctagonFilled, IconShieldCheck } from "@tabler/icons-react";
 import { useMutation } from "@tanstack/react-query";
@@ -14,21 +14,21 @@ import style from "./Audit.module.css";
 
 export function Verify() {
   const { t } = useTranslation();
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const verify = useMutation({ mutationFn: verifyAudit });
   return (
     <>
       <Button
         leftSection={<IconShieldCheck size={16} aria-hidden />}
         onClick={() => {
-          setAsked(true);
+          setDialogOpen(true);
           verify.mutate();
         }}
       >
         {t("audit.verify")}
       </Button>
-      {asked ? (
-        <Dialog opened title={t("audit.verify_title")} close={() => setAsked(false)} size={560}>
+      {dialogOpen ? (
+        <Dialog opened title={t("audit.verify_title")} close={() => setDialogOpen(false)} size={560}>
           {verify.error ? <ProblemBox error={verify.error} retry={() => verify.mutate()} /> : null}
           {verify.isPending ? <Loading /> : null}
           {verify.data ? <Verdict found={verify.data} /> : null}

@@ -1,4 +1,4 @@
-/** What people call what is recorded. */
+/** Display names of audit actions. */
 import { useTranslation } from "react-i18next";
 
 export const verbs = [
@@ -37,7 +37,7 @@ export const verbs = [
   "request",
 ] as const;
 
-/** A verb that is not known is called as the API does. */
+/** An unknown verb keeps its API name. */
 export function useVerbWords(): (verb: string) => string {
   const { t } = useTranslation();
   return (verb) => {

@@ -1,4 +1,4 @@
-/** A new channel: first the kind, out of all of them, then what that kind asks for. */
+/** A new channel: first choose its type, then fill in that type's fields. */
 import { Button, Group, UnstyledButton } from "@mantine/core";
 import { IconArrowLeft } from "@tabler/icons-react";
 import { useEffect, useRef, useState } from "react";
@@ -11,12 +11,12 @@ import { ServiceForm } from "./ServiceForm";
 import { offered } from "./services";
 
 interface ChannelFormProps {
-  /** None = it is still to be chosen. */
+  /** `undefined` until it is chosen. */
   kind: Way | undefined;
   choose: (kind: Way | undefined) => void;
-  /** What is declared together with it, in the same change. */
+  /** Further objects to declare in the same change. */
   along?: (channel: Declared) => Declared[];
-  /** Gets the name of what was made. */
+  /** Receives the created channel's name. */
   close: (name?: string) => void;
 }
 
@@ -25,7 +25,7 @@ export function ChannelForm({ kind, choose, along, close }: ChannelFormProps) {
   const place = useRef<HTMLDivElement>(null);
   const shown = useRef(kind);
   useEffect(() => {
-    // What was pressed is gone; at first whatever the form lies in places the focus.
+    // The pressed button is gone, so move the focus. Initially the container places it.
     if (shown.current !== kind) place.current?.querySelector<HTMLElement>("[data-autofocus]")?.focus();
     shown.current = kind;
   }, [kind]);
@@ -68,7 +68,7 @@ export function ChannelForm({ kind, choose, along, close }: ChannelFormProps) {
   );
 }
 
-/** The same within another form, which has no address for the choice. */
+/** The same form nested in another, where the choice cannot be kept in the URL. */
 export function ChannelFormInside(props: Pick<ChannelFormProps, "along" | "close">) {
   const [kind, choose] = useState<Way>();
   return <ChannelForm kind={kind} choose={choose} {...props} />;

@@ -1,4 +1,4 @@
-/** The drawer of a channel: try it, change it, see what it was told. */
+/** A channel's drawer: test it, edit it, and see its deliveries. */
 import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";

@@ -1,4 +1,4 @@
-/** Ways to reach people: where each one leads, who uses it, how it went last. */
+/** The channels: where each leads, who uses it, and its last delivery. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet } from "@tanstack/react-router";
@@ -16,7 +16,7 @@ import style from "./Channels.module.css";
 import { Kind } from "./Kind";
 import { NoFallbackChannel } from "./NoFallbackChannel";
 
-/** So many of the newest receipts are looked through. */
+/** The number of recent receipts searched. */
 const NEWEST = 500;
 
 export function Channels() {

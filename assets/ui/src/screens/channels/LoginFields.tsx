@@ -1,4 +1,4 @@
-/** Fields of whatever signs in to a server elsewhere. */
+/** The fields for signing in to a remote server. */
 import { Select, Textarea } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { slug } from "../../parts/form/rules";
@@ -9,7 +9,7 @@ import { SecretField } from "./SecretField";
 
 interface LoginFieldsProps {
   fields: Pick<Fields<LoginDraft>, "draft" | "set" | "field">;
-  /** What a secret is called that is made here. */
+  /** The suggested name for a new secret. */
   suggestion: string;
 }
 
@@ -49,7 +49,7 @@ export function LoginFields({ fields, suggestion }: LoginFieldsProps) {
   );
 }
 
-/** Seldom needed: among further settings. */
+/** Rarely needed, so it is among the advanced settings. */
 export function AuthorityField({ fields: { draft, set, field } }: Pick<LoginFieldsProps, "fields">) {
   const { t } = useTranslation();
   return (

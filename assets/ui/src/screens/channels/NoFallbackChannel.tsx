@@ -1,4 +1,4 @@
-/** Says where there is no other way to people if the one that is there fails. */
+/** Warns that there is no fallback if the only channel fails. */
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";

@@ -1,7 +1,4 @@
-/**
- * A value that nobody reads back, not even we: it is set here, by itself, and the form holds the name of
- * the secret that keeps it.
- */
+/** A write-only value. It is saved separately, and the form holds only the secret's name. */
 import { Button, Group, PasswordInput, Stack, Text } from "@mantine/core";
 import { IconKey } from "@tabler/icons-react";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
@@ -17,9 +14,9 @@ import { ProblemBox } from "../../parts/Problem";
 
 interface SecretFieldProps {
   label: string;
-  /** Whose it is; empty = nobody's. */
+  /** The owning project; empty if shared. */
   project: string;
-  /** What a secret is called that is made here, unless there is one of that name. */
+  /** The suggested name for a new secret, unless it is taken. */
   suggestion: string;
   /** Name of the secret. */
   value: string;
@@ -33,7 +30,7 @@ export function SecretField(props: SecretFieldProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const known = (useQuery(objects("secret")).data?.items ?? []).map(({ name }) => name);
-  /** Made, but without a value: the next try goes on with it. */
+  /** A secret that was created but has no value yet; a retry reuses it. */
   const made = useRef("");
   const [typed, setTyped] = useState("");
   const [busy, setBusy] = useState(false);
@@ -62,7 +59,7 @@ export function SecretField(props: SecretFieldProps) {
     setBusy(false);
   };
 
-  // Saving the form sets what was typed first, and goes on once the form has the secret's name.
+  // Submitting first saves the typed value, then continues once the form has the secret's name.
   const [root, submitter] = [useRef<HTMLDivElement>(null), useRef<HTMLElement | null>(undefined)];
   useEffect(() => {
     const form = root.current?.closest("form");
@@ -135,7 +132,7 @@ export function SecretField(props: SecretFieldProps) {
   );
 }
 
-/** The name, or the first of `name-2`, `name-3`, … that nobody has: another's value is never replaced. */
+/** The first unused of `name`, `name-2`, `name-3`, …, so that an existing secret is never overwritten. */
 export function freeName(name: string, taken: readonly string[]): string {
   for (let n = 2, free = name; ; n += 1) {
     if (!taken.includes(free)) return free;

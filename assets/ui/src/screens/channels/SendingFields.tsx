@@ -1,4 +1,4 @@
-/** What every channel says of how it sends. */
+/** The sending options that all channels share. */
 import { Checkbox, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Fields } from "../../parts/form/useFields";

@@ -1,4 +1,4 @@
-/** The form of a channel of any kind, made of what the kind asks for. */
+/** The form for any channel type, built from that type's field list. */
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Declared } from "../../api/changes";
@@ -23,9 +23,9 @@ import { services } from "./services";
 interface ServiceFormProps {
   kind: Way;
   existing: Objects["channel"] | undefined;
-  /** What is declared together with a new one. */
+  /** Further objects to declare with a new channel. */
   along?: ((channel: Declared) => Declared[]) | undefined;
-  /** Gets the name of what is there now. */
+  /** Receives the saved channel's name. */
   close: (name?: string) => void;
 }
 

@@ -138,8 +138,8 @@ describe("channels in their form", () => {
     expect(all.map(({ properties }) => properties.type?.const).sort()).toEqual([...kinds].sort());
     for (const { properties } of all) {
       const kind = properties.type?.const as Way;
-      const asked = [...shared, ...services[kind].fields.flat().map(({ name }) => name)];
-      for (const name of Object.keys(properties)) expect(asked, `${kind} has ${name}`).toContain(name);
+      const formFields = [...shared, ...services[kind].fields.flat().map(({ name }) => name)];
+      for (const name of Object.keys(properties)) expect(formFields, `${kind} has ${name}`).toContain(name);
     }
   });
 
@@ -149,10 +149,10 @@ describe("channels in their form", () => {
     const empty = fields.filter((it) => it.required && it.when === undefined && !("start" in it && it.start));
     const faults = faultsOf(kind, draft);
     for (const { name } of empty) expect(faults[name], name).toBe("required");
-    const said = Object.keys(documentOf(kind, draft, undefined).spec as object);
+    const specFields = Object.keys(documentOf(kind, draft, undefined).spec as object);
     const speaks = fields.some(({ as, when }) => as === "language" && when === undefined);
     const most = ["project", "type", "send_resolved", "timeout_seconds", ...(speaks ? ["language"] : [])];
-    expect(said.sort()).toEqual(most.sort());
+    expect(specFields.sort()).toEqual(most.sort());
   });
 
   it("keep what the form does not know, and lose what was taken out", () => {

@@ -1,4 +1,4 @@
-/** From what the API gives to the form of a channel, and back. */
+/** Converts between a channel's API object and its form. */
 import type { Declared } from "../../api/changes";
 import type { Objects } from "../../api/objects";
 import type { Language } from "../../app/i18n";
@@ -12,11 +12,11 @@ import { services } from "./services";
 
 const fieldsOf = (kind: Way): readonly Field[] => services[kind].fields.flat();
 const isList = ({ as }: Field) => ["list", "numbers", "words", "contacts", "pairs"].includes(as);
-/** What a field holds before anybody writes into it. */
+/** A field's initial value. */
 export const startOf = (field: Field): string | boolean => ("start" in field ? (field.start ?? "") : "");
 const isAsked = (field: Field, draft: Draft) => field.when?.(draft) ?? true;
 
-/** A new one speaks the language of who makes it. */
+/** A new channel defaults to its creator's language. */
 export function draftOf(
   kind: Way,
   existing: Objects["channel"] | undefined,
@@ -33,19 +33,19 @@ export function draftOf(
     daily_limit: String(existing?.spec.daily_limit ?? ""),
   };
   for (const field of fieldsOf(kind)) {
-    const said = spec[field.name];
+    const stored = spec[field.name];
     if (field.as === "pairs") {
-      draft[field.name] = Object.entries(said ?? {}).map(([name, value]) => `${name}: ${value}`);
+      draft[field.name] = Object.entries(stored ?? {}).map(([name, value]) => `${name}: ${value}`);
     } else if (field.as === "language") {
-      draft[field.name] = existing ? String(said ?? "en") : language;
+      draft[field.name] = existing ? String(stored ?? "en") : language;
     } else if (field.as === "answer") {
-      draft[field.name] = said ? lineOf(said as ExpectedResponse) : "";
+      draft[field.name] = stored ? lineOf(stored as ExpectedResponse) : "";
     } else if (field.as === "check") {
-      draft[field.name] = Boolean(said ?? field.start);
+      draft[field.name] = Boolean(stored ?? field.start);
     } else if (isList(field)) {
-      draft[field.name] = Array.isArray(said) ? said.map(String) : [];
+      draft[field.name] = Array.isArray(stored) ? stored.map(String) : [];
     } else {
-      draft[field.name] = String(said ?? startOf(field));
+      draft[field.name] = String(stored ?? startOf(field));
     }
   }
   return draft;
@@ -67,8 +67,8 @@ export function faultsOf(kind: Way, draft: Draft): Faults<Draft> {
   return faults;
 }
 
-/** A field's value in the spec; none where nothing is to be said. */
-function said(field: Field, value: Draft[string] | undefined): unknown {
+/** A field's value in the spec; `undefined` to omit it. */
+function specValue(field: Field, value: Draft[string] | undefined): unknown {
   if (Array.isArray(value)) {
     if (value.length === 0) return undefined;
     if (field.as === "pairs") return Object.fromEntries(value.map(pair));
@@ -86,7 +86,7 @@ function pair(line: string): [string, string] {
   return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
 }
 
-/** What the form does not know stays as it is; what is usual is not said unless it was before. */
+/** Preserves fields that the form does not know. Omits defaults unless they were explicit before. */
 export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"] | undefined): Declared {
   const before: Record<string, unknown> = { ...existing?.spec };
   const fields = fieldsOf(kind);
@@ -94,8 +94,8 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   for (const name of ["title", "project", "daily_limit", ...fields.map(({ name }) => name)])
     delete spec[name];
   for (const field of fields) {
-    const value = said(field, draft[field.name]);
-    const usual = field.as === "language" ? "en" : said(field, startOf(field));
+    const value = specValue(field, draft[field.name]);
+    const usual = field.as === "language" ? "en" : specValue(field, startOf(field));
     if (value === undefined || !isAsked(field, draft)) continue;
     if (value !== usual || field.name in before) spec[field.name] = value;
   }

@@ -1,6 +1,6 @@
 /** A channel as its form holds it. */
 
-/** How every channel sends. */
+/** The sending options of every channel. */
 export interface Sending {
   send_resolved: boolean;
   timeout_seconds: string;
@@ -13,7 +13,7 @@ export interface Draft extends Sending {
   title: string;
   /** None = it is shared. */
   project: string;
-  /** What a kind of channel has for itself. */
+  /** The fields specific to the channel's type. */
   [field: string]: string | string[] | boolean;
 }
 

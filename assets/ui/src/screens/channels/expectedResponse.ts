@@ -1,4 +1,4 @@
-/** What an answer has to say, as one line: `errcode=0`. */
+/** The expected response as one line: `errcode=0`. */
 
 export interface ExpectedResponse {
   field: string;
@@ -7,7 +7,7 @@ export interface ExpectedResponse {
 
 export const lineOf = ({ field, equals }: ExpectedResponse) => `${field}=${equals}`;
 
-/** None where the line is not one. */
+/** `undefined` if the line is invalid. */
 export function expectedResponseOf(line: string): ExpectedResponse | undefined {
   const [, field, value] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
   if (field === undefined || value === undefined || value === "") return undefined;

@@ -1,4 +1,4 @@
-/** What kinds of channels ask for: how a field is described, and those that several have. */
+/** Describes the fields of channel types, and defines the shared ones. */
 import type { TablerIcon } from "@tabler/icons-react";
 import type { Areas } from "../../app/areas";
 import { type Fault, first, isBetween, isUrl } from "../../parts/form/rules";
@@ -7,50 +7,50 @@ import { type Draft, listOf, textOf } from "./draft";
 export type Words = Areas["channels"];
 
 interface FieldBase {
-  /** In the spec. */
+  /** The key in the spec. */
   name: string;
   label: keyof Words["label"];
   help?: keyof Words["help"];
   required?: true;
-  /** What is wrong with it, besides that it is missing. */
+  /** Validation beyond being required. */
   fault?: (draft: Draft) => Fault | undefined;
-  /** Shown and saved only then. */
+  /** Shown and saved only if this holds. */
   when?: (draft: Draft) => boolean;
-  /** Behind this title, unless something is in it. */
+  /** Collapsed under this title, unless it has a value. */
   fold?: keyof Words["fold"];
-  /** Few need it: it is among the further options. */
+  /** Rarely needed, so it is among the advanced options. */
   isRare?: true;
 }
 
 export type Field = FieldBase &
   (
     | { as: "text" | "number"; start?: string }
-    /** An empty one offers an example, with what belongs to it in other fields. */
+    /** While empty it offers an example, which may also fill other fields. */
     | { as: "long"; start?: string; example?: Partial<Draft> }
     | { as: "language" | "contacts" | "list" | "numbers" }
     | { as: "check"; start: boolean }
     /** `name: value` */
     | { as: "pairs"; example: keyof Words["example"] }
-    /** What a variable says, in order. */
+    /** The template variables' values, in order. */
     | { as: "words" }
     /** The name of a secret, whose value is set beside it. */
     | { as: "secret" }
-    /** `field=value` of an answer. */
+    /** `field=value` of a response. */
     | { as: "answer" }
     | {
         as: "choice";
         choices: readonly (keyof Words["choice"])[];
         start: string;
-        /** What else changes with it. */
+        /** Other fields that change with it. */
         along?: (value: string, draft: Draft) => Partial<Draft>;
       }
   );
 
 export interface Service {
   icon: TablerIcon;
-  /** It calls people, whom nobody wakes to say that an alert is over unless they ask for it. */
+  /** The channel makes phone calls, so by default it does not wake people for a resolved alert. */
   calls?: true;
-  /** Those in a list of their own stand beside each other. */
+  /** Fields in a nested list are shown side by side. */
   fields: readonly (Field | readonly Field[])[];
 }
 
@@ -64,7 +64,7 @@ export const isNumber = (name: string) => (draft: Draft) => {
 };
 
 export const language: Field = { name: "language", as: "language", label: "language", help: "language" };
-/** Whose times messages name. */
+/** The time zone used in messages. */
 export const zone: Field = {
   name: "location",
   as: "text",
@@ -84,7 +84,7 @@ export const signature = (help: keyof Words["help"]): Field => ({
   label: "sign",
   help,
 });
-/** What the service shows when somebody presses a button: then it acknowledges in the chat itself. */
+/** The secret that the service presents on a button press; it enables acknowledging from the chat. */
 export const callback = (help: keyof Words["help"]): Field => ({
   name: "callback_secret",
   as: "secret",
@@ -92,10 +92,10 @@ export const callback = (help: keyof Words["help"]): Field => ({
   help,
   fold: "callback",
 });
-/** Where the service takes pictures. */
+/** For services that accept images. */
 export const graph: Field = { name: "picture", as: "check", label: "picture", start: true };
 export const keyword: Field = { name: "keyword", as: "text", label: "keyword", help: "keyword" };
-/** Where the service itself listens, unless somebody runs one of their own. */
+/** The service's URL, which differs when self-hosted. */
 export const server = (start: string, help: keyof Words["help"] = "server"): Field => ({
   name: "url",
   as: "text",
@@ -123,9 +123,9 @@ export const secret = (name: string, label: keyof Words["label"], help?: keyof W
   help,
   required: true,
 });
-/** The address that a service shows, which is its only credential. */
+/** The service's webhook URL, which is its only credential. */
 export const address = secret("address_secret", "address", "address");
-/** Each has a message of their own. */
+/** Each recipient gets a separate message. */
 export const each = (help: keyof Words["help"]): Field => ({
   name: "to",
   as: "list",

@@ -4,7 +4,7 @@ import { first, isBetween, isMail, isSender } from "../../parts/form/rules";
 import { type Draft, listOf, textOf } from "./draft";
 import { graph, isAddress, language, type Service, zone } from "./fields";
 
-/** Ports of mail servers, by how the connection is protected. */
+/** The default ports by TLS mode. */
 const ports: Record<string, string> = { starttls: "587", tls: "465", none: "25" };
 
 const hasAccount = (draft: Draft) => textOf(draft, "username").trim() !== "";
@@ -21,7 +21,7 @@ export const mail: Service = {
         label: "tls",
         choices: ["starttls", "tls", "none"],
         start: "starttls",
-        // Another protection is spoken on another port, unless somebody chose one.
+        // Changing the TLS mode changes the port, unless the user chose one.
         along: (tls, draft) =>
           Object.values(ports).includes(textOf(draft, "port")) ? { port: ports[tls] ?? "" } : {},
       },

@@ -1,7 +1,6 @@
 /**
- * The kinds of channels and what each asks for, in one list: the gallery, the form and the document that
- * is saved are made of it. The words of a kind are in the locales: its name in `core.json` (`reach`), where
- * its service keeps what is asked for in `channels.json` (`find`).
+ * All channel types and their fields. The gallery, the form and the saved document are built from this list. A type's
+ * name is in `core.json` (`reach`); the hint on where to find its credentials is in `channels.json` (`find`).
  */
 import {
   IconBell,
@@ -301,7 +300,7 @@ const inChina: readonly Way[] = [
   "bark",
 ];
 
-/** What a variable of a template can say. */
+/** The values available to a template variable. */
 export const templateWords = [
   "status",
   "name",
@@ -314,8 +313,8 @@ export const templateWords = [
   "cluster",
 ] as const satisfies readonly (keyof Words["word"])[];
 
-/** All kinds; to who reads Chinese, those first that are used in China. */
+/** All types; for Chinese readers, those used in China come first. */
 export function offered(language: string): Way[] {
   const all = Object.keys(services) as Way[];
-  return language.startsWith("zh") ? [...inChina, ...all.filter((way) => !inChina.includes(way))] : all;
+  return language.startsWith("zh") ? [...inChina, ...all.filter((type) => !inChina.includes(type))] : all;
 }

@@ -5,7 +5,7 @@ import { type Draft, textOf } from "./draft";
 import { expectedResponseOf } from "./expectedResponse";
 import { isAddress, language, type Service, signature, zone } from "./fields";
 
-/** What many organisations have: an interface that takes a title and a text, and answers with a code. */
+/** A common in-house API: it takes a title and a text and answers with a code. */
 const push = {
   template: `{
   "title": "{{ title }}",

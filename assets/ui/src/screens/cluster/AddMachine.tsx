@@ -27,7 +27,7 @@ export function AddMachine({ members, instead, close }: AddMachineProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const [address, setAddress] = useState(instead?.address ?? "");
-  const [wrong, setWrong] = useState(false);
+  const [invalid, setInvalid] = useState(false);
   const [life, setLife] = useState<Life>("day");
   const token = useMutation({
     mutationFn: () => makeJoinToken(lives[life], 1),
@@ -35,7 +35,7 @@ export function AddMachine({ members, instead, close }: AddMachineProps) {
   });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    setWrong(!isAddress(address.trim()));
+    setInvalid(!isAddress(address.trim()));
     if (isAddress(address.trim())) token.mutate();
   };
   return (
@@ -63,7 +63,7 @@ export function AddMachine({ members, instead, close }: AddMachineProps) {
               label={t("cluster.members.new_address")}
               description={t("cluster.members.new_address_help")}
               value={address}
-              error={wrong ? t("cluster.members.new_address_wrong") : undefined}
+              error={invalid ? t("cluster.members.new_address_wrong") : undefined}
               withAsterisk
               data-autofocus
               onChange={({ currentTarget: { value } }) => setAddress(value)}

@@ -1,4 +1,4 @@
-/** `settings.backups` as a form. A bucket is declared in a file, and is kept here. */
+/** `settings.backups` as a form. A bucket can only be declared in a file; the form preserves it. */
 import { Stack, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
@@ -44,13 +44,13 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
         ...before,
         passphrase_secret: name,
         every: draft.every.trim(),
-        // What is no number stays text, so that the cluster refuses it by its key.
+        // Non-numeric input stays text, so that the server rejects it and names the key.
         keep: /^\d+$/.test(draft.keep.trim()) ? Number(draft.keep) : draft.keep,
         directory: draft.directory.trim() || undefined,
       };
       const secret = before ? [] : [{ kind: "secret", name, spec: {} }];
       const settings = settingsWith(existing, { backups });
-      // A form that is refused must not have changed the passphrase, and the first backup needs its value.
+      // Validate first: a rejected form must not change the passphrase, and the first backup needs its value.
       await plan([...secret, settings]);
       if (!before) await apply(secret);
       if (passphrase !== "") await setSecret(name, passphrase);

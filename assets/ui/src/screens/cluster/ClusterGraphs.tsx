@@ -1,4 +1,4 @@
-/** Memory of the programs, samples and disk of every node, over a time that stands in the address. */
+/** Every node's memory, samples and disk, over the time range in the URL. */
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { useMemo } from "react";
@@ -13,7 +13,7 @@ import { Loading } from "../../parts/Loading";
 import { offers, own } from "./graphs";
 
 const route = getRouteApi("/system/cluster");
-/** Where no Prometheus says otherwise. */
+/** The default scrape interval. */
 const USUAL_S = 15;
 
 export default function ClusterGraphs() {
@@ -21,8 +21,8 @@ export default function ClusterGraphs() {
   const { from, to } = route.useSearch();
   const navigate = route.useNavigate();
   const time = useMemo(() => ({ from, to }), [from, to]);
-  const asked = useQuery(scrapeInterval(own, time));
-  const interval = asked.data ?? (asked.error ? USUAL_S : undefined);
+  const intervalQuery = useQuery(scrapeInterval(own, time));
+  const interval = intervalQuery.data ?? (intervalQuery.error ? USUAL_S : undefined);
   const change = (next: TimeSearch) =>
     void navigate({ to: ".", search: (before) => ({ ...before, from: next.from, to: next.to }) });
   return (

@@ -1,4 +1,4 @@
-/** What an operator should look at. Nothing at all where there is nothing. */
+/** The faults that an operator should look at; renders nothing without any. */
 import { Anchor, Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
@@ -12,7 +12,7 @@ import { Coded } from "../../parts/Coded";
 import { useProblemText } from "../../parts/problemText";
 import { Table } from "../../parts/Table";
 
-/** Stays until its object is changed or somebody has seen it; the others go with their cause. */
+/** Stays until its object changes or it is dismissed; other faults clear with their cause. */
 const KEPT = "WK-3018";
 
 export function Faults({ faults }: { faults: Fault[] }) {

@@ -16,7 +16,7 @@ import { Until } from "../../parts/Until";
 export function Level() {
   const { t } = useTranslation();
   const may = useMayEverywhere("admin");
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const { data } = useQuery(level());
   if (!data?.next) return null;
   const { next } = data;
@@ -30,7 +30,7 @@ export function Level() {
             size="xs"
             disabled={next.behind.length > 0}
             leftSection={<IconStairsUp size={15} aria-hidden />}
-            onClick={() => setAsked(true)}
+            onClick={() => setDialogOpen(true)}
           >
             {t("cluster.level.confirm")}
           </Button>
@@ -42,7 +42,7 @@ export function Level() {
         <Step step={next} />
         <When step={next} />
       </Stack>
-      {asked ? <Confirm step={next} close={() => setAsked(false)} /> : null}
+      {dialogOpen ? <Confirm step={next} close={() => setDialogOpen(false)} /> : null}
     </Card>
   );
 }

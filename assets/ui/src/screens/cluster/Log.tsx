@@ -1,4 +1,4 @@
-/** The end of a component's log, asked for again every few seconds. */
+/** The tail of a component's log, polled every few seconds. */
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";

@@ -28,7 +28,7 @@ export function LongTerm() {
   const { t } = useTranslation();
   const may = useMayEverywhere("admin");
   const query = useQuery(longTerm());
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const { data } = query;
   return (
     <Page
@@ -40,7 +40,7 @@ export function LongTerm() {
             {t("nav.cluster")}
           </ButtonLink>
           {may && data ? (
-            <Button size="sm" variant="default" onClick={() => setAsked(true)}>
+            <Button size="sm" variant="default" onClick={() => setDialogOpen(true)}>
               {t(data.type ? "cluster.storage.change" : "cluster.storage.set_up")}
             </Button>
           ) : null}
@@ -61,9 +61,9 @@ export function LongTerm() {
           <Text size="sm">{t("cluster.storage.unset")}</Text>
         </Card>
       )}
-      {asked ? (
+      {dialogOpen ? (
         <Suspense>
-          <StorageForm close={() => setAsked(false)} />
+          <StorageForm close={() => setDialogOpen(false)} />
         </Suspense>
       ) : null}
     </Page>

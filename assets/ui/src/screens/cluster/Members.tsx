@@ -1,4 +1,4 @@
-/** Who belongs to the cluster and how far each is; letting machines in and taking them out. */
+/** The cluster's members and their progress, with adding and removing nodes. */
 import { Alert, Button, Group } from "@mantine/core";
 import { IconCrown, IconPlugConnected, IconPlus, IconUserMinus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -19,17 +19,17 @@ import { apart, isSilent } from "./member";
 import { NodeChip } from "./NodeChip";
 import { RemoveMember } from "./RemoveMember";
 
-/** What somebody is about to do with whom. */
-type Asked = { add: true; instead?: Member } | { remove: Member };
+/** The open dialog and its member. */
+type DialogState = { add: true; instead?: Member } | { remove: Member };
 
 export function Members({ status }: { status: Status }) {
   const { t } = useTranslation();
   const may = useMayEverywhere("admin");
   const query = useQuery({ ...members(), refetchInterval: 3_000 });
-  const [asked, setAsked] = useState<Asked | null>(null);
+  const [dialog, setDialog] = useState<DialogState | null>(null);
   const items = query.data?.items ?? [];
   const different = apart(status.nodes);
-  const close = () => setAsked(null);
+  const close = () => setDialog(null);
   return (
     <Card
       title={t("cluster.members.title")}
@@ -40,7 +40,7 @@ export function Members({ status }: { status: Status }) {
             size="xs"
             variant="default"
             leftSection={<IconPlus size={15} aria-hidden />}
-            onClick={() => setAsked({ add: true })}
+            onClick={() => setDialog({ add: true })}
           >
             {t("cluster.members.add")}
           </Button>
@@ -69,20 +69,22 @@ export function Members({ status }: { status: Status }) {
         }
       >
         {items.map((member) => (
-          <Row key={member.id} member={member} status={status} ask={may ? setAsked : undefined} />
+          <Row key={member.id} member={member} status={status} ask={may ? setDialog : undefined} />
         ))}
       </Table>
       {query.data?.audit_head ? <AuditHead head={query.data.audit_head} /> : null}
       {may ? <JoinTokens /> : null}
-      {asked && "add" in asked ? <AddMachine members={items} instead={asked.instead} close={close} /> : null}
-      {asked && "remove" in asked ? (
-        <RemoveMember member={asked.remove} members={items} status={status} close={close} />
+      {dialog && "add" in dialog ? (
+        <AddMachine members={items} instead={dialog.instead} close={close} />
+      ) : null}
+      {dialog && "remove" in dialog ? (
+        <RemoveMember member={dialog.remove} members={items} status={status} close={close} />
       ) : null}
     </Card>
   );
 }
 
-/** Where the audit stands: written down elsewhere, it shows later whether an export was cut. */
+/** The audit log's head. Noted elsewhere, it later shows whether an export was truncated. */
 function AuditHead({ head }: { head: string }) {
   const { t } = useTranslation();
   const [seq = "", hash = ""] = head.split(":");
@@ -98,8 +100,8 @@ function AuditHead({ head }: { head: string }) {
 interface RowProps {
   member: Member;
   status: Status;
-  /** None: the account may only look. */
-  ask: ((asked: Asked) => void) | undefined;
+  /** `undefined` for a read-only account. */
+  ask: ((dialog: DialogState) => void) | undefined;
 }
 
 function Row({ member, status, ask }: RowProps) {

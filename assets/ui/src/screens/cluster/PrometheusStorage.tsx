@@ -1,4 +1,4 @@
-/** What Prometheus keeps on each node, of what it may keep. */
+/** Prometheus' disk usage and limit on each node. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { storage } from "../../api/storage";
@@ -8,7 +8,7 @@ import style from "../home/Home.module.css";
 
 export function PrometheusStorage() {
   const { t } = useTranslation();
-  // Whoever may not see the components' own series is told nothing.
+  // Shows nothing to users who may not see the components' own series.
   const { data } = useQuery(storage());
   if (data === undefined || data.length === 0) return null;
   return (

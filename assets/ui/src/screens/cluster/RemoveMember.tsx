@@ -1,4 +1,4 @@
-/** Taking a node out: what is lost with it, then doing it. */
+/** Removes a node after showing what is lost with it. */
 import { Button, Group, List, Stack, Text } from "@mantine/core";
 import { IconUserMinus } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";

@@ -1,4 +1,4 @@
-/** How much each shard has, and who causes most of it. */
+/** Each shard's load and its main sources. */
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
@@ -22,7 +22,7 @@ export default function Shards() {
   const { data } = query;
   if (!sees) return null;
   const items = data?.items ?? [];
-  // Where there is one, nobody needs to know what a shard is.
+  // With a single shard, the term is not shown.
   const several = items.length > 1;
   const title = t(several ? "topology.shards.title" : "topology.shards.load");
   const owners = items

@@ -18,7 +18,7 @@ const program = "Garage";
 
 export function SiteNodes({ nodes }: { nodes: StorageState["nodes"] }) {
   const { t } = useTranslation();
-  const said = ({ state, free, pieces, waiting }: StorageState["nodes"][number]) => [
+  const phrasesOf = ({ state, free, pieces, waiting }: StorageState["nodes"][number]) => [
     ...(free == null ? [] : [t("cluster.storage.free", { free: binaryBytes(free) })]),
     ...(waiting === 0 ? [] : [t("cluster.storage.waiting", { waiting, pieces })]),
     ...(state === "missing" ? [t("cluster.storage.no_garage")] : []),
@@ -35,7 +35,7 @@ export function SiteNodes({ nodes }: { nodes: StorageState["nodes"] }) {
         />
       </td>
       <td>
-        {said(one).join(" · ")}
+        {phrasesOf(one).join(" · ")}
         {one.error === "" ? null : <div className={style.error}>{one.error}</div>}
       </td>
     </tr>

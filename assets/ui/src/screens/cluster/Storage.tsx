@@ -16,7 +16,7 @@ export function Storage() {
   const may = useMayEverywhere("admin");
   const query = useQuery({ ...longTerm(), enabled: sees });
   const { data } = query;
-  // Whoever cannot set it up has no use for its absence.
+  // Hide the unconfigured state from users who cannot configure it.
   if (!sees || (data ? !data.type && !may : !query.error)) return null;
   return (
     <Card

@@ -58,7 +58,7 @@ function Form({ existing, nNodes, close }: FormProps) {
   const { t } = useTranslation();
   const fields = useFields(storageDraft(existing?.spec.storage, nNodes), storageFaults);
   const { draft, set, field, settle } = fields;
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const { document, notice, decided } = useEditConflict(existing, {
     kind: "settings",
     name: "default",
@@ -67,7 +67,7 @@ function Form({ existing, nNodes, close }: FormProps) {
   });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (decided() && settle()) setAsked(true);
+    if (decided() && settle()) setDialogOpen(true);
   };
   const time = (name: Time) => (
     <TextField
@@ -129,7 +129,7 @@ function Form({ existing, nNodes, close }: FormProps) {
         )}
         <FormButtons cancel={close} />
       </Stack>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           confirm
           title={t("cluster.storage.save_title")}
@@ -141,7 +141,7 @@ function Form({ existing, nNodes, close }: FormProps) {
               ? replace("settings", document, existing.revision, why)
               : create("settings", document, why)
           }
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={close}
         />
       ) : null}

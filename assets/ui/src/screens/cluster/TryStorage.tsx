@@ -1,4 +1,4 @@
-/** Tries a place for metrics, and says what came of it, step by step. */
+/** Tests a storage location and shows each step's result. */
 import { Button, List, Stack, Text } from "@mantine/core";
 import { IconCircleCheck, IconCircleX, IconClock, IconPlugConnected } from "@tabler/icons-react";
 import { useMutation } from "@tanstack/react-query";
@@ -15,9 +15,9 @@ const looks = {
 } as const;
 
 interface TryStorageProps {
-  /** None = the declared one. */
+  /** `undefined` tests the declared one. */
   place?: Place;
-  /** Says whether the form can be asked about at all. */
+  /** Validates the form before the test. */
   settle?: () => boolean;
 }
 
@@ -25,7 +25,7 @@ export function TryStorage({ place, settle }: TryStorageProps) {
   const { t } = useTranslation();
   const draft = JSON.stringify(place ?? null);
   const trial = useMutation({ mutationFn: (text: string) => tryPlace(JSON.parse(text)) });
-  // Of another draft it says nothing.
+  // A result for an earlier draft is not shown.
   const steps = trial.variables === draft ? (trial.data?.steps ?? []) : [];
   return (
     <Stack gap="xs" align="flex-start">

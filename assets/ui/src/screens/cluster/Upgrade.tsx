@@ -1,4 +1,4 @@
-/** An upgrade of all nodes: how far each is, what it waits for, ending it, and the way back. */
+/** A cluster upgrade: each node's progress, what it waits for, aborting and rolling back. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import {
   IconArrowBackUp,
@@ -101,7 +101,7 @@ function Progress({ plan }: { plan: UpgradePlan }) {
 function Actions({ plan, back }: { plan: UpgradePlan; back: string | undefined }) {
   const { t } = useTranslation();
   const may = useMayEverywhere("admin");
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const queries = useQueryClient();
   const stop = useMutation({
     mutationFn: stopUpgrade,
@@ -128,12 +128,12 @@ function Actions({ plan, back }: { plan: UpgradePlan; back: string | undefined }
           size="xs"
           variant="default"
           leftSection={<IconArrowBackUp size={15} aria-hidden />}
-          onClick={() => setAsked(true)}
+          onClick={() => setDialogOpen(true)}
         >
           {t("cluster.upgrade.back", { version: back })}
         </Button>
       ) : null}
-      {asked && back ? <GoBack version={back} close={() => setAsked(false)} /> : null}
+      {dialogOpen && back ? <GoBack version={back} close={() => setDialogOpen(false)} /> : null}
     </Group>
   );
 }

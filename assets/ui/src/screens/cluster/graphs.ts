@@ -1,7 +1,7 @@
-/** What is drawn of the cluster itself: its own scrape job measures every program on every node. */
+/** Graphs of the cluster itself: its own scrape job covers every program on every node. */
 import type { Offer } from "../../parts/graphs/offer";
 
-/** Of all series that Watchkeep has scraped of itself. */
+/** Selects Watchkeep's own series. */
 export const own = 'job="watchkeep"';
 
 /** Where there are several shards each scrapes the job: the same value may be there twice. */

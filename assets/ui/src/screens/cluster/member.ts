@@ -1,20 +1,20 @@
-/** What the list of members means: who has come apart, what a removal costs, how one joins. */
+/** Interprets the member list: diverged nodes, the cost of a removal, and the join command. */
 import type { ClusterNode, Member, Status } from "../../api/types";
 import { isProgram } from "../home/summary";
 
-/** A node not heard of for so long cannot be counted on; as the server sees it. */
+/** The server treats a node as unavailable after this much silence. */
 const SILENT_MS = 10_000;
 
 export function isSilent(member: Member): boolean {
   return member.last_contact_ms == null || member.last_contact_ms >= SILENT_MS;
 }
 
-/** Names of nodes that applied the same log to another end. */
+/** The nodes that applied the same log but reached a different state. */
 export function apart(nodes: readonly ClusterNode[]): string[] {
-  const told = nodes.filter((node) => node.index != null && node.state_hash);
-  return told
+  const reporting = nodes.filter((node) => node.index != null && node.state_hash);
+  return reporting
     .filter((node) =>
-      told.some((other) => other.index === node.index && other.state_hash !== node.state_hash),
+      reporting.some((other) => other.index === node.index && other.state_hash !== node.state_hash),
     )
     .map((node) => node.name);
 }
@@ -22,15 +22,15 @@ export function apart(nodes: readonly ClusterNode[]): string[] {
 export interface Loss {
   /** Voters that stay. */
   stay: number;
-  /** Nodes that may be lost after it before nothing can be changed. */
+  /** How many more nodes can fail before changes become impossible. */
   spare: number;
   /** Programs that stop on it. */
   programs: string[];
-  /** What it recorded is on its disk alone from then on. */
+  /** Its recorded data would then exist only on its own disk. */
   records: boolean;
 }
 
-/** What is gone with a member. */
+/** What is lost by removing a member. */
 export function lossOf(member: Member, members: readonly Member[], status: Status | undefined): Loss {
   const staying = members.filter((each) => each.id !== member.id && each.voter);
   const needed = Math.floor(staying.length / 2) + 1;
@@ -47,15 +47,15 @@ export function lossOf(member: Member, members: readonly Member[], status: Statu
   };
 }
 
-/** A name or an address, with a port or without; nothing that a shell would take for its own. */
+/** A host name or address with an optional port, and no shell metacharacters. */
 export function isAddress(text: string): boolean {
   return /^(\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+)(:\d{1,5})?$/.test(text);
 }
 
-/** What to run on the new machine: the token into a file of its owner, then the node. */
+/** The commands for the new machine: write the token to an owner-only file, then start the node. */
 export function joinCommand(members: readonly Member[], address: string, token: string): string {
-  const there = members.filter((each) => each.state === "settled" && !isSilent(each));
-  const cluster = [...new Set([...there.map((each) => each.address), address])];
+  const active = members.filter((each) => each.state === "settled" && !isSilent(each));
+  const cluster = [...new Set([...active.map((each) => each.address), address])];
   return [
     "(umask 077; cat > node.token) <<'END'",
     token,

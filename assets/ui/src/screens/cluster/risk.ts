@@ -14,7 +14,7 @@ export function riskOf(status: Status): Level {
   return missing || broken ? "reduced" : "safe";
 }
 
-/** Nodes that may be lost before nothing can be written any more. */
+/** How many nodes can fail before writes become impossible. */
 export function spare(status: Status): number {
   const up = status.nodes.filter(isUp).length;
   const needed = Math.floor(status.nodes.length / 2) + 1;

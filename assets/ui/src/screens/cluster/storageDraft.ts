@@ -10,7 +10,7 @@ export type Place = Storage["place"];
 
 export const placeTypes = ["s3", "site", "directory", "none"] as const;
 
-/** The service encrypts as the bucket says. */
+/** Use the bucket's own encryption setting. */
 export const AS_BUCKET = "bucket";
 
 export interface StorageDraft {

@@ -1,7 +1,7 @@
 /** Long-term storage in one word. */
 import type { StorageState } from "../../api/types";
 
-/** What its programs say is as good as the worst of them; without any nothing is kept. */
+/** The worst state among its programs; without any, nothing is stored. */
 export function worst(state: StorageState): "good" | "bad" | "halted" | "idle" {
   const { uploads, stores, compact, nodes } = state;
   if (compact?.halted) return "halted";

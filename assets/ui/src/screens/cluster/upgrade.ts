@@ -1,7 +1,7 @@
-/** Which upgrade is worth a place on the page. */
+/** Decides whether an upgrade is still shown. */
 import type { UpgradePlan } from "../../api/upgrade";
 
-/** One that went well is shown for so long: whoever comes back to the page sees how it ended. */
+/** A successful upgrade is shown this long, so that a returning user sees how it ended. */
 const SHOWN_MS = 24 * 3_600_000;
 
 export function isShown(plan: UpgradePlan, now: number): boolean {

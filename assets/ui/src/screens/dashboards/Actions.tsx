@@ -18,7 +18,7 @@ interface ActionsProps {
   name: string;
   title: string;
   model: Model;
-  /** None of one that comes with the product. */
+  /** `undefined` for a built-in dashboard. */
   object?: Dashboard;
   print: () => void;
 }
@@ -34,7 +34,7 @@ export function Actions({ name, title, model, object, print }: ActionsProps) {
   const hang = () => void navigate({ to: ".", search: (before) => ({ ...before, wall: true }) });
   const copied = object ? { of: name } : { built_in: name };
   const save = () => {
-    // Whose it is means nothing elsewhere.
+    // The owning project means nothing in an export.
     const { project: _, ...plain } = model;
     download(`${name}.json`, JSON.stringify(plain, null, 2), "application/json");
   };

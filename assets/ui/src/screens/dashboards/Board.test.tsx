@@ -11,13 +11,13 @@ import { Board } from "./Board";
 import type { DashboardSearch } from "./search";
 
 /** What Prometheus was asked, as `path?query`. */
-const asked: string[] = [];
+const requests: string[] = [];
 
 const vector = (result: unknown[]) => ({ data: { resultType: "vector", result } });
 const one = (value: string, metric = {}) => vector([{ metric, value: [1, value] }]);
 
-/** Answers by what is asked. */
-function answer(url: URL): [number, unknown] {
+/** The mocked responses, by request. */
+function respond(url: URL): [number, unknown] {
   const expr = url.searchParams.get("query") ?? "";
   if (url.pathname.endsWith("/label/job/values")) return [200, { data: ["node", "web"] }];
   if (url.pathname.endsWith("/query_range")) return [200, { data: { result: overTime(expr, url) } }];
@@ -40,12 +40,12 @@ function overTime(expr: string, { searchParams }: URL) {
 
 afterEach(cleanup);
 beforeEach(() => {
-  asked.length = 0;
+  requests.length = 0;
   vi.stubGlobal("scrollTo", vi.fn());
   vi.stubGlobal("fetch", async (address: string) => {
     const url = new URL(address);
-    asked.push(`${url.pathname.split("/").at(-1)}?${url.searchParams.get("query") ?? ""}`);
-    const [status, body] = answer(url);
+    requests.push(`${url.pathname.split("/").at(-1)}?${url.searchParams.get("query") ?? ""}`);
+    const [status, body] = respond(url);
     return new Response(JSON.stringify(body), { status });
   });
 });
@@ -111,8 +111,8 @@ describe("a dashboard on the page", () => {
   });
 
   it("keeps the others, and its own title, where it cannot even be read", async () => {
-    const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
-    // Stands for whatever mistake the next version has.
+    const consoleError = vi.spyOn(console, "error").mockImplementation(() => undefined);
+    // Simulates an arbitrary future rendering bug.
     const fieldConfig = {
       get defaults() {
         throw new Error("no such thing");
@@ -123,7 +123,7 @@ describe("a dashboard on the page", () => {
     expect(await within(await found("Odd")).findByRole("alert")).toHaveTextContent("no such thing");
     expect(within(await found("Odd")).getByRole("heading", { name: "Odd" })).toBeVisible();
     expect(await within(await found("Used")).findByText("50 %")).toBeVisible();
-    told.mockRestore();
+    consoleError.mockRestore();
   });
 
   it("names the step that it left out also where nothing is left", async () => {
@@ -167,7 +167,7 @@ describe("a dashboard on the page", () => {
     const model = { panels: [count], templating: { list: [{ ...variable, allValue: ".*" }] } };
     const { show, panel: found } = await open(model);
     expect(await within(await found("Jobs: All")).findByText("300 %")).toBeVisible();
-    expect(asked).toContain('query?count(x{job=~".*"})');
+    expect(requests).toContain('query?count(x{job=~".*"})');
     await userEvent.click(screen.getByRole("combobox", { name: "job" }));
     await userEvent.click(await screen.findByRole("option", { name: "web" }));
     expect(show).toHaveBeenCalledWith({ "var-job": ["web"] });
@@ -188,7 +188,7 @@ describe("a dashboard on the page", () => {
       { "var-only": ["host|=|a"] },
     );
     expect(await within(await found("Seen")).findByText("300 %")).toBeVisible();
-    expect(asked).toContain('query?count(x{host="a",path="/",site="east",code="200"}[5m])');
+    expect(requests).toContain('query?count(x{host="a",path="/",site="east",code="200"}[5m])');
     const path = screen.getByRole("textbox", { name: "path" });
     await userEvent.clear(path);
     await userEvent.type(path, "/cart{Enter}");
@@ -208,7 +208,7 @@ describe("a dashboard on the page", () => {
       ],
     });
     await within(await found("First")).findByText("50 %");
-    expect(asked).not.toContain("query?second");
+    expect(requests).not.toContain("query?second");
     await userEvent.click(screen.getByRole("button", { name: "More 1 panel" }));
     expect(await within(await found("Second")).findByText("50 %")).toBeVisible();
   });

@@ -1,6 +1,5 @@
 /**
- * A dashboard as it is read: its choices and its time, then its panels. Both stand in the address, so a
- * link shows the same.
+ * The dashboard view: variables and time range, then the panels. Both are kept in the URL, so a link shows the same.
  */
 
 import { useComputedColorScheme } from "@mantine/core";
@@ -33,11 +32,11 @@ interface BoardProps {
   show: (change: DashboardSearch) => void;
   /** Panels out of sight are drawn, too. */
   isWhole?: boolean;
-  /** Nobody is there to choose. */
+  /** Wall mode: no controls. */
   isWall?: boolean;
   /** Calls machines by their names. Other dashboards may match their legends by address, as in Grafana. */
   isBuiltIn?: boolean;
-  /** In place of the panels as they are read: while they are edited. */
+  /** Replaces the panels while they are being edited. */
   children?: (variables: Variables) => ReactNode;
 }
 
@@ -92,7 +91,7 @@ export function Board({
       ({ name, label }) =>
         `${label}: ${found.chosens[name]?.texts.map((text) => names.get(text) ?? text).join(", ") ?? "–"}`,
     );
-  // The usual hour is said here: nothing would mean the dashboard's own time.
+  // The default hour must be explicit: omitting it would mean the dashboard's own range.
   const change = ({ from = `now-${usualRanges[0]}`, to }: TimeSearch) => show({ from, to });
   return (
     <BoardContext value={shared}>
@@ -122,7 +121,7 @@ export function Board({
   );
 }
 
-/** What is chosen for the whole portal is chosen here, too, where there is a choice of that name. */
+/** The portal's scope also selects a variable of the same name. */
 function scoped(scope: Scope, name: string): string[] | undefined {
   const key = scopeKeys.find((each) => each === name);
   const value = key && scope[key];

@@ -1,4 +1,4 @@
-/** Two people changed the same dashboard: what each did, and what shall count. */
+/** Resolves a conflict between two people's edits of a dashboard. */
 import { Button, Group, List, Stack, Text } from "@mantine/core";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
@@ -10,12 +10,12 @@ import { editable } from "../../parts/dashboard/edit";
 import style from "./Editing.module.css";
 
 interface ConflictProps {
-  /** What both began with. */
+  /** The common base. */
   base: Model;
   mine: Model;
   theirs: Dashboard;
   close: () => void;
-  /** Writes this over what is there now. */
+  /** Overwrites the saved version with this model. */
   keep: (model: Model) => void;
   discard: () => void;
 }
@@ -59,7 +59,7 @@ export function Conflict({ base, mine, theirs, close, keep, discard }: ConflictP
   );
 }
 
-/** More are counted. */
+/** The number of changes named; the rest are counted. */
 const NAMED = 12;
 
 function Changes({ of }: { of: readonly Difference[] }) {

@@ -31,7 +31,7 @@ import { type PanelData, usePanelData } from "./usePanelData";
 import { Bars, Dials, Pie, Stats } from "./Values";
 import type { ViewProps } from "./view";
 
-// Nearly every dashboard has some: they come along with their data.
+// Nearly every dashboard has graphs, so this loads in parallel with their data.
 const lines = lazyPart(() => import("./Lines"));
 
 interface ContentProps {
@@ -87,7 +87,7 @@ function About({ title, text }: { title: string; text: string }) {
   );
 }
 
-/** One that shows what Prometheus has. */
+/** A panel that shows Prometheus data. */
 function Measured({
   panel,
   title,
@@ -193,7 +193,7 @@ interface ShownProps {
 function Shown({ panel, title, data, isNear, isTable }: ShownProps) {
   const { t } = useTranslation();
   const { drawn, from, to, error } = data;
-  // Nobody looks at one that is out of sight.
+  // An off-screen panel needs no loading indicator.
   if (drawn === undefined) return isNear && !error ? <Loading rows={2} /> : null;
   const isEmpty = drawn.sheets.every((sheet) =>
     sheet.every(({ field }) => field.type === "time" || field.values.every((value) => value === null)),

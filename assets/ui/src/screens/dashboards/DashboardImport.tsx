@@ -1,4 +1,4 @@
-/** Dashboards of Grafana, as files or pasted: first what becomes of each panel, then the import. */
+/** Imports Grafana dashboards from files or pasted text, after a preview of each panel. */
 import { Button, Group, Select, Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
@@ -24,11 +24,11 @@ export function DashboardImport() {
   const known = useQuery(projects()).data?.items ?? [];
   const [project, setProject] = useState(scope.project ?? "");
   const [sources, setSources] = useState(noSources);
-  const [answer, setAnswer] = useState<Imported>();
+  const [response, setResponse] = useState<Imported>();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const close = () => void navigate({ to: "/dashboards" });
-  const isReady = answer !== undefined && isImportable(answer);
+  const isReady = response !== undefined && isImportable(response);
 
   const ask = async () => {
     setBusy(true);
@@ -36,8 +36,8 @@ export function DashboardImport() {
     const list = listOfSources(sources);
     const usual = project === "" ? {} : { project };
     try {
-      if (answer === undefined || !isReady) return setAnswer(await planImport(list, usual, false));
-      const done = await runImport(list, usual, false, answer.plan);
+      if (response === undefined || !isReady) return setResponse(await planImport(list, usual, false));
+      const done = await runImport(list, usual, false, response.plan);
       const objects = done.files.flatMap((file) => file.objects);
       undo(t("dashboards.import.done", { count: objects.length }), { revision: done.index ?? undefined });
       const [only] = objects;
@@ -50,10 +50,10 @@ export function DashboardImport() {
       setBusy(false);
     }
   };
-  /** What was shown holds no longer. */
+  /** A change invalidates the preview. */
   const anew = (change: () => void) => {
     change();
-    setAnswer(undefined);
+    setResponse(undefined);
     setError(null);
   };
   return (
@@ -81,7 +81,7 @@ export function DashboardImport() {
             change={(value) => anew(() => setSources(value))}
           />
           {error === null ? null : <ProblemBox error={error} title={t("dashboards.import.refused")} />}
-          {answer ? <ImportPlan answer={answer} /> : null}
+          {response ? <ImportPlan answer={response} /> : null}
           <Group justify="flex-end">
             <Button variant="default" onClick={close}>
               {t("action.cancel")}

@@ -1,4 +1,4 @@
-/** All dashboards: own ones by project, those for everybody, those that come with the product. */
+/** All dashboards: by project, shared, and built-in. */
 import { IconPlus, IconUpload } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";

@@ -1,4 +1,4 @@
-/** A dashboard while it is changed. Nothing is written before Save, and nobody's change is overwritten. */
+/** The dashboard editor. Nothing is written before Save, and nobody's change is overwritten. */
 import { Alert, Button, Group } from "@mantine/core";
 import { IconArrowBackUp, IconPlus } from "@tabler/icons-react";
 import { useQueryClient } from "@tanstack/react-query";
@@ -35,9 +35,9 @@ export function Editing({ object, search, show }: EditingProps) {
   const undo = useUndo();
   const draft = useDraft(object);
   const { model, change } = draft;
-  /** Number of the panel that is edited, or the settings of the whole. */
+  /** The id of the panel being edited, or the dashboard's settings. */
   const [open, setOpen] = useState<number | "settings">();
-  /** It was added for this, and goes if nothing comes of it. */
+  /** The panel was just added, and is removed if the edit is cancelled. */
   const [isFresh, setFresh] = useState(false);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -165,7 +165,7 @@ export function Editing({ object, search, show }: EditingProps) {
   );
 }
 
-/** Takes over, once, what the address brings along. */
+/** Consumes, once, the expressions passed in the URL. */
 function useAdded(exprs: string[] | undefined, take: (exprs: string[]) => void) {
   const taken = useRef(false);
   const latest = useRef(take);

@@ -61,7 +61,7 @@ function OneTable({ title, head, rows, total }: Cells & { title: string }) {
                     />
                   </span>
                 )}
-                <Said text={cell.text} />
+                <LinkedText text={cell.text} />
               </td>
             ))}
           </tr>
@@ -80,7 +80,7 @@ function lookOf({ look, colour }: Cell, scheme: Scheme) {
 }
 
 /** An address can be followed. */
-function Said({ text }: { text: string }) {
+function LinkedText({ text }: { text: string }) {
   const href = /^https?:/.test(text) ? safeLink(text) : undefined;
   if (href === undefined) return text;
   return (

@@ -17,7 +17,7 @@ export function Heat({ title, data, options }: ViewProps) {
   const { t, i18n } = useTranslation();
   const { scheme } = useBoard();
   const canvas = useRef<HTMLCanvasElement>(null);
-  const [told, setTold] = useState("");
+  const [hoverText, setHoverText] = useState("");
   const heat = useMemo(() => heatOf(data.drawn, options.calculate === true), [data.drawn, options]);
   const { times, rows, counts, most } = heat;
 
@@ -42,9 +42,9 @@ export function Heat({ title, data, options }: ViewProps) {
     const row = rows.length - 1 - Math.floor(((clientY - top) / height) * rows.length);
     const time = times[column];
     const count = counts[row]?.[column];
-    if (time === undefined || count === undefined) return setTold("");
+    if (time === undefined || count === undefined) return setHoverText("");
     const size = rows[row] ?? "";
-    setTold(
+    setHoverText(
       t("dashboards.heat.here", {
         time: absolute(time * 1000, i18n.language),
         size,
@@ -67,10 +67,10 @@ export function Heat({ title, data, options }: ViewProps) {
           role="img"
           aria-label={t("dashboards.heat.label", { title, least: rows[0] ?? "–", most: rows.at(-1) ?? "–" })}
           onPointerMove={point}
-          onPointerLeave={() => setTold("")}
+          onPointerLeave={() => setHoverText("")}
         />
       </div>
-      <p className={style.note}>{told || t("dashboards.heat.help")}</p>
+      <p className={style.note}>{hoverText || t("dashboards.heat.help")}</p>
     </>
   );
 }

@@ -11,7 +11,7 @@ import { Fold } from "../../parts/Fold";
 import { Table } from "../../parts/Table";
 import { useUnsupportedReason } from "./useUnsupportedReason";
 
-/** Only dashboards are taken here, all of them or none. */
+/** Only dashboards are accepted here, all or nothing. */
 export const isImportable = ({ files }: Imported) =>
   files.length > 0 &&
   files.every(
@@ -46,15 +46,15 @@ function Problems({ file }: { file: ImportedFile }) {
   const { t } = useTranslation();
   const isOther = file.objects.some((object) => !isDashboard(object));
   const isNothing = file.objects.length === 0 && file.problems.length === 0;
-  const said = [
+  const messages = [
     ...file.problems.map(({ message }) => message),
     ...(isOther || isNothing ? [t("dashboards.import.other")] : []),
   ];
-  if (said.length === 0) return null;
+  if (messages.length === 0) return null;
   return (
     <Alert color="red" variant="outline" role="alert" title={file.file || undefined}>
       <List size="sm">
-        {said.slice(0, 50).map((message) => (
+        {messages.slice(0, 50).map((message) => (
           <List.Item key={message}>{message}</List.Item>
         ))}
       </List>
@@ -67,13 +67,13 @@ function One({ object }: { object: ImportedObject }) {
   const panels = panelsOf(object);
   const drawn = panels.filter((panel) => panel.drawn).length;
   const title = titleOfModel(object.spec, object.name);
-  const said = useUnsupportedReason();
+  const reasonText = useUnsupportedReason();
   const model = fields(object.spec);
-  /** In the reader's language where it is known here, too. */
+  /** Translated if the reason is known to the portal. */
   const reasonOf = ({ id, reason = "" }: ImportedPanel) => {
     const raw = allPanels(model).find((panel) => panel.id === id);
     const hindrance = raw && hindranceOf(raw, pluginsOf(model));
-    if (hindrance) return said(hindrance);
+    if (hindrance) return reasonText(hindrance);
     const ignored = raw ? ignoredOf(raw) : [];
     return ignored.length > 0 ? t("dashboards.ignored", { names: ignored.join(", ") }) : reason;
   };

@@ -49,9 +49,9 @@ export default function Lines({ title, data: { drawn: sheets, from, to }, option
       ),
     [lines, toggled],
   );
-  const [said, setSaid] = useState("");
+  const [announcement, setAnnouncement] = useState("");
   const isLow = (height ?? LOW) < LOW;
-  const look = useMemo(() => lookOf(graph.axes, lines, isLow), [graph, lines, isLow]);
+  const appearance = useMemo(() => lookOf(graph.axes, lines, isLow), [graph, lines, isLow]);
   const toggle = (name: string) => {
     const next = new Set(toggled);
     if (!next.delete(name)) next.add(name);
@@ -73,7 +73,7 @@ export default function Lines({ title, data: { drawn: sheets, from, to }, option
     );
     return [t("graphs.summary", { name: line.name, last, min: low, max: high })];
   });
-  const drawn = { lines, colours, from, to, unit, look };
+  const drawn = { lines, colours, from, to, unit, look: appearance };
   return (
     <>
       <figure ref={whole} className={style.graph} data-beside={isBeside || undefined} aria-label={title}>
@@ -87,7 +87,7 @@ export default function Lines({ title, data: { drawn: sheets, from, to }, option
               hidden={hidden}
               zoom={zoom}
               moveThreshold={undefined}
-              say={setSaid}
+              say={setAnnouncement}
             />
           )}
         </div>
@@ -97,7 +97,7 @@ export default function Lines({ title, data: { drawn: sheets, from, to }, option
           </div>
         ) : null}
         <div className={style.said} aria-live="polite">
-          {said}
+          {announcement}
         </div>
       </figure>
       {graph.lines.length > MOST ? (

@@ -1,4 +1,4 @@
-/** The frame of one panel. What is in it is loaded apart, at once with the first dashboard. */
+/** A panel's frame. Its content is a separate chunk, loaded with the first dashboard. */
 import { type CSSProperties, type ReactNode, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
@@ -16,16 +16,16 @@ interface PanelProps {
   raw: Fields;
   place: Place;
   chosens: Chosens;
-  /** Of its title among the headings of the page. */
+  /** The heading level of its title. */
   level: 2 | 3;
-  /** While it is edited: what can be done with it. */
+  /** The editing tools. */
   tools?: ReactNode;
   children?: ReactNode;
 }
 
-/** So many columns leave room for another one on a phone. */
+/** Panels up to this many columns wide share a row on a phone. */
 const SMALL = 8;
-/** So few lines leave no room for the usual padding. */
+/** Panels up to this many lines high have no room for the usual padding. */
 const LOW = 3;
 
 function placed({ x, y, w, h }: Place): CSSProperties {

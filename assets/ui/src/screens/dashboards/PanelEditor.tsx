@@ -1,4 +1,4 @@
-/** The drawer of one panel: what it shows, above it how that looks now. */
+/** The drawer for editing a panel, with a live preview above the form. */
 import { Button, Group, Select, Stack, Textarea, TextInput } from "@mantine/core";
 import { lazy, Suspense, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -31,7 +31,7 @@ interface PanelEditorProps {
   id: number;
   chosens: Chosens;
   change: (step: (model: Model) => Model) => void;
-  /** Gets whether something came of it. */
+  /** Receives whether the edit was applied. */
   close: (isDone: boolean) => void;
 }
 
@@ -42,13 +42,13 @@ export function PanelEditor({ model, id, chosens, change, close }: PanelEditorPr
   const { t } = useTranslation();
   const raw = useMemo(() => allPanels(model).find((panel) => idOf(panel) === id) ?? {}, [model, id]);
   const [form, setForm] = useState(() => formOf(raw));
-  /** As it was asked last: half an expression is none. */
-  const [asked, setAsked] = useState(form);
+  /** The form as last run, so that a half-typed expression is not queried. */
+  const [applied, setApplied] = useState(form);
   const put = (part: Partial<Form>) => {
     setForm((before) => ({ ...before, ...part }));
-    if (!("queries" in part)) setAsked((before) => ({ ...before, ...part }));
+    if (!("queries" in part)) setApplied((before) => ({ ...before, ...part }));
   };
-  const shown = useMemo(() => panelOfForm(raw, asked), [raw, asked]);
+  const shown = useMemo(() => panelOfForm(raw, applied), [raw, applied]);
   const isRow = form.type === "row";
   const isText = form.type === "text";
   const repeats = variablesOf(model).filter(({ multi, all }) => multi || all);
@@ -113,7 +113,7 @@ export function PanelEditor({ model, id, chosens, change, close }: PanelEditorPr
             <Queries
               queries={form.queries}
               put={(queries) => put({ queries })}
-              ask={(queries) => setAsked({ ...form, queries: [...queries] })}
+              ask={(queries) => setApplied({ ...form, queries: [...queries] })}
             />
             <Numbers form={form} put={put} />
             <Thresholds steps={form.steps} put={(steps) => put({ steps })} />
@@ -144,7 +144,7 @@ export function PanelEditor({ model, id, chosens, change, close }: PanelEditorPr
 interface QueriesProps {
   queries: readonly FormQuery[];
   put: (queries: FormQuery[]) => void;
-  /** Shows what they answer. */
+  /** Runs the queries. */
   ask: (queries: readonly FormQuery[]) => void;
 }
 

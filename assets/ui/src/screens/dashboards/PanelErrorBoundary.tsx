@@ -1,4 +1,4 @@
-/** A mistake in drawing costs one panel, which says so in its place. */
+/** Confines a rendering error to one panel, which shows a message instead. */
 import { CatchBoundary } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -6,9 +6,9 @@ import style from "./Board.module.css";
 import { PartLoadError } from "./lazyParts";
 
 interface KeptProps {
-  /** Once this is another one, it is tried again. */
+  /** Rendering is retried when this changes. */
   of: unknown;
-  /** What stands around the words, where that is lost with the rest. */
+  /** Wraps the message if the panel's frame failed, too. */
   around?: (words: ReactNode) => ReactNode;
   children: ReactNode;
 }
@@ -23,7 +23,7 @@ export function PanelErrorBoundary({ of, around = (words) => words, children }: 
 
 function Broken({ error }: { error: unknown }) {
   const { t } = useTranslation();
-  // The page knows how to begin anew, also on a wall.
+  // The page handles this by reloading, also in wall mode.
   if (error instanceof PartLoadError) throw error;
   return (
     <p className={style.problem} role="alert">

@@ -1,4 +1,4 @@
-/** What may be higher than its place; only where there is much does the keyboard stop at it. */
+/** Content that may overflow; it is a tab stop only if there is a lot of it. */
 import type { ReactNode } from "react";
 import style from "./views.module.css";
 
@@ -10,13 +10,13 @@ interface ScrolledProps {
 }
 
 export function Scrolled({ label, many, className, children }: ScrolledProps) {
-  const look = `${className} ${style.scrolled}`;
-  if (!many) return <div className={look}>{children}</div>;
+  const classes = `${className} ${style.scrolled}`;
+  if (!many) return <div className={classes}>{children}</div>;
   return (
     // A group, not a landmark: a page has many of them.
     // biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls
     // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard
-    <div role="group" className={look} aria-label={label} tabIndex={0}>
+    <div role="group" className={classes} aria-label={label} tabIndex={0}>
       {children}
     </div>
   );

@@ -1,4 +1,4 @@
-/** What is said of a dashboard as a whole; whoever needs more has its JSON. */
+/** A dashboard's general settings, with its JSON for everything else. */
 import { Button, Group, Select, Stack, TagsInput, Textarea, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -25,15 +25,15 @@ export function Settings({ model, save, close }: SettingsProps) {
   const [tags, setTags] = useState(list(model.tags).map(String));
   const { from = "" } = timeOf(model);
   const [range, setRange] = useState(from);
-  /** In place of all fields above. */
+  /** Replaces all fields above. */
   const [json, setJson] = useState<string>();
-  const [wrong, setWrong] = useState(false);
+  const [invalid, setInvalid] = useState(false);
   const isUsual = usualRanges.some((each) => `now-${each}` === range);
 
   const done = () => {
     if (json !== undefined) {
       const read = parsed(json);
-      setWrong(read === undefined);
+      setInvalid(read === undefined);
       if (read === undefined) return;
       save(editable(read));
     } else {
@@ -72,7 +72,7 @@ export function Settings({ model, save, close }: SettingsProps) {
             className={style.json}
             aria-label={t("dashboards.settings.json")}
             description={t("dashboards.settings.json_help")}
-            error={wrong ? t("dashboards.settings.json_wrong") : undefined}
+            error={invalid ? t("dashboards.settings.json_wrong") : undefined}
             autosize
             minRows={10}
             maxRows={26}

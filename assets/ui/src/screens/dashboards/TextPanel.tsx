@@ -1,4 +1,4 @@
-/** What people wrote on a dashboard. */
+/** A text panel. */
 import { Fragment, type ReactNode, useMemo } from "react";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import { type Fields, text } from "../../parts/dashboard/json";
@@ -6,7 +6,7 @@ import { html, type Markup, markdown, type Tag } from "../../parts/dashboard/mar
 import { Scrolled } from "./Scrolled";
 import style from "./views.module.css";
 
-/** A text of so many letters needs no scrolling. */
+/** Texts up to this length need no scrolling. */
 const SHORT = 80;
 
 export function TextPanel({ title, options, chosens }: { title: string; options: Fields; chosens: Chosens }) {

@@ -1,4 +1,4 @@
-/** States over time: a row a series, a stretch as long as the state lasted. */
+/** States over time: one row per series, and one segment per state. */
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { lineColours } from "../../parts/chart/colours";
@@ -10,9 +10,9 @@ import { Scrolled } from "./Scrolled";
 import type { ViewProps } from "./view";
 import style from "./views.module.css";
 
-/** So many fit wherever they stand. */
+/** This many rows always fit without scrolling. */
 const FEW = 4;
-/** Marks of the clock below. */
+/** The number of ticks on the time axis. */
 const MARKS = 4;
 
 export function Tracks({ title, data: { drawn, from, to }, options }: ViewProps) {

@@ -1,4 +1,4 @@
-/** A panel that cannot be drawn: why, and what it asks. */
+/** A panel that cannot be drawn: shows the reason and its queries. */
 import { useTranslation } from "react-i18next";
 import { type Fields, fields, items, text } from "../../parts/dashboard/json";
 import type { Panel } from "../../parts/dashboard/panel";
@@ -41,9 +41,9 @@ export function UnsupportedPanel({ panel, raw, title }: { panel: Panel; raw: Fie
   );
 }
 
-/** In the words of its source, as far as they are known. */
+/** The query's text in its data source's language, if known. */
 function saidOf(target: Fields): string {
   const { datasource: _, refId: __, ...rest } = target;
-  const said = [target.expr, target.rawSql, target.query, target.target, fields(target.query).query];
-  return said.map(text).find(Boolean) ?? JSON.stringify(rest);
+  const candidates = [target.expr, target.rawSql, target.query, target.target, fields(target.query).query];
+  return candidates.map(text).find(Boolean) ?? JSON.stringify(rest);
 }

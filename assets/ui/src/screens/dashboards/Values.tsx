@@ -12,20 +12,21 @@ import { useWidth } from "./useInViewport";
 import type { ViewProps } from "./view";
 import style from "./views.module.css";
 
-/** So many fit wherever they stand. */
+/** This many values always fit without scrolling. */
 const FEW = 4;
 
 const useSingles = ({ data, options }: ViewProps) =>
   useMemo(() => singlesOf(data.drawn, options), [data.drawn, options]);
 
 /** Prefix and postfix of old panels. */
-function around(said: string, options: Fields): string {
+function around(shown: string, options: Fields): string {
   const [before = "", after = ""] = list(options.around).map(String);
-  return `${before}${said}${after}`;
+  return `${before}${shown}${after}`;
 }
 
 /** How long a text is, in letters; those of Chinese are wider. */
-const lengthOf = (said: string) => [...said].reduce((sum, letter) => sum + (letter > "\u2e7f" ? 1.5 : 1), 0);
+const lengthOf = (shown: string) =>
+  [...shown].reduce((sum, letter) => sum + (letter > "\u2e7f" ? 1.5 : 1), 0);
 
 export function Stats(props: ViewProps) {
   const singles = useSingles(props);
@@ -38,7 +39,7 @@ export function Stats(props: ViewProps) {
     <Scrolled label={props.title} many={singles.length > FEW} className={style.values}>
       {singles.map((single, at) => {
         const { name, colour, line } = single;
-        const said = mode === "name" ? name : around(single.text, options);
+        const shown = mode === "name" ? name : around(single.text, options);
         const filled = colour !== undefined && colours.startsWith("background");
         const look: CSSProperties = filled
           ? { background: colour, color: inkOn(colour) }
@@ -51,9 +52,9 @@ export function Stats(props: ViewProps) {
               {mode === "none" ? null : (
                 <span
                   className={style.number}
-                  style={{ "--length": Math.max(lengthOf(said), 3) } as CSSProperties}
+                  style={{ "--length": Math.max(lengthOf(shown), 3) } as CSSProperties}
                 >
-                  {said}
+                  {shown}
                 </span>
               )}
             </div>
@@ -68,7 +69,7 @@ export function Stats(props: ViewProps) {
 const WIDE = 300;
 const HIGH = 60;
 
-/** What came before, behind the number: nobody has to read it. */
+/** A decorative sparkline behind the number. */
 function Spark({ line }: Pick<Single, "line">) {
   const known = line.filter(([, value]) => value !== null);
   if (known.length < 2) return null;
@@ -108,13 +109,13 @@ export function Dials(props: ViewProps) {
     <Scrolled label={props.title} many={singles.length > FEW} className={style.values}>
       {singles.map((single, at) => {
         const { name, colour, value, config } = single;
-        const said = around(single.text, props.options);
+        const shown = around(single.text, props.options);
         const ends = endsOf(config, singles);
         const ink = colour && inked(colour, scheme);
         return (
           // biome-ignore lint/suspicious/noArrayIndexKey: two may have one name, and none moves
           <div key={at} className={style.value}>
-            <svg className={style.dial} viewBox="0 0 120 80" role="img" aria-label={`${name} ${said}`}>
+            <svg className={style.dial} viewBox="0 0 120 80" role="img" aria-label={`${name} ${shown}`}>
               <path d={arc(0, 1, 44)} fill="none" stroke="var(--wk-line)" strokeWidth={11} />
               <path
                 d={arc(0, shareOf(value, ends), 44)}
@@ -129,9 +130,9 @@ export function Dials(props: ViewProps) {
                 x={60}
                 y={64}
                 textAnchor="middle"
-                style={{ color: ink, fontSize: Math.min(22, 105 / lengthOf(said)) }}
+                style={{ color: ink, fontSize: Math.min(22, 105 / lengthOf(shown)) }}
               >
-                {said}
+                {shown}
               </text>
             </svg>
             {singles.length > 1 ? <span className={style.name}>{name}</span> : null}
@@ -201,7 +202,7 @@ export function Pie(props: ViewProps) {
               fill="none"
               stroke={colours[at]}
               strokeWidth={26}
-              // With the gap it is one round: what lies behind the start of the circle begins anew there.
+              // Dash plus gap equal one turn, so a segment past the circle's start wraps around.
               strokeDasharray={`${share * ROUND} ${(1 - share) * ROUND}`}
               strokeDashoffset={(0.25 - offset) * ROUND}
             />

@@ -1,4 +1,4 @@
-/** The choices of a dashboard: what is chosen stands in the address. */
+/** A dashboard's variable controls; selections are kept in the URL. */
 
 import { MultiSelect, Select, TagsInput, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
@@ -13,11 +13,11 @@ interface VariableBarProps {
   variables: readonly Variable[];
   chosens: Readonly<Record<string, Chosen>>;
   options: Readonly<Record<string, readonly Option[]>>;
-  /** Without values the dashboard's own choice counts. */
+  /** Without values, the dashboard's saved selection applies. */
   pick: (name: string, values: string[] | undefined) => void;
 }
 
-/** A longer list is searched. */
+/** A longer list needs searching. */
 const LISTED = 200;
 
 export function VariableBar({ variables, chosens, options, pick }: VariableBarProps) {
@@ -59,15 +59,15 @@ function VariableField({ variable, chosen, options, pick }: VariableFieldProps) 
     );
   }
   if (kind === "adhoc") return <Filters {...common} values={chosen?.values ?? []} pick={pick} />;
-  // Of all chosen ones `each` knows who they are.
+  // `each` is present when "All" is selected.
   const isAll = chosen !== undefined && "each" in chosen;
-  // An interval that is left to the graph stands for another one.
+  // An automatic interval resolves to another value.
   const auto = options.find(({ value, text }) => value.startsWith(AUTO) && text === chosen?.texts[0])?.value;
   const values = isAll ? [ALL] : auto ? [auto] : [...(chosen?.values ?? [])];
   const data = unique([
     ...(all ? [{ value: ALL, text: t("dashboards.all") }] : []),
     ...options,
-    // Also what is chosen and gone.
+    // Includes selected values that no longer exist.
     ...values.map((value) => ({ value, text: value === ALL ? t("dashboards.all") : value })),
   ]).map(({ value, text }) => ({ value, label: names.get(text) ?? text }));
   const list = {

@@ -1,4 +1,4 @@
-/** What all panels of a dashboard go by. */
+/** The context shared by all panels of a dashboard. */
 
 import { createContext, useContext } from "react";
 import type { TimeSearch } from "../../app/timeRange";
@@ -14,9 +14,9 @@ export interface Board {
   /** Variables without a value yet. */
   waiting: ReadonlySet<string>;
   zoom: (from: number, to: number) => void;
-  /** Also panels out of sight are drawn: for paper. */
+  /** Draws off-screen panels too, for printing. */
   isWhole: boolean;
-  /** Nobody is there to use what is beside the titles. */
+  /** Wall mode: no panel controls. */
   isWall: boolean;
   scheme: Scheme;
   /** What legends show in place of addresses. */

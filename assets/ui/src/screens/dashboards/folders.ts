@@ -1,4 +1,4 @@
-/** The list of dashboards as folders: one a project, then what is for everybody, then the built-in ones. */
+/** Groups dashboards into folders: one per project, then shared, then built-in. */
 import type { DashboardLine } from "../../api/dashboards";
 
 export interface Folder {
@@ -7,7 +7,7 @@ export interface Folder {
   lines: DashboardLine[];
 }
 
-/** No project can be called so. */
+/** Not a valid project name. */
 export const SHARED = "";
 export const BUILT_IN = "/built-in";
 

@@ -5,7 +5,7 @@ import { useSyncExternalStore } from "react";
 export class PartLoadError extends Error {}
 
 interface Arriving<Module> {
-  subscribe: (tell: () => void) => () => void;
+  subscribe: (listener: () => void) => () => void;
   outcome: () => Module | PartLoadError | undefined;
 }
 
@@ -20,8 +20,8 @@ export function lazyPart<Module>(load: () => Promise<Module>): Arriving<Module> 
       outcome = new PartLoadError(cause instanceof Error ? cause.message : String(cause), { cause });
     },
   );
-  const subscribe = (tell: () => void) => {
-    void settled.then(tell);
+  const subscribe = (listener: () => void) => {
+    void settled.then(listener);
     return () => undefined;
   };
   return { subscribe, outcome: () => outcome };

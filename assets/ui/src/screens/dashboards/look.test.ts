@@ -22,8 +22,13 @@ function graph(
   }));
   const frames = panel.queries.flatMap((query) => framesOf(query, { series }, false, ""));
   const { axes, lines } = graphOf(drawnOf(panel, frames, {}, "en"));
-  const look = lookOf(axes, lines);
-  return { axes, lines, look, heights: (...hidden: string[]) => look.columns(new Set(hidden)).slice(1) };
+  const appearance = lookOf(axes, lines);
+  return {
+    axes,
+    lines,
+    look: appearance,
+    heights: (...hidden: string[]) => appearance.columns(new Set(hidden)).slice(1),
+  };
 }
 
 const stacked = (mode = "normal") => ({ custom: { stacking: { mode, group: "A" } } });

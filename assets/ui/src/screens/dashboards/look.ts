@@ -5,7 +5,7 @@ import { dots, type Look, type ValueAxis, widthAmong } from "../../parts/chart/o
 import { isApart } from "../../parts/chart/range";
 import type { Axis, PanelLine } from "../../parts/dashboard/lines";
 
-/** From here on the area below a line is read as an amount. */
+/** From this fill opacity on, the area below a line reads as an amount. */
 const DENSE = 0.5;
 
 const scaleOf = (axis: number) => (axis === 0 ? "y" : `y${axis}`);
@@ -90,13 +90,13 @@ function seriesOf(line: PanelLine | undefined, colour: string, count: number): u
   };
 }
 
-/** `#rrggbb`, so dense. */
+/** `#rrggbb` with an opacity. */
 const faded = (colour: string, share: number) =>
   `${colour}${Math.round(share * 255)
     .toString(16)
     .padStart(2, "0")}`;
 
-/** Where each line is drawn: on top of the earlier ones of its stack. What is hidden takes no room. */
+/** Each line's drawn height: on top of the earlier lines of its stack, skipping hidden ones. */
 export function heightsOf(lines: readonly PanelLine[], hidden: ReadonlySet<string>): uPlot.AlignedData {
   const [times] = columnsOf(lines);
   const sums = new Map<string, number[]>();

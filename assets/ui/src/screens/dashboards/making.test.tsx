@@ -50,7 +50,7 @@ const objectOf = (name: string, { revision, spec }: Stored) => ({
   updated: "2026-11-22T00:00:00Z",
 });
 
-function answer(method: string, url: URL, init: RequestInit): [number, unknown] {
+function respond(method: string, url: URL, init: RequestInit): [number, unknown] {
   const name = /^\/api\/v1\/dashboards\/([^/]+)$/.exec(url.pathname)?.[1];
   if (name !== undefined) {
     const now = stored.get(name);
@@ -89,7 +89,7 @@ function answer(method: string, url: URL, init: RequestInit): [number, unknown] 
 Object.assign(window, {
   scrollTo: () => {},
   fetch: async (address: string, init: RequestInit = {}) => {
-    const [status, body] = answer(init.method ?? "GET", new URL(address), init);
+    const [status, body] = respond(init.method ?? "GET", new URL(address), init);
     return new Response(JSON.stringify(body), { status });
   },
 });

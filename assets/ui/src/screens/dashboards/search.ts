@@ -1,4 +1,4 @@
-/** What a dashboard shows, as it stands in the address: its time, and its variables as Grafana writes them. */
+/** A dashboard's URL parameters: its time range, and its variables in Grafana's format. */
 import { longs, type Raw } from "../../app/search";
 import { type TimeSearch, timeSearch, usualRanges } from "../../app/timeRange";
 
@@ -9,7 +9,7 @@ export interface DashboardSearch extends TimeSearch {
   [variable: `var-${string}`]: string[] | undefined;
 }
 
-/** More than fit into an address are none. */
+/** Limits the values to what fits into a URL. */
 const MOST_VALUES = 200;
 const MOST_ADDED = 12;
 const usual = `now-${usualRanges[0]}`;
@@ -19,7 +19,7 @@ export function dashboardSearch(raw: Raw): DashboardSearch {
   const { from, to } = timeSearch(raw);
   return {
     ...Object.fromEntries(variables.map(([key, value]) => [key, longs(value, MOST_VALUES)])),
-    // Without a span the dashboard's own counts, so the usual one is said.
+    // Without a range the dashboard's own applies, so the default must stay explicit.
     from: from ?? (raw.from === usual ? usual : undefined),
     to,
     edit: raw.edit === "true" || raw.edit === true ? true : undefined,

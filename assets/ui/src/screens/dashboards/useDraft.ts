@@ -1,13 +1,10 @@
-/**
- * A dashboard while it is changed: every step can be taken back, and what is not saved survives a reload
- * in this browser.
- */
+/** A dashboard draft with undo. Unsaved changes survive a reload in this browser. */
 import { useCallback, useEffect, useState } from "react";
 import type { Dashboard, Model } from "../../api/dashboards";
 import { editable } from "../../parts/dashboard/edit";
 
 interface Kept {
-  /** What it was when the change began, to tell a conflict by. */
+  /** The revision when editing began, for detecting conflicts. */
   revision: string;
   base: Model;
   model: Model;
@@ -15,10 +12,10 @@ interface Kept {
 
 export interface Draft extends Kept {
   isChanged: boolean;
-  /** What is shown was typed before the page was loaded. */
+  /** The draft was restored from before the page load. */
   isRestored: boolean;
   change: (step: (model: Model) => Model) => void;
-  /** The steps before the last one; none at the beginning. */
+  /** Undoes the last step; `undefined` if there is none. */
   undo: (() => void) | undefined;
   forget: () => void;
 }
@@ -43,7 +40,7 @@ export function useDraft(object: Dashboard): Draft {
     try {
       localStorage.setItem(keyOf(object.name), JSON.stringify(kept));
     } catch {
-      // A full or forbidden storage costs the draft its safety, not its content.
+      // If storage is full or blocked, the draft still works but does not survive a reload.
     }
   }, [object.name, began, model, isChanged]);
 

@@ -1,10 +1,10 @@
-/** What of a page is in sight, and how large it is. */
+/** Hooks for an element's visibility and size. */
 import { type RefObject, useEffect, useLayoutEffect, useState } from "react";
 
 /** Loaded a little before it is seen. */
 const AHEAD = "240px";
 
-/** Whether an element is in sight now; where nobody can tell it is. */
+/** Whether an element is in view; true if the browser cannot tell. */
 export function useInViewport(place: RefObject<Element | null>): boolean {
   const [seen, setSeen] = useState(typeof IntersectionObserver === "undefined");
   useEffect(() => {
@@ -18,10 +18,10 @@ export function useInViewport(place: RefObject<Element | null>): boolean {
   return seen;
 }
 
-/** Pixels that an element is high; `undefined` before it is on the page. */
+/** An element's height in pixels; `undefined` before it is mounted. */
 export const useHeight = (place: RefObject<HTMLElement | null>) => useLength(place, "clientHeight");
 
-/** Pixels that it is wide. */
+/** Its width in pixels. */
 export const useWidth = (place: RefObject<HTMLElement | null>) => useLength(place, "clientWidth");
 
 function useLength(

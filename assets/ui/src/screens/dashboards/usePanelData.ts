@@ -1,4 +1,4 @@
-/** Asks what a panel shows, with the reader's own scope, as Explore does. */
+/** Runs a panel's queries with the user's own scope, as Explore does. */
 import { type UseQueryResult, useQueries } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
@@ -15,30 +15,30 @@ import { clockOf, ofClock, panelTime } from "../../parts/dashboard/spans";
 import { useBoard } from "./board";
 
 export interface PanelData extends Interval {
-  /** `undefined` until something is there. */
+  /** `undefined` until there is data. */
   drawn: Drawn | undefined;
   error: unknown;
   retry: () => void;
   isBusy: boolean;
   /** Nodes whose Prometheus did not answer. */
   missing: readonly string[];
-  /** As they are asked, for Explore. */
+  /** The interpolated expressions, for Explore. */
   exprs: readonly string[];
 }
 
-interface Asked {
+interface QueryRequest {
   query: Query;
   expr: string;
   step: number;
 }
 
-/** `isSeen`: what is out of sight asks nothing. */
+/** `isSeen`: an off-screen panel sends no queries. */
 export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): PanelData {
   const { i18n } = useTranslation();
   const { time: shared, filters, waiting, names } = useBoard();
   const time = useMemo(() => panelTime(panel, shared), [panel, shared]);
   const span = intervalOf(time, Date.now() / 1000);
-  const asked = panel.queries.map((query): Asked => {
+  const requests = panel.queries.map((query): QueryRequest => {
     const clock = clockOf(panel, query, span, boot.scrapeSeconds, chosens);
     const expr = inExpr(query.expr, { ...ofClock(clock), ...chosens });
     return { query, expr: withMatchers(expr, filters), step: clock.step };
@@ -46,9 +46,9 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
   const needed = panel.queries.flatMap(({ expr }) => mentioned(expr));
   const enabled = isSeen && !needed.some((name) => waiting.has(name));
 
-  const instants = asked.filter(({ query }) => query.instant);
-  const ranges = asked.filter(({ query }) => !query.instant);
-  // What is wrong with an expression is wrong the second time, too.
+  const instants = requests.filter(({ query }) => query.instant);
+  const ranges = requests.filter(({ query }) => !query.instant);
+  // Retrying does not fix an invalid expression.
   const overTime = useQueries({
     queries: ranges.map(({ expr, step }) => ({ ...series(expr, time, step), enabled, retry: false })),
     combine: combined,
@@ -58,34 +58,34 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
     combine: combined,
   });
 
-  const exprs = JSON.stringify(asked.map(({ expr }) => expr));
+  const exprs = JSON.stringify(requests.map(({ expr }) => expr));
   const title = inText(panel.title, chosens);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `exprs` stands for the queries, answers for what was asked
   const drawn = useMemo(() => {
     if (overTime.answers.length + atOnce.answers.length > 0 && !overTime.some && !atOnce.some)
       return undefined;
     const at = Math.round(Math.min(atOnce.at / 1000, span.to));
-    const answers = new Map<Query, Answered>();
+    const responses = new Map<Query, Answered>();
     for (const [place, { query }] of ranges.entries()) {
-      const answer = overTime.answers[place];
-      if (answer) answers.set(query, answer);
+      const response = overTime.answers[place];
+      if (response) responses.set(query, response);
     }
     for (const [place, { query }] of instants.entries()) {
-      const answer = atOnce.answers[place];
-      if (answer) answers.set(query, { ...answer, at });
+      const response = atOnce.answers[place];
+      if (response) responses.set(query, { ...response, at });
     }
     // In the order of the queries: stacks and the names of joined columns depend on it.
     const frames = panel.queries.flatMap((query) => {
-      const answer = answers.get(query);
-      if (answer === undefined) return [];
+      const response = responses.get(query);
+      if (response === undefined) return [];
       const legend = query.legend && inText(query.legend, chosens);
-      return framesOf({ ...query, legend }, answer, panel.queries.length > 1, title, names);
+      return framesOf({ ...query, legend }, response, panel.queries.length > 1, title, names);
     });
     return drawnOf(panel, frames, chosens, i18n.language);
   }, [overTime.answers, atOnce.answers, atOnce.at, panel, chosens, exprs, title, names, i18n.language]);
 
   // An answer ends at a multiple of its step: a coarse one would cut the newest points off the others.
-  const [last] = overTime.answers.filter((answer) => answer !== undefined).sort((a, b) => b.to - a.to);
+  const [last] = overTime.answers.filter((response) => response !== undefined).sort((a, b) => b.to - a.to);
   return {
     drawn,
     from: last?.from ?? span.from,
@@ -97,9 +97,9 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
     },
     isBusy: overTime.isOld || atOnce.isOld,
     missing: [
-      ...new Set([...overTime.answers, ...atOnce.answers].flatMap((answer) => answer?.missing ?? [])),
+      ...new Set([...overTime.answers, ...atOnce.answers].flatMap((response) => response?.missing ?? [])),
     ],
-    exprs: asked.map(({ expr }) => expr),
+    exprs: requests.map(({ expr }) => expr),
   };
 }
 

@@ -1,16 +1,13 @@
-/**
- * Prints a dashboard as a whole: panels that nobody has scrolled to are drawn first, in the colours of
- * paper and in its width.
- */
+/** Prints a whole dashboard: off-screen panels are drawn first, in light colours and at the paper's width. */
 import { useIsFetching } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 
 const SCHEME = "data-mantine-color-scheme";
-/** A browser that never rests prints after this. */
+/** Print after this long even if the browser never becomes idle. */
 const PATIENCE_MS = 3_000;
 
 export function usePrint(): { isPrinting: boolean; print: () => void } {
-  /** How the page gets back to what it was. */
+  /** Restores the page afterwards. */
   const [paper, setPaper] = useState<{ remove: () => void }>();
   const isAsking = useIsFetching({ predicate: ({ state }) => state.data === undefined }) > 0;
 
@@ -33,7 +30,10 @@ export function usePrint(): { isPrinting: boolean; print: () => void } {
   return { isPrinting: paper !== undefined, print: () => setPaper({ remove: putOnPaper() }) };
 }
 
-/** Light and across, before anything is drawn: charts read their colours once. Returns how to end it. */
+/**
+ * Switches to light colours and landscape before drawing, since charts read their colours once. Returns the undo
+ * function.
+ */
 function putOnPaper(): () => void {
   const root = document.documentElement;
   const scheme = root.getAttribute(SCHEME) ?? "light";

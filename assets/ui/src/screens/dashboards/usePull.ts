@@ -1,8 +1,8 @@
-/** Pulls a panel by the pointer: pixels become columns and lines of the grid that it is in. */
+/** Drags a panel, converting pixels to grid columns and lines. */
 import { type PointerEvent, useRef } from "react";
 import { COLUMNS, type Place } from "../../parts/dashboard/layout";
 
-/** Of the grid, with the gap. */
+/** A grid line's height, including the gap. */
 const LINE = 38;
 
 export interface Pull {
@@ -30,7 +30,7 @@ const steps: Record<string, { x: number; y: number }> = {
 export const stepOf = (key: string) => (Object.hasOwn(steps, key) ? steps[key] : undefined);
 
 export function usePull({ place, part, pull, hold, drop }: PullProps) {
-  /** Where it began, in pixels of the page, and what one column is wide. */
+  /** The drag's start in page pixels, and the column width. */
   const start = useRef<{ x: number; y: number; from: Place; column: number; last: Place }>(undefined);
 
   const onPointerDown = (event: PointerEvent<HTMLElement>) => {
@@ -60,7 +60,7 @@ export function usePull({ place, part, pull, hold, drop }: PullProps) {
       .find(Boolean);
     const into = over ? Number(over.dataset.part) : part;
     if (into === part || !over) return drop({ place: began.last, part });
-    // Its line in the other part is where it was let go.
+    // Its line in the other section is where it was dropped.
     const top = over.querySelector("[data-grid]")?.getBoundingClientRect().top ?? event.clientY;
     drop({ place: { ...began.last, y: Math.max(Math.round((event.clientY - top) / LINE), 0) }, part: into });
   };

@@ -1,4 +1,4 @@
-/** The values of all variables: what the address says, what was saved, or what Prometheus has. */
+/** The values of all variables: from the URL, the saved dashboard, or Prometheus. */
 import { useQueries, useQueryClient } from "@tanstack/react-query";
 import { useMemo, useRef } from "react";
 import { useTranslation } from "react-i18next";
@@ -11,7 +11,7 @@ import { askOf, type Variable } from "../../parts/dashboard/variables";
 const whole = { interval: undefined, points: undefined };
 
 export interface Variables extends Settled {
-  /** Of the first question that was refused. */
+  /** The first failed query's error. */
   error: unknown;
 }
 
@@ -23,25 +23,25 @@ export function useVariables(
 ): Variables {
   const { t } = useTranslation();
   const client = useQueryClient();
-  /** Answers for another span of time, until there are new ones. */
+  /** Results for the previous time range, kept until new ones arrive. */
   const before = useRef(new Map<string, readonly string[]>());
   const optionsOf = (question: string) => choices(question, askOf(question), time);
   const found = (question: string) => {
     const state = client.getQueryState<readonly string[]>(optionsOf(question).queryKey);
     if (state?.data) before.current.set(question, state.data);
-    // Nobody waits for what was refused.
+    // A failed query must not block its dependants.
     return state?.data ?? before.current.get(question) ?? (state?.status === "error" ? [] : undefined);
   };
   const span = intervalOf(time, Date.now() / 1000);
   const clock = ofClock(clockOf(whole, whole, span, scrape, {}));
   const settled = settle(variables, picked, found, clock, { all: t("dashboards.all") });
-  // An answer draws the page anew, and with it come the questions that waited for it. It is read above, so it has to
-  // be said that the page looks at more than the errors.
-  const asked = settled.questions.map(({ question }) => ({
+  // A result re-renders the page, which starts the queries that waited for it. The data is read above, so the hook must
+  // be told to track more than errors.
+  const requests = settled.questions.map(({ question }) => ({
     ...optionsOf(question),
     notifyOnChangeProps: "all" as const,
   }));
-  const queries = useQueries({ queries: asked });
+  const queries = useQueries({ queries: requests });
   const error = queries.find((query) => query.error)?.error ?? null;
   const key = JSON.stringify([settled.chosens, settled.options, [...settled.waiting]]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `key` says all of it

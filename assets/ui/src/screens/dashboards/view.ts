@@ -1,9 +1,9 @@
-/** What every way of drawing a panel gets. */
+/** The props of every panel view. */
 import type { Drawn } from "../../parts/dashboard/drawn";
 import type { Fields } from "../../parts/dashboard/json";
 
 export interface ViewProps {
-  /** Of the panel, as people see it. */
+  /** The panel's display title. */
   title: string;
   data: {
     drawn: Drawn;

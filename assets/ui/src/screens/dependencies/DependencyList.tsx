@@ -1,4 +1,4 @@
-/** What is behind what: all dependencies, or those of one monitor. */
+/** Lists all dependencies, or those of one monitor. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, useState } from "react";

@@ -1,4 +1,4 @@
-/** Asks Prometheus whatever somebody wants to know. What is shown stands in the address. */
+/** Runs ad hoc Prometheus queries. The state is kept in the URL. */
 import { Button, Group, SegmentedControl } from "@mantine/core";
 import { IconHistory, IconListSearch, IconPlus } from "@tabler/icons-react";
 import { useQueryClient } from "@tanstack/react-query";
@@ -36,11 +36,11 @@ export function Explore() {
   const show = (next: ExploreSearch) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...next }) });
   const run = (next: readonly Row[]) => {
-    const asked = ask(next);
-    const now = askedOf(asked);
-    setRows(asked);
+    const submitted = ask(next);
+    const now = askedOf(submitted);
+    setRows(submitted);
     if (now.length > 0) keepPast(user, remember(readPast(user), now, Date.now()));
-    // Asked once more is asked anew.
+    // Running the same query again refetches it.
     for (const key of ["series", "values"]) void queries.invalidateQueries({ queryKey: [key] });
     show({ e: now.length > 0 ? now : undefined });
   };
@@ -121,7 +121,7 @@ export function Explore() {
     </Page>
   );
 
-  /** To what is seen right now: a relative time would have moved on when somebody opens it. */
+  /** Links to the absolute range shown now; a relative one would have moved when the link is opened. */
   function linkOf(): string {
     const link = new URL(window.location.href);
     const span = intervalOf(time, Date.now() / 1000);

@@ -1,4 +1,4 @@
-/** Every metric there is, with what its exporter says of it; a press shows one. */
+/** Lists all metrics with their help texts; pressing one shows it. */
 import { Button, TextInput, UnstyledButton } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { IconSearch } from "@tabler/icons-react";
@@ -20,7 +20,7 @@ interface MetricBrowserProps {
 }
 
 const SIZE = 50;
-/** As many as the API gives at once. */
+/** The API's page limit. */
 const MOST = 1000;
 
 export function MetricBrowser({ close, choose }: MetricBrowserProps) {
@@ -28,8 +28,8 @@ export function MetricBrowser({ close, choose }: MetricBrowserProps) {
   const scope = useScope();
   const [text, setText] = useState("");
   const [limit, setLimit] = useState(SIZE);
-  const [asked] = useDebouncedValue(text.trim(), 150);
-  const query = useQuery(metrics(asked, limit));
+  const [debounced] = useDebouncedValue(text.trim(), 150);
+  const query = useQuery(metrics(debounced, limit));
   const { items = [], total = 0 } = query.data ?? {};
   return (
     <Panel title={t("explore.metrics.title")} close={close}>

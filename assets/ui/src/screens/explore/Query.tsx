@@ -1,4 +1,4 @@
-/** One query: its editor, its answer, and what can be made of it. */
+/** One query: its editor, its result and its actions. */
 import { ActionIcon, Button, Tooltip } from "@mantine/core";
 import { IconBellPlus, IconPlus, IconX } from "@tabler/icons-react";
 import { lazy, Suspense, useState } from "react";

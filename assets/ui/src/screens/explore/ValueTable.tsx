@@ -23,7 +23,7 @@ interface ValueTableProps {
 }
 
 const SIZE = 50;
-/** Of a range, the newest. */
+/** For a range vector, the number of newest values shown. */
 const VALUES = 10;
 
 export function ValueTable({ expr, time, name }: ValueTableProps) {
@@ -41,7 +41,7 @@ export function ValueTable({ expr, time, name }: ValueTableProps) {
       <Loading rows={4} />
     );
   }
-  // What all of them have is said once, and the metric that was asked for not at all.
+  // Common labels are shown once, and the queried metric's name not at all.
   const common = samples.length > 1 ? without(samples[0], ["__name__", ...apart]) : {};
   const { missing } = query.data;
   return (
@@ -99,7 +99,7 @@ interface LineProps {
   sample: Sample;
   apart: readonly string[];
   common: readonly string[];
-  /** The metric is part of what tells it from the others. */
+  /** The metric name helps to tell this series from the others. */
   named: boolean;
   unit: Unit;
 }

@@ -1,6 +1,6 @@
 /**
- * Links to the graph page that Prometheus has itself, in the words of Explore: every alert carries
- * one, and people keep some (`/graph?g0.expr=…&g0.tab=0&g0.range_input=1h&g1.expr=…`).
+ * Converts links to Prometheus' graph page into Explore's parameters. Every alert carries one, and people bookmark them
+ * (`/graph?g0.expr=…&g0.tab=0&g0.range_input=1h&g1.expr=…`).
  */
 import type { Raw } from "../../app/search";
 import { secondsOf, type TimeSearch, timeSearch, usualRanges, written } from "../../app/timeRange";
@@ -16,7 +16,7 @@ export function ofPrometheus(raw: Raw): ExploreSearch {
   };
   const end = field("end_input") ?? field("moment_input");
   const range = field("range_input");
-  // Alerts always ask for the table, and know no time: their graph says more. People chose theirs.
+  // Alert links always ask for the table and have no time, but their graph is more useful. A user's own choice is kept.
   const chosen = field("tab") === "table" || (field("tab") === "1" && (range ?? end) !== undefined);
   return exploreSearch({
     ...spanOf(range ?? usualRanges[0], end),

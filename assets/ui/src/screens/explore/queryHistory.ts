@@ -1,4 +1,4 @@
-/** The queries that somebody asked in this browser, the newest first, each once. */
+/** The queries run in this browser, newest first, without duplicates. */
 
 export interface Past {
   expr: string;
@@ -9,9 +9,9 @@ export interface Past {
 const MOST = 60;
 
 export function remember(past: readonly Past[], exprs: readonly string[], at: number): Past[] {
-  const asked = new Set(exprs);
-  const others = past.filter(({ expr }) => !asked.has(expr));
-  return [...[...asked].map((expr) => ({ expr, at })), ...others].slice(0, MOST);
+  const current = new Set(exprs);
+  const others = past.filter(({ expr }) => !current.has(expr));
+  return [...[...current].map((expr) => ({ expr, at })), ...others].slice(0, MOST);
 }
 
 /** Accounts that share a browser do not see each other's. */
@@ -35,6 +35,6 @@ export function keepPast(user: string, past: readonly Past[]): void {
     if (past.length === 0) localStorage.removeItem(key(user));
     else localStorage.setItem(key(user), JSON.stringify(past));
   } catch {
-    // A full or forbidden storage: the queries work all the same.
+    // Queries still work if storage is full or blocked.
   }
 }

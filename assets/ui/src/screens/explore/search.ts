@@ -1,15 +1,15 @@
-/** What Explore shows, as it stands in the address. */
+/** Explore's URL parameters. */
 import { longs, oneOf, type Raw } from "../../app/search";
 import { type TimeSearch, timeSearch } from "../../app/timeRange";
 
 export interface ExploreSearch extends TimeSearch {
-  /** Expressions, one a query. */
+  /** One expression per query. */
   e?: string[] | undefined;
   /** The values of one instant, in place of a graph. */
   view?: "table" | undefined;
 }
 
-/** More on one page help nobody. */
+/** The limit of queries on a page. */
 export const MOST_QUERIES = 12;
 
 export function exploreSearch(raw: Raw): ExploreSearch {

@@ -1,9 +1,9 @@
-/** Queries to begin with: of a metric that was chosen, and for an empty page. */
+/** Suggested queries, for a chosen metric and for an empty page. */
 import type { Scope } from "../../api/queries";
 import type { Metric } from "../../api/types";
 import { scopeMatchers } from "../../parts/matchers";
 
-/** Shown as people read such a metric; within the scope that is chosen for the whole portal. */
+/** The usual query for the metric's type, within the portal's scope. */
 export function queryOf({ name, type }: Pick<Metric, "name" | "type">, scope: Scope): string {
   const matchers = scopeMatchers(scope);
   const of = (metric: string) => (matchers.length === 0 ? metric : `${metric}{${matchers.join(",")}}`);
@@ -14,7 +14,7 @@ export function queryOf({ name, type }: Pick<Metric, "name" | "type">, scope: Sc
   return of(name);
 }
 
-/** Keys below `explore.example`, with what they ask. */
+/** Keys below `explore.example`, with their expressions. */
 export const examples = [
   ["down", "up == 0"],
   ["cpu", '1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[5m]))'],

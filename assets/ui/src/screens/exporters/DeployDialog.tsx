@@ -1,4 +1,4 @@
-/** Which hosts are to run an exporter, too: first what is in the way on each, then the start. */
+/** Deploys an exporter to more hosts, after checking each for obstacles. */
 import { Button, Checkbox, Group, Stack, Text, TextInput } from "@mantine/core";
 import { IconPlayerPlay } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
@@ -25,21 +25,21 @@ export function DeployDialog({ name, close }: { name: string; close: () => void 
     canary: first([isBetween(canary, 0, 100), "percent"]),
     wave: first([isBetween(wave, 0, 100), "percent"]),
   }));
-  const wish = (): DeploymentWish => ({
+  const request = (): DeploymentWish => ({
     ...draft,
     canary: Number(draft.canary),
     wave: Number(draft.wave),
     leave_out: leaveOut,
   });
-  const check = useMutation({ mutationFn: () => deploy(name, wish(), true) });
+  const check = useMutation({ mutationFn: () => deploy(name, request(), true) });
   const begin = useMutation({
-    mutationFn: () => deploy(name, wish(), false),
+    mutationFn: () => deploy(name, request(), false),
     onSuccess: async () => {
       await queries.invalidateQueries({ queryKey: ["exporters"] });
       close();
     },
   });
-  // What was checked is not what is there any more.
+  // A change invalidates the check.
   const change = (next: Partial<typeof start>) => {
     check.reset();
     set(next);

@@ -9,8 +9,8 @@ afterEach(cleanup);
 
 it("a page that is opened anew shows how far an exporter has come", async () => {
   const deployment = { phase: "going", reached: 2, total: 8, since: "2026-11-22T00:00:00Z", by: "ann" };
-  const answer = () => JSON.stringify({ name: "mysql", observed: { hosts: {}, missing: [], deployment } });
-  vi.stubGlobal("fetch", async () => new Response(answer(), { status: 200 }));
+  const body = () => JSON.stringify({ name: "mysql", observed: { hosts: {}, missing: [], deployment } });
+  vi.stubGlobal("fetch", async () => new Response(body(), { status: 200 }));
   const open = () =>
     render(
       <QueryClientProvider client={new QueryClient()}>

@@ -22,7 +22,7 @@ export function Deployment({ name }: { name: string }) {
   const { t } = useTranslation();
   const may = useMayChange("exporter");
   const exporter = useQuery({ ...object("exporter", name), refetchInterval: LOOK_MS });
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const deployment = exporter.data?.observed?.deployment;
   return (
     <>
@@ -55,12 +55,12 @@ export function Deployment({ name }: { name: string }) {
           size="sm"
           variant="default"
           leftSection={<IconServerCog size={16} aria-hidden />}
-          onClick={() => setAsked(true)}
+          onClick={() => setDialogOpen(true)}
         >
           {t("exporters.deploy.more")}
         </Button>
       ) : null}
-      {asked ? <DeployDialog name={name} close={() => setAsked(false)} /> : null}
+      {dialogOpen ? <DeployDialog name={name} close={() => setDialogOpen(false)} /> : null}
     </>
   );
 }

@@ -15,14 +15,14 @@ import { SecretsFields } from "./SecretsFields";
 
 interface ExporterFormProps {
   existing?: ExporterResource;
-  /** On which a new one is wanted. */
+  /** The host for a new exporter. */
   host?: string | undefined;
   close: (name?: string) => void;
 }
 
 export function ExporterForm({ existing, host, close }: ExporterFormProps) {
   const { t } = useTranslation();
-  // As it was read: what is written here is a change to this, whatever others save meanwhile.
+  // The version as loaded: this form's edit is based on it, whatever others save meanwhile.
   const [read] = useState(existing);
   const fields = useFields<Draft>(draftOf(read, host), faultsOf);
   const { draft, set, field } = fields;

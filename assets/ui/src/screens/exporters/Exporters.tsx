@@ -50,8 +50,8 @@ function Row({ exporter, health }: { exporter: ExporterResource; health: Map<str
   const { t } = useTranslation();
   const { name, spec } = exporter;
   const looks = placesOf(exporter, health).map(({ look }) => look);
-  const worst = order.find((look) => looks.includes(look));
-  const running = looks.filter((look) => look === "running").length;
+  const worst = order.find((status) => looks.includes(status));
+  const running = looks.filter((status) => status === "running").length;
   return (
     <tr>
       <td>{worst ? <LookChip look={worst} /> : t("exporters.nowhere")}</td>

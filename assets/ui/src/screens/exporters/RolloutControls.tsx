@@ -1,4 +1,4 @@
-/** The buttons of something that comes to hosts wave by wave: pause, continue, undo. */
+/** The buttons of a rollout in waves: pause, continue, undo. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { IconArrowBackUp, IconPlayerPause, IconPlayerPlay } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
@@ -13,14 +13,14 @@ const icons = { stop: IconPlayerPause, resume: IconPlayerPlay, undo: IconArrowBa
 interface SteerProps {
   actions: DeploymentAction[];
   steer: (action: DeploymentAction) => Promise<void>;
-  /** What undoing it does to hosts: asked before. */
+  /** The effect of undoing on hosts, shown for confirmation. */
   undoes: string;
 }
 
 export function RolloutControls({ actions, steer, undoes }: SteerProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const doing = useMutation({
     mutationFn: steer,
     onSettled: () => queries.invalidateQueries({ queryKey: ["exporters"] }),
@@ -38,24 +38,24 @@ export function RolloutControls({ actions, steer, undoes }: SteerProps) {
               size="compact-sm"
               leftSection={<Icon size={15} aria-hidden />}
               loading={doing.isPending && doing.variables === action}
-              onClick={() => (action === "undo" ? setAsked(true) : doing.mutate(action))}
+              onClick={() => (action === "undo" ? setDialogOpen(true) : doing.mutate(action))}
             >
               {t(`exporters.deploy.${action}`)}
             </Button>
           );
         })}
       </Group>
-      {asked ? (
-        <Dialog opened title={t("exporters.deploy.undo_title")} close={() => setAsked(false)}>
+      {dialogOpen ? (
+        <Dialog opened title={t("exporters.deploy.undo_title")} close={() => setDialogOpen(false)}>
           <Stack gap="md">
             <Text size="sm">{undoes}</Text>
             <Group justify="flex-end">
-              <Button variant="default" data-autofocus onClick={() => setAsked(false)}>
+              <Button variant="default" data-autofocus onClick={() => setDialogOpen(false)}>
                 {t("action.cancel")}
               </Button>
               <Button
                 onClick={() => {
-                  setAsked(false);
+                  setDialogOpen(false);
                   doing.mutate("undo");
                 }}
               >

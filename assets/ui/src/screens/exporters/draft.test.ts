@@ -18,7 +18,7 @@ describe("the form of an exporter", () => {
     const draft = { ...empty, ...startWith(mysqld, empty, ["mysqld"]) };
     expect(draft.name).toBe("mysqld-2");
     expect(faultsOf(draft)).toEqual({});
-    // A secret that nobody has chosen is not given.
+    // An unselected secret is omitted.
     expect(specOf(draft)).toEqual({
       program: "mysqld_exporter",
       hosts: ["db-1"],

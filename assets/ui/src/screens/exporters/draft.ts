@@ -1,4 +1,4 @@
-/** The form of an exporter: what people write, and the spec that it stands for. */
+/** Converts between an exporter's form and its spec. */
 import {
   type ExporterProgram,
   type ExporterResource,
@@ -20,9 +20,9 @@ export interface Draft extends Named {
   central: boolean;
   /** Empty = a free one. */
   port: string;
-  /** One flag a line. */
+  /** One flag per line. */
   parameters: string;
-  /** One variable a line. */
+  /** One variable per line. */
   environment: string;
   secrets: Secret[];
   project: string;
@@ -33,7 +33,7 @@ export interface Draft extends Named {
 export interface Secret {
   /** A variable, or `--flag` for a file. */
   into: string;
-  /** Empty = it is not given. */
+  /** Empty to omit it. */
   secret: string;
 }
 
@@ -73,7 +73,7 @@ export function draftOf(existing: ExporterResource | undefined, host = ""): Draf
   };
 }
 
-/** What a program begins with; a name only where there is none yet. */
+/** A program's initial values; sets a name only if there is none yet. */
 export function startWith(
   program: ExporterProgram,
   { name }: Draft,
@@ -132,13 +132,13 @@ export function specOf(draft: Draft, { asks }: Partial<ExporterSpec> = {}): Expo
   };
 }
 
-/** What is left of it where one host is not to run it any more; nothing = no machine would. */
+/** The spec without one host; `undefined` if no machine would run it any more. */
 export function withoutHost(spec: ExporterSpec, host: string): ExporterSpec | undefined {
   const hosts = (spec.hosts ?? []).filter((each) => each !== host);
   return hosts.length > 0 || spec.central ? { ...spec, hosts } : undefined;
 }
 
-/** How it does in the eyes of whoever waits for its numbers. */
+/** The exporter's state from the point of view of a user waiting for metrics. */
 export type Look = ObservedExporter["state"] | "coming" | "unscraped";
 
 /** A machine that is to run it. */
@@ -156,13 +156,13 @@ export function placesOf(
 ): Place[] {
   const places = (machines: Record<string, ObservedExporter | null> = {}, isNode: boolean) =>
     Object.entries(machines).map(([machine, seen]) => {
-      const look = lookOf(seen, health?.get(placeOf(name, isNode ? name : machine)));
-      return { machine, isNode, seen, look };
+      const status = lookOf(seen, health?.get(placeOf(name, isNode ? name : machine)));
+      return { machine, isNode, seen, look: status };
     });
   return [...places(observed?.hosts, false), ...places(observed?.nodes, true)];
 }
 
-/** Its host may not have heard of it yet, and Prometheus may not have come by. */
+/** The host may not have received it yet, and Prometheus may not have scraped it. */
 export function lookOf(seen: ObservedExporter | null | undefined, health: Health | undefined): Look {
   if (!seen) return "coming";
   return seen.state === "running" && health !== "up" ? "unscraped" : seen.state;

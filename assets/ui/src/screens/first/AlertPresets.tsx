@@ -1,6 +1,5 @@
 /**
- * "Notify me when …": who is notified, and a few ready wishes. Choosing one shows what it comes to;
- * nothing is written before that was seen.
+ * "Notify me when …": a recipient and a few presets. Choosing a preset shows its plan; nothing is written before that.
  */
 import { Alert, Text, UnstyledButton } from "@mantine/core";
 import {
@@ -45,18 +44,18 @@ const icons: Record<Preset, TablerIcon> = {
 };
 
 interface WishesProps {
-  /** Labels of what it is about; none = everything. */
+  /** The labels that scope it; empty for everything. */
   place: Labels;
   close: () => void;
 }
 
-/** What came of a wish, with what there is to say about it. */
+/** The chosen preset's outcome and its details. */
 interface Chosen {
   wish: Preset;
   outcome: Outcome;
-  /** Those that watch it already. */
+  /** The rules that already cover it. */
   rules: string[];
-  /** The new one. */
+  /** The new rule. */
   rule: string | undefined;
 }
 
@@ -69,35 +68,36 @@ export function AlertPresets({ place, close }: WishesProps) {
   const templates = useQuery(ruleTemplates());
   const groups = useQuery(ruleGroups());
   const usual = templates.data?.items ?? [];
-  const needed = all.flatMap((wish) => templateOf(wish, usual) ?? []);
-  const there = useQuery({ ...valuesAt(measured(needed, place), {}), enabled: needed.length > 0 });
+  const needed = all.flatMap((preset) => templateOf(preset, usual) ?? []);
+  const measuredQuery = useQuery({ ...valuesAt(measured(needed, place), {}), enabled: needed.length > 0 });
   const [named, setNamed] = useState("");
   const [missing, setMissing] = useState(false);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const [chosen, setChosen] = useState<Chosen | null>(null);
-  const samples = there.data?.samples ?? [];
+  const samples = measuredQuery.data?.samples ?? [];
   const own = projectOf(place, samples) || (shared ? "" : owner);
   const project = own || named;
-  const ready = groups.data !== undefined && who.ready && (there.data ?? there.error) !== null;
+  const ready =
+    groups.data !== undefined && who.ready && (measuredQuery.data ?? measuredQuery.error) !== null;
 
-  const choose = async (wish: Preset) => {
-    const template = templateOf(wish, usual);
+  const choose = async (preset: Preset) => {
+    const template = templateOf(preset, usual);
     setChosen(null);
     if (who.reached === undefined || (!shared && project === "")) return setMissing(true);
     if (template === undefined || busy) return;
     setBusy(true);
     setError(null);
     try {
-      const { except } = readyOf(wish);
-      // As they are right after another change.
+      const { except } = readyOf(preset);
+      // Fetched afresh, since another change may just have been made.
       const { items } = await queries.fetchQuery(ruleGroups());
       const jobs = jobsOf(template, samples, except);
       const watched = watchedBy(template, place, project, jobs, items);
       const rule = watched.open.length > 0 ? ruleFor(template, place, watched, except) : undefined;
       const labels = { ...place, ...(project === "" ? {} : { project }) };
       const alerts = [...watched.rules, ...(rule ? [rule] : [])];
-      const [tree, ...told] = await Promise.all([
+      const [tree, ...explanations] = await Promise.all([
         queries.fetchQuery(routeTree()),
         ...alerts.map((alert) =>
           queries.fetchQuery(
@@ -113,11 +113,11 @@ export function AlertPresets({ place, close }: WishesProps) {
         groups: items,
         receiver: who.reached.receiver,
         reach: who.reached.documents,
-        told,
+        told: explanations,
         whole: project !== "" || place.instance !== undefined || tree.children.length === 0,
       });
       const rules = watched.rules.map(({ alert }) => alert ?? "");
-      setChosen({ wish, outcome, rules, rule: rule?.alert ?? undefined });
+      setChosen({ wish: preset, outcome, rules, rule: rule?.alert ?? undefined });
     } catch (problem) {
       setError(problem);
     }
@@ -125,15 +125,15 @@ export function AlertPresets({ place, close }: WishesProps) {
   };
 
   const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
-  const say = (text: RuleTemplate["about"] | undefined) => text?.[known(i18n.language)] ?? "";
-  const told = who.reached?.title ?? "";
+  const localized = (text: RuleTemplate["about"] | undefined) => text?.[known(i18n.language)] ?? "";
+  const recipient = who.reached?.title ?? "";
   const where = place.instance ?? place.project ?? "";
   const title = where === "" ? t("first.title") : t("first.title_of", { where });
   return (
     <Dialog opened title={title} close={close} size={620}>
       <Stale query={templates} title={t("first.failed")} />
       <Stale query={groups} title={t("first.failed")} />
-      <Stale query={there} title={t("first.failed")} />
+      <Stale query={measuredQuery} title={t("first.failed")} />
       {ready ? (
         <div className={style.dialog}>
           <RecipientFields who={who} label={t("first.who.label")} missing={missing} />
@@ -146,7 +146,7 @@ export function AlertPresets({ place, close }: WishesProps) {
             </Text>
           ) : null}
           {error === null ? null : <ProblemBox error={error} title={t("first.failed")} />}
-          <Said chosen={chosen} told={told} />
+          <OutcomeNotice chosen={chosen} told={recipient} />
           {/* biome-ignore lint/a11y/useSemanticElements: buttons that belong together, not fields */}
           <div
             role="group"
@@ -157,13 +157,18 @@ export function AlertPresets({ place, close }: WishesProps) {
             <Text size="sm" fw={500}>
               {t("first.when")}
             </Text>
-            {all.map((wish) => {
-              const template = templateOf(wish, usual);
-              const jobs = template ? jobsOf(template, samples, readyOf(wish).except) : [];
+            {all.map((preset) => {
+              const template = templateOf(preset, usual);
+              const jobs = template ? jobsOf(template, samples, readyOf(preset).except) : [];
               return jobs.length > 0 ? (
-                <Ready key={wish} wish={wish} about={say(template?.about)} choose={() => void choose(wish)} />
+                <Ready
+                  key={preset}
+                  wish={preset}
+                  about={localized(template?.about)}
+                  choose={() => void choose(preset)}
+                />
               ) : (
-                <Lacking key={wish} wish={wish} anywhere={where === ""} />
+                <Lacking key={preset} wish={preset} anywhere={where === ""} />
               );
             })}
           </div>
@@ -179,9 +184,9 @@ export function AlertPresets({ place, close }: WishesProps) {
           words={[
             ...(chosen.rules.length > 0 ? [t("first.word.known", { rules: list(chosen.rules) })] : []),
             ...(chosen.rule ? [t("first.word.rule", { rule: chosen.rule })] : []),
-            t("first.word.told", { told }),
+            t("first.word.told", { told: recipient }),
           ]}
-          said={t("first.said", { told, wish: t(`first.of.${chosen.wish}`) })}
+          said={t("first.said", { told: recipient, wish: t(`first.of.${chosen.wish}`) })}
           close={() => setChosen(null)}
           done={close}
         />
@@ -191,7 +196,7 @@ export function AlertPresets({ place, close }: WishesProps) {
 }
 
 /** Why there is nothing to do. */
-function Said({ chosen, told }: { chosen: Chosen | null; told: string }) {
+function OutcomeNotice({ chosen, told }: { chosen: Chosen | null; told: string }) {
   const { t, i18n } = useTranslation();
   if (chosen === null || chosen.outcome.is === "change") return null;
   const rules = new Intl.ListFormat(i18n.language, { style: "narrow" }).format(chosen.rules);
@@ -237,7 +242,7 @@ function Ready({ wish, about, choose }: ReadyProps) {
   );
 }
 
-/** Nothing measures it: where that can be changed, for all of the cluster. */
+/** Nothing collects the needed metrics: links to where that can be set up for the cluster. */
 function Lacking({ wish, anywhere }: { wish: Preset; anywhere: boolean }) {
   const { t } = useTranslation();
   const { pack } = readyOf(wish);

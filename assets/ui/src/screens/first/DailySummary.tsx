@@ -1,4 +1,4 @@
-/** What managers are told once a day: `settings.daily_summary` as a form. */
+/** The daily summary for managers: `settings.daily_summary` as a form. */
 import { Autocomplete, Checkbox, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
@@ -17,7 +17,7 @@ import { Stale } from "../../parts/Stale";
 import { ownZone, zones } from "../../parts/zones";
 import { settingsWith } from "./settings";
 
-/** Of the settings. */
+/** The value in the settings. */
 interface Summary {
   receiver: string;
   time?: string;
@@ -52,7 +52,7 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
   const [time, setTime] = useState(declared?.time ?? MORNING);
   const [location, setLocation] = useState(declared ? (declared.location ?? "UTC") : ownZone());
   const [always, setAlways] = useState(declared?.always ?? false);
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const summary: Summary = {
     receiver,
     time,
@@ -64,7 +64,7 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
   const { document, notice, decided } = useEditConflict(existing, written);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (decided()) setAsked(true);
+    if (decided()) setDialogOpen(true);
   };
   return (
     <form onSubmit={submit} noValidate>
@@ -103,12 +103,12 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
         />
         <FormButtons cancel={close} />
       </Stack>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           title={t("first.daily.title")}
           documents={[document]}
           said={t("first.daily.said")}
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={close}
         />
       ) : null}

@@ -1,6 +1,6 @@
 /**
- * What a new cluster still needs, each step beside the form that does it. It knows by itself what is
- * done, and is gone for everybody once all is, or once somebody hides it.
+ * The setup checklist of a new cluster, each step with its form. It detects finished steps, and disappears for
+ * everybody once all are done or somebody hides it.
  */
 import { Button, Group } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
@@ -39,7 +39,7 @@ type Form = keyof typeof forms;
 
 interface FirstStepsProps {
   steps: Steps;
-  /** A form is open: what it shows may be shown this once, also when it was the last step. */
+  /** Keeps the list while a form is open, even on the last step: the form may show something only once. */
   hold: (isOpen: boolean) => void;
 }
 
@@ -55,13 +55,13 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
     // What was done in the form is crossed off at once.
     if (what === null) void queries.invalidateQueries({ queryKey: firstSteps().queryKey });
   };
-  const say = async (step: Parameters<typeof takeFirstStep>[0]) => {
+  const mark = async (step: Parameters<typeof takeFirstStep>[0]) => {
     setBusy(true);
     setError(null);
     try {
       queries.setQueryData(firstSteps().queryKey, await takeFirstStep(step));
       // The list may be gone by now.
-      if (step.closed) hidden(t("first.hidden"), t("undo.action"), () => void say({ closed: false }));
+      if (step.closed) hidden(t("first.hidden"), t("undo.action"), () => void mark({ closed: false }));
     } catch (problem) {
       setError(problem);
     }
@@ -84,7 +84,7 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
             variant="subtle"
             color="gray"
             loading={busy}
-            onClick={() => void say({ closed: true })}
+            onClick={() => void mark({ closed: true })}
           >
             {t("first.hide")}
           </Button>
@@ -103,7 +103,7 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
             {steps.receiver ? (
               <>
                 <TestButton kind="receiver" name={steps.receiver} title={steps.receiver} />
-                <Button size="xs" variant="light" loading={busy} onClick={() => void say({ arrived: true })}>
+                <Button size="xs" variant="light" loading={busy} onClick={() => void mark({ arrived: true })}>
                   {t("first.do.arrived")}
                 </Button>
               </>
@@ -141,7 +141,7 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
 interface StepProps {
   done: boolean;
   what: "name" | "machines" | "told" | "arrived" | "spare";
-  /** Instead of what is usually said. */
+  /** Overrides the default text. */
   why?: string | undefined;
   children: ReactNode;
 }
@@ -161,7 +161,7 @@ function Step({ done, what, why, children }: StepProps) {
   );
 }
 
-/** Says that the list is gone, with the way back. */
+/** Confirms that the list is hidden, with an undo. */
 function hidden(message: string, undo: string, back: () => void) {
   const id = "first-steps";
   notifications.show({

@@ -13,11 +13,11 @@ export default function NameSite({ close }: { close: () => void }) {
   const { t } = useTranslation();
   const settings = useQuery(objects("settings"));
   const [name, setName] = useState("");
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const site = name.trim();
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (site !== "" && settings.data) setAsked(true);
+    if (site !== "" && settings.data) setDialogOpen(true);
   };
   return (
     <Dialog opened title={t("first.step.name")} close={close}>
@@ -35,12 +35,12 @@ export default function NameSite({ close }: { close: () => void }) {
           <FormButtons cancel={close} disabled={site === "" || !settings.data} />
         </Stack>
       </form>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           title={t("first.step.name")}
           documents={[settingsWith(settings.data?.items[0], { site })]}
           said={t("first.name.said", { name: site })}
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={close}
         />
       ) : null}

@@ -1,4 +1,4 @@
-/** "Notify me…" about what is shown here. What comes of it is loaded when somebody asks. */
+/** The "Notify me…" button for the current subject. Its dialog is loaded on demand. */
 import { Button } from "@mantine/core";
 import { IconBellPlus } from "@tabler/icons-react";
 import { lazy, Suspense, useState } from "react";
@@ -12,7 +12,7 @@ const AlertPresets = lazy(async () => {
 });
 
 interface NotifyMeProps {
-  /** Labels of it; none = everything. */
+  /** The subject's labels; empty for everything. */
   place: { [label: string]: string | undefined };
   size?: string;
   variant?: string;
@@ -21,7 +21,7 @@ interface NotifyMeProps {
 export function NotifyMe({ place, size = "xs", variant = "default" }: NotifyMeProps) {
   const { t } = useTranslation();
   const may = [useMayChange("rule-group"), useMayChange("route")].every(Boolean);
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   if (!may) return null;
   return (
     <>
@@ -29,11 +29,11 @@ export function NotifyMe({ place, size = "xs", variant = "default" }: NotifyMePr
         size={size}
         variant={variant}
         leftSection={<IconBellPlus size={15} aria-hidden />}
-        onClick={() => setAsked(true)}
+        onClick={() => setDialogOpen(true)}
       >
         {t("action.notify")}
       </Button>
-      {asked ? <NotifyMeDialog place={place} close={() => setAsked(false)} /> : null}
+      {dialogOpen ? <NotifyMeDialog place={place} close={() => setDialogOpen(false)} /> : null}
     </>
   );
 }

@@ -1,4 +1,4 @@
-/** The fields that say who is notified; what is missing on the way there is made on the spot. */
+/** The fields that choose who is notified; missing objects are created inline. */
 import { Select, Stack, Text, TextInput } from "@mantine/core";
 import { lazy, useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
@@ -14,7 +14,7 @@ const ChannelForm = lazy(async () => ({
 interface WhoProps {
   who: WhoState;
   label: string;
-  /** Something is missing, and was asked for. */
+  /** Shows the error for a missing value. */
   missing: boolean;
 }
 

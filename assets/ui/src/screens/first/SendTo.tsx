@@ -1,6 +1,6 @@
 /**
- * Where alerts go that nobody has said more about. Where nobody can be reached yet, the way there is
- * described first, and all of it is one change.
+ * Sets the default receiver. If nobody can be reached yet, a channel is described first, and both are saved in one
+ * change.
  */
 import { Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -22,14 +22,14 @@ export default function SendTo({ close }: { close: () => void }) {
   const who = useRecipient();
   const settings = useQuery(objects("settings"));
   const [missing, setMissing] = useState(false);
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const declared = settings.data?.items[0];
   const { reached } = who;
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    // A form in a dialog over this one is its own.
+    // Ignore the submit of a form in a nested dialog.
     event.stopPropagation();
-    if (reached) setAsked(true);
+    if (reached) setDialogOpen(true);
     else setMissing(true);
   };
   return (
@@ -53,12 +53,12 @@ export default function SendTo({ close }: { close: () => void }) {
           </Stack>
         </form>
       )}
-      {asked && reached ? (
+      {dialogOpen && reached ? (
         <ApplyDialog
           title={t("first.step.told")}
           documents={[...reached.documents, toldByDefault(declared, reached.receiver)]}
           said={t("first.told_said", { told: reached.title })}
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={close}
         />
       ) : null}

@@ -26,14 +26,14 @@ it("finds one's own contact by name or address", () => {
 });
 
 it("notifies oneself first, then one's team, then whoever is notified of everything", () => {
-  const told: Told = {
+  const known: Told = {
     contacts: [contact("li-na", "li@shop.example")],
     channels: [channel("own", { ...server, to: [], contacts: ["li-na"] }), channel("all", server)],
     receivers: [receiver("everybody", "own", "all"), receiver("li", "own")],
     teams: [object("team", "retail", { members: ["li-na"], receiver: "everybody" }) as Objects["team"]],
   };
-  expect(usualReceiver(account, told, true, undefined)).toBe("li");
-  const without = { ...told, receivers: told.receivers.slice(0, 1) };
+  expect(usualReceiver(account, known, true, undefined)).toBe("li");
+  const without = { ...known, receivers: known.receivers.slice(0, 1) };
   expect(usualReceiver(account, without, true, undefined)).toBe(ME);
   expect(usualReceiver(account, without, false, "ops")).toBe("everybody");
   expect(usualReceiver(account, { ...without, teams: [] }, false, "ops")).toBe("ops");

@@ -1,9 +1,9 @@
-/** The account that is signed in, as somebody who is notified. */
+/** The signed-in account as a recipient of notifications. */
 import type { Declared } from "../../api/changes";
 import type { Objects, Spec } from "../../api/objects";
 import { slug } from "../../parts/form/rules";
 
-/** Stands for it where receivers are chosen: no object has such a name. */
+/** Stands for the account in receiver choices; not a valid object name. */
 export const ME = "@me";
 
 export interface Told {
@@ -13,7 +13,7 @@ export interface Told {
   teams: readonly Objects["team"][];
 }
 
-/** What the session says of it. */
+/** The account's fields in the session. */
 interface Account {
   user: string;
   title: string;
@@ -21,7 +21,7 @@ interface Account {
 
 export type Mail = Extract<Spec<"channel">, { type: "mail" }>;
 
-/** Objects have Latin names, accounts of other sites may have any. */
+/** Object names are Latin, but external accounts may have any name. */
 const nameOf = (user: string) =>
   slug(user) ||
   Array.from(user, (letter) => letter.codePointAt(0)?.toString(36))
@@ -34,7 +34,7 @@ export function contactOf({ user }: Account, contacts: Told["contacts"]): Object
   return named ?? contacts.find(({ spec }) => spec.mail === user);
 }
 
-/** Whom a channel may reach. */
+/** A channel's recipient fields. */
 interface Ends {
   type?: string;
   contacts?: string[];
@@ -52,31 +52,31 @@ function ownReceiver(contact: string, { receivers, channels }: Told): string | u
 }
 
 /**
- * A mail server that somebody has set up. Its password is shown to it alone, but only an administrator may
- * have that done by a further channel.
+ * An existing mail server. Its password is only ever sent to that server, but only an administrator may reuse it in
+ * another channel.
  */
 export function mailServer({ channels }: Told, isAdmin: boolean): Mail | undefined {
   const mails = channels.flatMap(({ spec }) => (spec.type === "mail" && !spec.project ? [spec] : []));
   return mails.find(({ password_secret }) => isAdmin || !password_secret);
 }
 
-/** Whom to notify unless somebody says otherwise: oneself, one's team, whoever is notified of everything. */
+/** The default recipient: oneself, one's team, or the default receiver. */
 export function usualReceiver(
   account: Account,
-  told: Told,
+  known: Told,
   byMail: boolean,
   byDefault: string | undefined,
 ): string {
-  const contact = contactOf(account, told.contacts)?.name;
-  const own = contact && ownReceiver(contact, told);
-  const team = told.teams.find(({ spec }) => contact && spec.members?.includes(contact) && spec.receiver);
-  const [only, ...others] = told.receivers;
+  const contact = contactOf(account, known.contacts)?.name;
+  const own = contact && ownReceiver(contact, known);
+  const team = known.teams.find(({ spec }) => contact && spec.members?.includes(contact) && spec.receiver);
+  const [only, ...others] = known.receivers;
   return (
     own || (byMail ? ME : team?.spec.receiver || byDefault || (others.length === 0 ? (only?.name ?? "") : ""))
   );
 }
 
-/** What makes it a receiver: the contact with its address, and a way there over a known server. */
+/** The objects that make the account a receiver: a contact with its address, and a channel over a known server. */
 export function reachByMail(
   account: Account,
   address: string,

@@ -100,7 +100,7 @@ describe("what is there", () => {
 });
 
 describe("a wish", () => {
-  const told = (
+  const routed = (
     receiver: string | null,
     what: "default" | "route",
     ...matched: string[]
@@ -121,7 +121,7 @@ describe("a wish", () => {
     ],
   });
   const rule: Rule = { alert: "DiskLow", expr: "fs < 10" };
-  const asked: Asked = {
+  const request: Asked = {
     rule,
     known: [],
     place: {},
@@ -129,13 +129,13 @@ describe("a wish", () => {
     groups: [],
     receiver: "ann",
     reach: [],
-    told: [told(null, "default")],
+    told: [routed(null, "default")],
     whole: true,
   };
 
   it("is a rule and a route to who wants to know, and to nobody else", () => {
     const reach = [{ kind: "receiver", name: "ann", spec: {} }];
-    expect(outcomeOf({ ...asked, reach })).toEqual({
+    expect(outcomeOf({ ...request, reach })).toEqual({
       is: "change",
       documents: [
         reach[0],
@@ -152,7 +152,7 @@ describe("a wish", () => {
   it("joins the rules of others' wishes and takes the place of one that was switched off", () => {
     const other = { alert: "Other", expr: "x" };
     const groups = [group("notify-me-shop", "shop", { ...rule, disabled: true }, other)];
-    const outcome = outcomeOf({ ...asked, groups, project: "shop" });
+    const outcome = outcomeOf({ ...request, groups, project: "shop" });
     if (outcome.is !== "change") throw new Error(outcome.is);
     expect(outcome.documents[0]).toMatchObject({
       name: "notify-me-shop",
@@ -163,27 +163,27 @@ describe("a wish", () => {
   });
 
   it("changes nothing where all of it is so", () => {
-    const known = { ...asked, rule: undefined, known: [rule], told: [told("ann", "default")] };
+    const known = { ...request, rule: undefined, known: [rule], told: [routed("ann", "default")] };
     expect(outcomeOf(known)).toEqual({ is: "done" });
-    // Elsewhere in the place others may be told, unless the way is for this very alert.
+    // Elsewhere in the scope others may be notified, unless the route is for this very alert.
     const part = { ...known, whole: false };
     expect(outcomeOf(part).is).toBe("change");
-    expect(outcomeOf({ ...part, told: [told("ann", "route", "severity")] }).is).toBe("change");
-    expect(outcomeOf({ ...part, told: [told("ann", "route", "alertname")] }).is).toBe("done");
-    expect(outcomeOf({ ...part, told: [told("ann", "route", "alertname", "project")] }).is).toBe("change");
-    expect(outcomeOf({ ...asked, told: [told("ann", "default")] })).toMatchObject({
+    expect(outcomeOf({ ...part, told: [routed("ann", "route", "severity")] }).is).toBe("change");
+    expect(outcomeOf({ ...part, told: [routed("ann", "route", "alertname")] }).is).toBe("done");
+    expect(outcomeOf({ ...part, told: [routed("ann", "route", "alertname", "project")] }).is).toBe("change");
+    expect(outcomeOf({ ...request, told: [routed("ann", "default")] })).toMatchObject({
       documents: [{ kind: "rule-group" }],
     });
   });
 
   it("takes no alert from who is told by now", () => {
-    const known = { ...asked, rule: undefined, known: [rule], place: { instance: "db-1" } };
-    expect(outcomeOf({ ...known, told: [told("ops", "route")] })).toMatchObject({
+    const known = { ...request, rule: undefined, known: [rule], place: { instance: "db-1" } };
+    expect(outcomeOf({ ...known, told: [routed("ops", "route")] })).toMatchObject({
       documents: [
         { spec: { matchers: ['alertname="DiskLow"', 'instance="db-1"'], continue: true, receiver: "ann" } },
       ],
     });
-    expect(outcomeOf({ ...known, told: [told("ops", "default")] })).toEqual({
+    expect(outcomeOf({ ...known, told: [routed("ops", "default")] })).toEqual({
       is: "theirs",
       receiver: "ops",
       title: "ops",

@@ -1,6 +1,6 @@
 /**
- * From a wish to what has to be declared for it: a rule where nothing watches it yet, and a route to whoever
- * wants to know. What does so already is left as it is.
+ * Plans the objects for a preset: a rule if nothing covers it yet, and a route to the recipient. Existing rules and
+ * routes are left unchanged.
  */
 import type { Declared } from "../../api/changes";
 import type { NotifiedReceiver, RouteExplanation } from "../../api/notifications";
@@ -11,14 +11,14 @@ import { splitThreshold } from "../../parts/threshold";
 import { fillTemplate } from "../rules/fillText";
 import { chosenBy, confined, covers } from "./selectors";
 
-/** Rules of wishes stand together, those of a project in a group of its own. */
+/** Preset rules share a group; each project has its own. */
 const GROUP = "notify-me";
-/** Before routes that somebody wrote without an order. */
+/** Sorts before routes that have no explicit order. */
 const ORDER = 1;
 
 const equal = ([name, value]: [string, string]) => writeMatcher({ name, op: "=", value });
 
-/** Asks who measures what the templates need, in a place, and whose it is. */
+/** The query for which jobs collect the templates' metrics in a scope, and their projects. */
 export function measured(templates: readonly RuleTemplate[], place: Labels): string {
   const names = [...new Set(templates.flatMap(({ metrics }) => metrics))];
   const matchers = [`__name__=~"${names.join("|")}"`, ...Object.entries(place).map(equal)];
@@ -34,7 +34,7 @@ export function jobsOf({ metrics }: RuleTemplate, samples: readonly Sample[], ex
   return jobs.filter((job) => others.every((other) => other.includes(job)));
 }
 
-/** Whose a place is; empty = nobody's, or several projects'. */
+/** The project that owns a scope; empty for none or several. */
 export function projectOf(place: Labels, samples: readonly Sample[]): string {
   const found = new Set(samples.map(({ labels }) => labels.project ?? ""));
   const [only = ""] = found;
@@ -42,14 +42,14 @@ export function projectOf(place: Labels, samples: readonly Sample[]): string {
 }
 
 export interface Watched {
-  /** Rules that tell of it already. */
+  /** The rules that already cover it. */
   rules: Rule[];
   jobs: readonly string[];
-  /** Those that no such rule looks at. */
+  /** The jobs that no such rule covers. */
   open: string[];
 }
 
-/** What watches the same already, in a place of a project. */
+/** Finds the existing rules that cover the same thing in a project's scope. */
 export function watchedBy(
   template: RuleTemplate,
   place: Labels,
@@ -78,12 +78,12 @@ function isLike({ alert, disabled, expr }: Rule, template: RuleTemplate): boolea
   return splitThreshold(usual(template).expr)?.op === "==" ? /==\s*0(?![\d.])/.test(bare) : /[<>]/.test(bare);
 }
 
-/** The rule of a template as most take it. */
+/** A template's rule with its default parameters. */
 function usual({ params, rule }: RuleTemplate): Rule {
   return fillTemplate(rule, Object.fromEntries(params.map(({ name, default: value }) => [name, value])));
 }
 
-/** The rule that watches the rest of a place. */
+/** The rule for the uncovered rest of a scope. */
 export function ruleFor(
   template: RuleTemplate,
   place: Labels,
@@ -105,38 +105,38 @@ export function ruleFor(
 }
 
 export interface Asked {
-  /** The new rule; none where all is watched. */
+  /** The new rule; `undefined` if everything is covered. */
   rule: Rule | undefined;
   known: readonly Rule[];
   place: Labels;
   project: string;
   groups: readonly RuleGroup[];
   receiver: string;
-  /** What makes the receiver, where there is none yet. */
+  /** The objects that create the receiver, if it does not exist. */
   reach: readonly Declared[];
-  /** Who is told of each of these alerts, in their order. */
+  /** Who is notified of each of these alerts, in order. */
   told: readonly RouteExplanation[];
-  /** Whether that holds for all alerts of the place, and not only for those without a project. */
+  /** Whether that holds for all alerts in the scope, not only for those without a project. */
   whole: boolean;
 }
 
 export type Outcome =
   | { is: "change"; documents: Declared[] }
-  /** Everything is so already. */
+  /** Nothing needs to change. */
   | { is: "done" }
-  /** The default receiver is told, and a route would take these alerts away from it. */
+  /** The default receiver is notified, and a route would take these alerts away from it. */
   | { is: "theirs"; receiver: string; title: string };
 
-export function outcomeOf(asked: Asked): Outcome {
-  const { rule, known, place, project, groups, receiver, reach, told, whole } = asked;
+export function outcomeOf(request: Asked): Outcome {
+  const { rule, known, place, project, groups, receiver, reach, told, whole } = request;
   const reached = told.every(({ labels, told: ways }) =>
-    ways.some((way) => way.active && way.receiver === receiver && (whole || isFor(way, labels))),
+    ways.some((route) => route.active && route.receiver === receiver && (whole || isFor(route, labels))),
   );
   if (rule === undefined && reached) return { is: "done" };
   const byDefault = told
     .slice(0, known.length)
     .flatMap((each) => each.told)
-    .find((way) => way.receiver && way.path.some(({ what }) => what === "default"));
+    .find((route) => route.receiver && route.path.some(({ what }) => what === "default"));
   const theirs = byDefault?.receiver ?? receiver;
   if (!reached && theirs !== receiver) {
     return { is: "theirs", receiver: theirs, title: byDefault?.receiver_title || theirs };
@@ -152,7 +152,7 @@ export function outcomeOf(asked: Asked): Outcome {
   };
 }
 
-/** Whether a way is for this alert by its name, whatever else its labels say. */
+/** Whether a route matches this alert by name, regardless of its other labels. */
 function isFor({ path }: NotifiedReceiver, labels: Labels): boolean {
   const names = path.flatMap(({ matchers }) => matchers.map(({ name }) => name));
   return names.includes("alertname") && names.every((name) => labels[name] !== undefined);
@@ -170,7 +170,7 @@ function groupWith(rule: Rule, project: string, groups: readonly RuleGroup[]): D
   };
 }
 
-/** `goesOn`: whoever was told before still is. */
+/** `goesOn`: earlier recipients are still notified. */
 function routeFor(
   alerts: readonly string[],
   place: Labels,

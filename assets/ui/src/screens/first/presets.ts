@@ -1,4 +1,4 @@
-/** What people want to be notified of first: a template of the usual rules each. */
+/** The most common alerts, each based on a rule template. */
 import type { RuleTemplate } from "../../api/types";
 
 interface Ready {
@@ -6,7 +6,7 @@ interface Ready {
   template: string;
   /** A scrape job that is watched by rules of its own. */
   except?: string;
-  /** The service that gives what it needs, where nothing does yet. */
+  /** The pack that provides its metrics if nothing does yet. */
   pack?: string;
 }
 
@@ -22,8 +22,8 @@ export const wishes = {
 export type Preset = keyof typeof wishes;
 export const all = Object.keys(wishes) as Preset[];
 
-export const readyOf = (wish: Preset): Ready => wishes[wish];
+export const readyOf = (preset: Preset): Ready => wishes[preset];
 
-export function templateOf(wish: Preset, templates: readonly RuleTemplate[]): RuleTemplate | undefined {
-  return templates.find(({ id }) => id === wishes[wish].template);
+export function templateOf(preset: Preset, templates: readonly RuleTemplate[]): RuleTemplate | undefined {
+  return templates.find(({ id }) => id === wishes[preset].template);
 }

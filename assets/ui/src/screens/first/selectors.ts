@@ -7,7 +7,7 @@ const MATCHER = /([A-Za-z_]\w*)\s*(=~|!~|!=|=)\s*"((?:[^"\\]|\\.)*)"/g;
 /** Selectors of a metric; what is in braces is a group of its own. */
 const selectors = (metric: string) => new RegExp(`(?<![\\w:])${metric}(?![\\w:])(?:\\s*(${BRACES}))?`, "g");
 
-/** The expression about some series alone: those that also have these matchers. */
+/** Restricts an expression to the series that also have these matchers. */
 export function confined(expr: string, metrics: readonly string[], matchers: readonly string[]): string {
   if (matchers.length === 0) return expr;
   return metrics.reduce(
@@ -57,15 +57,15 @@ function holds(op: string, value: string, have: string): boolean {
   try {
     return new RegExp(`^(?:${value})$`).test(have) === (op === "=~");
   } catch {
-    // Of a pattern that is read in another way here nobody knows what it takes.
+    // A pattern that JavaScript reads differently cannot be evaluated here.
     return false;
   }
 }
 
-/** What tells a place from others. */
+/** The labels that identify a scope. */
 const PLACES = ["project", "job", "instance"];
 
-/** The one place that an expression is about, as far as it names one. */
+/** The single scope that an expression names, if any. */
 export function placeOf(expr: string): Labels {
   const named = [...expr.matchAll(MATCHER)].filter(([, , op]) => op === "=");
   return Object.fromEntries(

@@ -1,4 +1,4 @@
-/** Who is notified: one of the receivers, or whoever asks, by mail. */
+/** The recipient: an existing receiver, or the current user by mail. */
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Declared } from "../../api/changes";
@@ -10,12 +10,12 @@ import { contactOf, ME, mailServer, reachByMail, usualReceiver } from "./me";
 export interface Reached {
   receiver: string;
   title: string;
-  /** What makes the receiver, where there is none yet. */
+  /** The objects that create the receiver, if it does not exist. */
   documents: Declared[];
 }
 
 export interface WhoState {
-  /** Receivers by what people call them; empty while nothing is read, and where there is nobody. */
+  /** Receivers by display name; empty while loading or if there are none. */
   receivers: { value: string; label: string }[];
   /** Mail is known to work: an address is all that is missing. */
   byMail: boolean;
@@ -42,19 +42,19 @@ export function useRecipient(): WhoState {
   const [chosen, choose] = useState<string>();
   const [typed, setAddress] = useState<string>();
   const all = [contacts, channels, receivers, teams, settings];
-  const told = {
+  const known = {
     contacts: contacts.data?.items ?? [],
-    // They may hold secrets: not everybody reads them.
+    // Channels may hold secrets, so not everybody may read them.
     channels: channels.data?.items ?? [],
     receivers: receivers.data?.items ?? [],
     teams: teams.data?.items ?? [],
   };
-  const server = makes ? mailServer(told, isAdmin) : undefined;
+  const server = makes ? mailServer(known, isAdmin) : undefined;
   const byDefault = settings.data?.items[0]?.spec.alertmanager?.default_receiver ?? undefined;
-  const value = chosen ?? usualReceiver(account, told, server !== undefined, byDefault);
-  const contact = contactOf(account, told.contacts);
+  const value = chosen ?? usualReceiver(account, known, server !== undefined, byDefault);
+  const contact = contactOf(account, known.contacts);
   const address = typed ?? contact?.spec.mail ?? "";
-  const named = told.receivers.find(({ name }) => name === value);
+  const named = known.receivers.find(({ name }) => name === value);
 
   const reached = (): Reached | undefined => {
     if (value !== ME) return named && { receiver: named.name, title: titleOf(named), documents: [] };
@@ -62,7 +62,7 @@ export function useRecipient(): WhoState {
     return { ...reachByMail(account, address, server, contact), title: address };
   };
   return {
-    receivers: told.receivers.map((each) => ({ value: each.name, label: titleOf(each) })),
+    receivers: known.receivers.map((each) => ({ value: each.name, label: titleOf(each) })),
     byMail: server !== undefined,
     value,
     choose,

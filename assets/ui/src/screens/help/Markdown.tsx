@@ -1,4 +1,4 @@
-/** A page's Markdown as elements. What it says becomes text; HTML in it stays text, too. */
+/** Renders a page's Markdown as elements. HTML in it stays text. */
 import { Anchor } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
 import type { Token, Tokens } from "marked";

@@ -3,7 +3,7 @@ import { lexer, type Token, type TokensList } from "marked";
 import { type Topic, topics } from "./topics";
 
 export interface Section {
-  /** Empty for what stands before the first heading below the title. */
+  /** Empty for the text before the first heading below the title. */
   title: string;
   /** What a link to it ends with. */
   anchor: string;
@@ -82,7 +82,7 @@ export function decoded(hash: string): string {
 
 export type LinkTarget = { topic?: Topic; anchor?: string } | { url: string };
 
-/** Where a link of a page leads in the portal; `undefined` for files that only the source tree has. */
+/** A page link's target in the portal; `undefined` for files that exist only in the source tree. */
 export function targetOf(href: string): LinkTarget | undefined {
   if (/^https?:\/\//.test(href)) return { url: href };
   const [file = "", hash] = href.split("#");

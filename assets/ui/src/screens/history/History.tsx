@@ -130,7 +130,7 @@ export function History() {
   );
 }
 
-/** The account, as typed; asked for after a short pause. */
+/** The account filter, debounced. */
 function By({ value, change }: { value: string; change: (value: string) => void }) {
   const { t } = useTranslation();
   const [text, setText] = useState(value);

@@ -1,4 +1,4 @@
-/** The way back: what undoing would do, then doing it. */
+/** Previews and applies a revert. */
 import { Button, type ButtonProps } from "@mantine/core";
 import { IconArrowBackUp } from "@tabler/icons-react";
 import { useState } from "react";
@@ -17,8 +17,8 @@ interface RevertProps extends ButtonProps {
 
 export function Revert({ what, label, done, ...button }: RevertProps) {
   const { t } = useTranslation();
-  const [asked, setAsked] = useState(false);
-  // Objects that changed since refuse to go back until somebody says that this may be lost.
+  const [dialogOpen, setDialogOpen] = useState(false);
+  // Objects that changed since are reverted only after the user accepts losing those changes.
   const [force, setForce] = useState(false);
   const wanted = { ...what, force };
   const words = useKindWords();
@@ -43,13 +43,13 @@ export function Revert({ what, label, done, ...button }: RevertProps) {
         leftSection={<IconArrowBackUp size={16} aria-hidden />}
         onClick={() => {
           setForce(false);
-          setAsked(true);
+          setDialogOpen(true);
         }}
         {...button}
       >
         {label}
       </Button>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           confirm
           title={
@@ -57,7 +57,7 @@ export function Revert({ what, label, done, ...button }: RevertProps) {
               ? t("history.revert_title", { revision: what.revision })
               : t("history.revert_one_title", { revision: what.revision, object: subject })
           }
-          // Only names what is asked about: the plan comes from the server.
+          // Only identifies the request: the plan comes from the server.
           documents={[{ kind: "revision", name: `${what.revision} ${subject ?? ""}`, delete: true }]}
           foresee={foresee}
           write={(why) => revert(wanted, why)}
@@ -66,9 +66,9 @@ export function Revert({ what, label, done, ...button }: RevertProps) {
               ? t("history.reverted_part", { revision, object: words.called(object.kind, object.name) })
               : t("history.reverted", { revision })
           }
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={() => {
-            setAsked(false);
+            setDialogOpen(false);
             done();
           }}
         />

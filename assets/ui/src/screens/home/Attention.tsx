@@ -18,7 +18,7 @@ import style from "./Home.module.css";
 import type { Mood } from "./summary";
 
 interface AttentionProps {
-  /** What is said above it: both must say the same. */
+  /** The mood shown above; both must agree. */
   mood: Mood;
   alerts: Alerts;
   monitors: Monitor[];
@@ -40,7 +40,7 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
     </TextLink>
   );
   if (urgent.length + down.length + unknown.length + faults.length === 0) {
-    // What is wrong is said above, and has no row of its own.
+    // The problem is described above and has no row of its own.
     return mood === "blind" ? null : (
       <Card title={t("home.attention.title")} action={past} flush>
         <Empty icon={IconCircleCheck} tone="green" title={t("home.attention.none")} />

@@ -1,4 +1,4 @@
-/** One row a department, unfolded into its projects. */
+/** One row per department, expandable into its projects. */
 
 import { UnstyledButton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconFolders } from "@tabler/icons-react";
@@ -14,7 +14,7 @@ import { StateChip } from "../projects/StateChip";
 import { nameOf } from "../projects/words";
 import style from "./Home.module.css";
 
-/** So few projects are shown without being asked for. */
+/** Up to this many projects are expanded by default. */
 const FEW = 12;
 
 export function Departments({ data }: { data: Overview }) {

@@ -1,4 +1,4 @@
-/** Channels over which notifications failed, as far as the newest failures tell. */
+/** The channels with recent delivery failures. */
 import { IconSendOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";

@@ -18,13 +18,13 @@ it("a disk that fills has the date on which it is full, and leads to its graph",
     metric: { instance, device: "/dev/sda1", mountpoint: "/" },
     value: [0, value],
   });
-  const answers = new Map<string | null, unknown[]>([
+  const responses = new Map<string | null, unknown[]>([
     [busiest({}), []],
     [fullest({}), [disk("steady:9100", "0.9"), disk("fills:9100", "0.4")]],
     [filling({}), [disk("fills:9100", String(10 * 86_400))]],
   ]);
   vi.stubGlobal("fetch", async (address: string) => {
-    const result = answers.get(new URL(address).searchParams.get("query"));
+    const result = responses.get(new URL(address).searchParams.get("query"));
     return new Response(JSON.stringify({ data: { resultType: "vector", result } }), { status: 200 });
   });
   renderAt("/", Machines);

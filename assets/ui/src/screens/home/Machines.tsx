@@ -1,7 +1,4 @@
-/**
- * The machines that have most to do, and the disks that are full or will be, with the date. Each
- * leads to its graph.
- */
+/** The busiest machines, and the disks that are full or will be, with the date. Each links to its graph. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -17,13 +14,13 @@ import { busiest, cpuOf, diskOf, disksOf, filling, fullest } from "./machines";
 
 /** It takes minutes to change. */
 const seldom = { refetchInterval: 60_000, staleTime: 30_000 };
-/** Nobody is reached in less. */
+/** A disk that fills within this time is urgent. */
 const PRESSING_S = 3 * 86_400;
 
 export function Machines() {
   const { t, i18n } = useTranslation();
   const scope = useScope();
-  // Without an answer there is nothing to say here: what is wrong with Prometheus is said above.
+  // Errors are not shown here: Prometheus' problems are reported above.
   const busy = useQuery({ ...valuesAt(busiest(scope), {}), ...seldom }).data?.samples ?? [];
   const used = useQuery({ ...valuesAt(fullest(scope), {}), ...seldom });
   const ends = useQuery({ ...valuesAt(filling(scope), {}), ...seldom });

@@ -1,4 +1,4 @@
-/** What needs somebody: projects that are not well, alerts nobody was told of, failed messages, missing people. */
+/** What needs attention: unhealthy projects, alerts nobody was notified of, failed messages, missing people. */
 import {
   IconAlertOctagonFilled,
   IconAlertTriangleFilled,

@@ -1,4 +1,4 @@
-/** For who keeps it running: one sentence, the counts behind it, what fires, what is broken. */
+/** The operator's home page: a summary sentence, its counts, firing alerts and faults. */
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
@@ -19,7 +19,7 @@ import { canAlert, summarise } from "./summary";
 
 const Machines = lazy(async () => ({ default: (await import("./Machines")).Machines }));
 
-/** The worst; all of them have a page of their own. */
+/** Only the worst projects; the full list has its own page. */
 const PROJECTS = 20;
 
 export function Operations() {
@@ -29,7 +29,7 @@ export function Operations() {
   const firing = useQuery(alerts(scope, { state: "firing", limit: 8 }));
   const cluster = useQuery(status());
   const all = useQuery(overview(scope, { limit: PROJECTS }));
-  const told = useQuery(receipts(50));
+  const receiptsPage = useQuery(receipts(50));
   const ready = worst.data && firing.data && cluster.data;
   const summary = ready && summarise(worst.data, firing.data, cluster.data);
 
@@ -45,7 +45,7 @@ export function Operations() {
             <AlertsStat alerts={firing.data} trusted={canAlert(cluster.data)} />
             <MonitorsStat page={worst.data} />
             <ClusterStat status={cluster.data} />
-            <NotificationsStat receipts={told.data} />
+            <NotificationsStat receipts={receiptsPage.data} />
           </div>
           <div className={style.columns}>
             <div className={style.stack}>

@@ -1,4 +1,4 @@
-/** How it stands, in words. */
+/** The overall state as a sentence. */
 import {
   IconAlertOctagonFilled,
   IconAlertTriangleFilled,

@@ -122,7 +122,7 @@ export function NotificationsStat({ receipts }: { receipts: Receipts | undefined
   const { t } = useTranslation();
   const items = receipts?.items.filter(({ test }) => !test) ?? [];
   const count = (...states: Receipt["state"][]) => items.filter((item) => states.includes(item.state)).length;
-  const told = count("delivered", "accepted", "merged");
+  const sentCount = count("delivered", "accepted", "merged");
   const failed = count("failed");
   const waiting = count("pending");
   return (
@@ -130,10 +130,10 @@ export function NotificationsStat({ receipts }: { receipts: Receipts | undefined
       to="/notifications"
       icon={IconSend}
       name={t("home.stat.told")}
-      number={receipts === undefined ? t("home.stat.unknown") : items.length === 0 ? "–" : told}
+      number={receipts === undefined ? t("home.stat.unknown") : items.length === 0 ? "–" : sentCount}
       of={items.length === 0 ? t("home.stat.none_sent") : t("home.stat.newest", { count: items.length })}
       bar={[
-        ["good", told],
+        ["good", sentCount],
         ["bad", failed],
         ["none", waiting],
       ]}

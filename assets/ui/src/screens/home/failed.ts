@@ -15,7 +15,7 @@ export interface Failed {
   answer: Answered;
 }
 
-/** One a channel, in the order of the newest failure; `receipts` are the newest first. */
+/** One entry per channel, most recent failure first; `receipts` must be newest first. */
 export function failedChannels(receipts: readonly Receipt[], now: number): Failed[] {
   const failed = new Map<string, Failed>();
   for (const receipt of receipts) {

@@ -1,12 +1,12 @@
-/** What is asked of the machines, and what the answers come to. */
+/** The queries about machines and how their results are combined. */
 import type { Scope } from "../../api/queries";
 import type { Sample } from "../../api/values";
 import { noDisk, noMount } from "../../parts/graphs/virtualDevices";
 import { scopeMatchers, writeMatcher } from "../../parts/matchers";
 
-/** So many are listed. */
+/** The list's length. */
 const MOST = 5;
-/** What lies further ahead is a guess. */
+/** The forecast horizon; anything further is a guess. */
 const AHEAD_S = 30 * 86_400;
 
 const select = (metric: string, ...matchers: string[]) => `${metric}{${matchers.join(",")}}`;
@@ -31,7 +31,7 @@ export function diskOf(instance: string, mountpoint: string): string {
   return `1 - ${of("node_filesystem_avail_bytes")} / ${of("node_filesystem_size_bytes")}`;
 }
 
-/** Seconds until disks are full if they go on as in the last six hours; they have been seen for three. */
+/** Seconds until disks are full at the trend of the last six hours; needs three hours of data. */
 export function filling(scope: Scope): string {
   const free = select("node_filesystem_avail_bytes", noDisk, noMount, ...scopeMatchers(scope));
   return `(${free} / -deriv(${free}[6h]) > 0 < ${AHEAD_S}) and ${free} offset 3h`;
@@ -54,7 +54,7 @@ export interface Disk {
   full_s: number | undefined;
 }
 
-/** Those that will be full first, then the fullest; one that is mounted twice once. */
+/** Sorts by time until full, then by usage. A disk that is mounted twice appears once. */
 export function disksOf(used: readonly Sample[], filling: readonly Sample[]): Disk[] {
   const keyOf = ({ instance = "", device = "", mountpoint = "" }: Record<string, string>) =>
     JSON.stringify([instance, device || mountpoint]);

@@ -1,7 +1,7 @@
-/** What of the projects needs somebody: what is not well, and what nobody takes care of. */
+/** Finds the projects that need attention: unhealthy or neglected ones. */
 import type { Overview, ProjectHealth } from "../../api/types";
 
-/** Of each kind so many are listed. */
+/** The list's length for each kind. */
 const MOST = 8;
 
 export function neglectedOf(projects: readonly ProjectHealth[]) {
@@ -11,8 +11,7 @@ export function neglectedOf(projects: readonly ProjectHealth[]) {
       .sort((a, b) => count(b) - count(a))
       .slice(0, MOST);
   return {
-    // As the server judged them, the worst first, also where people were told: what a table beside
-    // it calls critical must not be called fine here.
+    // In the server's order, worst first, even if people were notified: this must not contradict the table next to it.
     unwell: projects.filter(({ state }) => state !== "ok").slice(0, MOST),
     failed: most(({ notifications }) => notifications.failed),
     untoldRules: most(({ rules }) => rules.untold),

@@ -1,4 +1,4 @@
-/** The state of everything in one sentence: what is worst, said first. */
+/** Summarises the overall state in one sentence, worst first. */
 import type { MonitorPage, MonitorState } from "../../api/monitors";
 import type { Alerts, ClusterNode, Status } from "../../api/types";
 import { bySeverity } from "../../parts/severity";
@@ -30,7 +30,7 @@ export function summarise(monitors: MonitorPage, firing: Alerts, status: Status)
   const { critical, warning, info, other } = bySeverity(firing.facets?.severity ?? {});
   const counts = {
     critical,
-    // A word that nobody agreed on may mean anything: as the server judges projects.
+    // An unknown severity counts as a warning, as in the server's project health.
     warning: warning + other,
     info,
     down: health.down,
@@ -42,7 +42,7 @@ export function summarise(monitors: MonitorPage, firing: Alerts, status: Status)
   return { mood: mood === "empty" && health.maintenance + health.degraded > 0 ? "good" : mood, ...counts };
 }
 
-/** `isTold`: an alert would be heard of. */
+/** `isTold`: an alert would reach somebody. */
 export function moodOf(counts: Omit<Summary, "mood">, isTold: boolean): Mood {
   if (!isTold) return "blind";
   if (counts.critical > 0) return "bad";
@@ -52,17 +52,17 @@ export function moodOf(counts: Omit<Summary, "mood">, isTold: boolean): Mood {
   return up === 0 ? "empty" : "good";
 }
 
-/** Somebody evaluates rules and somebody takes the alerts. */
+/** Whether rules are evaluated and alerts are received. */
 export function canAlert(status: Status): boolean {
   return ["prometheus", "alertmanager"].every((name) => running(status, name).ready > 0);
 }
 
-/** It answers, even if something on it is not as it should be. */
+/** The node responds, even if it is degraded. */
 export function isUp(node: ClusterNode): boolean {
   return node.state === "ready" || node.state === "degraded";
 }
 
-/** Whether a component is this program: that of a further shard has a number behind its name. */
+/** Whether a component is this program; in further shards its name has a numeric suffix. */
 export function isProgram(component: string, name: string): boolean {
   return component.replace(/_\d+$/, "") === name;
 }

@@ -26,10 +26,10 @@ export function AddHosts({ close }: { close: () => void }) {
     mutationFn: () => makeJoinToken(DAY_S, Number(count), "host", only.split(/[\s,]+/).filter(Boolean)),
     onSettled: () => queries.invalidateQueries({ queryKey: ["join-tokens"] }),
   });
-  const wrong = !/^\d+$/.test(count) || Number(count) < 1 || Number(count) > MOST;
+  const invalid = !/^\d+$/.test(count) || Number(count) < 1 || Number(count) > MOST;
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (!wrong) token.mutate();
+    if (!invalid) token.mutate();
   };
   return (
     <Dialog opened title={t("hosts.add")} close={close} size={680}>
@@ -63,7 +63,7 @@ export function AddHosts({ close }: { close: () => void }) {
               value={count}
               inputMode="numeric"
               data-autofocus
-              error={wrong ? t("hosts.count_wrong", { most: MOST }) : undefined}
+              error={invalid ? t("hosts.count_wrong", { most: MOST }) : undefined}
               onChange={({ currentTarget: { value } }) => setCount(value)}
             />
             <TextInput

@@ -1,4 +1,4 @@
-/** What runs on a host and nothing monitors yet, each with the way to change that. */
+/** The unmonitored services found on a host, each with a button to monitor it. */
 import { IconPlus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";

@@ -1,4 +1,4 @@
-/** Title of a host, and whose it is: all that runs there has the same labels. */
+/** A host's title and ownership labels, which apply to everything that runs on it. */
 import { Checkbox, Select, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
@@ -32,7 +32,7 @@ const kinds = { project: "project", department: "department", owner: "contact" }
 
 export function HostForm({ existing, close }: HostFormProps) {
   const { t } = useTranslation();
-  // As it was read: what is written here is a change to this, whatever others save meanwhile.
+  // The version as loaded: this form's edit is based on it, whatever others save meanwhile.
   const [read] = useState(existing);
   const { name, labels, spec } = read;
   const fields = useFields<Draft>(

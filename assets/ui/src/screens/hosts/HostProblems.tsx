@@ -5,7 +5,7 @@ import type { Wrong } from "../../api/hosts";
 import { binaryBytes, duration } from "../../parts/number";
 import style from "./Hosts.module.css";
 
-function useWords(): (wrong: Wrong) => string {
+function useWords(): (problem: Wrong) => string {
   const { t, i18n } = useTranslation();
   return ({ what, about, value, message }) => {
     switch (what) {
@@ -36,7 +36,7 @@ function useWords(): (wrong: Wrong) => string {
   };
 }
 
-/** All of it, one line each. */
+/** All problems, one line each. */
 export function HostProblemList({ wrong }: { wrong: Wrong[] }) {
   const { t } = useTranslation();
   const words = useWords();
@@ -53,7 +53,7 @@ export function HostProblemList({ wrong }: { wrong: Wrong[] }) {
   );
 }
 
-/** The worst of it, below the name in a list. */
+/** The worst problem, shown below the name in a list. */
 export function HostProblemLine({ wrong: [worst, ...rest] }: { wrong: Wrong[] }) {
   const { t } = useTranslation();
   const words = useWords();

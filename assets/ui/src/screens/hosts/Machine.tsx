@@ -1,4 +1,4 @@
-/** What the agent says of the machine. */
+/** The machine's facts as reported by its agent. */
 import { useTranslation } from "react-i18next";
 import type { ObservedHost } from "../../api/hosts";
 import { Ago } from "../../parts/Ago";

@@ -1,4 +1,4 @@
-/** The exporters of one host: how each does, its last words, and the way to have more or fewer. */
+/** A host's exporters with their state and last output, and buttons to add and remove them. */
 import { Button } from "@mantine/core";
 import { IconPlus, IconTrash } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -28,7 +28,7 @@ const LOOK_MS = 3_000;
 
 interface RunsProps {
   host: string;
-  /** What the host says of them, with their logs. */
+  /** Their state and logs as reported by the host. */
   seen: Record<string, ObservedExporter>;
 }
 
@@ -97,12 +97,12 @@ export function Runs({ host, seen }: RunsProps) {
   );
 }
 
-/** Whether it runs here because somebody named this host, and for no other reason. */
+/** Whether it runs here only because the spec names this host. */
 function isNamed({ spec: { hosts = [], matchers = [] } }: ExporterResource, host: string): boolean {
   return hosts.includes(host) && matchers.length === 0;
 }
 
-/** Takes it from this host; with the last machine that runs it, it goes altogether. */
+/** Removes the exporter from this host, and deletes it if that was its last machine. */
 function Leave({ exporter, host, close }: { exporter: ExporterResource; host: string; close: () => void }) {
   const { t } = useTranslation();
   const { name, labels, spec, revision } = exporter;

@@ -1,8 +1,8 @@
-/** Whose a host is, as labels: what it has of its own, and what comes from its project. */
+/** A host's ownership labels: its own and those inherited from its project. */
 import type { Objects } from "../../api/objects";
 import type { Labels } from "../../api/types";
 
-/** In the order of the form; `project` decides about the others. */
+/** In the form's order; `project` determines the others. */
 export const dimensions = ["project", "department", "owner", "system", "module", "environment"] as const;
 export type Dimension = (typeof dimensions)[number];
 export type DimensionValues = Record<Dimension, string>;
@@ -12,7 +12,7 @@ type Project = Objects["project"];
 export const dimensionValues = (labels: Labels): DimensionValues =>
   Object.fromEntries(dimensions.map((name) => [name, labels[name] ?? ""])) as DimensionValues;
 
-/** What the project of a host says already. */
+/** The values that the host's project provides. */
 export function givenBy(projects: readonly Project[], values: DimensionValues): Partial<DimensionValues> {
   const spec = projects.find(({ name }) => name === values.project)?.spec;
   const given = dimensions.flatMap((name) => {
@@ -22,7 +22,7 @@ export function givenBy(projects: readonly Project[], values: DimensionValues): 
   return Object.fromEntries(given) as Partial<DimensionValues>;
 }
 
-/** The labels of a host with these dimensions; what its project says need not be said again. */
+/** A host's labels with these dimensions, omitting those that its project provides. */
 export function labelled(labels: Labels, values: DimensionValues, given: Partial<DimensionValues>): Labels {
   const others = Object.entries(labels).filter(([name]) => !dimensions.some((each) => each === name));
   const own = dimensions.filter((name) => values[name].trim() !== "" && given[name] === undefined);

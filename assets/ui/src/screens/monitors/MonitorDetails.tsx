@@ -1,4 +1,4 @@
-/** What a monitor checks and whose it is. */
+/** What a monitor checks and who owns it. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -39,7 +39,7 @@ export function MonitorDetails({ monitor, paused }: { monitor: Monitor; paused: 
   );
 }
 
-/** The fields of its form that are filled in, but for long texts and what the page shows elsewhere. */
+/** The form's filled fields, except long texts and those shown elsewhere on the page. */
 function useSettings({ pack, service, address }: Monitor, paused: boolean): Fact[] {
   const { t, i18n } = useTranslation();
   const enabled = Boolean(pack && service) && !paused;

@@ -15,12 +15,12 @@ export type NamedMonitor = Pick<Schemas["NamedMonitor"], "id" | "title">;
 export const labelOf = ({ title, pack }: Pick<MonitorChoice, "title" | "pack">) =>
   pack ? `${title} (${pack})` : title;
 
-/** The entries of a spec with their names. What is no id stays as it was written. */
+/** A spec's entries with their names. An entry that is not an id is kept as written. */
 export const named = (entries: readonly string[], known: readonly NamedMonitor[]): NamedMonitor[] =>
   entries.map((id) => known.find((monitor) => monitor.id === id) ?? { id, title: id });
 
 interface MonitorsFieldProps {
-  /** Only its monitors are offered. */
+  /** Only this project's monitors are offered. */
   project: string | null | undefined;
   value: readonly NamedMonitor[];
   change: (monitors: NamedMonitor[]) => void;

@@ -1,4 +1,4 @@
-/** What can be done with the selected monitors. It floats, so that no row moves under the pointer. */
+/** Actions for the selected monitors. It floats, so that no row moves under the pointer. */
 import { Button } from "@mantine/core";
 import { IconX } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";

@@ -22,17 +22,17 @@ export const groupIcons = {
 export type Group = keyof typeof groupIcons;
 
 export interface Choice {
-  /** None for one that is offered at once. */
+  /** `undefined` for a top-level choice. */
   group: Group | undefined;
   icon: TablerIcon;
   title: string;
   about: string;
-  /** What else the search finds it by. */
+  /** Further search terms. */
   keywords: string;
   link: NavigateOptions;
 }
 
-/** Packs that are offered at once, under a name of their own. */
+/** Packs offered at the top level, under their own name. */
 const direct = { http: "website", windows: "windows", job: "job" } as const;
 const isDirect = (name: string): name is keyof typeof direct => name in direct;
 
@@ -61,7 +61,7 @@ export function allChoices(
     keywords: `${pack.name} ${pack.title} ${pack.about}`,
     link: { to: "/monitors/add/service/$pack", params: { pack: pack.name } },
   });
-  // Packs of alerts alone come with their first monitor. The others but jobs declare objects for all projects.
+  // Alert-only packs come with their first monitor. All others except jobs declare objects for all projects.
   const offered = packs.filter(
     (pack) =>
       !pack.single && may(kindOf(pack)) && (kindOf(pack) === "job" || may("target") || may("exporter")),

@@ -1,4 +1,4 @@
-/** "Why was nobody notified?": labels and a time go in, the way of the alert comes out. */
+/** "Why was nobody notified?": traces an alert's route from its labels and a time. */
 import { List, Stack, TagsInput, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { IconCircleCheck, IconCircleX, IconQuestionMark, type TablerIcon } from "@tabler/icons-react";
@@ -20,13 +20,13 @@ export function DeliveryTraceForm() {
   const { t } = useTranslation();
   const [texts, setTexts] = useState<string[]>([]);
   const [at, setAt] = useState("");
-  const asked = {
+  const request = {
     labels: Object.fromEntries(texts.map(labelOf)),
     ...(at === "" ? {} : { at: new Date(at).toISOString() }),
   };
-  const [question] = useDebouncedValue(JSON.stringify(asked), 300);
+  const [question] = useDebouncedValue(JSON.stringify(request), 300);
   const query = useQuery(why(JSON.parse(question)));
-  const answer = texts.length === 0 ? undefined : query.data;
+  const response = texts.length === 0 ? undefined : query.data;
   return (
     <Stack gap="sm">
       <Row>
@@ -48,11 +48,11 @@ export function DeliveryTraceForm() {
       <div aria-live="polite">
         {query.error ? (
           <ProblemBox error={query.error} title={t("notifications.why.failed")} />
-        ) : answer ? (
+        ) : response ? (
           <>
-            <b>{t(`notifications.why.notified.${notifiedOf(answer.notified)}`)}</b>
+            <b>{t(`notifications.why.notified.${notifiedOf(response.notified)}`)}</b>
             <List size="sm" mt="xs" spacing={4}>
-              {answer.steps.map((step, place) => (
+              {response.steps.map((step, place) => (
                 // biome-ignore lint/suspicious/noArrayIndexKey: stages have an order and no other identity
                 <Stage key={place} step={step} />
               ))}

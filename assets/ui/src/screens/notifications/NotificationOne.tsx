@@ -1,4 +1,4 @@
-/** The drawer of one notification: what was said, to whom, every attempt with the answer. */
+/** A notification's drawer: its content, its recipients, and every attempt with its response. */
 
 import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";

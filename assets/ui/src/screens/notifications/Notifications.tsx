@@ -1,4 +1,4 @@
-/** Who was told: every notification, how it ended, how long it took. */
+/** Every notification, with its outcome and latency. */
 import { Alert, Button, Group, Select } from "@mantine/core";
 import { IconFilterOff, IconSend } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";

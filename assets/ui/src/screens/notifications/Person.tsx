@@ -1,4 +1,4 @@
-/** Who a notification is for in person, how long it waits for them, and why others do not get it. */
+/** A personal notification's recipient, how long it waits for them, and why others do not get it. */
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import type { ReactNode } from "react";
@@ -8,7 +8,7 @@ import type { Receipt, ReceiptPerson } from "../../api/types";
 import { soon } from "../../parts/time";
 import style from "./Notifications.module.css";
 
-/** What people call a contact; its name for one that is gone. */
+/** A contact's display name, or its id if it was deleted. */
 function useCalled(): (contact: string) => string {
   const { data } = useQuery(objects("contact"));
   return (name) => {

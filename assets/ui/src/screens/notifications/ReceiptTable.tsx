@@ -17,7 +17,7 @@ import style from "./Notifications.module.css";
 import { Waits } from "./Person";
 import { looks } from "./state";
 
-/** So many alerts of one message are named. */
+/** The number of alerts named per message. */
 const NAMED = 2;
 
 export function ReceiptTable({ receipts, busy }: { receipts: readonly Receipt[]; busy: boolean }) {
@@ -53,7 +53,7 @@ function Row({ receipt }: { receipt: Receipt }) {
   const { t } = useTranslation();
   const [tone, icon] = looks[receipt.state];
   const latency = latencyOf(receipt);
-  const way = receipt.type === "" ? "" : t(wayKey(receipt.type));
+  const channelType = receipt.type === "" ? "" : t(wayKey(receipt.type));
   const receiver = useReceiverNames()([receipt.receiver]) || t("form.none");
   const stored = useQuery(objects("channel")).data?.items.find(({ name }) => name === receipt.channel);
   const channel = stored ? titleOf(stored) : receipt.channel;
@@ -84,7 +84,7 @@ function Row({ receipt }: { receipt: Receipt }) {
       <td data-wide>{receiver}</td>
       <td data-wide>
         {channel || t("receipt.no_channel")}
-        <div className={style.quiet}>{[way, receipt.to].filter(Boolean).join(" · ")}</div>
+        <div className={style.quiet}>{[channelType, receipt.to].filter(Boolean).join(" · ")}</div>
       </td>
       <td data-quiet data-wide data-nowrap>
         <Ago at={receipt.at} />
@@ -99,7 +99,7 @@ function Row({ receipt }: { receipt: Receipt }) {
   );
 }
 
-/** Names of what was told; that it is over, is a repetition or only a test. */
+/** The alerts' names, and whether the message is a resolution, a repeat or a test. */
 function Alerts({ receipt }: { receipt: Receipt }) {
   const { t } = useTranslation();
   if (receipt.test) return <>{t("notifications.test")}</>;

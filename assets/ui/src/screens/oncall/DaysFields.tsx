@@ -1,4 +1,4 @@
-/** Days on which somebody takes over, or is away: as many as there are. */
+/** Any number of date ranges in which somebody takes over or is away. */
 import { Stack, Text, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { ObjectSelect } from "../../parts/form/inputs";

@@ -15,7 +15,7 @@ import { taken } from "./swap";
 interface SwapProps {
   object: RotationResource | undefined;
   day: OnCallDay;
-  /** Gets what went wrong, or that nothing does any more. */
+  /** Receives the error, or nothing to clear it. */
   failed: (error: unknown) => void;
 }
 
@@ -36,11 +36,11 @@ export function Swap({ object, day, failed }: SwapProps) {
   const give = async (contact: string) => {
     setBusy(true);
     failed(null);
-    const said = t("oncall.taken", { name: called(contact), day: weekday });
+    const message = t("oncall.taken", { name: called(contact), day: weekday });
     try {
       const { kind, name, labels, spec, revision } = object;
       const document = { kind, name, labels, spec: taken(spec, day.date, contact) };
-      undo(said, await replace("rotations", document, revision, said));
+      undo(message, await replace("rotations", document, revision, message));
     } catch (error) {
       failed(error);
     }

@@ -1,4 +1,4 @@
-/** A rotation's week: who is on call on which day, until when, and the way to take a day over. */
+/** A rotation's week: who is on call on each day and until when, with buttons to swap. */
 import { Alert, Text } from "@mantine/core";
 import { IconBellOff } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
@@ -18,9 +18,9 @@ const clock = (time: string, language: string) =>
   new Date(time).toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
 interface WeekProps {
-  /** With one more day, which says whether the last one ends a turn. */
+  /** Includes one extra day, which shows whether the last one ends a turn. */
   rotation: OnCallRotation;
-  /** As it is declared; none until it is read. */
+  /** The declared object; `undefined` while loading. */
   object: RotationResource | undefined;
 }
 
@@ -92,7 +92,7 @@ export function Week({ rotation, object }: WeekProps) {
 
 interface DayProps {
   day: OnCallDay;
-  /** When it is handed over, where the next day is another one's. */
+  /** The handover time, if somebody else has the next day. */
   until: string | undefined;
   children: ReactNode;
 }

@@ -5,7 +5,7 @@ import { addDays } from "../../parts/days";
 const isOnly = ({ from, to, from_time, to_time }: DaysOf, date: string) =>
   from === date && (to ?? from) === date && !from_time && !to_time;
 
-/** Who took that day alone before does not any more; longer absences and swaps stay. */
+/** Replaces an earlier swap of exactly that day; longer absences and swaps stay. */
 export function taken(spec: RotationSpec, date: string, contact: string): RotationSpec {
   const others = (spec.swaps ?? []).filter((days) => !isOnly(days, date));
   return { ...spec, swaps: [...others, { contact, from: date }] };

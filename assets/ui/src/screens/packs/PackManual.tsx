@@ -1,4 +1,4 @@
-/** What a pack's page of the manual says below its title. */
+/** A pack's manual page without its title. */
 import { lexer } from "marked";
 import style from "../help/Help.module.css";
 import { Markdown } from "../help/Markdown";

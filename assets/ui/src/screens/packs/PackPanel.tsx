@@ -128,7 +128,7 @@ function Services({ pack, may }: { pack: Pack; may: boolean }) {
       {leaving === null ? null : (
         <ApplyDialog
           title={t("packs.stop_title", { service: leaving })}
-          // Only names what is asked about: the plan comes from the server.
+          // Only identifies the request: the plan comes from the server.
           documents={[{ kind: "pack", name: `${pack.name} ${leaving}`, delete: true }]}
           foresee={() => foreseeStop(pack.name, leaving)}
           write={(why) => stopMonitoring(pack.name, leaving, why)}

@@ -1,4 +1,4 @@
-/** What can be monitored by filling in one form, and what is. */
+/** The available packs and the services that use them. */
 import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -12,7 +12,7 @@ import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import style from "./Packs.module.css";
 
-/** So many are named; the rest is counted. */
+/** The number of services named; the rest are counted. */
 const NAMED = 5;
 
 export function Packs() {

@@ -76,7 +76,7 @@ export function WebsiteTrial({ draft, set }: { draft: Draft; set: (change: Draft
 interface WebsiteAdviceProps {
   service: string;
   address: string;
-  /** Another reason asks for another trial. */
+  /** A different reason starts a new trial. */
   reason: string;
   edit: () => void;
 }

@@ -1,9 +1,9 @@
-/** What is typed into the form of a pack, by field, and what of it is sent. */
+/** A pack form's values, and what is sent of them. */
 import type { Filled, Pack, PackField, ServiceForm } from "../../api/packs";
 import { type Fault, first } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 
-/** `name` is what it is to be called; no field has that name. */
+/** `name` is the service's name; no pack field uses that key. */
 export type Draft = Record<string, string | string[]>;
 
 const isList = ({ type }: PackField) => type === "list" || type === "words" || type === "hosts";
@@ -17,9 +17,9 @@ export const listOf = (draft: Draft, field: string) => {
   return typeof value === "string" ? value.split(/[\s,]+/).filter(Boolean) : value;
 };
 
-/** What is known before anything is typed. */
+/** The prefilled values. */
 export interface Given {
-  /** Where it is wanted. */
+  /** The host to run on. */
   host?: string | undefined;
   /** `address=127.0.0.1:3307` */
   fill?: string[] | undefined;
@@ -87,7 +87,7 @@ export function changeOf(pack: Pack, start: Draft, draft: Draft, removed: readon
   };
 }
 
-/** The kind of the objects that somebody must be allowed to declare for it. */
+/** The object kind that a user must be allowed to declare in order to use the pack. */
 export function kindOf({ name, program, fields }: Pack): "exporter" | "target" | "job" | "rule-group" {
   if (program) return "exporter";
   if (name === "job" || name === "push") return "job";

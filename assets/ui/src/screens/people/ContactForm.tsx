@@ -57,7 +57,7 @@ export function ContactForm({ existing, close }: ContactFormProps) {
   }));
   const fields = useFields(start, faultsOf);
   const { draft, set, field } = fields;
-  const said = { title: draft.title.trim(), mail: draft.mail, phone: draft.phone };
+  const entered = { title: draft.title.trim(), mail: draft.mail, phone: draft.phone };
   const { from, to, zone, up_to } = draft;
   return (
     <Editor
@@ -69,7 +69,7 @@ export function ContactForm({ existing, close }: ContactFormProps) {
         name: draft.name,
         labels: existing?.labels ?? {},
         spec: {
-          ...Object.fromEntries(Object.entries(said).filter(([, value]) => value !== "")),
+          ...Object.fromEntries(Object.entries(entered).filter(([, value]) => value !== "")),
           ...(draft.channels.length === 0 ? {} : { channels: draft.channels }),
           ...(from === "" ? {} : { quiet_hours: { from, to, zone, up_to } }),
         },

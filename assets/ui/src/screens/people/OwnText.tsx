@@ -1,4 +1,4 @@
-/** What messages say of an alert in a receiver's own words, tried on alerts that people were notified of. */
+/** A receiver's custom message template, previewed on alerts that were sent. */
 import { Select, Stack, Text, Textarea } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
@@ -12,12 +12,12 @@ import { useProblemText } from "../../parts/problemText";
 import style from "../../parts/ServiceResponse.module.css";
 import { samplesOf } from "./samples";
 
-/** So many of the newest receipts are looked through, as by the list of receivers. */
+/** The number of recent receipts searched, as in the list of receivers. */
 const NEWEST = 500;
 const EXAMPLE = "{{ annotations.summary }}\n{{ labels.instance }}";
 
 interface OwnTextProps {
-  /** Its name, if it is there already. */
+  /** The receiver's name, if it already exists. */
   receiver: string | undefined;
   value: string;
   change: (template: string) => void;
@@ -26,7 +26,7 @@ interface OwnTextProps {
 
 export function OwnText({ receiver, value, change, field }: OwnTextProps) {
   const { t } = useTranslation();
-  // Whoever may not change it may not try another one either.
+  // Previewing needs permission to change the receiver.
   const fixed = useReadOnly();
   return (
     <Stack gap="md">
@@ -46,7 +46,7 @@ export function OwnText({ receiver, value, change, field }: OwnTextProps) {
   );
 }
 
-/** Asked again shortly after the last key. */
+/** The preview, debounced. */
 function Tried({ receiver, template }: { receiver: string | undefined; template: string }) {
   const { t } = useTranslation();
   const [chosen, choose] = useState<string | null>(null);
@@ -60,7 +60,7 @@ function Tried({ receiver, template }: { receiver: string | undefined; template:
   const error = about.error ?? preview.error;
   const problem = useProblemText(error);
   const fault = preview.data?.error;
-  const said = fault ? t("people.receiver.template_fails", { ...fault }) : preview.data?.text;
+  const previewText = fault ? t("people.receiver.template_fails", { ...fault }) : preview.data?.text;
   return (
     <>
       <Select
@@ -81,7 +81,7 @@ function Tried({ receiver, template }: { receiver: string | undefined; template:
           {t("people.receiver.says")}
         </Text>
         <p className={style.said} role="status">
-          {error ? problem : said}
+          {error ? problem : previewText}
         </p>
       </div>
     </>

@@ -1,4 +1,4 @@
-/** Who can be told: teams with their members, contacts, and receivers with their channels. */
+/** Who can be notified: teams with their members, contacts, and receivers with their channels. */
 import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -43,7 +43,7 @@ export function People() {
             to="/people"
             search={(before) => ({ ...before, tab: each })}
             className={tabClass}
-            // Without it the first tab, which has no word in the address, is always current.
+            // Without this, the first tab, which has no URL parameter, is always active.
             activeOptions={{ explicitUndefined: true }}
           >
             {t(`people.tab.${each ?? "teams"}`)}

@@ -25,15 +25,15 @@ interface Draft {
   /** None = it is shared. */
   project: string;
   channels: string[];
-  /** Take over where one of those fails. */
+  /** Used when one of the channels fails. */
   fallback: string[];
-  /** Whose person on call is notified, too; may be empty. */
+  /** A rotation whose person on call is also notified; may be empty. */
   rotation: string;
-  /** What messages say of an alert; may be empty. */
+  /** The message template; may be empty. */
   template: string;
 }
 
-/** What the form does not show stays as it is. */
+/** Fields that the form does not show are preserved. */
 const shown = ["title", "project", "channels", "fallback", "rotation", "template"];
 
 const faultsOf = ({ name, channels, rotation }: Draft): Faults<Draft> => ({
@@ -43,7 +43,7 @@ const faultsOf = ({ name, channels, rotation }: Draft): Faults<Draft> => ({
 
 interface ReceiverFormProps {
   existing: Objects["receiver"] | undefined;
-  /** Gets the name of what is there now. */
+  /** Receives the saved receiver's name. */
   close: (name?: string) => void;
 }
 

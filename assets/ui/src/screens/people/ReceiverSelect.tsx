@@ -1,4 +1,4 @@
-/** Who is told: one of the receivers, or a new one made on the spot. */
+/** Selects a receiver or creates one inline. */
 import { Stack } from "@mantine/core";
 import { lazy } from "react";
 import { useTranslation } from "react-i18next";

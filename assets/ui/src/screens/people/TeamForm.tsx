@@ -1,4 +1,4 @@
-/** A team: who is in it, and who is told of its projects' alerts. */
+/** A team: its members, and who is notified of its projects' alerts. */
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Objects } from "../../api/objects";

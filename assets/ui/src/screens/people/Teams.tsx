@@ -1,4 +1,4 @@
-/** Teams: who belongs to them, what they look after, who is told for them. */
+/** Teams with their members, projects and receivers. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";

@@ -1,11 +1,11 @@
-/** Alerts to try a text on: those that people were notified of. */
+/** Sample alerts for previewing a template, taken from sent notifications. */
 import type { Receipt, ReceiptAlert } from "../../api/types";
 
 const MOST = 30;
-/** A message of a program has these alone. */
+/** A program's message has only these labels. */
 const ofMessages = ["alertname", "severity"];
 
-/** What the receiver itself was sent comes first, the newest before the others. */
+/** The receiver's own alerts come first, newest first. */
 export function samplesOf(receipts: readonly Receipt[], receiver: string | undefined): ReceiptAlert[] {
   const own = receipts.filter((receipt) => receipt.receiver === receiver);
   const known = new Map<string, ReceiptAlert>();

@@ -1,4 +1,4 @@
-/** What a project needs before anybody can be told of anything: targets, rules, somebody to tell. */
+/** What a project needs before it can notify anybody: targets, rules and a recipient. */
 import { IconCircleCheckFilled, IconCircleDashed } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
@@ -15,15 +15,15 @@ export function Checklist({ project }: { project: ProjectHealth }) {
   const { t } = useTranslation();
   const { targets, rules } = project;
   const labels = { project: project.project, severity: "critical" };
-  const told = useQuery({ ...explain({ labels }), retry: false });
+  const routing = useQuery({ ...explain({ labels }), retry: false });
   const [writes, declares, organises] = [
     useMayChange("rule-group"),
     useMayChange("target"),
     useMayChange("policy"),
   ];
   const n = { targets: monitorCount(targets), rules: rules.total };
-  const somebody = told.data?.told.some(({ receiver }) => receiver) ?? undefined;
-  // Not known yet, or all is there.
+  const somebody = routing.data?.told.some(({ receiver }) => receiver) ?? undefined;
+  // Still loading, or nothing is missing.
   if (somebody === undefined || (n.targets > 0 && n.rules > 0 && somebody)) return null;
   const search = { project: project.project };
   return (

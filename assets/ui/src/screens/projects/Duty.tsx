@@ -1,4 +1,4 @@
-/** Who is told at this moment of what happens in a project, by severity. */
+/** Who is currently notified of a project's alerts, by severity. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -29,7 +29,7 @@ export function Duty({ project }: { project: ProjectHealth }) {
 
 function Line({ project, severity }: { project: string; severity: string }) {
   const { t, i18n } = useTranslation();
-  // Without an instant: who is told now, asked again since hours pass.
+  // Without a time, this asks about now, so it is polled.
   const query = useQuery({
     ...explain({ labels: { project, severity } }),
     refetchInterval: 60_000,
@@ -38,7 +38,7 @@ function Line({ project, severity }: { project: string; severity: string }) {
   const problem = useProblemText(query.error);
   const join = (texts: string[]) => new Intl.ListFormat(i18n.language, { type: "conjunction" }).format(texts);
   const active = query.data?.told.filter(({ active, receiver }) => active && receiver) ?? [];
-  // Somebody would be told at another time.
+  // Somebody would be notified at another time.
   const resting = query.data?.told.find(({ active, receiver }) => !active && receiver);
   const names = active.flatMap(({ on_call, people, receiver, receiver_title }) => {
     if (on_call) return [on_call.title || on_call.name];

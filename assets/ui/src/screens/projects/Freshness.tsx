@@ -1,4 +1,4 @@
-/** How many projects, and as of when: what is old must not look new. */
+/** The number of projects and the data's age, so that stale data does not look current. */
 import { useTranslation } from "react-i18next";
 import type { Overview } from "../../api/types";
 import { Ago } from "../../parts/Ago";

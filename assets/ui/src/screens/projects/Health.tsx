@@ -1,4 +1,4 @@
-/** The first view of a project: what is left to set up, how it does, who is responsible now. */
+/** A project's first tab: remaining setup, health, and who is responsible now. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -92,7 +92,7 @@ function State({ project }: { project: ProjectHealth }) {
   );
 }
 
-/** Shown only where there is data: of a project without targets there is none. */
+/** Shown only with data; a project without targets has none. */
 function Share({ project }: { project: ProjectHealth }) {
   const { t, i18n } = useTranslation();
   const { points: data, availability } = useQuery(dayAvailability(project.project)).data ?? {};

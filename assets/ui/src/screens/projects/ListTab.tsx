@@ -1,4 +1,4 @@
-/** What belongs to one project, as a list: broken, loading, empty with the next step, filled. */
+/** A list in a project's tab, with its error, loading and empty states. */
 import type { TablerIcon } from "@tabler/icons-react";
 import { type QueryKey, type UseQueryOptions, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
@@ -7,7 +7,7 @@ import { Empty } from "../../parts/Empty";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
 
-/** Rows that are asked for at once. */
+/** The page size. */
 export const SIZE = 100;
 
 interface ListTabProps<Page, Key extends QueryKey> {

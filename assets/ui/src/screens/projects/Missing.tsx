@@ -1,4 +1,4 @@
-/** There is no such project, or it may not be seen: nobody is told which. */
+/** Shown for both a missing and a forbidden project, so as not to reveal which. */
 import { IconFolders } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
 import { Card } from "../../parts/Card";

@@ -1,4 +1,4 @@
-/** Who is told of what in one project, at this moment and in words. */
+/** Who is currently notified of what in one project, in words. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { explain } from "../../api/notifications";
@@ -15,13 +15,13 @@ export function PeopleTab({ project }: { project: ProjectHealth }) {
   return (
     <div className={style.stack}>
       {severities.map((severity) => (
-        <Told key={severity} project={project.project} severity={severity} />
+        <Recipients key={severity} project={project.project} severity={severity} />
       ))}
     </div>
   );
 }
 
-function Told({ project, severity }: { project: string; severity: (typeof severities)[number] }) {
+function Recipients({ project, severity }: { project: string; severity: (typeof severities)[number] }) {
   const { t } = useTranslation();
   const query = useQuery({
     ...explain({ labels: { project, severity } }),

@@ -1,4 +1,4 @@
-/** Graphs of all that a project has, over a time that stands in the address. Nothing while there is nothing. */
+/** Graphs of everything in a project, over the time range in the URL. Renders nothing without data. */
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { useMemo } from "react";
@@ -15,7 +15,7 @@ import { writeMatcher } from "../../parts/matchers";
 import { Stale } from "../../parts/Stale";
 
 const route = getRouteApi("/projects/$id");
-/** Where no Prometheus says otherwise. */
+/** The default scrape interval. */
 const USUAL_S = 15;
 
 export default function ProjectGraphs({ project }: { project: string }) {
@@ -25,11 +25,11 @@ export default function ProjectGraphs({ project }: { project: string }) {
   const time = useMemo(() => ({ from, to }), [from, to]);
   const matchers = writeMatcher({ name: "project", op: "=", value: project });
   const names = useQuery(metricNames(matchers, time));
-  const asked = useQuery(scrapeInterval(matchers, time));
+  const intervalQuery = useQuery(scrapeInterval(matchers, time));
   const offers = useMemo(() => fleetOffers(names.data ?? []), [names.data]);
-  const interval = asked.data ?? (asked.error ? USUAL_S : undefined);
+  const interval = intervalQuery.data ?? (intervalQuery.error ? USUAL_S : undefined);
   const ready = names.data !== undefined && interval !== undefined;
-  // Whoever has chosen a time learns that there was nothing then.
+  // A user who chose a range is told that it has no data.
   if (offers.length === 0 && from === undefined && !names.error) return null;
   const change = (next: TimeSearch) =>
     void navigate({ to: ".", search: (before) => ({ ...before, from: next.from, to: next.to }) });

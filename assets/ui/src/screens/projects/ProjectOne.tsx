@@ -1,4 +1,4 @@
-/** One project: how it is in a sentence, and behind it its monitors, alerts, rules and people. */
+/** One project: a summary sentence, then its monitors, alerts, rules and people. */
 
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link } from "@tanstack/react-router";
@@ -30,7 +30,7 @@ export function ProjectOne() {
   const { t } = useTranslation();
   const { id } = route.useParams();
   const { tab } = route.useSearch();
-  // Its own address says which project: what the scope picker filters lists by does not matter.
+  // The URL names the project, so the scope picker does not apply.
   const query = useQuery(overview({ project: id }, { limit: 1 }));
   const project = query.data?.items[0];
   if (query.data && project === undefined) return <Missing id={id} />;

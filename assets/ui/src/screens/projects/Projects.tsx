@@ -1,4 +1,4 @@
-/** Every project: how it is, whose it is, what is wrong. */
+/** Every project with its health, owner and problems. */
 
 import { Button, Group, Select } from "@mantine/core";
 import { IconFolders } from "@tabler/icons-react";

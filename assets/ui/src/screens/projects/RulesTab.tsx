@@ -1,4 +1,4 @@
-/** The rules of one project, each with who is told. */
+/** A project's rules, each with who is notified. */
 import { IconMathFunction } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
 import { observedRules } from "../../api/rules";

@@ -1,4 +1,4 @@
-/** How a project is, in a sentence, and who was told of what is wrong. */
+/** A project's state in a sentence, and who was notified of its problems. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { explain, notifications } from "../../api/notifications";
@@ -25,7 +25,7 @@ export function Sentence({ project }: { project: ProjectHealth }) {
   );
 }
 
-/** Of the alerts that fire now: the people behind the receivers that have it. */
+/** The people behind the receivers that got the firing alerts. */
 function WasTold({ project }: { project: ProjectHealth }) {
   const { t, i18n } = useTranslation();
   const scope = { project: project.project };
@@ -35,10 +35,13 @@ function WasTold({ project }: { project: ProjectHealth }) {
   const labels = worst?.labels ?? scope;
   const routed = useQuery({ ...explain({ labels }), enabled: worst !== undefined, retry: false });
   if (firing.data === undefined || sent.data === undefined || worst === undefined) return null;
-  const told = notifiedOf(firing.data.items, sent.data, routed.data);
+  const notified = notifiedOf(firing.data.items, sent.data, routed.data);
   return (
-    <p className={style.then} data-bad={told.what === "failed" || told.what === "nobody" || undefined}>
-      {toldWords(told)}
+    <p
+      className={style.then}
+      data-bad={notified.what === "failed" || notified.what === "nobody" || undefined}
+    >
+      {toldWords(notified)}
     </p>
   );
 
@@ -46,7 +49,7 @@ function WasTold({ project }: { project: ProjectHealth }) {
     const join = (texts: string[]) =>
       i18n.language === "zh" ? texts.join("、") : new Intl.ListFormat(i18n.language).format(texts);
     if (what !== "told") return t(`projects.told.${what}`, { people: join(people) });
-    const by = join(ways.map((way) => t(wayKey(way))));
+    const by = join(ways.map((type) => t(wayKey(type))));
     return t("projects.told.told", {
       people: join(people),
       by: i18n.language === "zh" ? by : by.toLowerCase(),

@@ -30,7 +30,7 @@ export function UpCount({ of: { targets } }: { of: Both }) {
   );
 }
 
-/** Critical ones first; nothing is said of what is not there. */
+/** Critical alerts first; zero counts are omitted. */
 export function Firing({ of: { alerts } }: { of: Both }) {
   const { t } = useTranslation();
   const lesser = alerts.warning + alerts.info + alerts.other;
@@ -62,7 +62,7 @@ export function Delivered({ of: { notifications } }: { of: Both }) {
   );
 }
 
-/** Since when the oldest critical alert fires that nobody was told of. */
+/** The start of the oldest critical alert that nobody was notified of. */
 export function UntoldSince({ of: { untold } }: { of: Both }) {
   if (!untold) return null;
   return (

@@ -1,17 +1,17 @@
-/** Who was told of the alerts that fire now, from what became of the notifications. */
+/** Who was notified of the firing alerts, according to the receipts. */
 import type { RouteExplanation } from "../../api/notifications";
 import type { Alert, Receipt, Receipts } from "../../api/types";
 
 export interface Notified {
   /** `unread`: there are more notifications than were looked at. */
   what: "told" | "failed" | "waiting" | "nobody" | "unread";
-  /** Names of people, or of receivers behind which nobody is declared. */
+  /** Names of people, or of receivers without declared people. */
   people: string[];
   /** Kinds of channels. */
   ways: string[];
 }
 
-/** The best news that is true of the alerts. `routed` knows the people behind receivers. */
+/** The best outcome among the alerts' receipts. `routed` provides the people behind receivers. */
 export function notifiedOf(
   firing: readonly Alert[],
   page: Receipts,
@@ -44,9 +44,9 @@ export function notifiedOf(
 
 function peopleOf(receipts: readonly Receipt[], routed: RouteExplanation | undefined): string[] {
   const names = receipts.flatMap(({ receiver }) => {
-    const way = routed?.told.find((one) => one.receiver === receiver);
-    const people = way?.people.map(({ name, title }) => title || name) ?? [];
-    return people.length > 0 ? people : [way?.receiver_title || receiver];
+    const route = routed?.told.find((one) => one.receiver === receiver);
+    const people = route?.people.map(({ name, title }) => title || name) ?? [];
+    return people.length > 0 ? people : [route?.receiver_title || receiver];
   });
   return [...new Set(names)];
 }

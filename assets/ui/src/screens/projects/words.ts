@@ -2,16 +2,16 @@
 import type { TFunction } from "i18next";
 import type { ProjectHealth } from "../../api/types";
 
-type Told = Pick<ProjectHealth, "why" | "targets" | "alerts" | "critical_since">;
+type HealthSummary = Pick<ProjectHealth, "why" | "targets" | "alerts" | "critical_since">;
 
-export const monitorCount = ({ up, down, unknown, maintenance = 0 }: Told["targets"]) =>
+export const monitorCount = ({ up, down, unknown, maintenance = 0 }: HealthSummary["targets"]) =>
   up + down + unknown + maintenance;
 
 /** As in the list of monitors: the API counts the degraded ones among those that are up. */
-export const upCount = ({ up, degraded = 0 }: Told["targets"]) => up - degraded;
+export const upCount = ({ up, degraded = 0 }: HealthSummary["targets"]) => up - degraded;
 
-/** Why it is as it is, one phrase a reason, the worst first; none when all is well. */
-function reasons(t: TFunction, language: string, project: Told): string[] {
+/** One phrase per reason for the state, worst first; empty when healthy. */
+function reasons(t: TFunction, language: string, project: HealthSummary): string[] {
   const total = monitorCount(project.targets);
   return project.why.map(({ what, count }) => {
     if (what === "critical_firing" && project.critical_since) {
@@ -23,7 +23,7 @@ function reasons(t: TFunction, language: string, project: Told): string[] {
 }
 
 /** `2 of 14 monitors are down, 1 critical alert since 14:02.` */
-export function sentence(t: TFunction, language: string, project: Told): string {
+export function sentence(t: TFunction, language: string, project: HealthSummary): string {
   const all = reasons(t, language, project);
   if (all.length === 0) return wellWords(t, project);
   const list = all.join(language === "zh" ? "；" : ", ");
@@ -31,8 +31,8 @@ export function sentence(t: TFunction, language: string, project: Told): string 
   return t("projects.sentence", { list: begun });
 }
 
-/** All is well; an alert that is only for information is not kept back. */
-function wellWords(t: TFunction, { targets, alerts }: Pick<Told, "targets" | "alerts">): string {
+/** The text for a healthy project; informational alerts are still mentioned. */
+function wellWords(t: TFunction, { targets, alerts }: Pick<HealthSummary, "targets" | "alerts">): string {
   const [up, maintenance] = [upCount(targets), targets.maintenance ?? 0];
   const parts = [
     up > 0 ? t("projects.well", { count: up }) : maintenance > 0 ? "" : t("projects.well_rules"),
@@ -53,7 +53,7 @@ export function clock(at: string, language: string): string {
   return new Intl.DateTimeFormat(language, format).format(instant);
 }
 
-/** How many of the notifications that ended were delivered; nothing where none ended. */
+/** The share of finished notifications that were delivered; `undefined` if none finished. */
 export function deliveredShare({
   delivered,
   failed,
@@ -64,7 +64,7 @@ export function deliveredShare({
   return delivered + failed === 0 ? undefined : delivered / (delivered + failed);
 }
 
-/** A share as people read it: `100 %` only when it is all of them. */
+/** Formats a share; shows `100 %` only if it is exactly all. */
 export function percent(share: number, language: string): string {
   const digits = share >= 0.99 ? 2 : share >= 0.9 ? 1 : 0;
   const scale = 10 ** (digits + 2);

@@ -1,4 +1,4 @@
-/** One region: its nodes, the worst alerts that fire there, and who was told lately. */
+/** One region: its nodes, its worst firing alerts, and recent notifications. */
 import { Alert, Select } from "@mantine/core";
 import { IconPlugConnectedX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -34,7 +34,7 @@ export function RegionOne() {
   );
 }
 
-/** Leads from one region to another. */
+/** Switches between regions. */
 function Picker({ name }: { name: string }) {
   const { t } = useTranslation();
   const navigate = useNavigate();

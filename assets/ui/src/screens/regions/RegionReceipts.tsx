@@ -1,4 +1,4 @@
-/** Who was told in a region lately, and whether it arrived. */
+/** A region's recent notifications and whether they arrived. */
 import { useTranslation } from "react-i18next";
 import type { Receipt } from "../../api/types";
 import { Ago } from "../../parts/Ago";

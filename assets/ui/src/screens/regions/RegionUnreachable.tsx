@@ -1,4 +1,4 @@
-/** Since when a region cannot be asked, and why. */
+/** Since when a region has been unreachable, and why. */
 import { useTranslation } from "react-i18next";
 import type { ObservedRegion } from "../../api/types";
 import { Ago } from "../../parts/Ago";

@@ -19,7 +19,7 @@ interface RemoteFormProps {
 
 export function RemoteForm({ existing, close }: RemoteFormProps) {
   const { t } = useTranslation();
-  // As it was read: what is written here is a change to this, whatever others save meanwhile.
+  // The version as loaded: this form's edit is based on it, whatever others save meanwhile.
   const [read] = useState(existing);
   const fields = useFields<Draft>(draftOf(read), faultsOf);
   const { draft, set, field } = fields;

@@ -10,7 +10,7 @@ import style from "./Remote.module.css";
 interface TryItProps {
   name: string;
   spec: RemoteStorageSpec;
-  /** Shows what is wrong in the form, and says whether nothing is. */
+  /** Shows the form's errors and returns whether it is valid. */
   settle: () => boolean;
 }
 

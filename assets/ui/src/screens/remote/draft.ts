@@ -1,4 +1,4 @@
-/** The form of a remote storage: what people write, and the spec that it stands for. */
+/** Converts between a remote storage's form and its spec. */
 import type { ObservedStorage, RemoteStorageResource, RemoteStorageSpec } from "../../api/remoteStorages";
 import type { Named } from "../../parts/form/Editor";
 import { areMatchers, first, isName, isUrl } from "../../parts/form/rules";
@@ -14,7 +14,7 @@ export interface Draft extends Named, LoginDraft {
   protocol: string;
   /** Empty = nothing is read back. */
   read: string;
-  /** It keeps the labels that tell who has sent a series. */
+  /** Keeps the labels that identify a series' sender. */
   labelled: boolean;
 }
 
@@ -55,7 +55,7 @@ const pairOf = (text: string) => {
   return [text.slice(0, at).trim(), text.slice(at + 1).trim()] as const;
 };
 
-/** What the form does not show stays as it is `before`. */
+/** Fields that the form does not show are kept from `before`. */
 export function specOf(draft: Draft, before: Partial<RemoteStorageSpec> = {}): RemoteStorageSpec {
   const spec: RemoteStorageSpec = { ...before, url: draft.url.trim() };
   const [title, ca, server, read] = [draft.title, draft.ca, draft.server_name, draft.read].map((text) =>
@@ -76,12 +76,12 @@ export function specOf(draft: Draft, before: Partial<RemoteStorageSpec> = {}): R
   return given(spec);
 }
 
-/** Without the fields of which nothing is said. */
+/** Drops the unset fields. */
 function given<Fields extends object>(fields: Fields): Fields {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Fields;
 }
 
-/** How a storage does, in one sentence. */
+/** A storage's state in one sentence. */
 export type Sentence =
   | { key: "current" | "unknown" | "never" }
   | { key: "behind" | "too_late"; seconds: number }

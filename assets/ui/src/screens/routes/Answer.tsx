@@ -1,4 +1,4 @@
-/** Who would be told, which way, and what might hold it back. */
+/** Who would be notified, by which route, and what might suppress it. */
 import { Alert, List } from "@mantine/core";
 import { IconBellOff, IconCircleCheck, IconMoon, IconUserOff } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
@@ -11,8 +11,10 @@ import { partWords } from "./words";
 
 export function Answer({ answer }: { answer: RouteExplanation }) {
   const { t } = useTranslation();
-  const told = answer.told.filter(({ active, receiver }) => active && receiver);
-  const people = [...new Set(told.map(({ receiver, receiver_title }) => receiver_title || receiver || ""))];
+  const notifying = answer.told.filter(({ active, receiver }) => active && receiver);
+  const people = [
+    ...new Set(notifying.map(({ receiver, receiver_title }) => receiver_title || receiver || "")),
+  ];
   return (
     <div className={style.answer} aria-live="polite">
       {answer.nobody ? (

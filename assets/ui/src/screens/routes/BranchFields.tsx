@@ -13,7 +13,7 @@ interface TimesFieldsProps {
   field?: (name: keyof Times, help: string) => FieldProps;
 }
 
-/** When it tells, and when it does not. */
+/** The active and muted times. */
 export function TimesFields({ times, change, field }: TimesFieldsProps) {
   const { t } = useTranslation();
   return (
@@ -37,7 +37,7 @@ export function TimesFields({ times, change, field }: TimesFieldsProps) {
   );
 }
 
-/** Its place among the others, and whether those below still see what it took. */
+/** The branch's order, and whether later branches also see its alerts. */
 export function OrderFields<Draft extends Branch>({ fields }: { fields: Fields<Draft> }) {
   const { t } = useTranslation();
   const { draft, set, field } = fields;

@@ -58,7 +58,7 @@ function Row({ inhibition }: { inhibition: Objects["inhibition"] }) {
   );
 }
 
-/** What the server took can be read; the rest is shown as its text. */
+/** Matchers that the server accepted can be parsed; anything else is shown as text. */
 export function read(texts: readonly string[]): Matcher[] {
   return texts.map((text) => parseMatcher(text) ?? { name: text, op: "=", value: "" });
 }

@@ -1,4 +1,4 @@
-/** The entries of a time interval as fields: everything that Alertmanager can say. */
+/** A time interval's entries as fields, covering everything that Alertmanager supports. */
 import { Button, Stack, TagsInput, TextInput } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";

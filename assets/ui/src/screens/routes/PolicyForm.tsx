@@ -1,4 +1,4 @@
-/** A policy: for whom it is, its lines, who gets the rest; and who would be told if it were saved. */
+/** A policy's scope, lines and default receiver, with a preview of who would be notified. */
 import { Text } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";

@@ -1,4 +1,4 @@
-/** Who is told next while nobody takes an alert of a line, one after the other. */
+/** The escalation steps of a line: who is notified next while nobody acknowledges. */
 import { Stack, Text, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { ObjectSelect } from "../../parts/form/inputs";

@@ -1,4 +1,4 @@
-/** Who is told of what: the tree in words, and everything that it is made of. */
+/** Notification routing: the tree in words, and the objects that it is built from. */
 import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -27,7 +27,7 @@ const kinds: Record<RoutesTab, string> = {
 export function Routes() {
   const { t } = useTranslation();
   const { tab } = route.useSearch();
-  // The tree is everybody's: who looks after some projects sees what it is made of for those.
+  // The tree spans all projects; a user limited to some sees only their objects.
   const whole = useMayEverywhere("viewer");
   const all = [undefined, "policies", "intervals", "inhibitions", "routes"] as const;
   const tabs = whole ? all : all.filter((each) => each !== undefined && each !== "inhibitions");
@@ -59,7 +59,7 @@ export function Routes() {
             to="/routes"
             search={(before) => ({ ...before, tab: each })}
             className={tabClass}
-            // Without it the first tab, which has no word in the address, is always current.
+            // Without this, the first tab, which has no URL parameter, is always active.
             activeOptions={{ explicitUndefined: true }}
             activeProps={{}}
           >

@@ -1,4 +1,4 @@
-/** The tree beside the question that people have: who would be told? */
+/** The routing tree next to the question "who would be notified?" */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { routeTree } from "../../api/notifications";

@@ -1,4 +1,4 @@
-/** The routing tree as nested sentences: what must hold, and at each leaf who is told. */
+/** The routing tree as nested sentences: the conditions, and at each leaf who is notified. */
 import { Button } from "@mantine/core";
 import { IconCalendarTime, IconCornerDownRight, IconUserOff, IconUsers } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
@@ -9,7 +9,7 @@ import { ReachLine } from "../../parts/ReachLine";
 import style from "./Routes.module.css";
 import { conditionWords, partWords } from "./words";
 
-/** So many branches are shown before they are asked for. */
+/** The number of branches shown initially. */
 const MOST = 40;
 
 export function Tree({ root }: { root: TreeNode }) {

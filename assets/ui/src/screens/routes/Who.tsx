@@ -1,4 +1,4 @@
-/** "Who would be told?": labels and a time go in, the way through the tree comes out, in words. */
+/** "Who would be notified?": explains the route for given labels and a time. */
 import { Select, Stack, TagsInput, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -17,7 +17,7 @@ import { Answer } from "./Answer";
 interface WhoProps {
   /** Unsaved changes that count as if they were saved. */
   changes?: (Declared | Removed)[];
-  /** What to ask about at first. */
+  /** The initial labels. */
   start?: Labels;
 }
 
@@ -31,12 +31,12 @@ export function Who({ changes, start = {} }: WhoProps) {
   const [others, setOthers] = useState<string[]>([]);
   const [at, setAt] = useState("");
   const labels = labelsOf(project, severity, others);
-  const asked = {
+  const request = {
     labels,
     ...(at === "" ? {} : { at: new Date(at).toISOString() }),
     ...(changes ? { changes } : {}),
   };
-  const [question] = useDebouncedValue(JSON.stringify(asked), 300);
+  const [question] = useDebouncedValue(JSON.stringify(request), 300);
   const query = useQuery({ ...explain(JSON.parse(question)), placeholderData: keepPreviousData });
   return (
     <Stack gap="sm">

@@ -12,7 +12,7 @@ import {
   timingSpec,
 } from "./timing";
 
-/** Where the server puts a branch that says nothing. */
+/** The server's default order. */
 const ORDER = "100";
 
 export interface Branch extends Times, Timing {
@@ -56,7 +56,7 @@ export function branchFaults(draft: Branch): Faults<Branch> {
   };
 }
 
-/** Fields that say nothing are left out, so that a diff shows only what was meant. */
+/** Unset fields are omitted, so that a diff shows only intended changes. */
 export function branchSpec(draft: Branch): SpecBranch {
   return {
     ...some({ title: draft.title.trim() }),

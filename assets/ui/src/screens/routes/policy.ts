@@ -21,7 +21,7 @@ export interface Line extends Times {
   receiver: string;
   steps: StepDraft[];
   continue: boolean;
-  /** What the form does not show is kept. */
+  /** Fields that the form does not show are preserved. */
   rest: Timing;
 }
 

@@ -31,7 +31,7 @@ export function timingOf(spec: SpecTiming | undefined): Timing {
   };
 }
 
-/** Only what was said: the rest is inherited. */
+/** Only the fields that are set; the rest is inherited. */
 export function timingSpec(draft: Timing): SpecTiming {
   return {
     ...(draft.group_by.length > 0 ? { group_by: draft.group_by } : {}),

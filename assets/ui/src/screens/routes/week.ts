@@ -1,10 +1,10 @@
-/** Alertmanager's time intervals as entries of a form, and as the hours of a week where they are. */
+/** Alertmanager's time intervals as form entries and, where possible, as the hours of a week. */
 import type { Spec } from "../../api/objects";
 
 export const days = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"] as const;
 export type Day = (typeof days)[number];
 
-/** One entry: all of its parts must hold, one of each part's values. */
+/** One entry: every part must match, each with any of its values. */
 export interface Entry {
   /** `09:00-17:30`, the end not included, `24:00` at the latest. */
   times: string[];
@@ -72,7 +72,7 @@ export const isTimes = (text: string) =>
 /** Index of an hour in the week: Sunday 00:00 is 0. */
 export const hourOf = (day: number, hour: number) => day * 24 + hour;
 
-/** The days that `monday:friday` names, as indexes; none for what is no day. */
+/** The indexes of the days in `monday:friday`; empty if invalid. */
 export function daysOf(range: string): number[] {
   const [from = "", to = from] = range.toLowerCase().split(":");
   const [first, last] = [days.indexOf(from as Day), days.indexOf(to as Day)];
@@ -80,7 +80,7 @@ export function daysOf(range: string): number[] {
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 }
 
-/** The hours in which it holds; `undefined` where whole hours of a week cannot say it. */
+/** The active hours; `undefined` if whole hours of a week cannot express them. */
 export function weekOf(entries: readonly Entry[]): { hours: Set<number>; location: string } | undefined {
   const hours = new Set<number>();
   const location = entries[0]?.location ?? "";

@@ -33,7 +33,7 @@ function matcherWords(t: TFunction, language: string, matcher: Matcher): string 
   return t(is ? "routes.condition.is" : "routes.condition.is_not", { label, value });
 }
 
-/** What must hold for a step: `every alert` where nothing must. */
+/** A step's condition, or `every alert` if it has none. */
 export function conditionWords(t: TFunction, language: string, matchers: readonly Matcher[]): string {
   if (matchers.length === 0) return t("routes.condition.always");
   const parts = matchers.map((matcher) => matcherWords(t, language, matcher));

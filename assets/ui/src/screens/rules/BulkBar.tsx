@@ -1,4 +1,4 @@
-/** What can be done with the selected rules: all of it in one change, undone as one. */
+/** Actions for the selected rules, applied and undone as one change. */
 import { Alert, Button, Group, Select, Text } from "@mantine/core";
 import { IconX } from "@tabler/icons-react";
 import { useQueryClient } from "@tanstack/react-query";
@@ -17,26 +17,26 @@ interface BulkBarProps {
   clear: () => void;
 }
 
-interface Asked {
+interface DialogState {
   act: BulkAct;
   target: string | undefined;
   documents: (Declared | Removed)[];
 }
 
-/** So many are named; the rest is counted. */
+/** The number of rules named; the rest are counted. */
 const NAMED = 12;
-/** So many fit on a toast. */
+/** The number that fits on a toast. */
 const SAID = 3;
 
 export function BulkBar({ picked, clear }: BulkBarProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const [groups, setGroups] = useState<RuleGroup[] | null>(null);
-  const [asked, setAsked] = useState<Asked | null>(null);
+  const [dialog, setDialog] = useState<DialogState | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [gone, setGone] = useState(false);
 
-  /** As they are now: the change is refused when they move on until it is applied. */
+  /** Reads the current versions; the change is rejected if they change before it is applied. */
   const read = async () => {
     setError(null);
     setGone(false);
@@ -53,7 +53,7 @@ export function BulkBar({ picked, clear }: BulkBarProps) {
     const documents = bulkChange(now, picked, act, target);
     setGroups(null);
     if (documents === undefined) setGone(true);
-    else setAsked({ act, target, documents });
+    else setDialog({ act, target, documents });
   };
   const move = async () => setGroups((await read()) ?? null);
 
@@ -93,15 +93,15 @@ export function BulkBar({ picked, clear }: BulkBarProps) {
         </Text>
       ) : null}
       {error === null ? null : <ProblemBox error={error} title={t("rules.failed")} />}
-      {asked === null ? null : (
-        <Ask asked={asked} picked={picked} close={() => setAsked(null)} done={clear} />
+      {dialog === null ? null : (
+        <Ask asked={dialog} picked={picked} close={() => setDialog(null)} done={clear} />
       )}
     </Alert>
   );
 }
 
 interface AskProps {
-  asked: Asked;
+  asked: DialogState;
   picked: readonly Picked[];
   close: () => void;
   done: () => void;

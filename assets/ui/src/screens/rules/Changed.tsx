@@ -21,7 +21,7 @@ export default function Changed({ group, theirs, draft, ...decide }: ChangedProp
   return <EditConflict saved={group} rows={rowsOf(t, theirs, draft)} {...decide} />;
 }
 
-/** What differs, as the form calls it; how a condition is edited is nobody's business. */
+/** The differing fields with their form labels; the condition's editing mode is ignored. */
 export function rowsOf(t: TFunction, theirs: RuleDraft, draft: RuleDraft): EditConflictRow[] {
   const names: Partial<Record<Field, string>> = {
     name: t("rules.form.name"),
@@ -39,7 +39,7 @@ export function rowsOf(t: TFunction, theirs: RuleDraft, draft: RuleDraft): EditC
   const value = (one: unknown) =>
     typeof one === "boolean" ? t(one ? "meanwhile.yes" : "meanwhile.no") : shown(one);
   return Object.entries(names).flatMap(([field, name]) => {
-    const [there, here] = [theirs[field as Field], draft[field as Field]];
-    return same(there, here) ? [] : [{ field: name, there: value(there), here: value(here) }];
+    const [stored, here] = [theirs[field as Field], draft[field as Field]];
+    return same(stored, here) ? [] : [{ field: name, there: value(stored), here: value(here) }];
   });
 }

@@ -1,4 +1,4 @@
-/** When it is bad: a sentence with slots, or PromQL. */
+/** The rule's condition: a sentence with slots, or PromQL. */
 import { Autocomplete, NativeSelect, SegmentedControl, TextInput } from "@mantine/core";
 import { lazy, Suspense, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -40,7 +40,7 @@ export function Condition(props: ConditionProps) {
   const [unread, setUnread] = useState<Unread | undefined>(undefined);
   const simple = draft.mode === "simple" && draft.kind === "alert";
 
-  const turn = (mode: RuleDraft["mode"]) => {
+  const switchTo = (mode: RuleDraft["mode"]) => {
     const read = draft.expr.trim() === "" ? emptySentence : sentenceOf(draft.expr);
     if (mode === "simple" && typeof read === "string" && !isPart(draft.expr)) return setUnread(read);
     setUnread(undefined);
@@ -55,7 +55,7 @@ export function Condition(props: ConditionProps) {
           mb="sm"
           aria-label={t("rules.condition.mode")}
           value={draft.mode}
-          onChange={(mode) => turn(mode as RuleDraft["mode"])}
+          onChange={(mode) => switchTo(mode as RuleDraft["mode"])}
           data={[
             { value: "simple", label: t("rules.condition.simple") },
             { value: "promql", label: t("rules.condition.promql") },
@@ -124,12 +124,12 @@ function Slots({ draft, change, chosen, leave }: ConditionProps) {
   const kept = sentence.per.join(", ");
 
   useEffect(() => {
-    // As it is typed, with a comma still without its word.
+    // Keeps the text as typed, including a trailing comma.
     setPer((before) => (namesIn(before).join(", ") === kept ? before : kept));
   }, [kept]);
 
   useEffect(() => {
-    // Changed elsewhere: by a template, by a hand on the threshold line.
+    // Follows outside changes: a template, or dragging the threshold line.
     setSentence((before) => (promqlOf(before) === draft.expr ? before : read(draft.expr, before)));
   }, [draft.expr]);
 

@@ -1,4 +1,4 @@
-/** Files that people have already become objects: choose or paste them, look, apply. */
+/** Imports existing files as objects: choose or paste, review, apply. */
 import { Button, Checkbox, Group, List, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
@@ -25,7 +25,7 @@ export function Import() {
   const [sources, setSources] = useState(noSources);
   const [partial, setPartial] = useState(false);
   const [oldHost, setOldHost] = useState<string | null>(null);
-  const [answer, setAnswer] = useState<Imported | null>(null);
+  const [response, setResponse] = useState<Imported | null>(null);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const close = () => void navigate({ to: "/rules", search: true });
@@ -36,7 +36,7 @@ export function Import() {
     setError(null);
     try {
       const list = listOfSources(sources);
-      if (plan === undefined) return setAnswer(await planImport(list, usual, partial));
+      if (plan === undefined) return setResponse(await planImport(list, usual, partial));
       const done = await runImport(list, usual, partial, plan);
       undo(t("rules.import.done", { count: changesOf(done).length }), { revision: done.index ?? undefined });
       close();
@@ -46,15 +46,15 @@ export function Import() {
       setBusy(false);
     }
   };
-  /** What was shown holds no longer. */
+  /** A change invalidates the preview. */
   const anew = (change: () => void) => {
     change();
-    setAnswer(null);
+    setResponse(null);
   };
-  const needsOldHost = answer?.files.some((file) =>
+  const needsOldHost = response?.files.some((file) =>
     file.problems.some((it) => it.message.includes("--old-host")),
   );
-  const good = answer !== null && changesOf(answer).length > 0;
+  const good = response !== null && changesOf(response).length > 0;
 
   return (
     <Panel title={t("rules.import.title")} close={close} size={820}>
@@ -78,8 +78,8 @@ export function Import() {
             change={(value) => anew(() => setSources(value))}
           />
           {error === null ? null : <ProblemBox error={error} title={t("rules.import.refused")} />}
-          {answer === null ? null : <Read answer={answer} />}
-          {answer === null ? null : <Comparison plan={answer} />}
+          {response === null ? null : <Read answer={response} />}
+          {response === null ? null : <Comparison plan={response} />}
           {needsOldHost || oldHost !== null ? (
             <TextInput
               label={t("rules.import.old_host")}
@@ -91,7 +91,7 @@ export function Import() {
               }}
             />
           ) : null}
-          {answer?.files.some((file) => file.problems.length > 0) ? (
+          {response?.files.some((file) => file.problems.length > 0) ? (
             <Checkbox
               label={t("rules.import.partial")}
               checked={partial}
@@ -101,13 +101,13 @@ export function Import() {
               }}
             />
           ) : null}
-          {good ? <PlanView plan={planOf(answer)} /> : null}
+          {good ? <PlanView plan={planOf(response)} /> : null}
           <Group justify="flex-end">
             <Button variant="default" onClick={close}>
               {t("action.cancel")}
             </Button>
             {good ? (
-              <Button key="apply" loading={busy} onClick={() => void ask(answer.plan)}>
+              <Button key="apply" loading={busy} onClick={() => void ask(response.plan)}>
                 {t("review.apply")}
               </Button>
             ) : (
@@ -122,7 +122,7 @@ export function Import() {
   );
 }
 
-/** The differences themselves are problems of their files. */
+/** The differences themselves are listed as problems of their files. */
 function Comparison({ plan: { comparison, files } }: { plan: Imported }) {
   const { t } = useTranslation();
   if (!comparison) return null;

@@ -1,4 +1,4 @@
-/** A metric by its name or by what its help text says. */
+/** Finds a metric by its name or help text. */
 import { Autocomplete, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
@@ -22,8 +22,8 @@ interface MetricFinderProps {
 export function MetricFinder(props: MetricFinderProps) {
   const { label, value, change, choose, placeholder, width, id, leave } = props;
   const { t } = useTranslation();
-  const [asked] = useDebouncedValue(value.trim(), 150);
-  const found = useQuery(metrics(asked)).data?.items ?? [];
+  const [debounced] = useDebouncedValue(value.trim(), 150);
+  const found = useQuery(metrics(debounced)).data?.items ?? [];
   const byName = new Map(found.map((metric) => [metric.name, metric]));
   return (
     <Autocomplete
@@ -55,7 +55,7 @@ export function MetricFinder(props: MetricFinderProps) {
           </span>
         );
       }}
-      title={found.length === 0 && asked !== "" ? t("rules.metric.none") : ""}
+      title={found.length === 0 && debounced !== "" ? t("rules.metric.none") : ""}
     />
   );
 }

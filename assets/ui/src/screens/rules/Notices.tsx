@@ -1,4 +1,4 @@
-/** What is said above the form of a rule. */
+/** The notices above a rule's form. */
 import { Alert, Button, Group } from "@mantine/core";
 import { IconHistory } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
@@ -6,7 +6,7 @@ import { Ago } from "../../parts/Ago";
 import { ProblemBox } from "../../parts/Problem";
 
 interface NoticesProps {
-  /** Milliseconds since the epoch: what was typed then is shown again. */
+  /** When the restored draft was typed, in milliseconds since the epoch. */
   restored: number | undefined;
   discard: () => void;
   /** Why saving could not begin. */

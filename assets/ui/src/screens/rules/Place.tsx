@@ -1,4 +1,4 @@
-/** Whose rule it is, what it is called, and where it is kept. */
+/** A rule's project, name and group. */
 import { Autocomplete, Select, Textarea, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
@@ -13,7 +13,7 @@ interface PlaceProps {
   draft: RuleDraft;
   change: (part: Partial<RuleDraft>) => void;
   leave: (field: Field) => void;
-  /** In words, by field; empty for what is well. */
+  /** Error messages by field. */
   faults: Partial<Record<Field, string>>;
   /** An existing rule stays in its group. */
   fixed: boolean;
@@ -111,7 +111,7 @@ export function More({ draft, change, leave, faults, fixed }: PlaceProps) {
   );
 }
 
-/** One pair a line; an empty last line while it is typed. */
+/** One pair per line; keeps an empty last line while typing. */
 function linesOf(text: string): string[] {
   return text === "" ? [] : text.split("\n");
 }

@@ -1,4 +1,4 @@
-/** What the rule would have done with recent data; asked again shortly after the last key. */
+/** What the rule would have done with recent data; debounced. */
 
 import { Alert, SegmentedControl } from "@mantine/core";
 import { IconInfoCircle } from "@tabler/icons-react";
@@ -25,9 +25,9 @@ interface PreviewProps {
   query: UseQueryResult<Tried>;
   range: PreviewRange;
   setRange: (range: PreviewRange) => void;
-  /** What is tried; may be empty. */
+  /** The expression to preview; may be empty. */
   expr: string;
-  /** Instead of the one that the expression suggests. */
+  /** Overrides the unit inferred from the expression. */
   unit?: Unit | undefined;
   alerting: boolean;
   moveThreshold?: ((value: number) => void) | undefined;

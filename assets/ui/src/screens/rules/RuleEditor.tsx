@@ -48,23 +48,23 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
   const [asking, setAsking] = useState<RuleChange | null>(null);
   const [leaving, setLeaving] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const judged = useRuleValidation(draft, range);
+  const validation = useRuleValidation(draft, range);
   const own = faultsOf(draft, edited?.group.spec.project === "");
 
   const faults: Partial<Record<Field, string>> = {};
   for (const field of ORDER) {
-    const [said] = judged.places[field] ?? [];
+    const [firstError] = validation.places[field] ?? [];
     if (left.has(field) && own[field]) faults[field] = t(`rules.invalid.${own[field]}`);
-    else if (said) faults[field] = said.message;
+    else if (firstError) faults[field] = firstError.message;
   }
 
   const save = async () => {
     if (asking !== null || leaving) return;
     if (stored.theirs) return meanwhile.current?.focus();
-    const bad = ORDER.filter((field) => own[field] !== undefined || judged.places[field]);
+    const bad = ORDER.filter((field) => own[field] !== undefined || validation.places[field]);
     setLeft(new Set(bad));
     const [first] = bad;
-    if (first !== undefined || Object.keys(judged.annotations).length > 0) {
+    if (first !== undefined || Object.keys(validation.annotations).length > 0) {
       return focusOn(form.current, first, draft);
     }
     setError(null);
@@ -111,14 +111,14 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
           change={change}
           leave={(field) => setLeft((before) => new Set([...before, field]))}
           faults={faults}
-          judged={judged}
+          judged={validation}
           fixed={edited !== undefined}
           template={template}
         />
         <div className={`${style.column} ${style.sticky}`}>
           <Suspense fallback={<Loading />}>
             <Preview
-              query={judged.preview}
+              query={validation.preview}
               range={range}
               setRange={setRange}
               expr={draft.expr}
@@ -139,7 +139,7 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
         <Ask
           asking={asking}
           draft={draft}
-          tried={judged.preview.data}
+          tried={validation.preview.data}
           close={() => setAsking(null)}
           done={() => {
             stored.forget();

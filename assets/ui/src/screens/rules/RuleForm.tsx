@@ -1,4 +1,4 @@
-/** The fields of a rule, from what is watched to who is told. */
+/** A rule's fields, from what is watched to who is notified. */
 import { SegmentedControl, TextInput } from "@mantine/core";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -18,7 +18,7 @@ export interface RuleFormProps {
   draft: RuleDraft;
   change: (part: Partial<RuleDraft>) => void;
   leave: (field: Field) => void;
-  /** In words, by field; empty for what is well. */
+  /** Error messages by field. */
   faults: Partial<Record<Field, string>>;
   judged: RuleValidation;
   /** An existing rule stays in its project and group. */
@@ -45,7 +45,7 @@ export function RuleForm(props: RuleFormProps & { template?: string | undefined 
           change={change}
           chosen={chosen}
           leave={() => leave("expr")}
-          // What the server says is shown with its place.
+          // The server's errors are shown at their position instead.
           fault={judged.places.expr ? undefined : faults.expr}
           errors={judged.places.expr ?? []}
           warnings={judged.warnings}
@@ -95,7 +95,7 @@ interface BeginningProps {
   template: string | undefined;
 }
 
-/** Where to begin: a template, or nothing. */
+/** The starting point: a template, or blank. */
 function Beginning({ draft, change, template }: BeginningProps) {
   const { t } = useTranslation();
   const [search, setSearch] = useState("");

@@ -1,4 +1,4 @@
-/** The list of rules; only what is in sight exists. */
+/** The virtualised list of rules. */
 
 import { IconPackage, IconRepeat } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
@@ -15,7 +15,7 @@ import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 import type { RuleSelection } from "./useRuleSelection";
 
-/** Columns where there is room for all, without that of the selection. */
+/** The number of columns at full width, not counting the selection column. */
 const ALL = 7;
 
 interface RuleListProps {

@@ -1,4 +1,4 @@
-/** How a rule does now: its state, each series of it, the last hours, whom it tells. */
+/** A rule's current state, its series, the last hours, and who it notifies. */
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -25,9 +25,10 @@ import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 import { WhoGets } from "./WhoGets";
 
-/** Said of the rule already, or the same for all of a project. */
-const told = "alertname severity cluster project department owner system module environment job".split(" ");
-/** So many series are listed; the rest is on the alerts page. */
+/** Labels already shown for the rule, or the same across a project. */
+const commonLabels =
+  "alertname severity cluster project department owner system module environment job".split(" ");
+/** The number of series listed; the rest are on the alerts page. */
 const LISTED = 100;
 
 interface RuleNowProps {
@@ -93,7 +94,7 @@ interface StateFactsProps {
 
 function StateFacts({ seen, alerting, severity }: StateFactsProps) {
   const { t } = useTranslation();
-  // A rule that is only just there has no state yet, whatever is assumed of it.
+  // A new rule has no state before its first evaluation.
   if (seen === undefined || !seen.last_evaluation) return <p className={style.help}>{t("rules.not_seen")}</p>;
   return (
     <>
@@ -142,7 +143,7 @@ function ActiveTable({ active }: { active: ActiveSeries[] }) {
             </Link>
           </td>
           <td>
-            <LabelChips labels={each.labels} without={told} first={apart} most={4} />
+            <LabelChips labels={each.labels} without={commonLabels} first={apart} most={4} />
           </td>
           <td data-quiet data-nowrap>
             <Ago at={each.active_at} />

@@ -144,25 +144,25 @@ interface DeleteProps {
 function DeleteRule({ group, index, name }: DeleteProps) {
   const { t } = useTranslation();
   const navigate = route.useNavigate();
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const left = withoutRule(group, index);
   return (
     <>
       <Button
         variant="default"
         leftSection={<IconTrash size={16} aria-hidden />}
-        onClick={() => setAsked(true)}
+        onClick={() => setDialogOpen(true)}
       >
         {t("action.delete")}
       </Button>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           confirm
           title={t("rules.delete_title", { name })}
           documents={[left ?? { kind: "rule-group", name: group.name, delete: true }]}
           words={[t(left ? "rules.words.removed" : "rules.words.group_removed", { name, group: group.name })]}
           said={t("rules.deleted", { name })}
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={() => void navigate({ to: "/rules" })}
         />
       ) : null}

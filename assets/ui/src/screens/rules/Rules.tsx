@@ -1,4 +1,4 @@
-/** Every rule with how it does: its state, how often it fires, whom it tells. */
+/** Every rule with its state, how often it fires and who it notifies. */
 
 import { Button, Group, Menu } from "@mantine/core";
 import {
@@ -37,7 +37,7 @@ import { useRuleSelection } from "./useRuleSelection";
 const BulkBar = lazy(async () => ({ default: (await import("./BulkBar")).BulkBar }));
 
 const route = getRouteApi("/rules");
-/** Rules a page. */
+/** The page size. */
 const SIZE = 100;
 const states: readonly RuleState[] = ["firing", "pending", "unknown", "inactive", "disabled"];
 
@@ -116,7 +116,7 @@ export function Rules() {
   );
 }
 
-/** How many, and as of when: a list that is old must not look new. */
+/** The count and the data's age, so that a stale list does not look current. */
 function Freshness({ rules }: { rules: ObservedRules | undefined }) {
   const { t } = useTranslation();
   if (rules === undefined) return t("rules.about");

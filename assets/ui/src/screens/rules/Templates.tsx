@@ -22,7 +22,8 @@ export function Templates({ search, first, take }: TemplatesProps) {
   const [chosen, setChosen] = useState<{ id: string; values: Record<string, string> } | null>(
     first === undefined ? null : { id: first, values: {} },
   );
-  const say = (texts: Record<string, string>) => texts[i18n.language.split("-")[0] ?? "en"] ?? texts.en ?? "";
+  const localized = (texts: Record<string, string>) =>
+    texts[i18n.language.split("-")[0] ?? "en"] ?? texts.en ?? "";
   const shown = (data?.items ?? []).filter((each) => matches(each, search));
   const template = data?.items.find((each) => each.id === chosen?.id);
 
@@ -46,8 +47,8 @@ export function Templates({ search, first, take }: TemplatesProps) {
             aria-pressed={each.id === chosen?.id}
             onClick={() => choose(each, {})}
           >
-            <span className={style.cardTitle}>{say(each.title)}</span>
-            <span className={style.cardAbout}>{say(each.about)}</span>
+            <span className={style.cardTitle}>{localized(each.title)}</span>
+            <span className={style.cardAbout}>{localized(each.about)}</span>
           </UnstyledButton>
         ))}
       </div>
@@ -57,7 +58,7 @@ export function Templates({ search, first, take }: TemplatesProps) {
             <TextInput
               key={param.name}
               w={150}
-              label={say(param.title)}
+              label={localized(param.title)}
               value={chosen?.values[param.name] ?? param.default}
               rightSection={param.unit === "" ? null : <small>{param.unit}</small>}
               rightSectionWidth={46}

@@ -1,4 +1,4 @@
-/** How bad it is and what people read, with the values of the worst series filled in. */
+/** A rule's severity and texts, previewed with the values of the worst series. */
 import { Group, SegmentedControl, Stack, Textarea, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Labels } from "../../api/types";

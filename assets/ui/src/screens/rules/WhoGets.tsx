@@ -21,7 +21,7 @@ export function DraftAudiences({ rule }: { rule: AudienceRequest }) {
 
 interface WhoGetsProps {
   audiences: readonly RuleAudience[];
-  /** Where nobody is notified; a form would be lost by following it. */
+  /** Links to a new policy if nobody is notified. Off in forms, whose input would be lost. */
   offersPolicy?: boolean;
 }
 

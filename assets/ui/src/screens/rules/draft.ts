@@ -53,10 +53,7 @@ const METRIC = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 const DURATION = /^(\d+y)?(\d+w)?(\d+d)?(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/;
 const PAIR = /^[a-zA-Z_][a-zA-Z0-9_]*=/;
 
-/**
- * What is wrong and can be seen from here; the server judges more closely. A rule for everybody has
- * no project.
- */
+/** Client-side validation; the server checks more. A shared rule has no project. */
 export function faultsOf(draft: RuleDraft, everybodys = false): Partial<Record<Field, Fault>> {
   const faults: Partial<Record<Field, Fault>> = {};
   for (const field of ["project", "group", "name", "expr"] as const)
@@ -143,7 +140,7 @@ function nameOf(pair: string): string {
   return pair.slice(0, pair.indexOf("="));
 }
 
-/** Only the maps that hold something. */
+/** Only the non-empty maps. */
 function whole<Maps extends Record<string, Record<string, string>>>(maps: Maps): Partial<Maps> {
   const kept = Object.entries(maps).filter(([, map]) => Object.keys(map).length > 0);
   return Object.fromEntries(kept) as Partial<Maps>;

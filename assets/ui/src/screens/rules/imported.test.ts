@@ -24,9 +24,9 @@ it("shows each change once, and none of a file that is left out", () => {
     ]),
     file([["d", "create"]], true),
   ];
-  const answer: Imported = { dry_run: true, plan: "1", index: null, warnings: ["w"], files };
-  expect(changesOf(answer).map((object) => object.name)).toEqual(["a", "c"]);
-  expect(planOf(answer)).toMatchObject({
+  const response: Imported = { dry_run: true, plan: "1", index: null, warnings: ["w"], files };
+  expect(changesOf(response).map((object) => object.name)).toEqual(["a", "c"]);
+  expect(planOf(response)).toMatchObject({
     changes: [{ name: "a", diff: "" }, { name: "c" }],
     warnings: ["w"],
   });

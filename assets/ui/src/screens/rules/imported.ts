@@ -2,15 +2,15 @@
 import type { Imported, ImportedObject } from "../../api/import";
 import type { Plan } from "../../api/types";
 
-/** Objects of the files that are taken, each once, but for those that stay as they are. */
-export function changesOf(answer: Imported): ImportedObject[] {
-  const objects = answer.files.filter((file) => !file.left_out).flatMap((file) => file.objects);
+/** The accepted files' objects, each once, except unchanged ones. */
+export function changesOf(response: Imported): ImportedObject[] {
+  const objects = response.files.filter((file) => !file.left_out).flatMap((file) => file.objects);
   const changed = objects.filter((object) => object.action !== "unchanged");
   return [...new Map(changed.map((object) => [`${object.kind}/${object.name}`, object])).values()];
 }
 
-export function planOf(answer: Imported): Plan {
-  const changes = changesOf(answer).map(({ kind, name, action, diff }) => ({
+export function planOf(response: Imported): Plan {
+  const changes = changesOf(response).map(({ kind, name, action, diff }) => ({
     kind,
     name,
     action,
@@ -23,6 +23,6 @@ export function planOf(answer: Imported): Plan {
     affected: [],
     notified: [],
     errors: [],
-    warnings: answer.warnings,
+    warnings: response.warnings,
   };
 }

@@ -7,7 +7,7 @@ import { NUMBER, type Operator, splitGuarded, splitThreshold } from "../../parts
 
 export const manners = ["each", "avg", "max", "min", "sum", "count"] as const;
 export type Manner = (typeof manners)[number];
-/** What is looked at: the value as it is, its growth per second, or how much it grew. */
+/** How the metric is read: its value, its rate per second, or its increase. */
 export const views = [
   "value",
   "rate",
@@ -24,9 +24,9 @@ export interface Sentence {
   /** Matchers without braces: `job="node", mode!="idle"`. */
   filter: string;
   view: View;
-  /** A Prometheus duration; without meaning for `value`. */
+  /** A Prometheus duration; ignored for `value`. */
   window: string;
-  /** Labels that are kept apart; only where values are put together. */
+  /** The labels to group by; only with an aggregation. */
   per: string[];
   op: Operator;
   /** As typed: a number. */
@@ -57,7 +57,7 @@ export function promqlOf(sentence: Sentence): string {
   return isNumber.test(threshold.trim()) ? `${left} ${op} ${threshold.trim()}` : left;
 }
 
-/** Why an expression is no sentence. */
+/** Why an expression cannot be shown as a sentence. */
 export type Unread = "compare" | "several";
 
 /** The sentence an expression was made from, or could have been. */
@@ -99,7 +99,7 @@ export function withThreshold(expr: string, threshold: number): string {
   return split === undefined ? expr : `${split.left} ${split.op} ${shortNumber(threshold)}${split.guard}`;
 }
 
-/** Four significant digits: what a hand on a line can mean. */
+/** Four significant digits: the precision of dragging a line. */
 export function shortNumber(value: number): string {
   return String(Number(value.toPrecision(4)));
 }

@@ -34,7 +34,7 @@ export function testText(spec: Spec): string {
   return dump(rest, { lineWidth: 100, noRefs: true });
 }
 
-/** Never throws: what cannot be read says where. */
+/** Never throws: a syntax error is returned with its position. */
 export function readTest(text: string, groups: string[], title: string): Read {
   let value: unknown;
   try {
@@ -49,7 +49,7 @@ export function readTest(text: string, groups: string[], title: string): Read {
   return { spec: { ...(value as Spec), ...(title === "" ? {} : { title }), rule_groups: groups } };
 }
 
-/** Values are a notation: a single number is one, too. */
+/** `values` is a string notation, even if it is a single number. */
 function textValues(series: unknown) {
   if (!Array.isArray(series)) return;
   for (const one of series)

@@ -3,7 +3,7 @@ import { useEffect, useRef } from "react";
 import { forgetDraft, keepDraft, readDraft } from "../../api/drafts";
 
 export interface Kept<Draft> {
-  /** What it is a draft of; another one's is left alone. */
+  /** Identifies the draft's object; another object's draft is ignored. */
   key: string;
   draft: Draft;
   /** What was saved when somebody began to type. */
@@ -12,9 +12,9 @@ export interface Kept<Draft> {
   at: number;
 }
 
-/** Each write goes through the cluster: no more often than this. */
+/** The minimum interval, since each write goes through the cluster. */
 const EVERY_MS = 5_000;
-/** While somebody types, it waits. */
+/** The debounce while typing. */
 const SETTLED_MS = 1_000;
 
 interface KeptDraft<Draft> {
@@ -25,11 +25,11 @@ interface KeptDraft<Draft> {
   draft: Draft;
   base: Draft;
   dirty: boolean;
-  /** Gets what the server had, once. */
+  /** Receives the server's draft, once. */
   found: (kept: Kept<Draft>) => void;
 }
 
-/** Returns how to forget it. The server may fail: the browser's own copy is what is relied on. */
+/** Returns a function that deletes the draft. Server errors are tolerated: the browser's copy is the primary one. */
 export function useAutosavedDraft<Draft>({
   kind,
   object,
@@ -41,8 +41,8 @@ export function useAutosavedDraft<Draft>({
 }: KeptDraft<Draft>): () => void {
   const waiting = useRef<Kept<Draft> | undefined>(undefined);
   const sent = useRef({ at: 0, any: false });
-  const tell = useRef(found);
-  tell.current = found;
+  const onFound = useRef(found);
+  onFound.current = found;
   const send = (last: boolean) => {
     const content = waiting.current;
     if (content === undefined) return;
@@ -59,7 +59,7 @@ export function useAutosavedDraft<Draft>({
       .then((kept) => {
         if (left || kept?.key !== key) return;
         sent.current.any = true;
-        tell.current(kept);
+        onFound.current(kept);
       })
       .catch(() => {});
     return () => {

@@ -1,4 +1,4 @@
-/** What the server says about a draft while it is typed: checked, tried on recent data, routed. */
+/** Validates, previews and routes a draft on the server while it is typed. */
 
 import { useDebouncedValue } from "@mantine/hooks";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
@@ -8,7 +8,7 @@ import type { FieldError, Labels, Preview, PreviewRange } from "../../api/types"
 import { thresholdLast } from "../../parts/threshold";
 import { type Field, type RuleDraft, ruleOf } from "./draft";
 
-/** After the last key; with the request itself well within half a second. */
+/** The debounce; with the request, the total stays well under half a second. */
 const PAUSE_MS = 250;
 
 export interface RuleValidation {
@@ -37,7 +37,7 @@ export function useRuleValidation(draft: RuleDraft, range: PreviewRange): RuleVa
   };
   const query = useQuery(preview(tried));
   const check = useQuery(checked(project, { ...ruleOf(settled), ...named(settled) }));
-  // A verdict on what stood there before says nothing about what stands there now.
+  // Ignores the result for an earlier expression.
   const current = settled.expr === draft.expr ? check.data : undefined;
   const worst = useMemo(() => worstOf(query.data), [query.data]);
   const { group, name } = settled;
@@ -50,7 +50,7 @@ export function useRuleValidation(draft: RuleDraft, range: PreviewRange): RuleVa
   };
 }
 
-/** The server wants a name; that it is missing is said elsewhere. */
+/** The server requires a name; a missing one is reported elsewhere. */
 function named(draft: RuleDraft): { alert: string } | { record: string } {
   const name = draft.name.trim();
   return draft.kind === "alert" ? { alert: name || "Unnamed" } : { record: name || "unnamed" };
@@ -68,7 +68,7 @@ const fields: Record<string, Field> = {
 };
 const own = ["summary", "description", "runbook_url"];
 
-/** Paths may begin with where the rule stands: `rules/0/expr`. What fits nowhere goes to the expression. */
+/** Paths may start with the rule's position: `rules/0/expr`. Errors without a matching field go to the expression. */
 export function placesOf(errors: readonly FieldError[]): Pick<RuleValidation, "places" | "annotations"> {
   const places: RuleValidation["places"] = {};
   const annotations: RuleValidation["annotations"] = {};

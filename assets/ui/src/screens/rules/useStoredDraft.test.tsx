@@ -8,16 +8,16 @@ interface Form {
 const start: Form = { name: "" };
 const of = { kind: "rule-group", object: "hosts" };
 
-/** What the server keeps, and what it was asked. */
+/** The server's stored draft and the requests it received. */
 let kept: unknown;
-let asked: string[];
+let requests: string[];
 
 beforeEach(() => {
   kept = undefined;
-  asked = [];
+  requests = [];
   localStorage.clear();
   vi.stubGlobal("fetch", async (_: string, { method = "GET", body }: RequestInit) => {
-    asked.push(method);
+    requests.push(method);
     if (method === "PUT") kept = JSON.parse(String(body));
     if (method === "DELETE") kept = undefined;
     const text = method === "GET" && kept ? JSON.stringify({ kind: of.kind, at: "", ...kept }) : null;
@@ -25,7 +25,7 @@ beforeEach(() => {
   });
 });
 afterEach(() => {
-  // A form that stays goes on to store what was typed in it.
+  // A mounted form would keep storing its draft.
   cleanup();
   vi.unstubAllGlobals();
 });
@@ -40,7 +40,7 @@ test("what was typed elsewhere comes back here", async () => {
 test("another object's draft stays away", async () => {
   kept = { name: "other", content: { key: "rule:b", draft: { name: "Other" }, at: Date.now() } };
   const { result } = renderHook(() => useStoredDraft("rule:a", start, of));
-  await waitFor(() => expect(asked).toEqual(["GET"]));
+  await waitFor(() => expect(requests).toEqual(["GET"]));
   expect(result.current.draft.name).toBe("");
 });
 
@@ -50,7 +50,7 @@ test("leaving keeps it on the server, saving forgets it", async () => {
   first.unmount();
   await waitFor(() => expect(kept).toMatchObject({ name: "hosts", content: { draft: { name: "Half" } } }));
   const second = renderHook(() => useStoredDraft("rule:a", start, of));
-  await waitFor(() => expect(asked.filter((method) => method === "GET")).toHaveLength(2));
+  await waitFor(() => expect(requests.filter((method) => method === "GET")).toHaveLength(2));
   expect(second.result.current.draft.name).toBe("Half");
   act(() => second.result.current.forget());
   await waitFor(() => expect(kept).toBeUndefined());
@@ -88,7 +88,7 @@ test("a form in which nothing was typed follows what is saved", () => {
 test("saving in one tab leaves what is typed in another", () => {
   const { result } = renderHook(() => useStoredDraft("rule:a", start, of));
   act(() => result.current.change({ name: "Here" }));
-  // As the browser tells it of the other tab.
+  // Simulates the storage event from another tab.
   localStorage.removeItem("wk-draft:rule:a");
   act(
     () => void window.dispatchEvent(new StorageEvent("storage", { key: "wk-draft:rule:a", newValue: null })),

@@ -1,7 +1,6 @@
 /**
- * A form's content that survives a reload, a closed tab and an ended session: on this browser at
- * once, on the server a moment later. It remembers what it was begun from: what somebody else
- * saves in between is noticed, also after a reload.
+ * A form draft that survives a reload, a closed tab and an expired session: stored in the browser at once and on the
+ * server a moment later. It records its base, so that somebody else's save is detected even after a reload.
  */
 import { useCallback, useEffect, useRef, useState } from "react";
 import { merged, same } from "../../parts/form/merge";
@@ -9,21 +8,21 @@ import { type Kept, useAutosavedDraft } from "./useAutosavedDraft";
 
 export interface StoredDraft<Draft> {
   draft: Draft;
-  /** When what is shown was typed, if it was brought back; else nothing. */
+  /** When the restored draft was typed; `undefined` if none was restored. */
   restored: number | undefined;
   dirty: boolean;
-  /** What is saved by now, where somebody else changed it since this was begun. */
+  /** The saved version, if somebody else changed it since the draft began. */
   theirs: Draft | undefined;
   change: (part: Partial<Draft>) => void;
-  /** Goes on with what is typed here; fields that were left alone take the saved values. */
+  /** Keeps this draft; untouched fields take the saved values. */
   keep: () => void;
   /** Back to what is saved. */
   discard: () => void;
-  /** Saved elsewhere: nothing is kept here any longer. */
+  /** Drops the draft after it was saved. */
   forget: () => void;
 }
 
-/** Of which object of which kind it is; `object` is empty for a new one. */
+/** The draft's kind and object; `object` is empty for a new one. */
 export interface DraftOf {
   kind: string;
   object: string;
@@ -54,11 +53,11 @@ export function useStoredDraft<Draft extends object>(
           JSON.stringify({ key, draft, base, at: Date.now() } satisfies Kept<Draft>),
         );
       } catch {
-        // A full or forbidden storage costs the draft its safety, not its content.
+        // If storage is full or blocked, the draft still works but does not survive a reload.
       }
     };
     store();
-    // Another tab with the same form was saved or given up: what is typed here is still wanted.
+    // Another tab saved or discarded the same form; this tab's draft must be kept.
     const hear = (event: StorageEvent) => {
       if (event.key === name && event.newValue === null) store();
     };
@@ -67,7 +66,7 @@ export function useStoredDraft<Draft extends object>(
   }, [name, key, draft, base, dirty]);
 
   const found = (kept: Kept<Draft>) => {
-    // What is typed here now, or was typed here later, is what counts.
+    // A local draft wins if it is being edited or is newer.
     if (touched.current || (own?.at ?? 0) >= kept.at) return;
     setTyped(typedFrom(kept, start));
     setRestored(kept.at);
@@ -85,10 +84,10 @@ export function useStoredDraft<Draft extends object>(
     setDirty(true);
   }, []);
   const keep = useCallback(() => {
-    const there = saved.current;
+    const stored = saved.current;
     setTyped((before) => {
-      const { draft: here, base: began } = before ?? { draft: there, base: there };
-      return { draft: merged({ began, there, start: began, here }), base: there };
+      const { draft: here, base: began } = before ?? { draft: stored, base: stored };
+      return { draft: merged({ began, there: stored, start: began, here }), base: stored };
     });
   }, []);
   const forget = useCallback(() => {

@@ -15,10 +15,10 @@ export type FieldType =
 
 export interface Field {
   key: string;
-  /** Its texts. */
+  /** The key of its texts. */
   name: keyof typeof texts.label;
   type: FieldType;
-  /** What applies while it is empty. */
+  /** The default while it is empty. */
   fallback?: string;
 }
 
@@ -78,7 +78,7 @@ export function textOf(spec: object | undefined, { key }: Field): string {
   return Array.isArray(value) ? value.join(", ") : String(value ?? "");
 }
 
-/** What is no number stays text, so that the cluster refuses it by its key. */
+/** Non-numeric input stays text, so that the server rejects it and names the key. */
 function parse(text: string, type: FieldType): unknown {
   if (type === "list") return text.split(/[\s,，]+/).filter(Boolean);
   if (type === "switch") return text === "true";

@@ -1,4 +1,4 @@
-/** The page for whoever is not signed in. */
+/** The sign-in page. */
 import { Alert, Text } from "@mantine/core";
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
@@ -9,7 +9,7 @@ import style from "./SignIn.module.css";
 import { SignInForm } from "./SignInForm";
 import { SingleSignOn } from "./SingleSignOn";
 
-/** What became of a sign-in at the provider, which leads back here with a code. */
+/** Shows a failed sign-in at the provider, which redirects back with an error code. */
 function Refused() {
   const { t } = useTranslation();
   const code = new URLSearchParams(window.location.search).get("refused");

@@ -24,9 +24,9 @@ export function SignInForm({ user: known }: { user?: string }) {
     try {
       await signIn(user.trim(), password, code?.replace(/\s/g, ""));
     } catch (problem) {
-      const asked = problem instanceof Problem && problem.code === "WK-2026";
+      const needsCode = problem instanceof Problem && problem.code === "WK-2026";
       // Asking for the code is no failure; a wrong one is.
-      if (asked && code === null) setCode("");
+      if (needsCode && code === null) setCode("");
       else setError(problem);
       setBusy(false);
     }

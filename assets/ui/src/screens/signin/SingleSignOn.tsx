@@ -1,4 +1,4 @@
-/** The way to the OpenID provider's page, where one is declared, and back to the page asked for. */
+/** Links to the OpenID provider, if one is declared, and back to the requested page. */
 import { Button, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { address } from "../../api/http";
@@ -26,7 +26,7 @@ export function SingleSignOn() {
   );
 }
 
-/** The page that was asked for, without what the last try left in its address. */
+/** The requested page, without the last attempt's URL parameters. */
 function here(): string {
   const { pathname, search } = window.location;
   const params = new URLSearchParams(search);

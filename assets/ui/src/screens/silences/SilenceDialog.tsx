@@ -1,4 +1,4 @@
-/** What is done about one silence, shown before it is done. */
+/** Previews and confirms an action on one silence. */
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { apply, type Declared, plan } from "../../api/changes";
@@ -20,7 +20,7 @@ const DAY_MS = 24 * HOUR_MS;
 export function SilenceDialog({ act, close }: { act: SilenceAct; close: () => void }) {
   const { t, i18n } = useTranslation();
   const { what, silence } = act;
-  // The dialog says one thing however long it stays open.
+  // Fixed, so that the dialog's text does not change while it is open.
   const [now] = useState(() => Date.now());
   if (what === "end") {
     return (
@@ -57,7 +57,7 @@ async function withLabels(document: Declared): Promise<Declared> {
   return { ...document, labels: stored.labels };
 }
 
-/** What ending comes to, for the diff: the server takes its own clock. */
+/** The ended silence, for the diff only: the server uses its own clock. */
 function endedAt(silence: ObservedSilence, now: number) {
   const document = extended(silence, 0, now);
   const starts = Math.min(Date.parse(silence.starts_at), now);
@@ -66,7 +66,7 @@ function endedAt(silence: ObservedSilence, now: number) {
     spec: {
       ...(document.spec as object),
       startsAt: new Date(starts).toISOString(),
-      // A moment ahead: what has ended already is refused.
+      // Slightly in the future, since an end in the past is rejected.
       endsAt: new Date(now + 60_000).toISOString(),
     },
   };

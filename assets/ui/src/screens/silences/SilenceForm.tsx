@@ -41,11 +41,11 @@ export function SilenceForm({ name, labels = {}, start, title, said, write, clos
   const { t, i18n } = useTranslation();
   const fields = useFields(start, faultsOf);
   const { draft, set, field } = fields;
-  const [asked, setAsked] = useState<Declared | null>(null);
+  const [pending, setPending] = useState<Declared | null>(null);
   const [matchers] = useDebouncedValue(draft.matchers, 250);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (fields.settle()) setAsked({ ...documentOf(name, draft, Date.now()), labels });
+    if (fields.settle()) setPending({ ...documentOf(name, draft, Date.now()), labels });
   };
   const project = draft.matchers
     .map(parseMatcher)
@@ -121,13 +121,13 @@ export function SilenceForm({ name, labels = {}, start, title, said, write, clos
         />
         <FormButtons cancel={close} />
       </Stack>
-      {asked ? (
+      {pending ? (
         <ApplyDialog
           title={title}
-          documents={[asked]}
+          documents={[pending]}
           said={t(said, { what: whatOf(readable(draft.matchers)) })}
-          write={(why) => write(asked, why)}
-          close={() => setAsked(null)}
+          write={(why) => write(pending, why)}
+          close={() => setPending(null)}
           done={close}
         />
       ) : null}

@@ -1,4 +1,4 @@
-/** Silences in a table, each with what can be done about it. */
+/** A table of silences with their actions. */
 import { Menu, UnstyledButton } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import {
@@ -25,7 +25,7 @@ import style from "./Silences.module.css";
 export function SilenceTable({ silences }: { silences: readonly ObservedSilence[] }) {
   const { t } = useTranslation();
   const [act, setAct] = useState<SilenceAct | null>(null);
-  // On a phone a row is a card: what, until when, why and what can be done stand below each other.
+  // On a phone each row becomes a card with stacked fields.
   const narrow = useMediaQuery("(max-width: 60em)");
   return (
     <>
@@ -155,7 +155,7 @@ function When({ silence }: { silence: ObservedSilence }) {
   );
 }
 
-/** It is declared, but not everywhere in force. */
+/** The silence is declared, but not in force everywhere. */
 function Trouble({ silence }: { silence: ObservedSilence }) {
   const { t } = useTranslation();
   if (silence.state !== "active" || (silence.missing_on.length === 0 && !silence.error)) return null;

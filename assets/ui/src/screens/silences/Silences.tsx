@@ -1,4 +1,4 @@
-/** What is silenced, for how long, why; and the ways to make it longer or to end it. */
+/** The silences with their duration and reason, and buttons to extend or end them. */
 import { Button, Group } from "@mantine/core";
 import { IconBellOff, IconFilterOff, IconPlus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -21,7 +21,7 @@ import { textsOf } from "./silence";
 
 const route = getRouteApi("/silences");
 const states: readonly SilenceState[] = ["active", "pending", "expired"];
-/** Without a filter those that are over stay out of the way. */
+/** Expired silences are hidden by default. */
 const CURRENT: readonly SilenceState[] = ["active", "pending"];
 
 export function Silences() {

@@ -1,4 +1,4 @@
-/** A silence as its form holds it: matchers in Alertmanager's words, a start, an end, a reason. */
+/** A silence's form: matchers in Alertmanager's syntax, a start, an end and a reason. */
 import type { Declared } from "../../api/changes";
 import type { ObservedSilence, SilenceMatcher } from "../../api/notifications";
 import { areMatchers, first } from "../../parts/form/rules";
@@ -57,7 +57,7 @@ export function faultsOf(draft: SilenceDraft): Faults<SilenceDraft> {
   };
 }
 
-/** The matchers that can be read already. */
+/** The matchers that are valid so far. */
 export function readable(texts: readonly string[]): SilenceMatcher[] {
   return texts.flatMap((text) => {
     const matcher = parseMatcher(text);
@@ -78,7 +78,7 @@ export function documentOf(name: string, draft: SilenceDraft, now: number): Decl
   };
 }
 
-/** Silences have no title: a name that nobody has, that says when it was made. */
+/** Silences have no title, so the name is made of the time and a random part. */
 export function freshName(now: number, random: number): string {
   const time = new Date(now).toISOString().slice(0, 16).replace(/[-:]/g, "").replace("T", "-");
   return `s-${time}-${Math.floor(random * 36 ** 3)
@@ -86,9 +86,9 @@ export function freshName(now: number, random: number): string {
     .padStart(3, "0")}`;
 }
 
-/** The one that is there, with another end. */
+/** The existing silence with a later end. */
 export function extended(silence: ObservedSilence, by: number, now: number): Declared {
-  // One that has ended begins anew.
+  // An expired silence is extended from now.
   const from = Math.max(Date.parse(silence.ends_at), now);
   const starts = silence.state === "expired" ? now : Date.parse(silence.starts_at);
   return {
@@ -112,7 +112,7 @@ export function localTime(at: number): string {
   return shifted.toISOString().slice(0, 16);
 }
 
-/** So long may the words for a silence get. */
+/** The maximum length of a silence's description. */
 const WORDS = 80;
 
 /** A silence has no title: it is known by what it hides. */

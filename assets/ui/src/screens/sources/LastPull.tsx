@@ -1,4 +1,4 @@
-/** What a source said last, and what became of it; a list that was held back can be let pass. */
+/** A source's last result and its effect; a withheld list can be accepted here. */
 import { Alert, Button, Group, List, Text } from "@mantine/core";
 import { IconHandStop, IconRefresh } from "@tabler/icons-react";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
@@ -11,7 +11,7 @@ import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
 import { StateChip } from "./StateChip";
 
-/** Somebody who has just changed it waits for it. */
+/** Polled quickly, since a user who just changed the source is waiting. */
 const LOOK_MS = 2_000;
 
 export function LastPull({ name }: { name: string }) {

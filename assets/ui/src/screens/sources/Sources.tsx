@@ -1,4 +1,4 @@
-/** Other systems that say which targets there are. */
+/** External systems that provide targets. */
 import { useQuery } from "@tanstack/react-query";
 import { Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";

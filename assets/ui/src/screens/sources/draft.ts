@@ -1,4 +1,4 @@
-/** The form of a source: what people write, and the spec that it stands for. */
+/** Converts between a source's form and its spec. */
 import type { RecordType, SourceResource, SourceSpec, SourceType } from "../../api/sources";
 import type { Named } from "../../parts/form/Editor";
 import { first, isBetween, isDuration, isName, isUrl } from "../../parts/form/rules";
@@ -52,10 +52,10 @@ export function draftOf(existing: SourceResource | undefined): Draft {
   };
 }
 
-/** Others say it themselves. */
+/** Other types provide the port themselves. */
 export const hasPort = ({ type, record }: Draft) => type !== "consul" && (type !== "dns" || record !== "SRV");
 
-/** Nothing is wrong with what the form does not show. */
+/** Hidden fields are not validated. */
 export function faultsOf(draft: Draft): Faults<Draft> {
   const { name, type, url, names, port, interval, job } = draft;
   const dns = type === "dns";
@@ -73,31 +73,31 @@ export function faultsOf(draft: Draft): Faults<Draft> {
   };
 }
 
-/** What its type does not know is left out; what the form does not show stays as it is `before`. */
+/** Omits fields of other types; fields that the form does not show are kept from `before`. */
 export function specOf(draft: Draft, before: Partial<SourceSpec> = {}): SourceSpec {
   const { type, login } = draft;
   const [consul, dns] = [type === "consul", type === "dns"];
-  const said = (text: string, has = true) => (has && text.trim() !== "" ? text.trim() : undefined);
+  const optional = (text: string, has = true) => (has && text.trim() !== "" ? text.trim() : undefined);
   const port = draft.port === "" ? undefined : Number(draft.port);
   const listed = (texts: string[], has: boolean) => (has && texts.length > 0 ? texts : undefined);
   const spec: { [Field in keyof SourceSpec]: SourceSpec[Field] | undefined } = {
     ...before,
     type,
-    title: said(draft.title),
-    url: said(draft.url, !dns),
-    datacenter: said(draft.datacenter, consul),
+    title: optional(draft.title),
+    url: optional(draft.url, !dns),
+    datacenter: optional(draft.datacenter, consul),
     services: listed(draft.services, consul),
     tags: listed(draft.tags, consul),
-    filter: said(draft.filter, consul),
+    filter: optional(draft.filter, consul),
     names: listed(draft.names, dns),
     record: dns && draft.record !== "SRV" ? draft.record : undefined,
     port: hasPort(draft) ? port : consul ? before.port : undefined,
-    token_secret: said(draft.secret, !dns && login === "token"),
+    token_secret: optional(draft.secret, !dns && login === "token"),
     basic_auth: dns ? undefined : basicOf(draft),
-    ca: said(draft.ca, !dns),
+    ca: optional(draft.ca, !dns),
     interval: draft.interval === "1m" ? undefined : draft.interval,
-    project: said(draft.project),
-    job: said(draft.job),
+    project: optional(draft.project),
+    job: optional(draft.job),
     prune: draft.prune ? undefined : false,
     max_removed:
       draft.max_removed === "20" || !isBetween(draft.max_removed, 0, 100)

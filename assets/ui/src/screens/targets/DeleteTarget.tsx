@@ -11,7 +11,7 @@ import { useUndo } from "../../parts/useUndo";
 
 interface DeleteTargetProps {
   object: Target;
-  /** Told before and after: while it is being removed nobody must ask for it. */
+  /** Called before and after, so that the target is not fetched while it is being removed. */
   removing: (now: boolean) => void;
   gone: () => void;
   icon: ReactNode;
@@ -19,7 +19,7 @@ interface DeleteTargetProps {
 
 export function DeleteTarget({ object, removing, gone, icon }: DeleteTargetProps) {
   const { t } = useTranslation();
-  const [asked, { open, close }] = useDisclosure(false);
+  const [dialogOpen, { open, close }] = useDisclosure(false);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const undo = useUndo();
@@ -44,7 +44,7 @@ export function DeleteTarget({ object, removing, gone, icon }: DeleteTargetProps
       <Button variant="default" leftSection={icon} onClick={open}>
         {t("action.delete")}
       </Button>
-      <Dialog opened={asked} close={close} title={t("targets.delete_title", { name: object.name })}>
+      <Dialog opened={dialogOpen} close={close} title={t("targets.delete_title", { name: object.name })}>
         <Stack>
           {error === null ? null : <ProblemBox error={error} title={t("targets.delete_failed")} />}
           <Text size="sm">{t("targets.delete_text", { count: object.spec.targets.length })}</Text>

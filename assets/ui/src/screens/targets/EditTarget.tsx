@@ -8,7 +8,7 @@ import { TargetForm } from "./TargetForm";
 
 export function EditTarget({ target, close }: { target: Target; close: () => void }) {
   const { t } = useTranslation();
-  // As it was when the form was opened: what somebody else saves since is not overwritten.
+  // The version when the form opened, so that somebody else's later save is not overwritten.
   const [{ name, spec, labels, revision }] = useState(target);
   const write = async (documents: Declared[], why: string) => {
     const document = documents.at(-1);

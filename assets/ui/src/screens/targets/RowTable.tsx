@@ -1,4 +1,4 @@
-/** Every row of a pasted text with what became of it; a bad one is corrected in its place. */
+/** Each row of a pasted text with its result; invalid rows are corrected inline. */
 import { TextInput } from "@mantine/core";
 import { IconCircleCheck, IconCircleX } from "@tabler/icons-react";
 import { useMemo, useState } from "react";
@@ -20,11 +20,11 @@ interface RowTableProps {
 export function RowTable({ rows, correct, current }: RowTableProps) {
   const { t } = useTranslation();
   /**
-   * The row that somebody corrects, as they have written it: it keeps its place and its field when it has
-   * become good, and while it is empty, when the text would have it no more.
+   * The row being corrected, as typed. It keeps its position and its input after it becomes valid, and while it is
+   * empty and so missing from the text.
    */
   const [held, setHeld] = useState<{ key: string; raw: string }>();
-  // The bad ones first: they need somebody.
+  // Invalid rows first.
   const sorted = useMemo(() => {
     const open = (row: Row) => Number(row.fault !== undefined || row.key === held?.key);
     return [...rows].sort((a, b) => open(b) - open(a));

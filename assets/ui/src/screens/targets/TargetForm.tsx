@@ -33,7 +33,7 @@ interface TargetFormProps {
   cancel: () => void;
 }
 
-/** What is written so far, what is wrong with it, and what to say of each field. */
+/** The draft, its errors and each field's props. */
 function useTarget(start: Draft, fixedName: boolean) {
   const { t } = useTranslation();
   const [allJobs, allProjects] = [useQuery(scrapeJobs()).data, useQuery(projects()).data];
@@ -43,7 +43,7 @@ function useTarget(start: Draft, fixedName: boolean) {
   const [chosen, setChosen] = useState<ReadonlySet<"job" | "project">>(new Set());
   const [left, setLeft] = useState<ReadonlySet<Field>>(new Set());
 
-  // Where there is nothing to choose it is chosen, until somebody says otherwise.
+  // Preselects the only choice until the user changes it.
   const usual = (field: "job" | "project", names: string[], read: boolean) =>
     typed[field] === "" && !chosen.has(field) ? usualOf(field, names, read) : typed[field];
   const draft = {
@@ -199,7 +199,7 @@ interface ShardChoiceProps {
   change: (shard: string | undefined) => void;
 }
 
-/** Only where there are several: nobody else needs to know what a shard is. */
+/** Shown only with several shards. */
 function ShardChoice({ value, change }: ShardChoiceProps) {
   const { t } = useTranslation();
   const settings = useQuery({ ...objects("settings"), enabled: useMayEverywhere("viewer") }).data?.items[0];
@@ -224,7 +224,7 @@ interface ChoiceProps {
   name: Field;
   label: string;
   words: Words;
-  /** Said when the value does not exist yet. */
+  /** Shown when the value does not exist yet. */
   fresh: string;
   value: string;
   known: string[];
@@ -232,7 +232,7 @@ interface ChoiceProps {
   leave: () => void;
 }
 
-/** One of what exists, or a new one, said plainly. */
+/** Selects an existing value or a new one, which is marked as new. */
 function Choice({ name, label, words, fresh, value, known, change, leave }: ChoiceProps) {
   const isNew = value !== "" && words.error === undefined && !known.includes(value);
   return (

@@ -24,7 +24,7 @@ import style from "./Targets.module.css";
 const example =
   "address,port,job,project,rack\ndb01.example,9104,mysql,payments,a1\nweb[01-20].example,9100,node,web-shop,\n";
 
-/** What rows mean that do not say it. */
+/** Defaults for rows that omit a field. */
 type Given = Required<Omit<Usual, "project" | "old_host">> & Usual;
 
 export function TargetMany() {
@@ -45,15 +45,15 @@ function Many() {
   const jobs = (useQuery(scrapeJobs()).data?.items ?? []).map((job) => job.name);
   const all = useQuery(projects()).data;
   const known = (all?.items ?? []).map((project) => project.name);
-  const [said, setUsual] = useState<Given>({
+  const [entered, setUsual] = useState<Given>({
     job: "node",
     project: scope.project,
     port: "",
   });
-  const project = said.project ?? usualOf("project", known, all !== undefined);
-  const usual = useMemo(() => ({ ...said, project }), [said, project]);
+  const project = entered.project ?? usualOf("project", known, all !== undefined);
+  const usual = useMemo(() => ({ ...entered, project }), [entered, project]);
   const [{ text, edition }, setWritten] = useState({ text: "", edition: 0 });
-  /** Another text, whose lines are not those of the rows below until they are read again. */
+  /** The rows below do not match the new text until it has been parsed again. */
   const setText = (text: string) => setWritten((before) => ({ text, edition: before.edition + 1 }));
   /** Instead of the text: a spreadsheet, or a file in an old code page. */
   const [file, setFile] = useState<Source | null>(null);
@@ -72,17 +72,17 @@ function Many() {
     gcTime: 0,
   });
   const read = file === null && text.trim() === "" ? undefined : reading.data;
-  const answer = read?.answer;
+  const result = read?.answer;
   const sameLines = read?.of.edition === edition;
   const rows = useMemo(
     () => (read ? rowsOf(read.answer, read.of.file ? "" : sameLines ? text : read.of.text) : []),
     [read, sameLines, text],
   );
   const bad = rows.filter((row) => row.fault !== undefined);
-  const documents = useMemo(() => (asking && answer ? documentsOf(answer) : []), [asking, answer]);
+  const documents = useMemo(() => (asking && result ? documentsOf(result) : []), [asking, result]);
   const addresses = rows.reduce((sum, row) => sum + row.addresses.length, 0);
   const good = rows.length - bad.length;
-  const notes = answer ? notesOf(answer) : [];
+  const notes = result ? notesOf(result) : [];
 
   const correct = (line: number, raw: string) =>
     setWritten((before) => ({
@@ -215,7 +215,7 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
 
 interface FilesProps {
   take: (chosen: File | null) => Promise<void>;
-  /** Of the file that stands in place of the text. */
+  /** The name of the file used instead of the text. */
   name: string | undefined;
 }
 

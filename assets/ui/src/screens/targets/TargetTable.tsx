@@ -1,4 +1,4 @@
-/** The list of targets; only what is in sight exists. */
+/** The virtualised list of targets. */
 
 import { Text } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
@@ -12,7 +12,7 @@ import { LongTable } from "../../parts/LongTable";
 import cells from "../../parts/Table.module.css";
 import style from "./Targets.module.css";
 
-/** Have columns of their own. */
+/** The labels that have their own columns. */
 const shown = ["project", "job", "instance", "department", "owner", "environment"];
 
 interface TargetTableProps {

@@ -12,7 +12,7 @@ export interface Draft {
   addresses: string[];
   /** `name=value` each. */
   labels: string[];
-  /** Number of the shard that scrapes it; none = the one that its addresses give. */
+  /** The shard that scrapes it; `undefined` derives it from the addresses. */
   shard?: string | undefined;
   /** Its addresses are URLs or names for a prober, which only the server can check. */
   isProbed?: boolean;
@@ -22,10 +22,10 @@ export interface Draft {
 
 export const emptyDraft: Draft = { name: "", title: "", job: "", project: "", addresses: [], labels: [] };
 
-/** The first project and job of a cluster that has none: they can be told apart later. */
+/** The default project and job in a cluster that has none yet. */
 const FIRST = { job: "node", project: "default" };
 
-/** What goes without saying: the only one there is, or the first one. Nothing before all are `read`. */
+/** The default: the only existing value, or the initial one. Empty until all are `read`. */
 export function usualOf(field: "job" | "project", names: readonly string[], read: boolean): string {
   const [only = FIRST[field], ...others] = names;
   return read && others.length === 0 ? only : "";
@@ -38,14 +38,14 @@ export type Fault = "name" | "required" | "addresses" | "address" | "label" | "l
 const NAME = /^[a-z0-9]([a-z0-9._-]{0,251}[a-z0-9])?$/;
 const LABEL = /^[a-zA-Z_][a-zA-Z0-9_]*=/;
 
-/** `host:port`, with IPv6 in brackets. The server judges more closely. */
+/** `host:port`, with IPv6 in brackets. The server checks more. */
 export function isAddress(text: string): boolean {
   const found = /^(\[[0-9a-fA-F:.]+\]|[^\s:/[\]]+):(\d{1,5})$/.exec(text);
   const port = Number(found?.[2]);
   return found !== null && port > 0 && port < 65_536;
 }
 
-/** What is wrong with each field; empty = nothing that can be seen from here. */
+/** Client-side validation, by field. */
 export function faultsOf(draft: Draft): Partial<Record<Field, Fault>> {
   const faults: Partial<Record<Field, Fault>> = {};
   if (draft.addresses.length === 0) faults.addresses = "addresses";

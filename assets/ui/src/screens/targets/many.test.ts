@@ -4,7 +4,7 @@ import { documentsOf, notesOf, rowsOf } from "./many";
 
 const spec = { job: "node", project: "shop", targets: ["10.0.0.5:9100"] };
 const note = { line: 1, code: "WK-1051", message: "addresses without a port get 9100" };
-const answer: Imported = {
+const response: Imported = {
   dry_run: true,
   plan: "1",
   index: null,
@@ -34,7 +34,7 @@ const answer: Imported = {
 
 describe("a list that was read", () => {
   it("has a row for each target and each problem, in the order of its lines", () => {
-    const rows = rowsOf(answer, "10.0.0.5\nx y\n10.0.0.5 rack=a1");
+    const rows = rowsOf(response, "10.0.0.5\nx y\n10.0.0.5 rack=a1");
     expect(rows.map(({ line, raw, fault }) => [line, raw, fault])).toEqual([
       [1, "10.0.0.5", undefined],
       [2, "x y", "`x y` is no address"],
@@ -44,10 +44,10 @@ describe("a list that was read", () => {
   });
 
   it("declares what is new, and says everything once", () => {
-    expect(documentsOf(answer).map(({ kind, name }) => `${kind} ${name}`)).toEqual([
+    expect(documentsOf(response).map(({ kind, name }) => `${kind} ${name}`)).toEqual([
       "project shop",
       "target a",
     ]);
-    expect(notesOf(answer)).toEqual([note.message]);
+    expect(notesOf(response)).toEqual([note.message]);
   });
 });

@@ -1,12 +1,12 @@
-/** The rows of a list as the server has read them: good ones with their target, the others with what is wrong. */
+/** A list's rows as parsed by the server: valid ones with their target, others with their error. */
 import type { Declared } from "../../api/changes";
 import type { Imported, ImportedObject } from "../../api/import";
 import type { Labels, TargetSpec } from "../../api/types";
 
 export interface Row {
-  /** Its line and its place among those of the line: the same when it is corrected. */
+  /** Its line and its index within the line; stable while it is corrected. */
   key: string;
-  /** In the text, from 1; 0 = nobody knows. */
+  /** The line number, from 1; 0 if unknown. */
   line: number;
   /** The line as it was written, where there is a text. */
   raw: string;
@@ -18,14 +18,14 @@ export interface Row {
   fault: string | undefined;
 }
 
-const targets = (answer: Imported) =>
-  answer.files.flatMap((file) => file.objects).filter((object) => object.kind === "target");
+const targets = (response: Imported) =>
+  response.files.flatMap((file) => file.objects).filter((object) => object.kind === "target");
 
 /** The rows of a list in its order. */
-export function rowsOf(answer: Imported, text: string): Row[] {
+export function rowsOf(response: Imported, text: string): Row[] {
   const lines = text.split(/\r?\n/);
   const raw = (line: number) => lines[line - 1] ?? "";
-  const good = targets(answer).map((object): Row => {
+  const good = targets(response).map((object): Row => {
     const { job, project, targets: addresses, labels } = object.spec as TargetSpec;
     const line = object.line ?? 0;
     return {
@@ -39,7 +39,7 @@ export function rowsOf(answer: Imported, text: string): Row[] {
       fault: undefined,
     };
   });
-  const bad = answer.files
+  const bad = response.files
     .flatMap((file) => file.problems)
     .map((problem): Row => {
       const line = problem.line ?? 0;
@@ -56,9 +56,9 @@ export function rowsOf(answer: Imported, text: string): Row[] {
     });
 }
 
-/** What the list declares, but for what is there already as it says. */
-export function documentsOf(answer: Imported): Declared[] {
-  const objects = answer.files.flatMap((file) => file.objects);
+/** The objects that the list declares, except unchanged ones. */
+export function documentsOf(response: Imported): Declared[] {
+  const objects = response.files.flatMap((file) => file.objects);
   return objects.filter((object) => object.action !== "unchanged").map(documentOf);
 }
 
@@ -66,7 +66,7 @@ function documentOf({ kind, name, labels, spec }: ImportedObject): Declared {
   return { kind, name, ...(labels ? { labels } : {}), spec };
 }
 
-/** Further things that somebody should know of the list, each once. */
-export function notesOf(answer: Imported): string[] {
-  return [...new Set(answer.files.flatMap((file) => file.notes).map((note) => note.message))];
+/** The list's notes, without duplicates. */
+export function notesOf(response: Imported): string[] {
+  return [...new Set(response.files.flatMap((file) => file.notes).map((note) => note.message))];
 }

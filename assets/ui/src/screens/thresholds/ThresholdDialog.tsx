@@ -32,9 +32,9 @@ const SAMPLE = 10;
 interface ThresholdDialogProps {
   monitors: MonitorRef[];
   onClose: () => void;
-  /** Name of the check that is chosen at first. */
+  /** The name of the initially selected check. */
   alert?: string;
-  /** Of an alert: they choose the severity and the part, such as a mount point. */
+  /** An alert's labels, which select the severity and the part, such as a mount point. */
   labels?: Labels;
 }
 

@@ -1,4 +1,4 @@
-/** A check in the terms of people: "Disk more than 90% full", where its rule says `free < 10`. */
+/** A check in plain words: "Disk more than 90% full", where its rule says `free < 10`. */
 import type { MonitorCheck } from "../../api/thresholds";
 import type { Preview } from "../../api/types";
 import { humanNumber } from "../../parts/number";

@@ -20,7 +20,7 @@ export function Picture({ flows, status, shards }: PictureProps) {
   const { ref, width } = useElementSize();
   const name = useName();
   const drawing = draw(flows, status, shards, Math.min(MOST, Math.max(300, Math.floor(width))));
-  const told = kinds.filter((what) => flows.some((flow) => flow.what === what));
+  const usedKinds = kinds.filter((what) => flows.some((flow) => flow.what === what));
   const words = drawing.lines.map(({ what, from, to }) =>
     t("topology.flow_text", { what: t(`topology.flow.${what}`), from: name(from), to: name(to) }),
   );
@@ -46,7 +46,7 @@ export function Picture({ flows, status, shards }: PictureProps) {
         ))}
       </svg>
       <figcaption className={style.legend}>
-        {told.map((what) => (
+        {usedKinds.map((what) => (
           <span key={what}>
             <svg width={36} height={8} aria-hidden="true">
               <path d="M0 4H36" className={style.line} data-flow={what} />

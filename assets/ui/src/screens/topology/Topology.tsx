@@ -64,7 +64,7 @@ function Stage({ stage, here }: { stage: TopologyStage; here: boolean }) {
   const { t } = useTranslation();
   const may = useMayEverywhere("admin");
   const queries = useQueryClient();
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const { needs, change } = stage;
   const name = t(`topology.stage.name.${stage.topology}`);
   return (
@@ -85,19 +85,19 @@ function Stage({ stage, here }: { stage: TopologyStage; here: boolean }) {
         ) : null}
       </div>
       {may && change ? (
-        <Button variant="default" size="sm" onClick={() => setAsked(true)}>
+        <Button variant="default" size="sm" onClick={() => setDialogOpen(true)}>
           {t("topology.go", { name })}
         </Button>
       ) : null}
-      {asked && change ? (
+      {dialogOpen && change ? (
         <ApplyDialog
           confirm
           title={t("topology.go", { name })}
           documents={[change]}
           said={t("topology.gone", { name })}
-          close={() => setAsked(false)}
+          close={() => setDialogOpen(false)}
           done={() => {
-            setAsked(false);
+            setDialogOpen(false);
             void queries.invalidateQueries({ queryKey: ["settings"] });
           }}
         />

@@ -1,10 +1,10 @@
 /**
- * Where the programs of a cluster stand in its drawing, and the lines between them. Knows neither React
- * nor the server. The drawing is as wide as the page lets it be, never scaled: text stays readable.
+ * Lays out a cluster's programs and the lines between them, independent of React and the server. The drawing takes the
+ * page's width and is never scaled, so that text stays readable.
  */
 import type { Component, ShardLine, Status, TopologyFlow } from "../../api/types";
 
-/** As they stand beside each other. */
+/** In left-to-right order. */
 const places = [
   "targets",
   "prometheus",
@@ -26,12 +26,12 @@ export interface Machine {
 export interface Box {
   id: string;
   place: Place;
-  /** Of a Prometheus, where there are several. */
+  /** A Prometheus' shard, if there are several. */
   shard?: number;
   machines: Machine[];
-  /** Samples a second. */
+  /** Samples per second. */
   load?: number;
-  /** It answers for the past, and scrapes nothing any more. */
+  /** It only serves past data and no longer scrapes. */
   past?: boolean;
   /** Counted from the top. */
   row: number;
@@ -55,10 +55,7 @@ export interface Drawing {
   lines: Line[];
 }
 
-/**
- * All that lines touch stands on this grid. Their dashes repeat on it, too: where several run together, they
- * fall onto each other and still look like one.
- */
+/** All line ends lie on this grid. Dashes repeat on it too, so overlapping lines still look like one. */
 const GRID = 12;
 const BOX = 14 * GRID;
 const GAP = 2 * GRID;
@@ -68,7 +65,7 @@ const MARGIN = 5 * GRID;
 const LINE = 17;
 const HEAD = 30;
 
-/** Lines of one kind keep beside those of another. */
+/** An offset per kind of line, so that different kinds run side by side. */
 const tracks = { alerts: -1, scrape: 0, queries: 1, blocks: 2 } as const;
 
 /** `prometheus_2` is the Prometheus of shard 2. */
@@ -102,11 +99,11 @@ function boxesOf(place: Place, status: Status, shards: readonly ShardLine[]): Om
   });
 }
 
-/** Who takes stands below all who give. */
+/** A consumer is placed below all its producers. */
 function levelsOf(flows: readonly TopologyFlow[]): Map<string, number> {
   const levels = new Map<string, number>();
   for (const { from, to } of flows) levels.set(from, 0).set(to, 0);
-  // No way is longer than there are places.
+  // No path is longer than the number of nodes.
   for (let step = 1; step < levels.size; step += 1) {
     for (const { from, to } of flows) {
       levels.set(to, Math.max(levels.get(to) ?? 0, (levels.get(from) ?? 0) + 1));
@@ -149,14 +146,14 @@ export function draw(
       .flatMap((one) =>
         boxes
           .filter(({ place, past }) => place === to && !(what === "scrape" && past))
-          .map((other) => ({ what, from: one, to: other, points: way(what, one, other, ends, width) })),
+          .map((other) => ({ what, from: one, to: other, points: route(what, one, other, ends, width) })),
       ),
   );
   return { width, height: (ends.at(-1) ?? 0) + GRID, boxes, lines };
 }
 
-/** Down from one to the other, and past the rows between them: what goes behind a box seems to end there. */
-function way(what: Line["what"], from: Box, to: Box, ends: readonly number[], width: number): Point[] {
+/** Routes a line down and around the rows in between, since a line behind a box seems to end there. */
+function route(what: Line["what"], from: Box, to: Box, ends: readonly number[], width: number): Point[] {
   const track = tracks[what] * GRID;
   const [x1, x2] = [from, to].map(({ x }) => x + BOX / 2 + track) as [number, number];
   const below = (row: number) => (ends[row] ?? 0) + 2 * GRID + track;

@@ -1,4 +1,4 @@
-/** Roles and where each holds, a row each; a row may begin with a field of its own. */
+/** One row per role and its scope; a row may begin with an extra field. */
 import { ActionIcon, Text } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
 import type { ReactNode } from "react";
@@ -22,12 +22,12 @@ interface GrantRowsProps<Row extends GrantRow> {
   warns?: boolean;
   add: string;
   drop: (row: Row) => string;
-  /** What an added row holds. */
+  /** A new row's values. */
   fresh: Omit<Row, "row">;
   rows: Row[];
   change: (rows: Row[]) => void;
   field: FieldProps;
-  /** Whether every row has to say where. */
+  /** Whether every row needs a scope. */
   somewhere?: boolean;
   first?: (row: Row, set: (part: Partial<Row>) => void) => ReactNode;
 }

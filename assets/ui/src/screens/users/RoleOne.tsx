@@ -1,4 +1,4 @@
-/** The drawer of a declared role: a built-in one, and kinds that may be changed besides. */
+/** A custom role's drawer: a built-in base role plus further kinds that it may change. */
 import { MultiSelect, Select, Text } from "@mantine/core";
 import { useNavigate, useParams } from "@tanstack/react-router";
 import { useState } from "react";
@@ -22,7 +22,7 @@ interface Draft {
   write: string[];
 }
 
-/** What would let its holder become more than the role says cannot be given. */
+/** Kinds that would allow privilege escalation cannot be granted. */
 const withheld: readonly string[] = [
   "user",
   "token",

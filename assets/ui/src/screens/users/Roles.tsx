@@ -1,4 +1,4 @@
-/** What roles there are, what each may do, and who holds it. Built-in ones stay as they are. */
+/** The roles, their permissions and their holders. Built-in roles cannot be changed. */
 import { IconLock } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";

@@ -1,4 +1,4 @@
-/** Where a role holds: projects that are chosen, or matchers for whoever wants them. */
+/** A role's scope: selected projects, or matchers for advanced users. */
 import { Anchor } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -33,7 +33,7 @@ export function ScopeInput({ value, change, field, everywhere = false }: ScopeIn
           placeholder={t(everywhere ? "users.all_projects" : "form.choose")}
         />
       )}
-      {/* What matchers say may be more than a choice of projects can. */}
+      {/* Matchers may express more than a list of projects can. */}
       {chosen === undefined ? null : (
         <Anchor component="button" type="button" size="xs" onClick={() => setWanted(!byMatcher)}>
           {t(byMatcher ? "users.by_project" : "users.by_matcher")}

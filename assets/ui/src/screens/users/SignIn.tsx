@@ -1,4 +1,4 @@
-/** How people sign in besides with accounts of this site: `settings.sign_in` as a form. */
+/** Sign-in methods other than local accounts: `settings.sign_in` as a form. */
 import { Alert, Button, Checkbox, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
@@ -26,7 +26,7 @@ import {
   type SignIn as Settings,
 } from "./signInDraft";
 
-/** Where nothing is declared. */
+/** The default session length. */
 const USUAL_HOURS = 12;
 
 export default function SignIn() {
@@ -49,7 +49,7 @@ export default function SignIn() {
 
 interface SignInFormProps {
   existing: Objects["settings"] | undefined;
-  /** Reads them anew. */
+  /** Refetches the settings. */
   read: () => Promise<unknown>;
 }
 
@@ -63,7 +63,7 @@ function SignInForm({ existing, read }: SignInFormProps) {
   const [by, setBy] = useState({ oidc: Boolean(declared?.oidc), ldap: Boolean(declared?.ldap) });
   const oidc = useFields(oidcDraft(declared?.oidc), oidcFaults);
   const ldap = useFields(ldapDraft(declared?.ldap), ldapFaults);
-  const [asked, setAsked] = useState(false);
+  const [dialogOpen, setDialogOpen] = useState(false);
   const wanted: Settings = {
     ...(contact.trim() === "" ? {} : { contact: contact.trim() }),
     session_hours: Number(hours) || USUAL_HOURS,
@@ -79,12 +79,12 @@ function SignInForm({ existing, read }: SignInFormProps) {
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (!decided()) return;
-    if ((!by.oidc || oidc.settle()) && (!by.ldap || ldap.settle())) setAsked(true);
+    if ((!by.oidc || oidc.settle()) && (!by.ldap || ldap.settle())) setDialogOpen(true);
   };
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
-        {asked ? null : notice}
+        {dialogOpen ? null : notice}
         <Text size="sm">{t("users.sign_in.lead")}</Text>
         <Card title={t("users.sign_in.oidc.heading")}>
           <Checkbox
@@ -132,7 +132,7 @@ function SignInForm({ existing, read }: SignInFormProps) {
           <Button type="submit">{t("action.save")}</Button>
         </Group>
       </Stack>
-      {asked ? (
+      {dialogOpen ? (
         <ApplyDialog
           confirm
           title={t("users.sign_in.save_title")}
@@ -143,8 +143,8 @@ function SignInForm({ existing, read }: SignInFormProps) {
               ? replace("settings", document, existing.revision, why)
               : create("settings", document, why)
           }
-          close={() => setAsked(false)}
-          // It goes on with what is saved now.
+          close={() => setDialogOpen(false)}
+          // Continues with the saved settings.
           done={() => void read().then(startAgain)}
         />
       ) : null}

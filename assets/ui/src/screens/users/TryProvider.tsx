@@ -1,4 +1,4 @@
-/** Asks a provider as it stands in the form, and says what came of it, step by step. */
+/** Tests the provider in the form and shows each step's result. */
 import { Button, Text } from "@mantine/core";
 import { IconCircleCheck, IconCircleX, IconClock, IconPlugConnected } from "@tabler/icons-react";
 import { useMutation } from "@tanstack/react-query";
@@ -15,12 +15,12 @@ const looks = {
   later: ["muted", IconClock],
 } as const;
 
-/** `settings` holds the one provider; `settle` says whether the form can be asked about at all. */
+/** `settings` holds the one provider; `settle` validates the form first. */
 export function TryProvider({ settings, settle }: { settings: SignIn; settle: () => boolean }) {
   const { t } = useTranslation();
   const draft = JSON.stringify(settings);
   const trial = useMutation({ mutationFn: (text: string) => checkSignIn(JSON.parse(text)) });
-  // Of another draft it says nothing.
+  // A result for an earlier draft is not shown.
   const steps = trial.variables === draft ? (trial.data?.steps ?? []) : [];
   return (
     <div className={style.trial}>

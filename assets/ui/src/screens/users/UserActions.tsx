@@ -1,4 +1,4 @@
-/** A new password for somebody, and the end of an account. */
+/** Resets an account's password or deletes the account. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { IconKey, IconTrash } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
@@ -14,7 +14,7 @@ import { ProblemBox } from "../../parts/Problem";
 
 export function UserActions({ user, gone }: { user: User; gone: () => void }) {
   const { t } = useTranslation();
-  const [asked, setAsked] = useState<"reset" | "delete" | null>(null);
+  const [dialog, setDialog] = useState<"reset" | "delete" | null>(null);
   const own = useSession().session?.user === user.name;
   if (own) {
     return (
@@ -23,25 +23,25 @@ export function UserActions({ user, gone }: { user: User; gone: () => void }) {
       </Text>
     );
   }
-  const close = () => setAsked(null);
+  const close = () => setDialog(null);
   return (
     <Group my="md">
       <Button
         variant="default"
         leftSection={<IconKey size={16} aria-hidden />}
-        onClick={() => setAsked("reset")}
+        onClick={() => setDialog("reset")}
       >
         {t("users.reset")}
       </Button>
       <Button
         variant="default"
         leftSection={<IconTrash size={16} aria-hidden />}
-        onClick={() => setAsked("delete")}
+        onClick={() => setDialog("delete")}
       >
         {t("users.delete")}
       </Button>
-      {asked === "reset" ? <Reset user={user} close={close} /> : null}
-      {asked === "delete" ? <Delete user={user} close={close} gone={gone} /> : null}
+      {dialog === "reset" ? <Reset user={user} close={close} /> : null}
+      {dialog === "delete" ? <Delete user={user} close={close} gone={gone} /> : null}
     </Group>
   );
 }

@@ -40,7 +40,7 @@ export function UserForm({ user }: { user: User }) {
     mutationFn: () => replace("users", document, revision),
     onSettled: async (_, refused) => {
       await queries.invalidateQueries({ queryKey: ["users"] });
-      // It goes on with what is saved now.
+      // Continues with the saved account.
       if (!refused) startAgain();
     },
   });

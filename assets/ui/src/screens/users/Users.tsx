@@ -1,4 +1,4 @@
-/** Who may sign in and how, which programs may ask, and what roles there are. */
+/** Accounts, sign-in methods, API tokens and roles. */
 import { Button } from "@mantine/core";
 import { IconKey, IconPlus, IconUserPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
@@ -22,7 +22,7 @@ const tabs = [undefined, "tokens", "roles", "sign_in"] as const;
 export function Users() {
   const { t } = useTranslation();
   const { tab: shown } = route.useSearch();
-  const [asked, setAsked] = useState<"user" | "token" | null>(null);
+  const [dialog, setDialog] = useState<"user" | "token" | null>(null);
   const may = useMayChange("user");
   return (
     <Page
@@ -30,11 +30,11 @@ export function Users() {
       lead={t("users.lead")}
       actions={
         !may ? null : shown === undefined ? (
-          <Button leftSection={<IconUserPlus size={16} aria-hidden />} onClick={() => setAsked("user")}>
+          <Button leftSection={<IconUserPlus size={16} aria-hidden />} onClick={() => setDialog("user")}>
             {t("users.add")}
           </Button>
         ) : shown === "tokens" ? (
-          <Button leftSection={<IconKey size={16} aria-hidden />} onClick={() => setAsked("token")}>
+          <Button leftSection={<IconKey size={16} aria-hidden />} onClick={() => setDialog("token")}>
             {t("users.token.add")}
           </Button>
         ) : shown === "roles" ? (
@@ -56,7 +56,7 @@ export function Users() {
               to="/system/users"
               search={(before) => ({ ...before, tab: each })}
               className={tabClass}
-              // Without it the first tab, which has no word in the address, is always current.
+              // Without this, the first tab, which has no URL parameter, is always active.
               activeOptions={{ explicitUndefined: true }}
             >
               {t(`users.tab.${each ?? "accounts"}`)}
@@ -71,7 +71,7 @@ export function Users() {
             <SignIn />
           </Suspense>
         ) : null}
-        {asked === null ? null : <NewHolder what={asked} close={() => setAsked(null)} />}
+        {dialog === null ? null : <NewHolder what={dialog} close={() => setDialog(null)} />}
         <Outlet />
       </NeedsRight>
     </Page>

@@ -1,4 +1,4 @@
-/** What a form about an account or a token holds, and what is wrong with it. */
+/** The form values and validation of an account or a token. */
 import { first, isName } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 import type { GrantRow } from "./GrantRows";
@@ -9,15 +9,15 @@ export interface Draft {
   title: string;
   role: string;
   scope: string[];
-  /** Of accounts alone. */
+  /** Only for accounts. */
   disabled: boolean;
 }
 
 export const nothing: Draft = { name: "", title: "", role: "viewer", scope: [], disabled: false };
 
-/** Of an account that there is. */
+/** The draft of an existing account. */
 export interface UserDraft extends Draft {
-  /** Further roles, each somewhere. */
+  /** Further roles, each with a scope. */
   also: GrantRow[];
 }
 

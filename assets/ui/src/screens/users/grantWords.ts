@@ -1,4 +1,4 @@
-/** What people call roles and scopes, and what a role may do. */
+/** Display texts for roles, scopes and permissions. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { objects, titleOf } from "../../api/objects";
@@ -14,9 +14,9 @@ export function useGrantWords() {
   const builtInOf = (name: string) => builtIn.find((role) => role === name);
   const list = (texts: string[]) => new Intl.ListFormat(i18n.language).format(texts);
   return {
-    /** Names of all there are. */
+    /** All role names. */
     roles: [...builtIn, ...declared.map(({ name }) => name)] as string[],
-    /** A role that is not known is called as the API does. */
+    /** An unknown role keeps its API name. */
     role: (name: string) => {
       const known = builtInOf(name);
       const own = declared.find((role) => role.name === name);

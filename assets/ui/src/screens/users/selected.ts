@@ -1,10 +1,10 @@
-/** Which projects a scope selects: for showing, the server decides. */
+/** The projects that a scope selects. For display only: the server decides. */
 import type { Project } from "../../api/types";
 import { escapePattern, parseMatcher, writeMatcher } from "../../parts/matchers";
 
 const dimensions = ["department", "owner", "system", "module", "environment"] as const;
 
-/** Names of the projects that all matchers hold for; `undefined` when one cannot be read. */
+/** The projects that match all matchers; `undefined` if one is invalid. */
 export function selected(projects: readonly Project[], scope: readonly string[]): string[] | undefined {
   const tests = scope.map(testOf);
   if (tests.some((test) => test === undefined)) return undefined;
@@ -24,7 +24,7 @@ export function chosenIn(scope: readonly string[]): string[] | undefined {
   return same && names.every((name) => /^[\w.-]+$/.test(name)) ? names : undefined;
 }
 
-/** Everywhere where no project is named. */
+/** An empty list means everywhere. */
 export function scopeOfProjects(names: readonly string[]): string[] {
   const [first] = names;
   if (first === undefined) return [];
@@ -44,7 +44,7 @@ function labelsOf({ name, spec }: Project): Labels {
   return labels;
 }
 
-/** `undefined` for what is no matcher over a dimension of projects. */
+/** `undefined` unless the text is a matcher on a project dimension. */
 export function testOf(text: string): ((labels: Labels) => boolean) | undefined {
   const matcher = parseMatcher(text);
   if (matcher === undefined) return undefined;

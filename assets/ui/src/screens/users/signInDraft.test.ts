@@ -39,7 +39,7 @@ test("what is missing is said before the server is asked", () => {
     "matcher",
   );
   expect(ldapFaults({ ...ldapDraft(ldap), url: "https://dir.example" }).url).toBe("directory");
-  // A name alone proves nothing, a password alone is nobody's.
+  // A bind name needs a password, and a password needs a name.
   expect(ldapFaults({ ...ldapDraft(ldap), bind_dn: "cn=reader" }).bind_password).toBe("required");
   expect(ldapFaults({ ...ldapDraft(ldap), bind_password: "reader" }).bind_dn).toBe("required");
 });

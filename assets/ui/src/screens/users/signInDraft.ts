@@ -8,7 +8,7 @@ import type { GrantRow } from "./GrantRows";
 import { testOf } from "./selected";
 
 type Declared = Objects["settings"]["spec"]["sign_in"];
-/** As it is sent: what is left out is as it comes. */
+/** As it is sent: omitted fields take their defaults. */
 export type SignIn = Omit<Declared, "session_hours"> & Partial<Pick<Declared, "session_hours">>;
 type Oidc = Schemas["OidcSettings"];
 type Ldap = Schemas["LdapSettings"];
@@ -112,7 +112,7 @@ export const ldapFaults = (draft: LdapDraft): Faults<LdapDraft> => ({
   grants: groupFault(draft.grants),
 });
 
-/** Whether somebody who came in by a provider may be nobody, or no admin, once this is saved. */
+/** Whether saving might lock out, or demote, a user who signed in through a provider. */
 export function losesOwn(user: string, before: SignIn | undefined, after: SignIn): boolean {
   const [by, name] = user.split("/");
   if (name === undefined) return false;

@@ -1,4 +1,4 @@
-/** What is shown, on which screen, and a clock that shows that it lives. */
+/** The wall's header: the page, the screen, and a clock that shows it is not frozen. */
 import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import { useNow } from "../../parts/time";

@@ -1,4 +1,4 @@
-/** Links of screens: until when they count, when one last asked, and the end of them. */
+/** Wall links with their expiry, last use and a revoke button. */
 import { Button, Text } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
@@ -10,7 +10,7 @@ import { Until } from "../../parts/Until";
 
 interface LinkTableProps {
   links: readonly WallLink[];
-  /** Of several pages and people: which and who is said, too. */
+  /** Lists several pages and people, so it also shows which page and who. */
   isWhole?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Shows a page on this screen without navigation, or makes a link for one that nobody sits at. */
+/** Shows a page on this screen without navigation, or creates a link for an unattended screen. */
 import { Button, Group, Select, Stack, Text, TextInput } from "@mantine/core";
 import { IconDeviceTv, IconLink } from "@tabler/icons-react";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
@@ -24,7 +24,7 @@ type Life = keyof typeof lives;
 
 interface ShowOnWallProps {
   page: WallPage;
-  /** Of the page. */
+  /** The page's title. */
   title: string;
   close: () => void;
 }

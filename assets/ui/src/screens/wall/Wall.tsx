@@ -1,6 +1,6 @@
 /**
- * A screen that nobody sits at, opened by its link: one page, large, kept true for as long as the link
- * counts. Without an account there is no portal around it.
+ * An unattended screen opened by a link: one large page, kept current while the link is valid. There is no account, and
+ * so no portal around it.
  */
 import { createMemoryHistory, createRootRoute, createRouter, RouterProvider } from "@tanstack/react-router";
 import { lazy, Suspense, useEffect } from "react";
@@ -22,7 +22,7 @@ showToken(window.location.hash.slice(1));
 const { language } = parse(window.location.search);
 if (typeof language === "string") void prefer(known(language));
 
-/** What is shown is made for the portal: its links need a router, and lead back to the same page. */
+/** The content is made for the portal, so its links need a router; they all lead back to this page. */
 const router = createRouter({
   routeTree: createRootRoute({
     component: Screen,
@@ -37,7 +37,7 @@ const router = createRouter({
 
 export default function Wall() {
   useEffect(() => {
-    // Another link in the same window changes only what stands behind the `#`.
+    // Opening another link in the same window changes only the fragment.
     const again = () => window.location.reload();
     window.addEventListener("hashchange", again);
     return () => window.removeEventListener("hashchange", again);

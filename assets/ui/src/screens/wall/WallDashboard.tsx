@@ -1,4 +1,4 @@
-/** A dashboard on a wall, with the choices and the time that stand in the address. */
+/** A dashboard on a wall, with the variables and time range from the URL. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { builtInDashboard, dashboard, type Model } from "../../api/dashboards";

@@ -19,7 +19,7 @@ import { Head } from "./Head";
 import { summaryOf } from "./summary";
 import style from "./Wall.module.css";
 
-/** What is listed can be read while somebody walks by. */
+/** Few enough to read while walking by. */
 const PROJECTS = 18;
 const ALERTS = 8;
 

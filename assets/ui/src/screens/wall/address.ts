@@ -1,12 +1,12 @@
 /** The address of a screen. */
 import { parse, type Raw, stringify } from "../../app/search";
 
-/** Belongs to the portal as somebody uses it. */
+/** Parameters for interactive use, which a wall link omits. */
 const own = ["wall", "edit", "add"];
 
 /**
- * What is chosen on the page stands in the search, as in the portal. The token stands behind the `#`: that
- * part stays in the browser, so no server, proxy or log sees it.
+ * The page's state goes into the query string, as in the portal. The token goes into the fragment, which stays in the
+ * browser, so no server, proxy or log sees it.
  */
 export function wallAddress(portal: string, token: string, search: string, language: string): string {
   const chosen: Raw = { ...parse(search), language };

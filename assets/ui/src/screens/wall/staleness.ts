@@ -1,18 +1,18 @@
-/** Whether what a screen shows is still true: nobody is there to notice that it stands still. */
+/** Detects stale data on a wall, where nobody would notice that it has frozen. */
 import type { Query } from "@tanstack/react-query";
 import { isTransient } from "../../api/http";
 
-/** What is known of one question, in milliseconds. */
+/** One query's status; times are in milliseconds. */
 export interface QueryStatus {
   /** When it was last answered; 0 = never. */
   updated: number;
-  /** It is asked again so often. */
+  /** The refetch interval. */
   interval: number | undefined;
-  /** The last answer was none. */
+  /** The last request failed. */
   isFailing: boolean;
 }
 
-/** An answer may be late by so much. */
+/** How late a response may be. */
 const PATIENCE_MS = 60_000;
 
 export function queryStatusOf({ state, observers }: Query): QueryStatus {
@@ -24,9 +24,9 @@ export function queryStatusOf({ state, observers }: Query): QueryStatus {
   };
 }
 
-/** Since when the oldest part of what is shown should have been newer. */
-export function staleSince(asked: readonly QueryStatus[], now: number): number | undefined {
-  const old = asked.filter(({ updated, interval = Number.POSITIVE_INFINITY, isFailing }) => {
+/** Since when the oldest data shown has been overdue. */
+export function staleSince(queries: readonly QueryStatus[], now: number): number | undefined {
+  const old = queries.filter(({ updated, interval = Number.POSITIVE_INFINITY, isFailing }) => {
     const most = isFailing ? PATIENCE_MS : interval + PATIENCE_MS;
     return updated > 0 && now - updated > most;
   });

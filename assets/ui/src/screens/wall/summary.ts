@@ -1,4 +1,4 @@
-/** How all projects are doing, in the words of the first page. */
+/** Summarises all projects in the home page's terms. */
 import type { Overview } from "../../api/types";
 import { moodOf, type Summary } from "../home/summary";
 import { upCount } from "../projects/words";
@@ -9,7 +9,7 @@ export function summaryOf({ items, elsewhere, as_of, alertmanager }: Seen): Summ
   const counts = { critical: 0, warning: 0, info: 0, down: 0, unknown: 0, up: 0, faults: 0 };
   for (const alerts of [elsewhere, ...items.map((project) => project.alerts)]) {
     counts.critical += alerts.critical;
-    // A word that nobody agreed on may mean anything.
+    // An unknown severity counts as a warning.
     counts.warning += alerts.warning + alerts.other;
     counts.info += alerts.info;
   }

@@ -1,6 +1,6 @@
 /**
- * Keeps a screen going for months: asks whether its link still counts, asks again for what failed once the
- * portal is back, and begins anew with each version.
+ * Keeps a screen running for months: checks that its link is valid, retries failed queries once the portal is back, and
+ * reloads for each new version.
  */
 import { type Query, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
@@ -17,13 +17,13 @@ const LOOK_MS = 5_000;
 export interface Heartbeat {
   /** `undefined` until the portal has answered once. */
   view: WallView | undefined;
-  /** The link does not count any more. */
+  /** The link is no longer valid. */
   hasEnded: boolean;
-  /** Milliseconds since the epoch; `undefined` = what is shown is true. */
+  /** Milliseconds since the epoch; `undefined` while the data is current. */
   staleSince: number | undefined;
 }
 
-/** What is said of a link that is none, or none any more. */
+/** The statuses for an invalid or expired link. */
 const refused = [401, 403, 404];
 const isOther = ({ queryKey }: Query) => queryKey[0] !== "wall";
 
@@ -61,16 +61,16 @@ export function useHeartbeat(): Heartbeat {
   return { view: data, hasEnded, staleSince: useOld() };
 }
 
-/** What has just come into sight is asked for at that moment: only what stays old is. */
+/** A panel that just scrolled into view is fetched right then, so only data that stays old counts as stale. */
 function useOld(): number | undefined {
   const client = useQueryClient();
   const [[before, last], setSeen] = useState<[number?, number?]>([]);
   useEffect(() => {
-    const look = () => {
+    const check = () => {
       const active = client.getQueryCache().findAll({ type: "active" });
       setSeen(([, last]) => [last, staleSince(active.map(queryStatusOf), Date.now())]);
     };
-    const timer = setInterval(look, LOOK_MS);
+    const timer = setInterval(check, LOOK_MS);
     return () => clearInterval(timer);
   }, [client]);
   return before === undefined ? undefined : last;

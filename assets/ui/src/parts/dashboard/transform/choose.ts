@@ -6,18 +6,18 @@ import { atPlaces, findField, isNamed } from "./columns";
 export function organize(frames: readonly Frame[], options: Fields): Frame[] {
   const [excluded, included] = [fields(options.excludeByName), fields(options.includeByName)];
   const [names, order] = [fields(options.renameByName), fields(options.indexByName)];
-  const said = (of: Fields, field: Field) => of[titleOf(field)] ?? of[field.name];
+  const optionFor = (of: Fields, field: Field) => of[titleOf(field)] ?? of[field.name];
   const only = Object.values(included).includes(true);
   return frames.map((frame) => {
     const kept = frame.fields.filter(
-      (field) => said(excluded, field) !== true && (!only || said(included, field) === true),
+      (field) => optionFor(excluded, field) !== true && (!only || optionFor(included, field) === true),
     );
-    const place = (field: Field) => number(said(order, field)) ?? Number.MAX_SAFE_INTEGER;
+    const place = (field: Field) => number(optionFor(order, field)) ?? Number.MAX_SAFE_INTEGER;
     const sorted = Object.keys(order).length > 0 ? [...kept].sort((a, b) => place(a) - place(b)) : kept;
     return {
       ...frame,
       fields: sorted.map((field) => {
-        const name = text(said(names, field));
+        const name = text(optionFor(names, field));
         return name ? { ...field, title: name } : field;
       }),
     };
@@ -25,9 +25,9 @@ export function organize(frames: readonly Frame[], options: Fields): Frame[] {
 }
 
 export function filterFieldsByName(frames: readonly Frame[], { include, exclude }: Fields): Frame[] {
-  const holds = (wish: unknown) => {
-    const names = list(fields(wish).names);
-    const wanted = text(wish) ?? text(fields(wish).pattern);
+  const holds = (matcher: unknown) => {
+    const names = list(fields(matcher).names);
+    const wanted = text(matcher) ?? text(fields(matcher).pattern);
     const matches = wanted === undefined ? undefined : pattern(wanted);
     if (names.length === 0 && matches === undefined) return undefined;
     return (field: Field) =>
@@ -95,9 +95,9 @@ const tests: Record<string, (value: Value, than: Fields) => boolean> = {
 };
 
 export function filterByValue(frames: readonly Frame[], options: Fields): Frame[] {
-  const wishes = items(options.filters);
+  const filters = items(options.filters);
   return frames.map((frame) => {
-    const known = wishes.flatMap(({ fieldName, config }) => {
+    const known = filters.flatMap(({ fieldName, config }) => {
       const field = findField(frame, fieldName);
       const holds = tests[String(fields(config).id)];
       return field && holds
@@ -116,9 +116,9 @@ export function filterByValue(frames: readonly Frame[], options: Fields): Frame[
 }
 
 export function convertFieldType(frames: readonly Frame[], options: Fields): Frame[] {
-  const wishes = items(options.conversions);
+  const conversions = items(options.conversions);
   const convert = (field: Field): Field => {
-    const type = wishes.find(({ targetField }) => isNamed(field, targetField))?.destinationType;
+    const type = conversions.find(({ targetField }) => isNamed(field, targetField))?.destinationType;
     if (type === "string")
       return { ...field, type, values: field.values.map((value) => (value === null ? null : String(value))) };
     if (type !== "number" && type !== "time") return field;

@@ -1,4 +1,4 @@
-/** Columns by the names that people see, and tables out of rows. */
+/** Looks up columns by display name and builds tables from rows. */
 import { type Field, type Frame, lengthOf, titleOf, type Value } from "../frames";
 
 export type Row = Record<string, Value>;
@@ -16,7 +16,7 @@ export function rowsOf(frame: Frame): Row[] {
   );
 }
 
-/** What is known of columns, by name: the first that has one counts. */
+/** Column metadata by name; the first occurrence wins. */
 export function columnsOf(frames: readonly Frame[]): Map<string, Field> {
   const known = new Map<string, Field>();
   for (const field of frames.flatMap(({ fields }) => fields)) {
@@ -53,7 +53,7 @@ export function numbered(columns: readonly Field[]): Field[] {
   });
 }
 
-/** The rows of a frame at these places. */
+/** The frame's rows at these indexes. */
 export function atPlaces(frame: Frame, places: readonly number[]): Frame {
   return {
     ...frame,

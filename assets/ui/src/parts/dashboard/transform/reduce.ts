@@ -1,11 +1,11 @@
-/** Many values become few. */
+/** Transformations that reduce values. */
 import { calculated } from "../calc";
 import { type Field, type Frame, titleOf } from "../frames";
 import { type Fields, fields, list, text } from "../json";
 import { frameOf, isNamed, type Row, refIdOf } from "./columns";
 import { isSeries, joinByField } from "./join";
 
-/** What Grafana calls the columns: later steps speak of them. */
+/** Grafana's column names, which later steps refer to. */
 const titles: Record<string, string> = {
   lastNotNull: "Last *",
   last: "Last",
@@ -28,7 +28,7 @@ const titles: Record<string, string> = {
 };
 const titleOfCalc = (calc: string) => titles[calc] ?? calc;
 
-/** One row a series, or one row for all of a table. */
+/** One row per series, or one row for a whole table. */
 export function reduce(frames: readonly Frame[], options: Fields): Frame[] {
   const calcs = list(options.reducers).map(String);
   const wanted = calcs.length > 0 ? calcs : ["lastNotNull"];
@@ -70,9 +70,9 @@ export function reduce(frames: readonly Frame[], options: Fields): Frame[] {
 
 /** Rows that agree in some columns become one, with calculations over the others. */
 export function groupBy(frames: readonly Frame[], options: Fields): Frame[] {
-  const wishes = Object.entries(fields(options.fields)).map(([name, wish]) => ({ name, wish: fields(wish) }));
+  const specs = Object.entries(fields(options.fields)).map(([name, spec]) => ({ name, wish: fields(spec) }));
   return frames.map((frame) => {
-    const wishOf = (field: Field) => wishes.find(({ name }) => isNamed(field, name))?.wish ?? {};
+    const wishOf = (field: Field) => specs.find(({ name }) => isNamed(field, name))?.wish ?? {};
     const keys = frame.fields.filter((field) => wishOf(field).operation === "groupby");
     if (keys.length === 0) return frame;
     const groups = new Map<string, number[]>();

@@ -1,4 +1,4 @@
-/** What a panel does to answers before it shows them, step by step. */
+/** Applies a panel's transformations to its query results. */
 import { type Frame, lengthOf } from "../frames";
 import { type Fields, fields, text } from "../json";
 import {
