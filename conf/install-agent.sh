@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes this machine a host of the Watchkeep cluster whose node served this: fetches the program from
-# that node and lets it install itself. Whatever follows `sh -s --` is for `watchkeep agent install`.
+# Adds this machine as a host to the Watchkeep cluster that served this script: downloads the program from
+# that node and runs its installer. Arguments after `sh -s --` go to `watchkeep agent install`.
 set -eu
 
 url='@URL@'
@@ -13,7 +13,7 @@ fail() {
   exit 1
 }
 
-# The node is known by its key, whoever has signed its certificate.
+# The node is identified by its pinned key, whoever signed its certificate.
 fetch() {
   if [ -n "$pin" ]; then
     set -- --insecure --pinnedpubkey "$pin" "$@"
@@ -34,7 +34,7 @@ main() {
   [ "$(id -u)" = 0 ] || fail "this requires root: pipe the script into \`sudo sh -s -- $*\`"
 
   mkdir -p /usr/local/bin
-  # Where it will run: /tmp may forbid that.
+  # Download to where it will run: /tmp may be mounted noexec.
   dir=$(mktemp -d /usr/local/bin/.watchkeep.XXXXXX) || fail "/usr/local/bin cannot be written to"
   trap 'rm -rf "$dir"' EXIT
   trap 'exit 1' HUP INT TERM
@@ -45,5 +45,5 @@ main() {
   "$dir/watchkeep" agent install "$@"
 }
 
-# The last line: a script that was cut off does nothing.
+# Called on the last line, so that a truncated download does nothing.
 main "$@"

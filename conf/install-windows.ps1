@@ -93,7 +93,7 @@ function Main {
   $monitors = Invoke-Api "monitors?limit=1000&consistency=strong&q=$([uri]::EscapeDataString($target))" $token
   $known = $monitors.items | Where-Object { $_.address -eq $target } | Select-Object -First 1
   $form = @{ name = "windows-$Name"; values = @{ targets = $target; machine = $Name; project = $Project } }
-  # First, so that a machine which would be refused stays as it is.
+  # Done first, so that a machine that would be refused is left unchanged.
   if (-not $known) { $null = Invoke-Api 'packs/windows/services?dry_run=true' $token $form }
   Install-Exporter
   if ($known) { Write-Host "windows_exporter is installed; $target is already monitored in $($known.project)."; return }
@@ -101,5 +101,5 @@ function Main {
   Write-Host "windows_exporter is installed; $Name ($target) is now monitored in $Project."
 }
 
-# The last line: a script that was cut off does nothing.
+# Called on the last line, so that a truncated download does nothing.
 Main

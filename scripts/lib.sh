@@ -6,7 +6,7 @@ ROOT=$PWD
 CACHE=${WATCHKEEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/watchkeep}
 TARGET_DIR=${CARGO_TARGET_DIR:-$ROOT/target}
 TRIPLE=$(uname -m)-unknown-linux-gnu
-# What the demo and the tests run, and what is released: only the second is optimised as a whole,
+# The binary for the demo and the tests, and the released one. Only the second gets link-time optimisation,
 # which takes longer than all the rest.
 BINARY=$TARGET_DIR/$TRIPLE/debug/watchkeep
 RELEASE=$TARGET_DIR/$TRIPLE/release/watchkeep
@@ -39,7 +39,7 @@ apt_install() {
   DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get install -y -qq -o Dpkg::Use-Pty=0 --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# What is needed to build: checked and named.
+# Checks the build prerequisites and names the missing ones.
 need_build_tools() {
   command -v cc >/dev/null || apt_install "the C parts of the TLS library" gcc libc6-dev
   command -v cargo >/dev/null || die "Rust is missing: install 1.95 or newer from https://rustup.rs"
@@ -67,7 +67,7 @@ need_tool() {
   ln -sfn "$home/bin/$name" "$CACHE/tools/bin/$name"
 }
 
-# What is needed to make a bundle from Debian's packages.
+# Installs what is needed to make a bundle from Debian's packages.
 need_bundle_tools() {
   command -v gpgv >/dev/null && command -v dpkg-deb >/dev/null && return 0
   apt_install "taking Prometheus and Alertmanager from Debian's packages" gpgv dpkg
@@ -78,8 +78,8 @@ sources_hash() {
   find "$@" -type f -not -path '*/node_modules/*' -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-64
 }
 
-# As locked. Not `npm ci`: that refuses a lock file whose packages for other platforms the
-# registry at hand does not have, although they are optional.
+# Installs the locked versions. Not `npm ci`: that rejects a lock file if the registry lacks its
+# packages for other platforms, although they are optional.
 install_portal_packages() {
   [ -d assets/ui/node_modules ] && [ assets/ui/node_modules -nt assets/ui/package-lock.json ] && return 0
   (cd assets/ui && npm install --no-save --no-audit --no-fund --loglevel=error >&2 && touch node_modules)
@@ -92,7 +92,7 @@ build_portal() {
   [ -f "$stamp" ] && [ "$(cat "$stamp")" = "$hash" ] && return 0
   say "building the portal"
   install_portal_packages
-  # Its types are checked with everything else, and that takes longer than to build it.
+  # No type check here: scripts/check does it, and it takes longer than the build.
   (cd assets/ui && npm run --silent bundle >/dev/null)
   printf '%s' "$hash" >"$stamp"
 }
@@ -129,15 +129,15 @@ build_release() {
   # older one would link and then crash at start.
   libc=$(getconf GNU_LIBC_VERSION 2>/dev/null | cut -d' ' -f2)
   version_at_least "${libc:-0}" 2.36 && flags="-C link-arg=-Wl,-z,pack-relative-relocs"
-  # Functions with the same code are kept once, which only lld can (rustc's own linker on x86-64). For the last step
-  # alone: as one of the flags above it would build all dependencies anew.
+  # Folds identical functions, which only lld can do (rustc's own linker on x86-64). Passed to the final link only:
+  # as one of the flags above it would rebuild all dependencies.
   links_with -Wl,--icf=all && final=(-C "link-arg=-Wl,--icf=all")
   env "$flags_var=$flags" \
     cargo rustc --release --locked --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
 }
 
-# Says when the release, with the portal, is over its budget, and what is in it. It is as good a program: whoever
-# builds it gets it.
+# Reports when the release, with the portal, is over its size budget, and what it contains. The binary still works,
+# so whoever builds it gets it.
 check_release_size() {
   local size budget=60000000
   size=$(stat -c %s "$RELEASE")

@@ -1,4 +1,4 @@
-# Completion for watchkeep: the program itself says what may come next.
+# Completion for watchkeep: the program supplies the candidates.
 _watchkeep() {
   mapfile -t COMPREPLY < <(watchkeep complete -- "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null | cut -f 1)
 }

@@ -1,4 +1,4 @@
-# Completion for watchkeep: the program itself says what may come next.
+# Completion for watchkeep: the program supplies the candidates.
 function __watchkeep_next
     set -l words (commandline -opc) (commandline -ct)
     watchkeep complete -- $words[2..] 2>/dev/null
