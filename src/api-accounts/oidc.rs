@@ -43,7 +43,7 @@ pub(crate) struct StartQuery {
     params(("next" = Option<String>, Query, description = "Path of the portal to go on with")),
     responses((status = 303, description = "To the provider, or to the sign-in page with `refused=WK-…`")))]
 async fn begin_oidc(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(asked): Query<StartQuery>,
     scheme: Option<Extension<Scheme>>,
@@ -51,21 +51,21 @@ async fn begin_oidc(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let scheme = scheme.map(|Extension(scheme)| scheme);
-    let base = front.settings().base_path.as_str();
+    let base = state.settings().base_path.as_str();
     let next = asked.next.filter(|next| oidc::is_local(next)).unwrap_or_else(|| base.to_owned());
     let begun = async {
-        let oidc = Oidc::new(&deps, &front.cache::<crate::outside::oidc::Cache>()).await?;
-        let redirect = callback(&front, &deps, scheme, &uri, &headers)?;
+        let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
+        let redirect = callback(&state, &deps, scheme, &uri, &headers)?;
         let pending = Pending::new(oidc.issuer(), redirect, next);
         Ok((oidc.begin(&pending)?, pending))
     };
     let (to, pending) = match begun.await {
         Ok(begun) => begun,
-        Err(error) => return Ok(refused(&front, &error)),
+        Err(error) => return Ok(refused(&state, &error)),
     };
     let sealed = pending.seal(&deps.data_key).map_err(Problem::internal)?;
-    let name = front.settings().oidc_cookie_name();
-    let cookie = set_named_cookie(&front, name, &sealed, oidc::LIFETIME_MS / 1000);
+    let name = state.settings().oidc_cookie_name();
+    let cookie = set_named_cookie(&state, name, &sealed, oidc::LIFETIME_MS / 1000);
     Ok((cookie, see_other(&to)?).into_response())
 }
 
@@ -77,20 +77,20 @@ async fn begin_oidc(
            ("error" = Option<String>, Query, description = "Why the provider refused")),
     responses((status = 303, description = "To the page that was asked for, with the session cookie, or to the sign-in page with `refused=WK-…`")))]
 async fn finish_oidc(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
     answer: Result<Query<oidc::CallbackQuery>, Problem>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let key = deps.data_key.clone();
-    let sealed = cookie(&headers, front.settings().oidc_cookie_name());
+    let sealed = cookie(&headers, state.settings().oidc_cookie_name());
     let pending = sealed.and_then(|sealed| Pending::open(&key, sealed));
     let finished = async {
         let unfinished = |why: &str| OidcError::Unfinished(why.to_owned());
         let pending = pending.ok_or_else(|| unfinished("this browser began none"))?;
         let Query(answer) = answer.map_err(|problem| unfinished(&problem.detail))?;
-        let oidc = Oidc::new(&deps, &front.cache::<crate::outside::oidc::Cache>()).await?;
+        let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
         let person = oidc.finish(&pending, &answer).await?;
         Ok((person, pending.next))
     };
@@ -100,9 +100,9 @@ async fn finish_oidc(
             // Anybody can come back without having begun.
             if !matches!(error, OidcError::Unfinished(_)) {
                 let note = origin.note("", Verb::SignIn);
-                front.refusals().add(note, code(&error), "GET /api/v1/session/oidc/callback");
+                state.refusals().add(note, code(&error), "GET /api/v1/session/oidc/callback");
             }
-            return Ok(refused(&front, &error));
+            return Ok(refused(&state, &error));
         }
     };
     let (actor, proof) = (person.actor(), person.proof());
@@ -110,32 +110,32 @@ async fn finish_oidc(
     let note = Note { why: proof.clone(), ..signed_in(&origin, &actor, &id) };
     deps.write(&actor, "signed in", Vec::new(), vec![open, (&note).into()]).await?;
     tracing::info!(actor, proof, "signed in by the OpenID provider");
-    let lifetime_ms = session::lifetime_ms(&deps.whole(), true);
-    let cookies = set_cookie(&front, &id, lifetime_ms / 1000);
-    let mut answer = (forget(&front), see_other(&next)?).into_response();
+    let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), true);
+    let cookies = set_cookie(&state, &id, lifetime_ms / 1000);
+    let mut answer = (forget(&state), see_other(&next)?).into_response();
     add_cookies(answer.headers_mut(), &cookies);
     Ok(answer)
 }
 
 /// What was begun is over, whatever came of it.
-fn forget(front: &AppState) -> HeaderMap {
-    set_named_cookie(front, front.settings().oidc_cookie_name(), "", 0)
+fn forget(state: &AppState) -> HeaderMap {
+    set_named_cookie(state, state.settings().oidc_cookie_name(), "", 0)
 }
 
 /// Where the provider is to send the browser back to: this portal as the browser names it.
 fn callback(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     scheme: Option<Scheme>,
     uri: &Uri,
     headers: &HeaderMap,
 ) -> Result<String, OidcError> {
     const PATH: &str = "api/v1/session/oidc/callback";
-    let settings = external::settings(&deps.whole());
+    let settings = external::settings(&deps.unconfined_state());
     if let Some(url) = settings.oidc.and_then(|oidc| oidc.public_url) {
         return Ok(format!("{}/{PATH}", url.trim_end_matches('/')));
     }
-    let own = own_url(front, scheme, uri, headers);
+    let own = own_url(state, scheme, uri, headers);
     let own = own.ok_or_else(|| OidcError::Unfinished("the request names no host".into()))?;
     Ok(format!("{own}{PATH}"))
 }
@@ -149,7 +149,7 @@ const fn code(error: &OidcError) -> &'static str {
 }
 
 /// The sign-in page, which tells what happened; details are for the log.
-fn refused(front: &AppState, error: &OidcError) -> Response {
+fn refused(state: &AppState, error: &OidcError) -> Response {
     let code = code(error);
     // Anybody can come back without having begun: that must not fill the log.
     if matches!(error, OidcError::Unfinished(_)) {
@@ -157,9 +157,9 @@ fn refused(front: &AppState, error: &OidcError) -> Response {
     } else {
         tracing::warn!(code, %error, "sign-in by the OpenID provider refused");
     }
-    let page = format!("{}?refused={code}", front.settings().base_path);
+    let page = format!("{}?refused={code}", state.settings().base_path);
     match see_other(&page) {
-        Ok(page) => (forget(front), page).into_response(),
+        Ok(page) => (forget(state), page).into_response(),
         Err(problem) => problem.into_response(),
     }
 }

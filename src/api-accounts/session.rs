@@ -78,7 +78,7 @@ impl Session {
     /// The session document of an identity.
     #[must_use]
     pub fn of(deps: &Deps, identity: &Identity) -> Self {
-        let state = deps.whole();
+        let state = deps.unconfined_state();
         let user = state.get(Kind::User, &identity.actor);
         let title = user.and_then(|user| user.spec_as::<spec::User>().ok()).map(|user| user.title);
         let Preferences { language, home } = Preferences::of(deps, identity);
@@ -132,7 +132,7 @@ fn declared_roles(state: &DeclaredState, identity: &Identity) -> Vec<String> {
 #[utoipa::path(post, path = "/api/v1/session", tag = "session", request_body = SignIn,
     responses((status = 201, description = "Signed in", body = Session)))]
 async fn sign_in(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     request: Request,
 ) -> Result<Response, Problem> {
@@ -147,10 +147,11 @@ async fn sign_in(
     let headers = parts.headers.clone();
     let request = Request::from_parts(parts, body);
     let SecretJson(form) =
-        <SecretJson<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &front)
+        <SecretJson<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &state)
             .await?;
     // Of nobody's name nothing is kept: it may be a password in the wrong field.
-    let named = account(&deps.whole(), &form.user).map_or_else(String::new, |_| form.user.clone());
+    let named = account(&deps.unconfined_state(), &form.user)
+        .map_or_else(String::new, |_| form.user.clone());
     // Names of accounts have no capitals, and directories do not tell them apart.
     let counted_as = form.user.to_lowercase();
     let known = known_browser(&deps, &headers, &counted_as)?;
@@ -160,13 +161,13 @@ async fn sign_in(
             // Who is asked for a code is not refused yet.
             if is_refusal(problem) && !(unfinished && problem.code == CODE_NEEDED) {
                 let note = origin.note(&named, Verb::SignIn);
-                front.refusals().add(note, problem.code, "POST /api/v1/session");
+                state.refusals().add(note, problem.code, "POST /api/v1/session");
             }
         })?;
     let shown = axum::Json(Session::of(&deps, &identity));
-    let lifetime_ms = session::lifetime_ms(&deps.whole(), identity.outside.is_some());
-    let mut cookies = set_cookie(&front, &id, lifetime_ms / 1000);
-    know_browser(&front, &deps, &counted_as, &mut cookies)?;
+    let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), identity.outside.is_some());
+    let mut cookies = set_cookie(&state, &id, lifetime_ms / 1000);
+    know_browser(&state, &deps, &counted_as, &mut cookies)?;
     Ok((StatusCode::CREATED, cookies, shown).into_response())
 }
 
@@ -182,14 +183,14 @@ pub(super) fn known_browser(
 
 /// Adds the cookie by which the browser is known for the account that just signed in with it.
 pub(super) fn know_browser(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     user: &str,
     cookies: &mut HeaderMap,
 ) -> Result<(), Problem> {
-    let (name, max_age) = (front.settings().device_cookie_name(), device::LIFETIME_MS / 1000);
+    let (name, max_age) = (state.settings().device_cookie_name(), device::LIFETIME_MS / 1000);
     let sealed = device::keep(&deps.store, &deps.data_key, user)?;
-    add_cookies(cookies, &set_named_cookie(front, name, &sealed, max_age));
+    add_cookies(cookies, &set_named_cookie(state, name, &sealed, max_age));
     Ok(())
 }
 
@@ -212,29 +213,29 @@ pub(crate) fn source(extensions: &axum::http::Extensions) -> IpAddr {
     }
 }
 
-pub fn set_cookie(front: &AppState, value: &str, max_age: u64) -> HeaderMap {
-    let (name, base_path) = (front.settings().cookie_name(), &front.settings().base_path);
+pub fn set_cookie(state: &AppState, value: &str, max_age: u64) -> HeaderMap {
+    let (name, base_path) = (state.settings().cookie_name(), &state.settings().base_path);
     // Grafana's port, which asks for it too, is not below the path of the portal.
-    let mut cookies = cookie_below(front, "/", name, value, max_age);
+    let mut cookies = cookie_below(state, "/", name, value, max_age);
     if base_path != "/" {
         // Releases up to level 3 set it there. Browsers send that one first: nobody could sign in again.
-        add_cookies(&mut cookies, &cookie_below(front, base_path, name, "", 0));
+        add_cookies(&mut cookies, &cookie_below(state, base_path, name, "", 0));
     }
     cookies
 }
 
 /// A cookie for our own pages only; `max_age` in seconds, 0 takes it away.
 pub(crate) fn set_named_cookie(
-    front: &AppState,
+    state: &AppState,
     name: &str,
     value: &str,
     max_age: u64,
 ) -> HeaderMap {
-    cookie_below(front, &front.settings().base_path, name, value, max_age)
+    cookie_below(state, &state.settings().base_path, name, value, max_age)
 }
 
-fn cookie_below(front: &AppState, path: &str, name: &str, value: &str, max_age: u64) -> HeaderMap {
-    let secure = if front.settings().tls { "; Secure" } else { "" };
+fn cookie_below(state: &AppState, path: &str, name: &str, value: &str, max_age: u64) -> HeaderMap {
+    let secure = if state.settings().tls { "; Secure" } else { "" };
     let text =
         format!("{name}={value}; Path={path}; HttpOnly; SameSite=Lax; Max-Age={max_age}{secure}");
     let mut headers = HeaderMap::new();
@@ -255,12 +256,12 @@ async fn who_am_i(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Jso
 #[utoipa::path(delete, path = "/api/v1/session", tag = "session",
     responses((status = 204, description = "Signed out")))]
 async fn sign_out(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    if let Some(id) = cookie(&headers, front.settings().cookie_name())
+    if let Some(id) = cookie(&headers, state.settings().cookie_name())
         && identity.via == Via::Session
     {
         let close = session::close(id);
@@ -269,5 +270,5 @@ async fn sign_out(
         let changes = vec![close, (&note).into()];
         deps.write(&identity.actor, "signed out", Vec::new(), changes).await?;
     }
-    Ok((StatusCode::NO_CONTENT, set_cookie(&front, "", 0)).into_response())
+    Ok((StatusCode::NO_CONTENT, set_cookie(&state, "", 0)).into_response())
 }

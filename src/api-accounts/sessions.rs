@@ -80,8 +80,8 @@ impl SessionQuery {
 }
 
 /// Handle of the session that asks.
-fn current(front: &AppState, identity: &Identity, headers: &HeaderMap) -> Option<String> {
-    let cookie = auth::cookie(headers, front.settings().cookie_name());
+fn current(state: &AppState, identity: &Identity, headers: &HeaderMap) -> Option<String> {
+    let cookie = auth::cookie(headers, state.settings().cookie_name());
     cookie.filter(|_| identity.via == Via::Session).map(session::handle)
 }
 
@@ -89,13 +89,13 @@ fn current(front: &AppState, identity: &Identity, headers: &HeaderMap) -> Option
 #[utoipa::path(get, path = "/api/v1/sessions", tag = "session", params(SessionQuery),
     responses((status = 200, description = "Newest use first", body = Sessions)))]
 async fn list_sessions(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(whose): Query<SessionQuery>,
     headers: HeaderMap,
 ) -> Result<axum::Json<Sessions>, Problem> {
-    let current = current(&front, &identity, &headers);
+    let current = current(&state, &identity, &headers);
     let whose = whose.of(&identity)?;
     let line = |it: session::SessionView| SessionLine {
         current: current.as_ref() == Some(&it.handle),
@@ -146,13 +146,13 @@ pub(crate) struct Ended {
 #[utoipa::path(delete, path = "/api/v1/sessions", tag = "session", params(SessionQuery),
     responses((status = 200, description = "Ended", body = Ended)))]
 async fn end_sessions(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(whose): Query<SessionQuery>,
     headers: HeaderMap,
 ) -> Result<axum::Json<Ended>, Problem> {
-    let current = current(&front, &identity, &headers);
+    let current = current(&state, &identity, &headers);
     let mut found = session::all(&deps.store, whose.of(&identity)?)?;
     found.retain(|session| Some(&session.handle) != current.as_ref());
     end(&deps, &identity, &found).await?;
@@ -198,7 +198,7 @@ pub(crate) struct TokenUses {
 #[utoipa::path(get, path = "/api/v1/token-uses", tag = "tokens",
     responses((status = 200, description = "By name", body = TokenUses)))]
 async fn token_uses(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<TokenUses>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let line = |token: &watchkeep_model::Resource| {
         let used = token_use::read(&deps.store, token.name.as_str())?.unwrap_or_default();
         let last = (used.last.0 > 0).then(|| used.last.to_string());

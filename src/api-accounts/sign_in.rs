@@ -45,7 +45,7 @@ pub(super) async fn enter(
     let refused = entered.as_ref().err().is_some_and(|it| {
         [StatusCode::UNAUTHORIZED, StatusCode::SERVICE_UNAVAILABLE].contains(&it.status)
     });
-    if refused && external::settings(&deps.whole()).ldap.is_some() {
+    if refused && external::settings(&deps.unconfined_state()).ldap.is_some() {
         // A directory is asked about the password only for names without an account here: how long
         // that takes is not to say which names those are.
         let steps = 1 + began.elapsed().as_millis() / REFUSED_EVERY.as_millis();
@@ -72,7 +72,7 @@ async fn try_to(
     let grounds = grounds.filter(|grounds| Some(grounds.credential) == revision);
     let hash = stored.and_then(|(_, bytes)| String::from_utf8(bytes.into()).ok());
     let right = password::verify(hash, password.clone()).await;
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     if state.get(Kind::User, &form.user).is_none() {
         return by_directory(deps, &form.user, &password, &counted, origin).await;
     }
@@ -91,7 +91,7 @@ async fn try_to(
         written => written?,
     };
     counted.give_back(&deps.store).await;
-    let access = Access::of_user(&deps.whole(), &user);
+    let access = Access::of_user(&deps.unconfined_state(), &user);
     Ok((Identity::new(form.user, access, Via::Session), id))
 }
 
@@ -118,7 +118,7 @@ async fn by_directory(
     let changes = vec![counted.forgive(), open, (&note).into()];
     deps.write(&actor, "signed in", Vec::new(), changes).await?;
     counted.give_back(&deps.store).await;
-    let access = person.access(&deps.whole()).ok_or_else(wrong_password)?;
+    let access = person.access(&deps.unconfined_state()).ok_or_else(wrong_password)?;
     Ok((Identity::new(actor, access, Via::Session).vouched(Some(person)), id))
 }
 
@@ -147,7 +147,9 @@ async fn second_factor(
     code: Option<String>,
     counted: &throttle::SignInAttempt,
 ) -> Result<(Vec<Precondition>, Vec<Change>), Problem> {
-    let Some(second) = SecondFactor::of(&deps.store, &deps.data_key, &deps.whole(), user)? else {
+    let Some(second) =
+        SecondFactor::of(&deps.store, &deps.data_key, &deps.unconfined_state(), user)?
+    else {
         return Ok(Default::default());
     };
     let Some(code) = code.filter(|code| !code.is_empty()) else {

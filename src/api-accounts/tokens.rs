@@ -69,7 +69,7 @@ async fn make_token(
 ) -> Result<(StatusCode, axum::Json<MadeToken>), Problem> {
     check_expiry(&new)?;
     check_scope(&new)?;
-    let role = check_role(&deps.whole(), &new)?;
+    let role = check_role(&deps.unconfined_state(), &new)?;
     let (token, store_hash) = token::mint(&(deps.ca_hash)(), new.name.as_str());
     let spec = spec::Token {
         title: new.title,
@@ -95,7 +95,7 @@ async fn make_token(
             Ok((StatusCode::CREATED, axum::Json(made)))
         }
         Err(WriteError::Precondition(lost)) if lost.position > 0 => {
-            Err(no_such_role(&deps.whole(), &new.name, &new.role))
+            Err(no_such_role(&deps.unconfined_state(), &new.name, &new.role))
         }
         Err(WriteError::Precondition(_)) => {
             let detail = format!("token {} already exists", new.name);

@@ -22,7 +22,7 @@ use watchkeep_store::{
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Path, ScopedDeps, hushed, media_type, parse_name, unsupported},
+    extract::{Path, ScopedDeps, media_type, parse_name, secret_object, unsupported},
     router::GuardedRouter,
     routes,
 };
@@ -90,7 +90,7 @@ async fn show_second_factor(
     let second = second_factor::SecondFactor::of(
         &deps.store,
         &deps.data_key,
-        &deps.whole(),
+        &deps.unconfined_state(),
         &identity.actor,
     )?;
     let since = second.map(|second| second.since().to_string());
@@ -101,7 +101,7 @@ async fn show_second_factor(
 #[utoipa::path(post, path = "/api/v1/session/totp", tag = "session", request_body = Password,
     responses((status = 201, description = "The secret", body = NewFactor)))]
 async fn begin_second_factor(
-    State(front): State<watchkeep_web::AppState>,
+    State(state): State<watchkeep_web::AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
@@ -110,8 +110,8 @@ async fn begin_second_factor(
     let owner = account(&deps, &identity)?;
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
-    let state = deps.whole();
-    if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
+    let declared = deps.unconfined_state();
+    if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &declared, user)?.is_some() {
         return Err(exists());
     }
     let shared = TotpSecret::generate();
@@ -119,10 +119,10 @@ async fn begin_second_factor(
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
     let waits = owner.put(PLACE, sealed, Some(WAITS_MS));
     deps.write(user, "second factor begun", Vec::new(), vec![waits]).await?;
-    let settings = state.get(Kind::Settings, "default");
+    let settings = declared.get(Kind::Settings, "default");
     let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
     let site = settings.map(|settings| settings.site).filter(|site| !site.is_empty());
-    let uri = shared.uri(&site.unwrap_or_else(|| front.settings().brand.name.to_string()), user);
+    let uri = shared.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
     let (secret, uri) = (shared.to_base32().expose().clone(), uri.expose().clone());
     Ok((StatusCode::CREATED, axum::Json(NewFactor { secret, uri })))
 }
@@ -139,7 +139,7 @@ async fn confirm_second_factor(
     let owner = account(&deps, &identity)?;
     let user = identity.actor.as_str();
     let counted = throttle::count_code(&deps.store, user).await?;
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
         return Err(exists());
     }
@@ -171,7 +171,12 @@ async fn turn_off_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let counted = throttle::count_code(&deps.store, user).await?;
-    let second = second_factor::SecondFactor::of(&deps.store, &deps.data_key, &deps.whole(), user)?;
+    let second = second_factor::SecondFactor::of(
+        &deps.store,
+        &deps.data_key,
+        &deps.unconfined_state(),
+        user,
+    )?;
     let second = second.ok_or_else(|| Problem::missing("second factor of this account"))?;
     if second.take(&form.code).is_none() {
         return Err(wrong());
@@ -197,7 +202,7 @@ async fn reset_second_factor(
                       POST /api/v1/session/totp/off";
         return Err(Problem::forbidden(detail));
     }
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     if state.get(Kind::User, &name).is_none() {
         return Err(Problem::missing(format!("user {name}")));
     }
@@ -214,7 +219,7 @@ fn account(deps: &Deps, identity: &Identity) -> Result<Owner, Problem> {
         let detail = "a second factor belongs to an account of this site, signed in with a session";
         return Err(Problem::forbidden(detail));
     }
-    Ok(Owner::must(&deps.whole(), identity)?)
+    Ok(Owner::must(&deps.unconfined_state(), identity)?)
 }
 
 async fn read<T: DeserializeOwned>(request: Request) -> Result<(Parts, T), Problem> {
@@ -225,7 +230,7 @@ async fn read<T: DeserializeOwned>(request: Request) -> Result<(Parts, T), Probl
     }
     let bytes = axum::body::to_bytes(body, 64 * 1024).await;
     let bytes = bytes.map_err(|error| Problem::malformed(error.to_string()))?;
-    Ok((parts, hushed(&bytes)?))
+    Ok((parts, secret_object(&bytes)?))
 }
 
 async fn write(

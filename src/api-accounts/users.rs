@@ -22,7 +22,7 @@ use watchkeep_web::{
     AppState,
     deps::Deps,
     error::Problem,
-    extract::{Path, ScopedDeps, hushed, parse_name},
+    extract::{Path, ScopedDeps, parse_name, secret_object},
     router::GuardedRouter,
     routes,
 };
@@ -59,7 +59,7 @@ pub(crate) struct MadePassword {
     responses((status = 200, description = "A random one was made", body = MadePassword),
               (status = 204, description = "Set")))]
 async fn set_password(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
@@ -101,7 +101,7 @@ async fn set_password(
     }
     let disabled = before.and_then(|before| before.disabled);
     let grounds = Grounds { credential: Revision(written.index), disabled };
-    renew(&front, &deps, &identity, grounds, answer).await
+    renew(&state, &deps, &identity, grounds, answer).await
 }
 
 async fn read(parts: &Parts, body: axum::body::Body) -> Result<SetPassword, Problem> {
@@ -112,7 +112,7 @@ async fn read(parts: &Parts, body: axum::body::Body) -> Result<SetPassword, Prob
     let bytes: Bytes = axum::body::to_bytes(body, 64 * 1024)
         .await
         .map_err(|error| Problem::malformed(error.to_string()))?;
-    hushed(&bytes)
+    secret_object(&bytes)
 }
 
 /// One's own password needs the one until now: a session left open must not be enough.
@@ -147,7 +147,7 @@ async fn checked_hash(user: &str, password: Secret<String>) -> Result<String, Pr
 
 /// The session that changed its own password goes on: it has just proven itself.
 async fn renew(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     identity: &Identity,
     grounds: Grounds,
@@ -157,8 +157,8 @@ async fn renew(
     let (id, open) = access::session::open(name, grounds, &identity.origin);
     let note = signed_in(&identity.origin, name, &id);
     deps.write(name, "signed in", Vec::new(), vec![open, (&note).into()]).await?;
-    let mut cookies = session::set_cookie(front, &id, access::session::LIFETIME_MS / 1000);
-    session::know_browser(front, deps, name, &mut cookies)?;
+    let mut cookies = session::set_cookie(state, &id, access::session::LIFETIME_MS / 1000);
+    session::know_browser(state, deps, name, &mut cookies)?;
     session::add_cookies(answer.headers_mut(), &cookies);
     Ok(answer)
 }

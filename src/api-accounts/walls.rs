@@ -120,7 +120,7 @@ async fn list_wall_links(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<WallLinks>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let mine = state.of(Kind::Token).filter_map(|token| may_end(&state, token, &identity));
     let line = |(token, spec, wall): (&Resource, spec::Token, Wall)| {
         let name = token.name.as_str();
@@ -151,7 +151,7 @@ async fn make_wall_link(
     identity: Identity,
     Json(new): Json<NewWallLink>,
 ) -> Result<(StatusCode, axum::Json<MadeWallLink>), Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let maker = identity.actor.clone();
     let wall = Wall { page: new.page, since: wall::made(&state, &maker), maker };
     let spec = spec::Token {
@@ -195,7 +195,7 @@ async fn end_wall_link(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let missing = || {
         let shown: String = name.chars().take(80).collect();
         Problem::missing(format!("link of a screen `{shown}`"))
@@ -219,19 +219,19 @@ async fn end_wall_link(
 #[utoipa::path(get, path = "/api/v1/wall", tag = "tokens",
     responses((status = 200, description = "What it shows", body = WallView)))]
 async fn wall_view(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<WallView>, Problem> {
-    let state = deps.whole();
-    let token = identity.actor.strip_prefix("token/").and_then(|id| state.get(Kind::Token, id));
+    let declared = deps.unconfined_state();
+    let token = identity.actor.strip_prefix("token/").and_then(|id| declared.get(Kind::Token, id));
     let (_, spec, wall) =
         token.and_then(link).ok_or_else(|| Problem::missing("link of a screen in this request"))?;
     Ok(axum::Json(WallView {
         title: spec.title,
         page: wall.page.into(),
         expires: spec.expires,
-        version: front.settings().version.clone(),
+        version: state.settings().version.clone(),
     }))
 }
 
@@ -304,7 +304,7 @@ fn shows(deps: &Deps, state: &DeclaredState, page: &WallPage, projects: &Project
         WallPage::Dashboard(name) => {
             let screen = Identity::new("", Access::reading(projects.clone()), Via::Token);
             let dashboard = state.get(Kind::Dashboard, name.as_str());
-            dashboard.is_some_and(|it| deps.sight(&screen).sees(it))
+            dashboard.is_some_and(|it| deps.visibility(&screen).sees(it))
         }
     }
 }

@@ -113,7 +113,7 @@ async fn alert_history(
 ) -> Result<axum::Json<AlertHistory>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before: Option<EntryId> = given("before", query.before.as_deref(), str::parse)?;
-    let filter = Filter { projects: deps.seen.names(), ..filter(query)? };
+    let filter = Filter { projects: deps.visible.names(), ..filter(query)? };
     let monitors = Monitors::current(&deps, &headers).await?;
     let mut page = off_runtime(move || page(&deps.store, &filter, before, limit)).await??;
     page.items.iter_mut().for_each(|item| item.monitor = monitors.of_alert(&item.labels));

@@ -124,8 +124,11 @@ impl AlertMaintenance {
             return None;
         }
         let (maintenance, window) = open.covering(&alert.labels)?;
-        let is_visible =
-            maintenance.spec.project.as_ref().map_or(deps.seen.is_all(), |it| deps.seen.holds(it));
+        let is_visible = maintenance
+            .spec
+            .project
+            .as_ref()
+            .map_or(deps.visible.is_all(), |it| deps.visible.holds(it));
         let title = if is_visible { maintenance.title() } else { "" };
         Some(Self { title: title.to_owned(), until: window.end.to_string() })
     }
@@ -208,7 +211,7 @@ pub(crate) struct AlertQuery {
 #[utoipa::path(get, path = "/api/v1/alerts", tag = "alerts", params(AlertQuery),
     responses((status = 200, description = "Merged over all reachable Alertmanagers", body = Alerts)))]
 async fn alerts(
-    AxumState(front): AxumState<AppState>,
+    AxumState(state): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Query(query): Query<AlertQuery>,
@@ -216,7 +219,7 @@ async fn alerts(
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let everything = everywhere(&front, &deps, strong).await?;
+    let everything = everywhere(&state, &deps, strong).await?;
     let (all, missing) = &*everything;
     let scope = Scope {
         department: query.department.clone(),
@@ -224,7 +227,7 @@ async fn alerts(
         owner: query.owner.clone(),
         environment: query.environment.clone(),
     };
-    let seen = |alert: &&KnownAlert| deps.seen.holds_labels(&alert.labels);
+    let seen = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
     let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
         all.iter().filter(seen).partition(|alert| scope.holds(&alert.labels));
     let outside = outside.len();
@@ -240,8 +243,8 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         chosen.nobodys_first(&mut items);
     }
-    let state = deps.whole();
-    let open = LazyCell::new(|| OpenWindows::at(&state, now()));
+    let declared = deps.unconfined_state();
+    let open = LazyCell::new(|| OpenWindows::at(&declared, now()));
     let shown = |alert: &KnownAlert| {
         let acknowledged = hands.get(&alert.fingerprint).cloned();
         let maintenance = AlertMaintenance::of(alert, &open, &deps);
@@ -258,13 +261,13 @@ async fn alerts(
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     responses((status = 200, description = "The alert", body = Alert)))]
 async fn alert(
-    AxumState(front): AxumState<AppState>,
+    AxumState(state): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Path(fingerprint): Path<String>,
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
-    let AlertSources { alert, episodes, states } = find(&front, &deps, wanted).await?;
+    let AlertSources { alert, episodes, states } = find(&state, &deps, wanted).await?;
     let monitors = Monitors::current(&deps, &headers).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
@@ -280,11 +283,11 @@ async fn alert(
         done: &done,
     };
     let timeline = timeline(&known, now()).into_iter().map(TimelineEntry::from).collect();
-    let receipts = receipts.iter().map(|it| Receipt::seen(it, &deps.seen)).collect();
-    let state = deps.whole();
+    let receipts = receipts.iter().map(|it| Receipt::seen(it, &deps.visible)).collect();
+    let declared = deps.unconfined_state();
     let maintenance =
-        AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&state, now())), &deps);
-    let generator_url = with_threshold(&alert, &state);
+        AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&declared, now())), &deps);
+    let generator_url = with_threshold(&alert, &declared);
     Ok(axum::Json(Alert {
         maintenance,
         acknowledged,
@@ -321,11 +324,11 @@ fn missing(fingerprint: impl std::fmt::Display) -> Problem {
 
 /// An alert as it is now, or as it was; 404 also where it may not be seen.
 pub(super) async fn find(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     wanted: Fingerprint,
 ) -> Result<AlertSources, Problem> {
-    let gathered = everywhere(front, deps, false).await;
+    let gathered = everywhere(state, deps, false).await;
     let episodes = deps.notify.episodes(wanted).map_err(Problem::internal)?;
     let log = AlertLog::new(deps.store.clone());
     let states = tokio::task::spawn_blocking(move || past_alert::states(&log, wanted)).await;
@@ -337,7 +340,7 @@ pub(super) async fn find(
         Err(problem) if memory.is_none() => return Err(problem),
         Err(_) => None,
     };
-    let found = found.or(memory).filter(|alert| deps.seen.holds_labels(&alert.labels));
+    let found = found.or(memory).filter(|alert| deps.visible.holds_labels(&alert.labels));
     let alert = found.ok_or_else(|| missing(wanted))?;
     Ok(AlertSources { alert, episodes, states })
 }
@@ -350,23 +353,25 @@ pub(crate) type Cache = SingleFlight<AllAlerts>;
 
 /// What the Alertmanagers hold, corrected by the table of firings, and what is pending in Prometheus.
 pub async fn everywhere(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     strong: bool,
 ) -> Result<Arc<AllAlerts>, Problem> {
-    let (replicas, state, store) = (deps.replicas(), deps.whole(), deps.store.clone());
+    let (replicas, declared, store) =
+        (deps.replicas(), deps.unconfined_state(), deps.store.clone());
     let staleness =
-        if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &state) };
+        if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &declared) };
     let query = async move {
         let (gathered, waiting) =
-            tokio::join!(gather(&replicas), pending::pending(&replicas, &state));
+            tokio::join!(gather(&replicas), pending::pending(&replicas, &declared));
         let (mut alerts, missing) = gathered?;
-        let correct = move || firings::correct(&mut alerts, &store, &state, now()).map(|()| alerts);
+        let correct =
+            move || firings::correct(&mut alerts, &store, &declared, now()).map(|()| alerts);
         let mut alerts = off_runtime(correct).await??;
         pending::add(&mut alerts, waiting);
         Ok((alerts, missing))
     };
-    front.cache::<Cache>().get(staleness, query).await
+    state.cache::<Cache>().get(staleness, query).await
 }
 
 /// The usual severities from worst on; others after them.

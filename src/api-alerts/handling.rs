@@ -102,14 +102,14 @@ pub(crate) struct ReleaseAlert {
     request_body = AcknowledgeAlert,
     responses((status = 200, description = "You are handling it", body = AlertHolder)))]
 async fn acknowledge_alert(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<AcknowledgeAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
     let wish = ActionRequest::Take { over: form.take_over };
-    act(&front, deps, &identity, &fingerprint, wish, form.comment).await
+    act(&state, deps, &identity, &fingerprint, wish, form.comment).await
 }
 
 /// Give an alert to an account or a contact, whoever has it.
@@ -118,14 +118,14 @@ async fn acknowledge_alert(
     request_body = AssignAlert,
     responses((status = 200, description = "Assigned", body = AlertHolder)))]
 async fn assign_alert(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<AssignAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
     let wish = ActionRequest::Give(given_to(&deps, &identity, &form.to)?);
-    act(&front, deps, &identity, &fingerprint, wish, form.comment).await
+    act(&state, deps, &identity, &fingerprint, wish, form.comment).await
 }
 
 /// Say something about an alert, also about one that is over.
@@ -134,7 +134,7 @@ async fn assign_alert(
     request_body = CommentAlert,
     responses((status = 200, description = "Comment added", body = AlertHolder)))]
 async fn comment_alert(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
@@ -144,7 +144,7 @@ async fn comment_alert(
         let item = ProblemItem::new("text", "WK-1005", "a comment needs a text");
         return Err(Problem::invalid(vec![item]));
     }
-    act(&front, deps, &identity, &fingerprint, ActionRequest::Comment, form.text).await
+    act(&state, deps, &identity, &fingerprint, ActionRequest::Comment, form.text).await
 }
 
 /// Give an alert back: it is nobody's, and is repeated again.
@@ -153,17 +153,17 @@ async fn comment_alert(
     request_body = ReleaseAlert,
     responses((status = 200, description = "Nobody is handling it", body = AlertHolder)))]
 async fn release_alert(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<ReleaseAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    act(&front, deps, &identity, &fingerprint, ActionRequest::Release, form.comment).await
+    act(&state, deps, &identity, &fingerprint, ActionRequest::Release, form.comment).await
 }
 
 async fn act(
-    front: &AppState,
+    state: &AppState,
     deps: Deps,
     identity: &Identity,
     fingerprint: &str,
@@ -177,7 +177,7 @@ async fn act(
     let wanted = alerts::parse(fingerprint)?;
     // What may be seen and not be taken is refused, not missing.
     let deps = deps.confined(identity.access.visible());
-    let alert = alerts::find(front, &deps, wanted).await?.alert;
+    let alert = alerts::find(state, &deps, wanted).await?.alert;
     if !may_take(identity, &alert.labels) {
         let detail = "acknowledging an alert needs the permission to silence it";
         return Err(Problem::forbidden(detail));
@@ -187,7 +187,7 @@ async fn act(
         let detail = format!("{} is no longer firing", alert.name);
         return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));
     }
-    let by = person(&deps.whole(), &identity.actor);
+    let by = person(&deps.unconfined_state(), &identity.actor);
     let act = Act { by, at: now(), wish, text };
     let note = identity.note(verb(&act.wish));
     let holder = put(&deps, wanted, started(&alert), &act, note).await?;
@@ -214,10 +214,10 @@ fn may_take(identity: &Identity, labels: &Labels) -> bool {
 /// Somebody whom an alert can be given to. Of an account nothing is told but that there is one.
 fn given_to(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Problem> {
     let name = name.strip_prefix("contact/").unwrap_or(name);
-    if deps.sight(identity).part(Kind::Contact).get(Kind::Contact, name).is_some() {
-        return Ok(contact(&deps.whole(), name));
+    if deps.visibility(identity).part(Kind::Contact).get(Kind::Contact, name).is_some() {
+        return Ok(contact(&deps.unconfined_state(), name));
     }
-    let account = deps.whole().get(Kind::User, name).cloned();
+    let account = deps.unconfined_state().get(Kind::User, name).cloned();
     let account = account.and_then(|account| account.spec_as::<spec::User>().ok());
     if account.is_some_and(|account| !account.disabled) {
         return Ok(Person { id: name.to_owned(), name: name.to_owned() });

@@ -72,12 +72,13 @@ impl From<Window> for TimeWindow {
 
 /// The monitors that the caller may see.
 fn visible_monitors(deps: &Deps) -> Monitors {
-    monitor::all(&deps.whole()).filtered(|monitor| deps.seen.holds_labels(&monitor.labels))
+    monitor::all(&deps.unconfined_state())
+        .filtered(|monitor| deps.visible.holds_labels(&monitor.labels))
 }
 
 /// Those of `monitors` that the caller may see.
 pub(super) fn visible<'m>(deps: &Deps, mut monitors: Vec<&'m Monitor>) -> Vec<&'m Monitor> {
-    monitors.retain(|monitor| deps.seen.holds_labels(&monitor.labels));
+    monitors.retain(|monitor| deps.visible.holds_labels(&monitor.labels));
     monitors
 }
 
@@ -140,10 +141,10 @@ async fn observed_maintenances(
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<MaintenanceQuery>,
 ) -> Result<axum::Json<MaintenanceStates>, Problem> {
-    let has_any = deps.whole().of(Kind::Maintenance).next().is_some();
+    let has_any = deps.unconfined_state().of(Kind::Maintenance).next().is_some();
     let held = if has_any { silences::ask_all(&deps).await } else { HeldBy::new() };
     let list = move || {
-        let (whole, seen, now) = (deps.whole(), deps.state(), now());
+        let (whole, seen, now) = (deps.unconfined_state(), deps.state(), now());
         let graph = Graph::of(&whole);
         let is_seen = |it: &DeclaredMaintenance<'_>| {
             seen.get(Kind::Maintenance, it.object.name.as_str()).is_some()
@@ -294,7 +295,7 @@ async fn preview_maintenance(
     let meant = if may_cross { all.covered(None, names) } else { all.select(None, names) };
     let project = spec.project.as_deref().or_else(|| sole_project(&meant));
     let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
-    let graph = Graph::of(&deps.whole());
+    let graph = Graph::of(&deps.unconfined_state());
     let Coverage { named, behind } = graph.coverage(project, names);
     let [named, behind] = [named, behind].map(|monitors| visible(&deps, monitors).len());
     Ok(axum::Json(MaintenancePreview {

@@ -98,13 +98,13 @@ async fn push_message(
     headers: HeaderMap,
     Json(form): Json<NewMessage>,
 ) -> Result<(StatusCode, axum::Json<PushedMessage>), Problem> {
-    let key = change::text(&headers, "idempotency-key")?.map(str::to_owned);
+    let key = change::header_text(&headers, "idempotency-key")?.map(str::to_owned);
     let receiver = Key { kind: Kind::Receiver, name: parse_name(Kind::Receiver, &form.receiver)? };
-    let seen = deps.sight(&identity).part(Kind::Receiver);
+    let seen = deps.visibility(&identity).part(Kind::Receiver);
     if seen.get(Kind::Receiver, receiver.name.as_str()).is_none() {
         return Err(Problem::missing(format!("receiver `{}`", form.receiver)));
     }
-    may_touch(&deps.whole(), &receiver, &identity)?;
+    may_touch(&deps.unconfined_state(), &receiver, &identity)?;
     let errors = check(&form);
     if !errors.is_empty() {
         return Err(Problem::invalid(errors));
@@ -194,7 +194,7 @@ async fn preview_message(
     let status = if resolved { "resolved" } else { "firing" };
     // As clocks of the site show it, like messages.
     let since = match UnixMs::parse(&since) {
-        Ok(at) => wall_clock::written(at, zone(&deps.whole()).as_ref()),
+        Ok(at) => wall_clock::written(at, zone(&deps.unconfined_state()).as_ref()),
         Err(_) => since,
     };
     let about = TemplateAlert { status, since: &since, labels: &labels, annotations: &annotations };

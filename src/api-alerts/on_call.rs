@@ -132,7 +132,7 @@ async fn on_call_list(
         }
     };
     let days = query.days()?;
-    let state = deps.sight(&identity).part(Kind::Rotation);
+    let state = deps.visibility(&identity).part(Kind::Rotation);
     let rotation = |object: &Resource| {
         let read = on_call::read(&state, object.name.as_str())?;
         let Rotation { title, project, .. } = object.spec_as().ok()?;
@@ -145,7 +145,8 @@ async fn on_call_list(
             project: project.unwrap_or_default(),
             next: now.until.map(|until| turn(&state, &read.turn(until))),
             now: turn(&state, &now),
-            unreachable: on_call::unreachable(&deps.whole(), object.name.as_str(), at).is_some(),
+            unreachable: on_call::unreachable(&deps.unconfined_state(), object.name.as_str(), at)
+                .is_some(),
             gaps: gaps.into_iter().map(TimeWindow::from).collect(),
             days: listed.map(|it| day(&state, &read, &it)).collect(),
         })

@@ -298,9 +298,9 @@ async fn receipts(
 ) -> Result<axum::Json<Receipts>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let (mut filter, before) = query.read()?;
-    filter.projects = deps.seen.names();
+    filter.projects = deps.visible.names();
     let page = deps.notify.receipts(&filter, before, limit).map_err(Problem::internal)?;
-    let items = page.receipts.iter().map(|it| Receipt::seen(it, &deps.seen)).collect();
+    let items = page.receipts.iter().map(|it| Receipt::seen(it, &deps.visible)).collect();
     Ok(axum::Json(Receipts { items, next: page.next.map(|id| id.to_string()) }))
 }
 

@@ -41,7 +41,7 @@ struct ReportDraft {
 #[utoipa::path(post, path = "/api/v1/reports/test", tag = "alerts", request_body = ReportDraft,
     responses((status = 202, description = "It is queued", body = PushedMessage)))]
 async fn test_report(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Json(ReportDraft { report }): Json<ReportDraft>,
 ) -> Result<(StatusCode, axum::Json<PushedMessage>), Problem> {
@@ -51,7 +51,7 @@ async fn test_report(
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();
     let push = report::message(&deps.store, &replicas, &report, period).await;
-    let sender = front.settings().brand.name.to_string();
+    let sender = state.settings().brand.name.to_string();
     let push = Push { sender, ..push.map_err(Problem::no_replica)? };
     let pushed = deps.notify.push(push).await.map_err(refused)?;
     let response = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };

@@ -95,7 +95,7 @@ async fn preview_silence(
     let (all, _) = gather(&deps.replicas()).await?;
     let mut hidden: Vec<KnownAlert> = all
         .into_iter()
-        .filter(|alert| deps.seen.holds_labels(&alert.labels))
+        .filter(|alert| deps.visible.holds_labels(&alert.labels))
         .filter(|alert| declared::all_hold(&prepared, &alert.labels))
         .collect();
     alerts::sort(&mut hidden, None)?;

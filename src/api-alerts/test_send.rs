@@ -107,11 +107,11 @@ async fn tested(
         TestAttempt::Channel(name) => (Kind::Channel, name),
     };
     let key = Key { kind, name: parse_name(kind, name)? };
-    let sight = deps.sight(identity);
+    let sight = deps.visibility(identity);
     if sight.part(kind).get(kind, key.name.as_str()).is_none() {
         return Err(Problem::missing(format!("{kind} `{name}`")));
     }
-    may_touch(&deps.whole(), &key, identity)?;
+    may_touch(&deps.unconfined_state(), &key, identity)?;
     let results = deps.notify.test(tried, &identity.actor).await.map_err(|error| match error {
         TestError::Missing(what) => Problem::missing(what),
         other => {

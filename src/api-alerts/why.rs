@@ -88,7 +88,7 @@ async fn alert_why(
     ScopedDeps(deps): ScopedDeps,
     Json(question): Json<WhyQuestion>,
 ) -> Result<axum::Json<WhyAnswer>, Problem> {
-    if !deps.seen.holds_labels(&question.labels) {
+    if !deps.visible.holds_labels(&question.labels) {
         return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
     }
     let now = now();
@@ -106,8 +106,8 @@ async fn alert_why(
 /// Reads the whole of what is kept: blocking.
 fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<WhyAnswer, Problem> {
     // Who is notified is decided by all routes, also by those that may not be seen.
-    let (state, visible) = (deps.whole(), deps.state());
-    if !deps.seen.is_all() {
+    let (state, visible) = (deps.unconfined_state(), deps.state());
+    if !deps.visible.is_all() {
         // Those of another project lead to who is notified of that.
         given.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
     }
@@ -158,7 +158,7 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
         at,
         now,
         state: &state,
-        visible: if deps.seen.is_all() { &state } else { &visible },
+        visible: if deps.visible.is_all() { &state } else { &visible },
         history: &history,
         since,
         ended,
@@ -182,13 +182,13 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
 /// Changes of alert states until `at`, newest first, and from when on they are complete.
 fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, UnixMs), Problem> {
     let to = Some(UnixMs(at.0.saturating_add(1)));
-    let filter = Filter { to, projects: deps.seen.names(), ..Filter::default() };
+    let filter = Filter { to, projects: deps.visible.names(), ..Filter::default() };
     let log = AlertLog::new(deps.store.clone());
     let (mut entries, more) = log.page(&filter, None, HISTORY)?;
-    let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.whole().meta.formed);
+    let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.unconfined_state().meta.formed);
     let oldest = entries.last().filter(|_| more).map(|entry| entry.transition.at);
     let since = oldest.unwrap_or_default().max(kept);
-    if !deps.seen.is_all() {
+    if !deps.visible.is_all() {
         // An alert of another project may have held this one back. It is not named.
         entries.extend(log.page(&Filter { projects: None, ..filter }, None, HISTORY)?.0);
     }

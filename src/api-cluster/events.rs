@@ -127,7 +127,7 @@ impl Source {
         loop {
             let live = tokio::select! {
                 () = tokio::time::sleep_until(self.end) => return None,
-                () = self.lasting.time() => match self.lasting.holds() {
+                () = self.lasting.expiry() => match self.lasting.is_valid() {
                     true => continue,
                     false => return None,
                 },
@@ -136,7 +136,7 @@ impl Source {
                     moved.ok()?;
                     tokio::time::sleep(COALESCE).await;
                     self.nodes.mark_unchanged();
-                    if !self.lasting.holds_after(&[]) {
+                    if !self.lasting.is_valid_after(&[]) {
                         return None;
                     }
                     LiveEvent { topics: ["status".to_owned()].into(), ..Default::default() }
@@ -161,10 +161,10 @@ impl Source {
         while let Ok(Some(change)) = tokio::time::timeout_at(until, self.changes.recv()).await {
             burst.push(change);
         }
-        if !self.lasting.holds_after(&burst) {
+        if !self.lasting.is_valid_after(&burst) {
             return None;
         }
-        let sight = self.deps.sight(self.lasting.identity());
+        let sight = self.deps.visibility(self.lasting.identity());
         let mut live = LiveEvent::default();
         let was_seen = |index: u64, key: &Key| was_seen(&self.deps, &sight, index, key);
         burst.into_iter().for_each(|change| live.add(change, &sight, was_seen));

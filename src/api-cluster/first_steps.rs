@@ -56,26 +56,27 @@ pub(crate) struct FirstSteps {
 }
 
 impl FirstSteps {
-    fn of(front: &AppState, deps: &Deps) -> Result<Self, Problem> {
-        let state = deps.whole();
+    fn of(state: &AppState, deps: &Deps) -> Result<Self, Problem> {
+        let declared = deps.unconfined_state();
         let is_there = |row: &str| -> Result<bool, Problem> {
             Ok(deps.store.row(Space::Cluster, row.as_bytes())?.is_some())
         };
-        let settings = state.get(Kind::Settings, "default");
+        let settings = declared.get(Kind::Settings, "default");
         let settings: Settings = settings.and_then(|it| it.spec_as().ok()).unwrap_or_default();
-        let tree = routing::tree(&state).map_err(|error| Problem::internal(error.to_string()))?;
+        let tree =
+            routing::tree(&declared).map_err(|error| Problem::internal(error.to_string()))?;
         let steps = Self {
             open: false,
             named: !settings.site.trim().is_empty(),
             monitored: [Kind::Host, Kind::Target]
                 .iter()
-                .any(|kind| state.of(*kind).next().is_some()),
+                .any(|kind| declared.of(*kind).next().is_some()),
             receiver: first_receiver(&tree)
-                .filter(|_| routes_all(&state, &tree))
+                .filter(|_| routes_all(&declared, &tree))
                 .map(str::to_owned),
             arrived: is_there(ARRIVED)?,
-            spare: has_other_admin(&state, &settings) || is_there(BACKED_UP)?,
-            elsewhere: front.settings().own_alertmanager,
+            spare: has_other_admin(&declared, &settings) || is_there(BACKED_UP)?,
+            elsewhere: state.settings().own_alertmanager,
         };
         let Self { named, monitored, arrived, spare, .. } = steps;
         let is_done = named && monitored && steps.receiver.is_some() && arrived && spare;
@@ -125,10 +126,10 @@ fn fact(row: &'static str) -> Change {
 #[utoipa::path(get, path = "/api/v1/first-steps", tag = "cluster",
     responses((status = 200, description = "What is done", body = FirstSteps)))]
 async fn first_steps(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<FirstSteps>, Problem> {
-    FirstSteps::of(&front, &deps).map(axum::Json)
+    FirstSteps::of(&state, &deps).map(axum::Json)
 }
 
 /// What somebody knows and no object says; what is left out stays as it is.
@@ -145,7 +146,7 @@ pub(crate) struct FirstStep {
 #[utoipa::path(post, path = "/api/v1/first-steps", tag = "cluster", request_body = FirstStep,
     responses((status = 200, description = "What is done now", body = FirstSteps)))]
 async fn take_first_step(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(step): Json<FirstStep>,
@@ -159,5 +160,5 @@ async fn take_first_step(
     if !changes.is_empty() {
         deps.write(&identity.actor, "a first step", Vec::new(), changes).await?;
     }
-    FirstSteps::of(&front, &deps).map(axum::Json)
+    FirstSteps::of(&state, &deps).map(axum::Json)
 }

@@ -27,9 +27,9 @@ async fn healthy() -> &'static str {
 #[utoipa::path(get, path = "/-/ready", tag = "health",
     responses((status = 200, description = "Ready", body = String, content_type = "text/plain"),
               (status = 503, description = "Not yet; the text says what is waited for", body = String, content_type = "text/plain")))]
-async fn ready(State(front): State<AppState>) -> (StatusCode, String) {
-    let Ok(deps) = front.deps() else {
-        return (StatusCode::SERVICE_UNAVAILABLE, format!("not formed: {}\n", front.formation()));
+async fn ready(State(state): State<AppState>) -> (StatusCode, String) {
+    let Ok(deps) = state.deps() else {
+        return (StatusCode::SERVICE_UNAVAILABLE, format!("not formed: {}\n", state.formation()));
     };
     if deps.store.raft().borrow().leader.is_none() {
         return (StatusCode::SERVICE_UNAVAILABLE, "no leader is known\n".into());

@@ -92,7 +92,7 @@ async fn members(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Members>, Pr
         }
     };
     let mut items: Vec<MemberLine> = deps.state().members.values().map(line).collect();
-    if !deps.seen.is_all() {
+    if !deps.visible.is_all() {
         // As in the status: no addresses for people with a scope.
         items.iter_mut().for_each(|line| {
             (line.address, line.url) = (String::new(), String::new());

@@ -134,7 +134,7 @@ pub(crate) struct RegionDetail {
 #[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
 async fn observed_regions(ScopedDeps(deps): ScopedDeps) -> axum::Json<Vec<ObservedRegion>> {
-    let (state, seen) = (deps.whole(), deps.regions.seen());
+    let (state, seen) = (deps.unconfined_state(), deps.regions.seen());
     let names = state.of(Kind::Region).map(|region| region.name.as_str());
     let regions = names.filter_map(|name| observed(&deps, &state, name, seen.get(name)));
     axum::Json(regions.collect())
@@ -149,7 +149,7 @@ async fn observed_region(
     Path(name): Path<String>,
 ) -> Result<axum::Json<RegionDetail>, Problem> {
     let seen = deps.regions.seen().remove(&name);
-    let region = observed(&deps, &deps.whole(), &name, seen.as_ref());
+    let region = observed(&deps, &deps.unconfined_state(), &name, seen.as_ref());
     let region = region.ok_or_else(|| Problem::missing(format!("region {name}")))?;
     let figures = seen.and_then(|seen| seen.said).map(|(_, figures)| figures);
     let alerts = figures.as_ref().and_then(|figures| figures.alerts.as_ref());

@@ -138,7 +138,7 @@ async fn observed_remote_storages(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<Vec<ObservedRemoteStorage>>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let reads_logs = identity.access.is_everywhere(RoleName::Operator);
     let seen = remote::see(&deps.replicas(), &state, reads_logs).await;
     let are_joined = has_thanos(&deps) || Shard::count(&state) > 1;
@@ -241,7 +241,7 @@ async fn test_remote_storage(
     let kind = Kind::RemoteStorage;
     let name = parse_name(kind, &name)?;
     let declared = Declared { kind, name, labels: Labels::new(), spec: draft.spec };
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let request = Request { puts: vec![Put::new(declared)], ..Request::default() };
     let plan = admission::plan(&state, &request);
     if !plan.errors.is_empty() {

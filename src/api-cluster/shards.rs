@@ -80,7 +80,7 @@ pub(crate) struct ShardMetric {
 #[utoipa::path(get, path = "/api/v1/shards", tag = "cluster",
     responses((status = 200, description = "As one Prometheus of each says", body = Shards)))]
 async fn shards(ScopedDeps(deps): ScopedDeps) -> axum::Json<Shards> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let placement = Placement::of(&state);
     let lines = Shard::all(&state).map(|shard| {
         let of_shard = placement.prometheus.iter().filter(move |((of, _), _)| *of == shard);

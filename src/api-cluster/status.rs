@@ -175,11 +175,11 @@ pub struct ConfigLine {
 /// The cluster: nodes, components, faults.
 #[utoipa::path(get, path = "/api/v1/status", tag = "cluster",
     responses((status = 200, description = "As this node sees it", body = Status)))]
-async fn status(State(front): State<AppState>, ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
-    let of_alerting = alerting::faults(&front, &deps).await;
+async fn status(State(state): State<AppState>, ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
+    let of_alerting = alerting::faults(&state, &deps).await;
     let mut whole = of(&deps);
     whole.faults.extend(of_alerting.iter().map(faults::line));
-    axum::Json(if deps.seen.is_all() { whole } else { whole.confined(&deps.state()) })
+    axum::Json(if deps.visible.is_all() { whole } else { whole.confined(&deps.state()) })
 }
 
 impl Status {

@@ -69,7 +69,7 @@ pub(crate) struct StorageState {
 #[utoipa::path(get, path = "/api/v1/storage", tag = "cluster",
     responses((status = 200, description = "As its programs say", body = StorageState)))]
 async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<StorageState> {
-    let declared = declared(&deps.whole());
+    let declared = declared(&deps.unconfined_state());
     let (kind, place) = match &declared {
         None => (None, String::new()),
         Some(StoragePlace::Directory(place)) => (Some("directory"), place.directory.clone()),
@@ -122,7 +122,7 @@ struct Program<'a> {
 }
 
 async fn look(deps: &Deps, state: &mut StorageState, reads_logs: bool) {
-    let (nodes, whole) = (deps.cluster.nodes(), deps.whole());
+    let (nodes, whole) = (deps.cluster.nodes(), deps.unconfined_state());
     let programs = |is_one: fn(&str) -> bool| {
         let mut programs = Vec::new();
         for node in &nodes {
@@ -155,7 +155,7 @@ async fn blocks_by(stores: &[Program<'_>]) -> Option<StorageBlocks> {
     let (near, far): (Vec<_>, Vec<_>) = stores.iter().partition(|it| it.node == it.deps.node);
     for store in near.into_iter().chain(far) {
         let answer = store.ask(blocks::PATH).await;
-        let whole = store.deps.whole();
+        let whole = store.deps.unconfined_state();
         let cluster = &whole.meta.cluster_id;
         let known = answer.ok().and_then(|answer| StorageBlocks::read(&answer, cluster));
         if known.is_some() {
@@ -167,7 +167,7 @@ async fn blocks_by(stores: &[Program<'_>]) -> Option<StorageBlocks> {
 
 /// What the Garage of each member says, in the order of their names.
 async fn keeping(deps: &Deps) -> Vec<StorageNode> {
-    let (nodes, whole) = (deps.cluster.nodes(), deps.whole());
+    let (nodes, whole) = (deps.cluster.nodes(), deps.unconfined_state());
     let runs = |id: NodeId| {
         let seen = nodes.iter().find(|node| node.status.id == id);
         seen.is_some_and(|node| node.status.components.iter().any(|it| it.name == garage::NAME))
@@ -271,7 +271,7 @@ async fn check_storage_place(
     ScopedDeps(deps): ScopedDeps,
     Json(StorageTestRequest { place }): Json<StorageTestRequest>,
 ) -> Result<axum::Json<StorageChecked>, Problem> {
-    let place = place.or_else(|| declared(&deps.whole()));
+    let place = place.or_else(|| declared(&deps.unconfined_state()));
     let place = place.ok_or_else(|| Problem::missing("place for series in the settings"))?;
     let errors = check_storage(&place);
     if !errors.is_empty() {

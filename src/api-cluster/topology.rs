@@ -85,7 +85,7 @@ async fn topology(ScopedDeps(deps): ScopedDeps) -> axum::Json<TopologyState> {
 }
 
 fn look(deps: &Deps) -> TopologyState {
-    let (state, nodes) = (deps.whole(), deps.cluster.nodes());
+    let (state, nodes) = (deps.unconfined_state(), deps.cluster.nodes());
     let settings = state.get(Kind::Settings, "default");
     let stages = road(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
         let change = |spec| TopologyChange {

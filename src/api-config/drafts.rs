@@ -68,7 +68,7 @@ async fn draft(
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<Response, Problem> {
-    let owner = Owner::must(&deps.whole(), &identity)?;
+    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
     let Some(kept) = owner.read::<DraftContent>(&deps.store, &place(&kind)?)? else {
         return Ok(StatusCode::NO_CONTENT.into_response());
     };
@@ -86,7 +86,7 @@ async fn put_draft(
     Path(kind): Path<String>,
     Json(draft): Json<DraftContent>,
 ) -> Result<StatusCode, Problem> {
-    let owner = Owner::must(&deps.whole(), &identity)?;
+    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
     let put = owner.put(&place(&kind)?, draft, Some(KEEP_MS));
     deps.write(&identity.actor, "draft kept", Vec::new(), vec![put]).await?;
     Ok(StatusCode::NO_CONTENT)
@@ -101,7 +101,7 @@ async fn delete_draft(
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let owner = Owner::must(&deps.whole(), &identity)?;
+    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
     let place = place(&kind)?;
     if owner.read::<DraftContent>(&deps.store, &place)?.is_some() {
         let forget = owner.forget(&place);

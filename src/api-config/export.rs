@@ -49,7 +49,7 @@ async fn export(
             .collect::<Result<_, _>>()
             .map_err(|error| Problem::bad_query(error.to_string()))?,
     };
-    let (state, sight) = (deps.whole(), deps.sight(&identity));
+    let (state, sight) = (deps.unconfined_state(), deps.visibility(&identity));
     let readable = |kind: &&Kind| **kind != Kind::Token && sight.sees_some(**kind);
     // The role for a kind may be held elsewhere than the role to read at all.
     let parts = kinds.iter().filter(readable).map(|kind| (*kind, sight.part(*kind)));

@@ -83,7 +83,7 @@ async fn history(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before = query.before.as_deref().or(query.cursor.as_deref());
     let before = before.map(revision).transpose()?;
-    let filter = Filter::of(query, deps.sight(&identity))?;
+    let filter = Filter::of(query, deps.visibility(&identity))?;
     let page = move || -> Result<History, Problem> {
         let store = &deps.store;
         let (entries, more) = match filter.one_object() {
@@ -182,7 +182,7 @@ async fn one_revision(
     Path(text): Path<String>,
     Query(query): Query<RevisionQuery>,
 ) -> Result<axum::Json<History>, Problem> {
-    let sight = deps.sight(&identity);
+    let sight = deps.visibility(&identity);
     let mut entries = seen_of(&deps, &sight, &text)?;
     if let Some(other) = query.against.as_deref() {
         // Both must be known, else what lies between them may not be kept any more; and seen,

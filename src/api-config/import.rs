@@ -189,7 +189,7 @@ pub(crate) struct ImportFinding {
     request_body(content((String = "application/octet-stream"), (Value = "application/json"))),
     responses((status = 200, description = "Done, or what would be done", body = Imported)))]
 async fn import(
-    State(front): State<watchkeep_web::AppState>,
+    State(state): State<watchkeep_web::AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ImportQuery>,
@@ -217,11 +217,11 @@ async fn import(
         ..ImportOptions::default()
     };
     limits::check_length(request.headers(), query.file.as_deref())?;
-    let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = apply::receive(&state, identity, request).await?;
     let sources = sources(&mime, query.file, body.to_vec())?;
     limits::check_sizes(&sources)?;
-    let state = deps.state();
-    let read = tokio::task::spawn_blocking(move || import::read(&sources, &options, &state));
+    let declared = deps.state();
+    let read = tokio::task::spawn_blocking(move || import::read(&sources, &options, &declared));
     let read = read.await.map_err(|error| Problem::internal(error.to_string()))?;
     limits::check_objects(&read)?;
     let mut plan = ImportPlan::new(read, partial);
@@ -229,7 +229,7 @@ async fn import(
     if !only_read {
         Box::pin(plan.settle_and_compare(&deps, &author)).await?;
     }
-    let id = plan.id(&deps.whole());
+    let id = plan.id(&deps.unconfined_state());
     let mut index = None;
     if !dry_run {
         index = plan.write(&deps, &author, &id, query.plan.as_deref()).await?;
@@ -252,10 +252,10 @@ fn old_host(text: &str) -> Result<String, Problem> {
 
 /// What is there and cannot be seen by somebody with a scope.
 fn hidden(deps: &Deps) -> BTreeSet<Key> {
-    if deps.seen.is_all() {
+    if deps.visible.is_all() {
         return BTreeSet::new();
     }
-    let (all, seen) = (deps.whole(), deps.state());
+    let (all, seen) = (deps.unconfined_state(), deps.state());
     let kinds = [Kind::Target, Kind::RuleGroup, Kind::Dashboard];
     let objects = kinds.iter().flat_map(|kind| all.of(*kind));
     let unseen = objects.filter(|it| seen.get(it.kind, it.name.as_str()).is_none());
@@ -285,7 +285,7 @@ impl ImportPlan {
         let state = deps.state();
         let files = (0..self.files.len()).map(|at| self.file(at, &state)).collect();
         // They speak of metrics and objects of everybody.
-        let warnings = self.warnings.iter().filter(|_| deps.seen.is_all()).cloned().collect();
+        let warnings = self.warnings.iter().filter(|_| deps.visible.is_all()).cloned().collect();
         Imported { dry_run, plan, index, files, warnings, comparison: self.comparison.clone() }
     }
 

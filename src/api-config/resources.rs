@@ -35,15 +35,15 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
     for kind in Kind::ALL.iter().copied() {
         let reader = Policy::Read(kind);
         let many = format!("/api/v1/{}", kind.plural());
-        let list = move |front, opened, identity, query| {
-            list_objects(kind, front, opened, identity, query)
+        let list = move |state, opened, identity, query| {
+            list_objects(kind, state, opened, identity, query)
         };
         let operation = move || crate::operations::list_operation(kind);
         router = router.add(reader, by_hand(HttpMethod::Get, &many, operation, get(list)));
 
         let one = format!("{many}/{{name}}");
-        let read = move |front, opened, identity, path, headers| {
-            read_object(kind, front, opened, identity, path, headers)
+        let read = move |state, opened, identity, path, headers| {
+            read_object(kind, state, opened, identity, path, headers)
         };
         let operation = move || crate::operations::read_operation(kind);
         router = router.add(reader, by_hand(HttpMethod::Get, &one, operation, get(read)));
@@ -51,8 +51,8 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
         let writer = Policy::Write(kind);
         // A token without its secret is of no use: it is made by `POST /api/v1/tokens`.
         if kind != Kind::Token {
-            let write = move |front, opened, identity, path, request| {
-                put_object(kind, front, opened, identity, path, request)
+            let write = move |state, opened, identity, path, request| {
+                put_object(kind, state, opened, identity, path, request)
             };
             let operation = move || crate::operations::put_operation(kind);
             router = router.add(writer, by_hand(HttpMethod::Put, &one, operation, put(write)));
@@ -68,19 +68,19 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
 
 async fn list_objects(
     kind: Kind,
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ListQuery>,
 ) -> Result<Response, Problem> {
-    let state = deps.sight(&identity).part(kind);
+    let declared = deps.visibility(&identity).part(kind);
     let window = query.window()?;
-    let mut found = select(&state, kind, &query)?;
+    let mut found = select(&declared, kind, &query)?;
     list::sort(&mut found, query.sort.as_deref())?;
     let page = Page::cut(found, window);
-    let index = [(INDEX, state.index.to_string())];
+    let index = [(INDEX, declared.index.to_string())];
     if hosts::is_observed(kind) {
-        let look = hosts::HostView::of(&front, &deps, &identity).await?;
+        let look = hosts::HostView::of(&state, &deps, &identity).await?;
         return Ok((index, axum::Json(page.map(|object| look.with(object)))).into_response());
     }
     Ok((index, axum::Json(page)).into_response())
@@ -111,29 +111,29 @@ fn has_words(object: &Resource, q: Option<&str>) -> bool {
 
 /// 404; for a project, with those that the client sees.
 pub(super) fn missing(deps: &Deps, kind: Kind, name: &str) -> Problem {
-    let hint = (kind == Kind::Project).then(|| project_hint(name, &deps.state(), &deps.seen));
+    let hint = (kind == Kind::Project).then(|| project_hint(name, &deps.state(), &deps.visible));
     let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
     Problem::missing(format!("{kind} {name}{hint}"))
 }
 
 async fn read_object(
     kind: Kind,
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let state = deps.sight(&identity).part(kind);
+    let declared = deps.visibility(&identity).part(kind);
     let name = parse_name(kind, &name)?;
     let object =
-        state.get(kind, name.as_str()).ok_or_else(|| missing(&deps, kind, name.as_str()))?;
-    let index = state.index.to_string();
+        declared.get(kind, name.as_str()).ok_or_else(|| missing(&deps, kind, name.as_str()))?;
+    let index = declared.index.to_string();
     let known = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
     let tag = etag(object);
     if hosts::is_observed(kind) {
         // What is seen of it changes without it.
-        let look = hosts::HostView::of(&front, &deps, &identity).await?;
+        let look = hosts::HostView::of(&state, &deps, &identity).await?;
         let headers = [(header::ETAG, tag), (INDEX, index)];
         return Ok((headers, axum::Json(look.with(object))).into_response());
     }
@@ -147,7 +147,7 @@ async fn read_object(
 
 async fn put_object(
     kind: Kind,
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
@@ -157,14 +157,14 @@ async fn put_object(
     let author = Author::of(identity, &parts)?;
     let expect = change::expectation(&parts.headers)?;
     let request = Request::from_parts(parts, body);
-    let Json(body) = Json::<Value>::from_request(request, &front).await?;
+    let Json(body) = Json::<Value>::from_request(request, &state).await?;
     let declared = document_of(kind, &name, body)?;
     let name = declared.name.clone();
     let puts = vec![Put { expect, ..Put::new(declared) }];
     let request = watchkeep_admission::Request { puts, ..author.request("") };
     let outcome = change::submit(&deps, &author, request).await?;
     if kind == Kind::Silence {
-        Box::pin(silenced::tell(&deps, &author, &outcome)).await;
+        Box::pin(silenced::comment_on_alerts(&deps, &author, &outcome)).await;
     }
     let created = outcome.plan.objects.iter().any(|object| object.action == Action::Create);
     let status = if created { StatusCode::CREATED } else { StatusCode::OK };

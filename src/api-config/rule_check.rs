@@ -61,12 +61,12 @@ async fn check_rule(
     let (judge, expr) = (deps.clone(), draft.rule["expr"].as_str().unwrap_or_default().to_owned());
     let checked = tokio::task::spawn_blocking(move || {
         // What is known of metrics is known of everybody's.
-        let facts = if deps.seen.is_all() { deps.admission.facts() } else { &NoFacts };
+        let facts = if deps.visible.is_all() { deps.admission.facts() } else { &NoFacts };
         rules::check(&deps.state(), facts, draft.project.as_deref(), &draft.rule)
     });
     let mut checked = checked.await.map_err(|error| Problem::internal(error.to_string()))?;
-    if judge.seen.is_all() && may_be_newer(&expr) {
-        let newer = judge.admission.newer_promql(&judge.whole(), [expr].into()).await;
+    if judge.visible.is_all() && may_be_newer(&expr) {
+        let newer = judge.admission.newer_promql(&judge.unconfined_state(), [expr].into()).await;
         checked.errors.retain(|error| newer.is_empty() || error.code != Code::PromQl);
     }
     let items =
@@ -127,36 +127,37 @@ pub(crate) struct Tested {
     request_body(content((TestDraft = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "How it ended", body = Tested)))]
 async fn test_rules(
-    State(front): State<watchkeep_web::AppState>,
+    State(state): State<watchkeep_web::AppState>,
     ScopedDeps(deps): ScopedDeps,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Tested>, Problem> {
-    let draft = draft(&front, request).await?;
-    let state = candidate(&deps.state(), draft.changes)?;
+    let draft = draft(&state, request).await?;
+    let declared = candidate(&deps.state(), draft.changes)?;
     let test = RuleTest {
         title: String::new(),
         rule_groups: draft.rule_groups,
         evaluation_interval: draft.evaluation_interval,
         tests: draft.tests,
     };
-    let missing = rules::unit_test::missing_groups(&state, &test);
+    let missing = rules::unit_test::missing_groups(&declared, &test);
     if !missing.is_empty() {
         return Err(change::refused(&missing));
     }
-    let outcome = deps.admission.test_rules(&state, &test).await.map_err(change::failed)?;
+    let outcome =
+        deps.admission.test_rules(&declared, &test).await.map_err(change::submit_problem)?;
     let outcome = outcome.map_err(Problem::no_replica)?;
     Ok(axum::Json(Tested { passed: outcome.passed, output: outcome.output }))
 }
 
 /// The body as JSON, or as YAML: promtool's file with `rule_groups` in place of `rule_files`.
 async fn draft(
-    front: &watchkeep_web::AppState,
+    state: &watchkeep_web::AppState,
     request: axum::extract::Request,
 ) -> Result<TestDraft, Problem> {
     if !apply::YAML.contains(&media_type(request.headers()).as_str()) {
-        return Json::from_request(request, front).await.map(|Json(draft)| draft);
+        return Json::from_request(request, state).await.map(|Json(draft)| draft);
     }
-    let Raw(body) = Raw::from_request(request, front).await?;
+    let Raw(body) = Raw::from_request(request, state).await?;
     let text = apply::text(&body)?;
     let value =
         admission::document::value_of_yaml(&text).map_err(|error| change::refused(&[error]))?;

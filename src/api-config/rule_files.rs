@@ -46,7 +46,7 @@ pub(crate) struct ImportQuery {
     request_body(content((String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
 async fn import_rules(
-    State(front): State<watchkeep_web::AppState>,
+    State(state): State<watchkeep_web::AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ImportQuery>,
@@ -55,28 +55,28 @@ async fn import_rules(
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
     let is_admin = identity.access.is_everywhere(RoleName::Admin);
-    let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = apply::receive(&state, identity, request).await?;
     if !apply::YAML.contains(&mime.as_str()) && mime != "text/plain" {
         return Err(unsupported(&mime, "application/yaml"));
     }
-    let state = deps.state();
-    if state.get(Kind::Project, &query.project).is_none() {
+    let declared = deps.state();
+    if declared.get(Kind::Project, &query.project).is_none() {
         let detail = format!(
             "`project` must name the owner of the groups; there is no project `{}`; {}",
             query.project,
-            project_hint(&query.project, &state, &deps.seen)
+            project_hint(&query.project, &declared, &deps.visible)
         );
         return Err(Problem::bad_query(detail));
     }
     let text = apply::text(&body)?;
     let project = query.project.clone();
     let read = if is_admin { rules::import_general } else { rules::import };
-    let parsed = tokio::task::spawn_blocking(move || read(&text, &project, &state));
+    let parsed = tokio::task::spawn_blocking(move || read(&text, &project, &declared));
     let Parsed { puts, errors } =
         parsed.await.map_err(|error| Problem::internal(error.to_string()))?;
     let named = author.request(&format!("imported rules for {}", query.project));
     let batch = Request { puts, partial, ..named };
-    apply::carry_out(&deps, &author, batch, errors, dry_run).await
+    apply::apply_batch(&deps, &author, batch, errors, dry_run).await
 }
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]

@@ -86,7 +86,7 @@ pub(super) fn may_set(
 ) -> Result<(Key, Revision), Problem> {
     let missing = || Problem::missing(format!("secret {name}"));
     let key = Key { kind: Kind::Secret, name: parse_name(Kind::Secret, name)? };
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let object = state.get(Kind::Secret, name).ok_or_else(missing)?;
     let seals_backups = Settings::of(&state).backups.is_some_and(|it| it.passphrase_secret == name);
     match may_touch(&state, &key, identity) {
@@ -95,7 +95,9 @@ pub(super) fn may_set(
         ),
         Ok(()) => Ok((key, object.revision)),
         // That of somebody else is none at all.
-        Err(_) if deps.sight(identity).part(Kind::Secret).get(Kind::Secret, name).is_none() => {
+        Err(_)
+            if deps.visibility(identity).part(Kind::Secret).get(Kind::Secret, name).is_none() =>
+        {
             Err(missing())
         }
         Err(denial) => Err(denial.into()),

@@ -23,7 +23,7 @@ pub(super) fn fill(
     let visible = deps.state();
     let name = match visible.of(Kind::Project).take(2).collect::<Vec<_>>()[..] {
         [only] => only.name.as_str(),
-        _ if deps.seen.holds(DEFAULT) => DEFAULT,
+        _ if deps.visible.holds(DEFAULT) => DEFAULT,
         // The form then says that the project is missing.
         _ => return None,
     };

@@ -100,7 +100,7 @@ pub(crate) struct DeploymentPlan {
     request_body = DeploymentWish,
     responses((status = 200, description = "What is done, host by host", body = DeploymentPlan)))]
 async fn deploy(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
@@ -111,7 +111,7 @@ async fn deploy(
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let request = axum::extract::Request::from_parts(parts, body);
-    let Json(wish) = Json::<DeploymentWish>::from_request(request, &front).await?;
+    let Json(wish) = Json::<DeploymentWish>::from_request(request, &state).await?;
     let (exporter, spec) = exporter(&deps, &name)?;
     let chosen = chosen(&deps, &spec, &wish)?;
     let mut hosts = checked(&deps, (&name, &spec), &chosen).await?;
@@ -123,7 +123,7 @@ async fn deploy(
         host.wave = Some(position.checked_sub(first).map_or(1, |after| 2 + after / wave));
     }
     // All of it is judged now, in the author's name: nobody is asked again later.
-    let all = change::foresee(&deps, &author, on(&author, &exporter, &fits)).await?;
+    let all = change::dry_run(&deps, &author, on(&author, &exporter, &fits)).await?;
     if !all.plan.errors.is_empty() {
         return Err(change::refused(&all.plan.errors));
     }
@@ -153,14 +153,15 @@ async fn deploy(
 fn exporter(deps: &Deps, name: &str) -> Result<(Resource, Exporter), Problem> {
     let missing =
         || Problem::missing(format!("exporter/{}", name.chars().take(80).collect::<String>()));
-    let exporter = deps.whole().get(Kind::Exporter, name).cloned().ok_or_else(missing)?;
+    let exporter =
+        deps.unconfined_state().get(Kind::Exporter, name).cloned().ok_or_else(missing)?;
     let spec = exporter.spec_as().map_err(|error| Problem::internal(error.to_string()))?;
     Ok((exporter, spec))
 }
 
 /// The hosts that are wanted and do not have it.
 fn chosen(deps: &Deps, spec: &Exporter, wish: &DeploymentWish) -> Result<Vec<Resource>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let unknown = wish.hosts.iter().enumerate();
     let unknown = unknown.filter(|(_, name)| state.get(Kind::Host, name).is_none());
     let mut wrong: Vec<ProblemItem> = unknown

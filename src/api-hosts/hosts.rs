@@ -116,15 +116,15 @@ pub struct HostView {
 
 impl HostView {
     /// With everything that clients have been told of by now.
-    pub async fn of(front: &AppState, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
-        let reports = Reports::now(&front.cache::<Cache>(), deps).await?;
+    pub async fn of(state: &AppState, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
+        let reports = Reports::now(&state.cache::<Cache>(), deps).await?;
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
-        let state = deps.whole();
-        let monitored = Coverage::of(state.clone(), OfferedPacks::read(&deps.store)?.packs);
+        let declared = deps.unconfined_state();
+        let monitored = Coverage::of(declared.clone(), OfferedPacks::read(&deps.store)?.packs);
         let deployments = deployments::all(deps)?;
         let renewals = version_rollouts::all(deps, &reports, reads_logs)?;
         let refused = if reads_logs { refused(&deps.store)? } else { BTreeMap::new() };
-        Ok(Self { reports, state, monitored, deployments, renewals, reads_logs, refused })
+        Ok(Self { reports, state: declared, monitored, deployments, renewals, reads_logs, refused })
     }
 
     /// A declared host or exporter with what was said last of it.
@@ -226,7 +226,7 @@ impl Reports {
         let kept: BTreeMap<String, StoredHost> =
             rows.filter_map(|(key, _, row)| parse(&key, &row)).collect();
         let mut found = Self { index, kept, machines: BTreeMap::new() };
-        for host in deps.whole().of(Kind::Host) {
+        for host in deps.unconfined_state().of(Kind::Host) {
             let machine = found.of(host).map(|kept| kept.report.machine.clone());
             if let Some(machine) = machine.filter(|machine| !machine.is_empty()) {
                 found.machines.entry(machine).or_default().push(host.name.to_string());
@@ -250,7 +250,7 @@ mod tests {
     #[tokio::test]
     async fn reports_are_read_anew_when_one_has_changed_and_not_after_other_writes() {
         let site = bare_site().await;
-        let deps = site.front.deps().unwrap();
+        let deps = site.state.deps().unwrap();
         let last = Cache::default();
         let after = async |space: Space| {
             let put = Change::PutRow(space, "x".into(), "{}".into());

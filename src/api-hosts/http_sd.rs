@@ -39,7 +39,7 @@ async fn http_sd(
 ) -> Result<axum::Json<Vec<TargetGroup>>, Problem> {
     let state = deps.state();
     // To somebody with a scope a job without targets of theirs has none.
-    if deps.seen.is_all() && state.get(Kind::ScrapeJob, &job).is_none() {
+    if deps.visible.is_all() && state.get(Kind::ScrapeJob, &job).is_none() {
         return Err(Problem::missing(format!("{}/{job}", Kind::ScrapeJob)));
     }
     let of_job = state.of(Kind::Target).filter(|it| it.spec["job"].as_str() == Some(&job));

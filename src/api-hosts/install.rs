@@ -65,7 +65,7 @@ pub(crate) struct HostInstaller {
 async fn host_installer(
     ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<HostInstaller>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let me = state.members.get(&deps.node).cloned();
     let (state, me) = match me {
         Some(me) => (state, me),
@@ -81,9 +81,9 @@ async fn host_installer(
 /// The portal answers before a new node has told the cluster where it is: moments later it has.
 async fn announced(deps: &Deps) -> Result<(Arc<DeclaredState>, Member), Problem> {
     let mut changes = deps.store.changes();
-    let is_there = |_: &u64| deps.whole().members.contains_key(&deps.node);
+    let is_there = |_: &u64| deps.unconfined_state().members.contains_key(&deps.node);
     let in_time = timeout(PATIENCE, changes.wait_for(is_there)).await.is_ok();
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let me = state.members.get(&deps.node).filter(|_| in_time).cloned();
     let me = me.ok_or_else(|| Problem::no_replica("this node is still joining the cluster"))?;
     Ok((state, me))
@@ -108,14 +108,14 @@ fn line(url: &str, pin: Option<&str>, servers: &[String]) -> String {
 #[utoipa::path(get, path = "/install", tag = "hosts",
     responses((status = 200, description = "For `sh`", body = String, content_type = "text/x-shellscript")))]
 async fn install_script(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     scheme: Option<Extension<Scheme>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let scheme = scheme.map(|Extension(scheme)| scheme);
-    let url = own_url(&front, scheme, &uri, &headers).filter(|url| is_plain(url));
+    let url = own_url(&state, scheme, &uri, &headers).filter(|url| is_plain(url));
     let url = url.ok_or_else(|| Problem::malformed("the request names no host"))?;
     let program = deps.installer.program().await.map_err(unreadable)?;
     let text = script(&format!("{url}{PROGRAM_PATH}"), deps.installer.pin().as_deref(), &program);

@@ -41,7 +41,7 @@ async fn add_pack_alerts(
     if !dry_run {
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
-    let (offered, state) = (OfferedPacks::read(&deps.store)?, deps.whole());
+    let (offered, state) = (OfferedPacks::read(&deps.store)?, deps.unconfined_state());
     let pack = find(&offered, &name)?;
     let missing = pack.missing_alerts(&state, language);
     let missing = missing.map_err(|error| Problem::internal(error.to_string()))?;
@@ -53,7 +53,7 @@ async fn add_pack_alerts(
     let puts = missing.into_iter().map(put).collect();
     let request = Request { puts, ..author.request(&format!("adds the alerts of {}", pack.name)) };
     let outcome = match dry_run {
-        true => change::foresee(&deps, &author, request).await?,
+        true => change::dry_run(&deps, &author, request).await?,
         false => change::submit(&deps, &author, request).await?,
     };
     let index = outcome.written.as_ref().map(|written| written.index.to_string());

@@ -108,7 +108,7 @@ async fn service_form(
     request_body = ServiceChange,
     responses((status = 200, description = "Done, or what would be done", body = MonitorOutcome)))]
 async fn edit_service(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path((pack, service)): Path<(String, String)>,
@@ -121,13 +121,13 @@ async fn edit_service(
     let language = preferences::language(&deps, &author.identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
     let SecretJson(ServiceChange { title, values, secrets }) =
-        SecretJson::from_request(request, &front).await?;
+        SecretJson::from_request(request, &state).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let (offered, state) = (OfferedPacks::read(&deps.store)?, deps.state());
+    let (offered, declared) = (OfferedPacks::read(&deps.store)?, deps.state());
     let pack = find(&offered, &pack)?;
-    let service = visible_service(&state, pack, &service)?;
+    let service = visible_service(&declared, pack, &service)?;
     let secrets = secrets.into_iter().map(|(field, value)| (field, Secret::new(value))).collect();
-    let current = objects_of(&state, pack, service.as_str());
+    let current = objects_of(&declared, pack, service.as_str());
     let edit = pack
         .edit(&service, &current, FormChange { title, values, secrets }, language)
         .map_err(invalid_fields)?;
@@ -146,7 +146,7 @@ async fn edit_service(
         .iter()
         .map(|(name, _)| Key { kind: Kind::Secret, name: name.clone() })
         .collect();
-    let unknown = unknown_hosts(&deps.whole(), &edit.puts);
+    let unknown = unknown_hosts(&deps.unconfined_state(), &edit.puts);
     let expect = |key: &Key| {
         current
             .iter()
@@ -163,11 +163,11 @@ async fn edit_service(
         edit.deletes.into_iter().map(|key| Delete { expect: expect(&key), key }).collect();
     if !unknown.is_empty() {
         // Authorization comes first: only who may change the exporter learns which hosts exist.
-        change::foresee(&deps, &author, batch).await?;
+        change::dry_run(&deps, &author, batch).await?;
         return Err(Problem::invalid(unknown));
     }
     let mut outcome = match dry_run {
-        true => change::foresee(&deps, &author, batch).await?,
+        true => change::dry_run(&deps, &author, batch).await?,
         false => change::submit(&deps, &author, batch).await?,
     };
     outcome

@@ -50,13 +50,14 @@ async fn update_pack(
         let detail = format!("no bundle has a newer version of the pack {name}");
         return Err(Problem::new(StatusCode::CONFLICT, "WK-2015", detail));
     };
-    let labels = deps.whole().get(Kind::PackDefinition, name).map(|it| it.labels.clone());
+    let labels =
+        deps.unconfined_state().get(Kind::PackDefinition, name).map(|it| it.labels.clone());
     let puts =
         vec![Put::new(Declared { labels: labels.unwrap_or_default(), ..definition.clone() })];
     let request =
         Request { puts, ..author.request(&format!("updates the pack {name} to {version}")) };
     let outcome = match dry_run {
-        true => change::foresee(&deps, &author, request).await?,
+        true => change::dry_run(&deps, &author, request).await?,
         false => change::submit(&deps, &author, request).await?,
     };
     let index = outcome.written.as_ref().map(|written| written.index.to_string());

@@ -98,7 +98,7 @@ pub(crate) struct MonitorOutcome {
     request_body = Monitored,
     responses((status = 200, description = "Done, or what would be done", body = MonitorOutcome)))]
 async fn monitor(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(pack): Path<String>,
@@ -113,13 +113,13 @@ async fn monitor(
     let identity = &author.identity;
     let language = preferences::language(&deps, identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
-    let SecretJson(mut form) = SecretJson::<Monitored>::from_request(request, &front).await?;
+    let SecretJson(mut form) = SecretJson::<Monitored>::from_request(request, &state).await?;
     if !dry_run {
         // The leader may just have added the pack's alerts, and another node a project or a service.
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
     let new_project = default_project::fill(&deps, pack, &mut form.values, language);
-    let (service, mut declaration) = declared(&deps.whole(), pack, form, language)?;
+    let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
     // With the label, it goes with the last service, like all that they share.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();
@@ -130,9 +130,9 @@ async fn monitor(
         let rows = secret_rows(&deps, (&declaration.own, &declaration.values), batch.at, identity)?;
         batch.rows.extend(rows);
     }
-    let shared = shared(&deps.whole(), pack, declaration.shared, identity)?;
-    let unknown = unknown_hosts(&deps.whole(), &declaration.own);
-    let own = declaration.own.into_iter().map(|it| own_put(&deps.whole(), pack, it));
+    let shared = shared(&deps.unconfined_state(), pack, declaration.shared, identity)?;
+    let unknown = unknown_hosts(&deps.unconfined_state(), &declaration.own);
+    let own = declaration.own.into_iter().map(|it| own_put(&deps.unconfined_state(), pack, it));
     batch.puts = new_project.into_iter().chain(own).chain(shared).collect();
     let has_no_alerts = pack_alerts::withhold(&deps.store, pack, &mut batch.puts)?;
     if batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
@@ -140,11 +140,11 @@ async fn monitor(
     }
     if !unknown.is_empty() {
         // Authorization comes first: only who may declare the exporter learns which hosts exist.
-        change::foresee(&deps, &author, batch).await?;
+        change::dry_run(&deps, &author, batch).await?;
         return Err(Problem::invalid(unknown));
     }
     let mut outcome = match dry_run {
-        true => change::foresee(&deps, &author, batch).await?,
+        true => change::dry_run(&deps, &author, batch).await?,
         false => change::submit(&deps, &author, batch).await?,
     };
     outcome.warnings.extend(has_no_alerts.then(|| {
@@ -281,7 +281,8 @@ pub(super) fn secret_rows(
     for (name, value) in values {
         let is_it = |it: &&Declared| it.kind == Kind::Secret && it.name == *name;
         let Some(secret) = own.iter().find(is_it) else { continue };
-        let created = deps.whole().get(Kind::Secret, name.as_str()).map_or(at, |it| it.created);
+        let created =
+            deps.unconfined_state().get(Kind::Secret, name.as_str()).map_or(at, |it| it.created);
         let row = deps.notify.first_secret(secret, created, value, &identity.actor);
         rows.push(row.map_err(|error| match error {
             SecretError::Length => {
@@ -366,7 +367,7 @@ async fn stop_monitoring(
         let shown: String = service.chars().take(80).collect();
         return Err(Problem::missing(format!("service `{shown}` of {}", pack.name)));
     };
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let mut going: BTreeSet<Key> = own.iter().cloned().collect();
     let of_pack = services(&state).remove(pack.name.as_str()).unwrap_or_default();
     let is_last = !has_other_monitors(&state, &offered.packs, pack, &going);
@@ -382,7 +383,7 @@ async fn stop_monitoring(
     let mut request = Request { deletes, ..author.request(&why) };
     request.rows.extend((is_last && takes_rules).then(|| Record::remove(pack)));
     if dry_run {
-        let outcome = change::foresee(&deps, &author, request).await?;
+        let outcome = change::dry_run(&deps, &author, request).await?;
         let applied = apply::applied(&deps, true, None, outcome).await?;
         return Ok(axum::Json(applied).into_response());
     }

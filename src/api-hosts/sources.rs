@@ -117,13 +117,13 @@ pub(crate) struct Synced {
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_hosts(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Host, front, opened, identity, query, request).await
+    sync(Kind::Host, state, opened, identity, query, request).await
 }
 
 /// Takes over targets from another system. Scrape jobs that are missing are made. Whoever is confined to some
@@ -132,13 +132,13 @@ async fn sync_hosts(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_targets(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Target, front, opened, identity, query, request).await
+    sync(Kind::Target, state, opened, identity, query, request).await
 }
 
 /// Takes over rule groups from another system, or from the centre of this cluster. Those that somebody has
@@ -147,13 +147,13 @@ async fn sync_targets(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_rule_groups(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::RuleGroup, front, opened, identity, query, request).await
+    sync(Kind::RuleGroup, state, opened, identity, query, request).await
 }
 
 /// Takes over dashboards from another system, or from the centre of this cluster. Those that somebody has
@@ -162,18 +162,18 @@ async fn sync_rule_groups(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_dashboards(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Dashboard, front, opened, identity, query, request).await
+    sync(Kind::Dashboard, state, opened, identity, query, request).await
 }
 
 async fn sync(
     kind: Kind,
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<SyncQuery>,
@@ -187,7 +187,7 @@ async fn sync(
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let request = axum::extract::Request::from_parts(parts, body);
-    let Large(list) = Large::<SaidList>::from_request(request, &front).await?;
+    let Large(list) = Large::<SaidList>::from_request(request, &state).await?;
     // Its last list may have gone to another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let own = policy::writable(&author.identity.access, kind, Belonging::Projects);
@@ -211,7 +211,7 @@ async fn sync(
     request.deletes = changes.deletes;
     request.rows.extend(rows.iter().cloned());
     let outcome = match dry_run {
-        true => change::foresee(&deps, &author, request).await?,
+        true => change::dry_run(&deps, &author, request).await?,
         false => change::submit(&deps, &author, request).await?,
     };
     if !dry_run && outcome.written.is_none() && !rows.is_empty() {
@@ -256,7 +256,7 @@ impl Compared {
             false => format!("{OF_PROJECTS}{}", rows::prefix(source, kind)),
         };
         let mut known = rows::known(&deps.store, &prefix)?;
-        let state = deps.whole();
+        let state = deps.unconfined_state();
         let whose = keep_to(own, kind, &state, &mut known, &list)?;
         let changes = changes(kind, &state, &known, &list, prune);
         let rows = rows::learnt(&prefix, &changes.known);

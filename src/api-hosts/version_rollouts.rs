@@ -87,7 +87,7 @@ pub(super) fn all(
     reports: &Reports,
     reads_logs: bool,
 ) -> Result<BTreeMap<String, ObservedRenewal>, StoreError> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let mut found = BTreeMap::new();
     for (key, _, row) in deps.store.rows(Space::Renewal, b"", ROWS)? {
         let Ok(program) = str::from_utf8(&key) else { continue };
@@ -153,7 +153,7 @@ async fn steer_renewal(
     // It may have gone on with another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let shown: String = name.chars().take(80).collect();
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let exporter = state.get(Kind::Exporter, &name);
     let exporter = exporter.ok_or_else(|| Problem::missing(format!("exporter/{shown}")))?;
     let spec: Exporter =

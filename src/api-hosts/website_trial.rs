@@ -84,7 +84,7 @@ async fn try_website(
     deps.authorizer(&identity).authorize(&mut Request { puts: vec![put], ..Request::default() })?;
     let tls = (!trial.ca.trim().is_empty()).then(|| http_client::config_for(&trial.ca));
     let tls = tls.transpose().map_err(|message| invalid("ca", message))?;
-    let guard = Guard::of(&deps.whole());
+    let guard = Guard::of(&deps.unconfined_state());
     if let Err(blocked) = guard.check_literal_address(&url) {
         return Ok(axum::Json(found("blocked", &blocked.0)));
     }

@@ -16,7 +16,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[utoipa::path(get, path = "/prometheus/graph", tag = "portal",
     params(("g0.expr" = Option<String>, Query, description = "The expression; more parameters are those of Prometheus' own page")),
     responses((status = 303, description = "To the graph in the portal")))]
-async fn graph_link(State(front): State<AppState>, OriginalUri(uri): OriginalUri) -> Redirect {
+async fn graph_link(State(state): State<AppState>, OriginalUri(uri): OriginalUri) -> Redirect {
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    Redirect::to(&format!("{}graph{query}", front.settings().base_path))
+    Redirect::to(&format!("{}graph{query}", state.settings().base_path))
 }

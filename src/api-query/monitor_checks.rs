@@ -114,18 +114,18 @@ async fn monitor_checks(
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<axum::Json<Vec<MonitorCheck>>, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let found = blocking({
         let (state, id) = (state.clone(), id.clone());
         move || monitor::all(&state).iter().find(|monitor| monitor.id == id).cloned()
     });
-    let Some(monitor) = found.await?.filter(|it| deps.seen.holds(it.project())) else {
+    let Some(monitor) = found.await?.filter(|it| deps.visible.holds(it.project())) else {
         let shown: String = id.chars().take(80).collect();
         return Err(Problem::missing(format!("monitor `{shown}`")));
     };
     let metrics = metrics(&deps, &monitor).await;
-    let seen = deps.seen.clone();
-    let language = language::of_answer(&headers);
+    let seen = deps.visible.clone();
+    let language = language::of_response(&headers);
     let mut checks =
         blocking(move || checks(&state, &monitor, &metrics, (&seen, language))).await?;
     let reads = checks.iter_mut().map(|check| check.read_values(&deps));
@@ -226,7 +226,7 @@ impl MonitorCheck {
     async fn read_values(&mut self, deps: &Deps) {
         let Some((series, text)) = self.query.take() else { return };
         // A rule for all projects may join series that the client must not read.
-        let Ok(series) = promql::confine(&series, &deps.seen) else { return };
+        let Ok(series) = promql::confine(&series, &deps.visible) else { return };
         let part = text.as_ref().and_then(|it| it.part.as_ref());
         let value = |mut sample: Sample| {
             let value = sample.value.1.parse().ok().filter(|it: &f64| it.is_finite())?;

@@ -194,15 +194,15 @@ pub(crate) type Cache = SingleFlight<Observation>;
 #[utoipa::path(get, path = "/api/v1/observed/rules", tag = "observed", params(RuleQuery),
     responses((status = 200, description = "One item per rule", body = ObservedRules)))]
 async fn observed_rules(
-    AxumState(front): AxumState<AppState>,
+    AxumState(state): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<RuleQuery>,
 ) -> Result<axum::Json<ObservedRules>, Problem> {
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
-    let observation = observe(&front, &deps).await?;
-    let (whole, cache) = (deps.whole(), front.cache::<AudienceCache>());
-    let mut all = join(&deps.state(), &observation, &query, &deps.seen);
+    let observation = observe(&state, &deps).await?;
+    let (whole, cache) = (deps.unconfined_state(), state.cache::<AudienceCache>());
+    let mut all = join(&deps.state(), &observation, &query, &deps.visible);
     all.extend(shared(&deps, &cache, &observation, &query).await);
     let facets = order::facets(&all, &query);
     let mut items: Vec<ObservedRule> =
@@ -214,7 +214,7 @@ async fn observed_rules(
     let audiences = cache.get(&deps.replicas(), &whole, alerting(&page.items)).await;
     for item in &mut page.items {
         let Some(all) = item.alerting.as_ref().and_then(|it| audiences.get(it)) else { continue };
-        item.audiences = RuleAudience::list(&whole, all, &deps.seen);
+        item.audiences = RuleAudience::list(&whole, all, &deps.visible);
         item.receivers_words = Some(RuleAudience::titles(&item.audiences));
     }
     Ok(axum::Json(ObservedRules {
@@ -228,9 +228,9 @@ async fn observed_rules(
 ///
 /// # Errors
 /// The store cannot be read.
-pub(super) async fn observe(front: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
-    let (staleness, deps) = (Staleness::bounded(FRESH, &deps.whole()), deps.clone());
-    front.cache::<Cache>().get(staleness, async move { fetch(&deps).await }).await
+pub(super) async fn observe(state: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
+    let (staleness, deps) = (Staleness::bounded(FRESH, &deps.unconfined_state()), deps.clone());
+    state.cache::<Cache>().get(staleness, async move { fetch(&deps).await }).await
 }
 
 impl Observation {
@@ -241,7 +241,7 @@ impl Observation {
 }
 
 async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let external = ExternalLabels::of(&state);
     let mut rules = observed::rules(&deps.replicas(), "", &external, PATIENCE).await;
     for name in watchkeep_render::cross_target::Groups::evaluated(&state).names() {
@@ -274,7 +274,9 @@ async fn shared(
     observation: &Observation,
     query: &RuleQuery,
 ) -> Vec<ObservedRule> {
-    let (Some(names), whole) = (deps.seen.names(), deps.whole()) else { return Vec::new() };
+    let (Some(names), whole) = (deps.visible.names(), deps.unconfined_state()) else {
+        return Vec::new();
+    };
     let scope = query.scope();
     let projects = Projects::only(names.iter().filter(|it| scope.holds(&whole.project_labels(it))));
     let mut items = Vec::new();

@@ -69,7 +69,7 @@ async fn post_alerts(
     Raw(body): Raw,
 ) -> Result<StatusCode, Problem> {
     let mut alerts: Vec<PostedAlert> = extract::json(&body)?;
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     for alert in &mut alerts {
         admit(&mut alert.labels, &identity.access, &state)?;
     }

@@ -102,7 +102,7 @@ struct Postable {
 }
 
 async fn posted(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
@@ -110,7 +110,7 @@ async fn posted(
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let request = Request::from_parts(parts, body);
-    let Json(form) = Json::<Postable>::from_request(request, &front).await?;
+    let Json(form) = Json::<Postable>::from_request(request, &state).await?;
     let name = match form.id.as_str() {
         "" => new_name()?,
         id => name_of(&deps, id).await?,
@@ -126,7 +126,7 @@ async fn posted(
     let puts = vec![Put::new(declared)];
     let request = watchkeep_admission::Request { puts, ..author.request("silenced") };
     let outcome = change::submit(&deps, &author, request).await?;
-    Box::pin(silenced::tell(&deps, &author, &outcome)).await;
+    Box::pin(silenced::comment_on_alerts(&deps, &author, &outcome)).await;
     Ok(axum::Json(json!({ "silenceID": arrived(&deps, &name).await })))
 }
 

@@ -173,9 +173,9 @@ async fn preview_rule(
     Json(mut request): Json<PreviewRequest>,
 ) -> Result<axum::Json<RulePreview>, Problem> {
     // What is newer than our parser Prometheus itself judges, where nothing has to be confined.
-    let is_newer = deps.seen.is_all() && may_be_newer(&request.expr) && {
+    let is_newer = deps.visible.is_all() && may_be_newer(&request.expr) && {
         let strange = [request.expr.clone()].into();
-        !deps.admission.newer_promql(&deps.whole(), strange).await.is_empty()
+        !deps.admission.newer_promql(&deps.unconfined_state(), strange).await.is_empty()
     };
     let threshold = request.threshold.take();
     let with_exceptions = with_exceptions(&deps, &request).filter(|_| threshold.is_none());
@@ -185,7 +185,7 @@ async fn preview_rule(
     } else if let Some(threshold) = threshold {
         query.expr = with_threshold(&deps, &query.expr, threshold)?;
     }
-    query.expr = promql::confine(&query.expr, &deps.seen).map_err(|fault| {
+    query.expr = promql::confine(&query.expr, &deps.visible).map_err(|fault| {
         Problem::invalid(vec![ProblemItem::new("expr", Code::PromQl.as_str(), fault.to_string())])
     })?;
     let now_s = i64::try_from(now().0 / 1000).unwrap_or(i64::MAX);
@@ -207,7 +207,8 @@ fn with_exceptions(deps: &Deps, request: &PreviewRequest) -> Option<String> {
 
 fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result<String, Problem> {
     let PreviewOverride { monitors, matchers, value } = threshold;
-    let all = monitor::all(&deps.whole()).filtered(|monitor| deps.seen.holds(monitor.project()));
+    let all = monitor::all(&deps.unconfined_state())
+        .filtered(|monitor| deps.visible.holds(monitor.project()));
     let (title, alert, never) = (String::new(), String::new(), value.is_none());
     let spec = Threshold { title, project: None, alert, monitors, matchers, value, never };
     let parsed = Override::new("", spec, &all).zip(AlertRule::of_expression(expr));

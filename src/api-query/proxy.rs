@@ -83,7 +83,7 @@ async fn own<T: DeserializeOwned>(
     let entry = entry(&PROMETHEUS, path, &Method::GET)
         .ok_or_else(|| Problem::internal(format!("{path} does not pass")))?;
     let call = Call { entry, path, query, form: None };
-    let (_, answer) = scoped::ask(deps, PROMETHEUS.name(), &call, &deps.seen).await?;
+    let (_, answer) = scoped::ask(deps, PROMETHEUS.name(), &call, &deps.visible).await?;
     let read = serde_json::from_slice::<Answered<T>>(answer.body());
     read.map(|answer| answer.data).map_err(|why| Problem::internal(format!("{path}: {why}")))
 }
@@ -152,12 +152,12 @@ pub(crate) async fn answer(
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2034", detail));
     };
     let method = if method == Method::HEAD { Method::GET } else { method };
-    let projects = deps.seen.clone();
+    let projects = deps.visible.clone();
     if projects.is_all() {
         let target = query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
         let request = as_it_came(&target, method, &headers, body);
         let (node, answer) =
-            replica::ask(&deps.replicas(), &deps.whole(), component, &request).await?;
+            replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
         // Alertmanager says it without a word.
         if entry.answer == Some(ResponseFilter::Silence) && answer.status() == StatusCode::NOT_FOUND
         {

@@ -109,18 +109,18 @@ async fn rule_audiences(
     Json(request): Json<AudienceRequest>,
 ) -> Result<axum::Json<RuleAudiences>, Problem> {
     let AudienceRequest { project, group, alert, expr, labels: own } = request;
-    if !deps.seen.holds(&project) {
+    if !deps.visible.holds(&project) {
         return Err(Problem::forbidden("`project` must be in your scope"));
     }
     let group: Option<RuleGroup> =
         deps.state().get(Kind::RuleGroup, &group).and_then(|it| it.spec_as().ok());
     let group = group.filter(|group| group.project == project);
     let read_all_projects =
-        deps.seen.is_all() && group.as_ref().is_some_and(|group| group.read_all_projects);
+        deps.visible.is_all() && group.as_ref().is_some_and(|group| group.read_all_projects);
     let mut labels = group.map(|group| group.labels).unwrap_or_default();
     labels.extend(own);
     labels.insert("alertname".to_owned(), alert);
-    if !deps.seen.is_all() {
+    if !deps.visible.is_all() {
         // The dimensions of another project would reveal who is notified there.
         labels.retain(|name, _| !DIMENSIONS.contains(&name.as_str()));
     }
@@ -129,8 +129,9 @@ async fn rule_audiences(
     let expr = promql::confine(&expr, &readable).unwrap_or_default();
     let rule = AlertingRule { expr, labels, project, read_all_projects };
     // Drafts change with every key, so they are not kept.
-    let (cache, state, replicas) = (AudienceCache::default(), deps.whole(), deps.replicas());
+    let (cache, state, replicas) =
+        (AudienceCache::default(), deps.unconfined_state(), deps.replicas());
     let found = cache.get(&replicas, &state, vec![rule]).await;
-    let items = found.values().flat_map(|all| RuleAudience::list(&state, all, &deps.seen));
+    let items = found.values().flat_map(|all| RuleAudience::list(&state, all, &deps.visible));
     Ok(axum::Json(RuleAudiences { items: items.collect() }))
 }

@@ -135,7 +135,7 @@ async fn rule_metrics(
 ) -> Result<axum::Json<RuleMetrics>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     // What everybody has is known already; what somebody's own projects have is asked for.
-    let all = match deps.seen.is_all() {
+    let all = match deps.visible.is_all() {
         true => deps.metadata.all(),
         false => Arc::new(proxy::own_metrics(&deps).await?),
     };

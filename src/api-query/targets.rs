@@ -97,13 +97,13 @@ pub(crate) struct TargetQuery {
 #[utoipa::path(get, path = "/api/v1/observed/targets", tag = "observed", params(TargetQuery),
     responses((status = 200, description = "One item per scraped address", body = ObservedTargets)))]
 async fn observed_targets(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<TargetQuery>,
 ) -> Result<axum::Json<ObservedTargets>, Problem> {
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
-    let observation = monitors::observe(&front, &deps).await?;
+    let observation = monitors::observe(&state, &deps).await?;
     let (as_of, replica) = (observation.scrapes.as_of, observation.scrapes.replica);
     let page = off_runtime(move || page(&deps, &observation, &query, window)).await??;
     Ok(axum::Json(ObservedTargets {
@@ -144,7 +144,7 @@ fn join(deps: &Deps, observation: &Observation, query: &TargetQuery) -> Vec<Obse
         owner: query.owner.clone(),
         environment: query.environment.clone(),
     };
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let mut statuses = monitors::visible(deps, &scope, observation.statuses(None, now()));
     statuses.retain(|status| status.entry.monitor.source.kind == Kind::Target);
     let has_words = |item: &ObservedTarget| {

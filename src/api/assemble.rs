@@ -14,7 +14,7 @@ use watchkeep_web::{
 
 /// Builds the server.
 #[must_use]
-pub fn build(front: &AppState) -> ApiRouter {
+pub fn build(state: &AppState) -> ApiRouter {
     let subjects = [
         watchkeep_api_accounts::routes,
         watchkeep_api_alerts::routes,
@@ -29,11 +29,11 @@ pub fn build(front: &AppState) -> ApiRouter {
         crate::help::routes,
         assets::routes,
     ];
-    GuardedRouter::new(front).add_all(&subjects).finish(fallback)
+    GuardedRouter::new(state).add_all(&subjects).finish(fallback)
 }
 
 async fn fallback(
-    axum::extract::State(front): axum::extract::State<AppState>,
+    axum::extract::State(state): axum::extract::State<AppState>,
     method: Method,
     uri: Uri,
     request: Request,
@@ -43,9 +43,9 @@ async fn fallback(
     let odd = !path.starts_with('/') || path.contains("//") || path.contains([';', '\\']);
     if !is_own(path) && !odd && matches!(method, Method::GET | Method::HEAD) {
         let (parts, body) = request.into_parts();
-        return match grafana::onward(&front, &parts) {
+        return match grafana::onward(&state, &parts) {
             Some(onward) => onward,
-            None => assets::page_or_file(&front, Request::from_parts(parts, body)).await,
+            None => assets::page_or_file(&state, Request::from_parts(parts, body)).await,
         };
     }
     let mut problem = no_such_path(path);

@@ -51,7 +51,7 @@ async fn asset(OriginalUri(uri): OriginalUri, headers: HeaderMap) -> Response {
 }
 
 /// Everything that no route takes: the page for people, a file of the build, or 404.
-pub(crate) async fn page_or_file(front: &AppState, request: Request) -> Response {
+pub(crate) async fn page_or_file(state: &AppState, request: Request) -> Response {
     let (parts, _) = request.into_parts();
     let path = parts.uri.path().to_owned();
     let name = path.trim_start_matches('/');
@@ -63,15 +63,15 @@ pub(crate) async fn page_or_file(front: &AppState, request: Request) -> Response
     if html.is_some_and(|accept| !accept.contains("text/html") && !accept.contains("*/*")) {
         return no_such_path(&path).into_response();
     }
-    page(front, &parts)
+    page(state, &parts)
 }
 
-fn page(front: &AppState, parts: &axum::http::request::Parts) -> Response {
+fn page(state: &AppState, parts: &axum::http::request::Parts) -> Response {
     let nonce = STANDARD.encode(unguessable::bytes::<16>());
     let Some(template) = Dist::get("index.html") else {
         return Problem::internal("the portal's build has no index.html").into_response();
     };
-    let text = fill(&String::from_utf8_lossy(&template.data), &nonce, front, parts);
+    let text = fill(&String::from_utf8_lossy(&template.data), &nonce, state, parts);
     let mut answer = Html(text).into_response();
     let headers = answer.headers_mut();
     for (name, value) in page_headers(&nonce) {
@@ -85,33 +85,33 @@ fn page(front: &AppState, parts: &axum::http::request::Parts) -> Response {
 fn fill(
     template: &str,
     nonce: &str,
-    front: &AppState,
+    state: &AppState,
     parts: &axum::http::request::Parts,
 ) -> String {
-    let identity = auth::identify(front, parts).ok().flatten();
-    let session = identity.zip(front.deps().ok()).map(|(who, deps)| Session::of(deps, &who));
+    let identity = auth::identify(state, parts).ok().flatten();
+    let session = identity.zip(state.deps().ok()).map(|(who, deps)| Session::of(deps, &who));
     let chosen = session.as_ref().and_then(|session| session.language);
-    let site = front.deps().ok().and_then(language::of_site);
-    let template = front.settings().brand.link(template);
+    let site = state.deps().ok().and_then(language::of_site);
+    let template = state.settings().brand.link(template);
     template
         .replace("__WK_NONCE__", nonce)
-        .replace("__WK_BASE__", &watchkeep_base::html::escape(&front.settings().base_path))
-        .replace("__WK_PRODUCT__", &watchkeep_base::html::escape(&front.settings().brand.name))
+        .replace("__WK_BASE__", &watchkeep_base::html::escape(&state.settings().base_path))
+        .replace("__WK_PRODUCT__", &watchkeep_base::html::escape(&state.settings().brand.name))
         .replace("__WK_LANG__", language::of(chosen, site, &parts.headers).as_str())
-        .replace("__WK_BOOT__", &boot(front, session.as_ref()))
+        .replace("__WK_BOOT__", &boot(state, session.as_ref()))
 }
 
 /// What the portal would ask for first: saves it a round trip.
-fn boot(front: &AppState, session: Option<&Session>) -> String {
-    let settings = front.deps().ok().and_then(|deps| {
-        deps.whole().get(Kind::Settings, "default")?.spec_as::<spec::Settings>().ok()
+fn boot(state: &AppState, session: Option<&Session>) -> String {
+    let settings = state.deps().ok().and_then(|deps| {
+        deps.unconfined_state().get(Kind::Settings, "default")?.spec_as::<spec::Settings>().ok()
     });
     let settings = settings.unwrap_or_default();
     let oidc = settings.sign_in.oidc.map(|oidc| serde_json::json!({ "title": oidc.title }));
-    let brand = &front.settings().brand;
+    let brand = &state.settings().brand;
     let scrape_ms = duration_ms(&settings.prometheus.scrape_interval);
     let boot = serde_json::json!({
-        "version": front.settings().version,
+        "version": state.settings().version,
         "commit": watchkeep_base::commit::get(),
         "brand": { "name": brand.name, "logo": brand.has_logo() },
         "site": settings.site,
@@ -119,7 +119,7 @@ fn boot(front: &AppState, session: Option<&Session>) -> String {
         "session": session,
         "password_least": password::LEAST,
         "scrape_ms": scrape_ms,
-        "grafana": front.deps().is_ok_and(grafana::is_there),
+        "grafana": state.deps().is_ok_and(grafana::is_there),
     });
     boot.to_string().replace('<', "\\u003c")
 }

@@ -42,7 +42,7 @@ pub(crate) struct CodeTitle {
 #[utoipa::path(get, path = "/api/v1/codes", tag = "document",
     responses((status = 200, description = "All of them, by code", body = Vec<CodeTitle>)))]
 async fn list_codes(headers: HeaderMap) -> axum::Json<Vec<CodeTitle>> {
-    let language = language::of_answer(&headers);
+    let language = language::of_response(&headers);
     let title = |page: &codes::Page| CodeTitle { code: page.code, title: page.of(language).title };
     axum::Json(codes::pages().map(title).collect())
 }
@@ -52,13 +52,13 @@ async fn list_codes(headers: HeaderMap) -> axum::Json<Vec<CodeTitle>> {
     params(("code" = String, Path, description = "`WK-1234`, or `codes` for the list of all")),
     responses((status = 200, description = "The page", body = String, content_type = "text/html")))]
 async fn help(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Path(code): Path<String>,
 ) -> Result<Response, Problem> {
-    let product = &front.settings().brand.name;
+    let product = &state.settings().brand.name;
     let language = preferences::language(&deps, &identity, &headers, None);
     if code == ALL {
         return Ok(all(product, language));
@@ -71,8 +71,8 @@ async fn help(
 /// The manual. Whoever is not signed in signs in there.
 #[utoipa::path(get, path = "/help", tag = "document",
     responses((status = 200, description = "The portal's page", body = String, content_type = "text/html")))]
-async fn index(State(front): State<AppState>, request: Request) -> Response {
-    assets::page_or_file(&front, request).await
+async fn index(State(state): State<AppState>, request: Request) -> Response {
+    assets::page_or_file(&state, request).await
 }
 
 fn all(product: &str, language: Language) -> Response {

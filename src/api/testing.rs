@@ -6,8 +6,8 @@ use watchkeep_web::{
     testing::site::{Site, site_with},
 };
 
-pub fn service(front: &AppState) -> Router {
-    crate::build(front).router
+pub fn service(state: &AppState) -> Router {
+    crate::build(state).router
 }
 
 /// A formed node with the accounts `admin`, `olga` (operator) and `vera` (viewer).

@@ -338,8 +338,8 @@ impl Node {
             lookup: notifier::lookup(),
             regions: Arc::clone(&self.regions),
             tasks: self.runner.health().clone(),
-            seen: Projects::All,
-            parts: Parts::default(),
+            visible: Projects::All,
+            scope_cache: Parts::default(),
         }
     }
 }

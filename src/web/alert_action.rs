@@ -1,4 +1,4 @@
-//! Writing down what people do about alerts, with the news of it for whoever was told.
+//! Records actions on alerts (acknowledge, assign, comment), and queues an update for those who were notified.
 
 use crate::{
     change,
@@ -19,20 +19,19 @@ use watchkeep_notify::{
 };
 use watchkeep_store::WriteError;
 
-/// Decided anew this often when others write at the same moment.
-const TRIES: usize = 8;
+/// Attempts when concurrent writes conflict.
+const MAX_ATTEMPTS: usize = 8;
 
-/// Something that somebody does about an alert.
+/// An action on an alert that has not been written yet.
 pub(crate) struct PendingAction<'a> {
-    /// Which alert.
     pub(crate) fingerprint: Fingerprint,
     /// When it began to fire, for one without an open episode.
     pub(crate) starts_at: UnixMs,
     pub(crate) act: &'a Act,
 }
 
-/// Does it, whoever else writes at the same moment; who has it then. `starts_at` is when the alert
-/// began to fire, for one without an open episode.
+/// Records one action, retrying on conflicts, and returns who holds the alert afterwards. `starts_at` is when the
+/// alert began to fire, for one without an open episode.
 pub async fn put(
     deps: &Deps,
     fingerprint: Fingerprint,
@@ -44,17 +43,17 @@ pub async fn put(
     Ok(holders.into_iter().next().flatten())
 }
 
-/// The same for several alerts in one write: all of it or nothing. Who has each of them then.
+/// Records actions on several alerts in one atomic write, and returns the holder of each.
 pub(crate) async fn put_all(
     deps: &Deps,
-    all: &[PendingAction<'_>],
+    actions: &[PendingAction<'_>],
     note: &Note,
 ) -> Result<Vec<Option<Holder>>, Problem> {
-    let Some(first) = all.first() else { return Ok(Vec::new()) };
-    // What others did is seen, whatever node was asked.
+    let Some(first) = actions.first() else { return Ok(Vec::new()) };
+    // Catch up first, so that actions taken on other nodes are seen.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    for _ in 0..TRIES {
-        let (holders, (conditions, changes)) = draft(deps, all, note)?;
+    for _ in 0..MAX_ATTEMPTS {
+        let (holders, (conditions, changes)) = draft(deps, actions, note)?;
         if changes.is_empty() {
             return Ok(holders);
         }
@@ -68,46 +67,46 @@ pub(crate) async fn put_all(
     Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", detail).retry(1))
 }
 
-/// What has to be written for it, as things are; nothing where all of it was done before.
+/// The writes that the actions need in the current state; none if all of them were already taken.
 fn draft(
     deps: &Deps,
-    all: &[PendingAction<'_>],
+    actions: &[PendingAction<'_>],
     note: &Note,
 ) -> Result<(Vec<Option<Holder>>, watchkeep_notify::cluster::Writes), Problem> {
     let (mut overlay, mut holders) = (Overlay::new(&deps.store), Vec::new());
-    for PendingAction { fingerprint, starts_at, act } in all {
+    for PendingAction { fingerprint, starts_at, act } in actions {
         let read = handling::read(&overlay, *fingerprint)?;
         let firing = handling::firing(&overlay, *fingerprint, *starts_at)?;
         let revision = read.as_ref().map(|(revision, _)| *revision);
-        let mut care = Handling::of(read.map(|(_, care)| care), firing, act.at);
-        let is_new = care.act(act).map_err(|held| {
+        let mut handling = Handling::of(read.map(|(_, handling)| handling), firing, act.at);
+        let is_new = handling.act(act).map_err(|held| {
             let detail = format!("{held}; take it over if you mean to");
             Problem::new(StatusCode::CONFLICT, "WK-5001", detail)
         })?;
-        holders.push(care.holder.clone());
+        holders.push(handling.holder.clone());
         if !is_new {
             continue;
         }
-        let (condition, kept) = care.write(*fingerprint, revision);
-        let news = updates::of(&overlay, &deps.whole(), *fingerprint, act)?;
-        overlay.add(news);
-        overlay.add((vec![condition], vec![kept, (&said(note, *fingerprint, act)).into()]));
+        let (condition, row) = handling.write(*fingerprint, revision);
+        let updates = updates::of(&overlay, &deps.unconfined_state(), *fingerprint, act)?;
+        overlay.add(updates);
+        overlay.add((vec![condition], vec![row, (&audit_note(note, *fingerprint, act)).into()]));
     }
     Ok((holders, overlay.writes()))
 }
 
-/// `note` about one alert, with what was done in words.
-fn said(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
+/// The audit note for one alert, with the assignee and the comment as its reason.
+fn audit_note(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
     let to = match &act.wish {
         ActionRequest::Give(to) => format!("to {}", to.id),
         _ => String::new(),
     };
-    let said = [to.as_str(), act.text.trim()].into_iter().filter(|text| !text.is_empty());
-    let why = change::reason(&said.collect::<Vec<_>>().join(": "));
+    let parts = [to.as_str(), act.text.trim()].into_iter().filter(|text| !text.is_empty());
+    let why = change::reason(&parts.collect::<Vec<_>>().join(": "));
     Note { why, ..note.clone().about(format!("alert/{fingerprint}")) }
 }
 
-/// Whoever acts, by the name of their account. A contact of that name is the same person.
+/// The person behind an account. A contact of the same name is the same person.
 pub fn person(state: &DeclaredState, account: &str) -> Person {
     let contact = contact_title(state, account);
     let title = || Some(state.get(Kind::User, account)?.spec_as::<spec::User>().ok()?.title);
@@ -115,7 +114,7 @@ pub fn person(state: &DeclaredState, account: &str) -> Person {
     Person { id: account.to_owned(), name: name.unwrap_or_else(|| account.to_owned()) }
 }
 
-/// A contact, which is an account where one has its name.
+/// The person behind a contact, identified by the account of the same name if there is one.
 pub fn contact(state: &DeclaredState, name: &str) -> Person {
     let id = match state.get(Kind::User, name) {
         Some(_) => name.to_owned(),

@@ -38,22 +38,22 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ApplyQuery {
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     dry_run: Option<String>,
     /// `true`: keeps the good objects and reports the rest.
     partial: Option<String>,
-    /// Label selector: objects that fulfil it and are not in the batch are deleted.
+    /// Label selector: objects that match it and are not in the batch are deleted.
     prune: Option<String>,
 }
 
-/// Apply a batch: all or nothing, or with `partial` all that is good. JSON (an object or a list;
+/// Apply a batch: all or nothing, or with `partial` all valid objects. JSON (an object or a list;
 /// `"delete": true` removes, `"if_match": "REVISION"` is refused when the object is not at that
 /// revision any more) or YAML (any number of documents).
 #[utoipa::path(post, path = "/api/v1/apply", tag = "config", params(ApplyQuery),
     request_body(content((serde_json::Value = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
 async fn apply(
-    State(front): State<crate::AppState>,
+    State(state): State<crate::AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ApplyQuery>,
@@ -61,44 +61,42 @@ async fn apply(
 ) -> Result<Response, Problem> {
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
-    let ChangeRequest { author, mime, body } = receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = receive(&state, identity, request).await?;
     let (mut batch, parse_errors) = off_runtime(move || batch::parse(&mime, &body)).await??;
     batch.partial = partial;
     if let Some(selector) = query.prune.as_deref() {
         let pruned = batch::prune(&deps.state(), selector, &batch)?;
         batch.deletes.extend(pruned);
     }
-    let named = author.request("applied");
-    let batch = Request { puts: batch.puts, deletes: batch.deletes, partial, ..named };
-    carry_out(&deps, &author, batch, parse_errors, dry_run).await
+    let base = author.request("applied");
+    let batch = Request { puts: batch.puts, deletes: batch.deletes, partial, ..base };
+    apply_batch(&deps, &author, batch, parse_errors, dry_run).await
 }
 
 /// A request that changes something, with its body.
 pub struct ChangeRequest {
-    /// Who sends it.
     pub author: Author,
-    /// Type of the body.
+    /// Media type of the body.
     pub mime: String,
-    /// All of it.
     pub body: Bytes,
 }
 
-/// Reads who sends what; whoever may not say why is refused before the body is read.
+/// Reads the author and the body. Invalid headers are refused before the body is read.
 pub async fn receive(
-    front: &crate::AppState,
+    state: &crate::AppState,
     identity: Identity,
     request: axum::extract::Request,
 ) -> Result<ChangeRequest, Problem> {
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let mime = media_type(&parts.headers);
-    let again = axum::extract::Request::from_parts(parts, body);
-    let Raw(body) = Raw::from_request(again, front).await?;
+    let request = axum::extract::Request::from_parts(parts, body);
+    let Raw(body) = Raw::from_request(request, state).await?;
     Ok(ChangeRequest { author, mime, body })
 }
 
-/// Writes a batch, or says what it would do. `errors` are those of what could not even be read.
-pub async fn carry_out(
+/// Writes a batch, or reports what it would do. `errors` are those of documents that could not be parsed.
+pub async fn apply_batch(
     deps: &Deps,
     author: &Author,
     batch: Request,
@@ -109,17 +107,17 @@ pub async fn carry_out(
         return Err(change::refused(&errors));
     }
     let mut outcome = if dry_run {
-        change::foresee(deps, author, batch).await?
+        change::dry_run(deps, author, batch).await?
     } else {
         let outcome = change::submit(deps, author, batch).await?;
-        Box::pin(silenced::tell(deps, author, &outcome)).await;
+        Box::pin(silenced::comment_on_alerts(deps, author, &outcome)).await;
         outcome
     };
     outcome.plan.errors.splice(0..0, errors);
     let index = outcome.written.as_ref().map(|written| written.index.to_string());
-    let answer = axum::Json(applied(deps, dry_run, index.clone(), outcome).await?);
+    let response = axum::Json(applied(deps, dry_run, index.clone(), outcome).await?);
     Ok(match index {
-        Some(index) => ([(INDEX, index)], answer).into_response(),
-        None => answer.into_response(),
+        Some(index) => ([(INDEX, index)], response).into_response(),
+        None => response.into_response(),
     })
 }

@@ -39,7 +39,7 @@ pub(crate) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<BlockedChannel> {
     if !changed.iter().any(|it| it.kind == Kind::Channel) {
         return Vec::new();
     }
-    let mut state = DeclaredState::clone(&deps.whole());
+    let mut state = DeclaredState::clone(&deps.unconfined_state());
     changed.iter().filter(|it| it.kind == Kind::Settings).for_each(|it| state.suppose(it));
     let guard = Guard::of(&state);
     let blocked = |declared: &Declared| {

@@ -1,5 +1,4 @@
-//! Under which name and logo people meet the product: its own, or those of the product that it is a part
-//! of. Both are shown before anybody signs in.
+//! The product's name and logo, which a product that embeds it can replace. Both are shown before sign-in.
 
 use super::{
     AppState,
@@ -22,19 +21,18 @@ use std::{
 use watchkeep_access::Policy;
 use watchkeep_model::PRODUCT;
 
-/// Where the logo is, below the portal's own address.
+/// Path of the logo, relative to the portal.
 const LOGO: &str = "brand/logo";
-/// Icon and manifest as the template of the page has them.
+/// The icon link in the page's template, which is replaced.
 const TEMPLATE: &str = "<link rel=\"icon\" href=\"./favicon.svg\" type=\"image/svg+xml\"";
-const LOGO_MOST_BYTES: u64 = 256 << 10;
-const NAME_MOST: usize = 40;
-/// A picture may hold styles of its own, and nothing that runs or asks others.
-const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+const LOGO_MAX_BYTES: u64 = 256 << 10;
+const NAME_MAX_CHARS: usize = 40;
+/// An SVG may use inline styles, but no scripts and no external resources.
+const LOGO_CSP: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 /// Name and logo. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Brand {
-    /// What the product is called here.
     pub name: Arc<str>,
     logo: Option<Logo>,
 }
@@ -49,13 +47,13 @@ struct Logo {
 #[derive(Debug, thiserror::Error)]
 pub enum BrandError {
     /// The name does not fit where it is shown.
-    #[error("[brand] name: it must be one line of 1 to {NAME_MOST} characters")]
+    #[error("[brand] name: it must be one line of 1 to {NAME_MAX_CHARS} characters")]
     Name,
-    /// The file of the logo.
+    /// The logo's file cannot be read.
     #[error("[brand] logo: cannot read {path}")]
     Read { path: PathBuf, source: io::Error },
-    /// It is no picture that can be shown.
-    #[error("[brand] logo: {path} must be an SVG or PNG file of at most {} KiB", LOGO_MOST_BYTES >> 10)]
+    /// The logo is too large, or neither SVG nor PNG.
+    #[error("[brand] logo: {path} must be an SVG or PNG file of at most {} KiB", LOGO_MAX_BYTES >> 10)]
     Logo { path: PathBuf },
 }
 
@@ -66,25 +64,22 @@ impl Default for Brand {
 }
 
 impl Brand {
-    /// Reads what the conf file names. Blocking.
-    ///
-    /// # Errors
-    /// [`BrandError`].
+    /// Checks the name and reads the logo that the conf file names. Blocking.
     pub fn read(name: Option<&str>, logo: Option<&Path>) -> Result<Self, BrandError> {
         let name = name.map_or(PRODUCT, str::trim);
-        let is_shown = |name: &str| !name.is_empty() && !name.contains(char::is_control);
-        if !is_shown(name) || name.chars().count() > NAME_MOST {
+        let is_printable = |name: &str| !name.is_empty() && !name.contains(char::is_control);
+        if !is_printable(name) || name.chars().count() > NAME_MAX_CHARS {
             return Err(BrandError::Name);
         }
         Ok(Self { name: name.into(), logo: logo.map(Logo::read).transpose()? })
     }
 
-    /// Whether there is a logo besides ours.
+    /// Whether a custom logo is set.
     pub const fn has_logo(&self) -> bool {
         self.logo.is_some()
     }
 
-    /// The template of the page with icon and manifest of the site.
+    /// Inserts the links to the icon and the manifest into the page's template.
     pub fn link(&self, template: &str) -> String {
         let (icon, mime) = self.icon();
         let links = format!(
@@ -94,7 +89,7 @@ impl Brand {
         template.replacen(TEMPLATE, &links, 1)
     }
 
-    /// Where it is, and its type.
+    /// The icon's path and media type.
     fn icon(&self) -> (&'static str, &'static str) {
         self.logo.as_ref().map_or(("favicon.svg", "image/svg+xml"), |logo| (LOGO, logo.mime))
     }
@@ -104,7 +99,7 @@ impl Logo {
     fn read(path: &Path) -> Result<Self, BrandError> {
         let read = |source| BrandError::Read { path: path.to_owned(), source };
         let unusable = || BrandError::Logo { path: path.to_owned() };
-        if std::fs::metadata(path).map_err(read)?.len() > LOGO_MOST_BYTES {
+        if std::fs::metadata(path).map_err(read)?.len() > LOGO_MAX_BYTES {
             return Err(unusable());
         }
         let bytes = Bytes::from(std::fs::read(path).map_err(read)?);
@@ -113,7 +108,7 @@ impl Logo {
     }
 }
 
-/// By what the file holds, whatever it is called.
+/// Detects the media type from the content, not from the file name.
 fn mime(bytes: &[u8]) -> Option<&'static str> {
     if bytes.starts_with(b"\x89PNG\r\n\x1a\n") {
         return Some("image/png");
@@ -126,12 +121,12 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(logo)).add(Policy::Open, routes!(manifest))
 }
 
-/// What a browser calls the portal that somebody puts among their programs.
+/// The web app manifest, with which a browser installs the portal as an app.
 #[utoipa::path(get, path = "/brand/manifest", tag = "portal",
     responses((status = 200, description = "Web application manifest", body = serde_json::Value,
         content_type = "application/manifest+json")))]
-async fn manifest(State(front): State<AppState>) -> Response {
-    let settings = front.settings();
+async fn manifest(State(state): State<AppState>) -> Response {
+    let settings = state.settings();
     let (brand, base_path) = (&settings.brand, &settings.base_path);
     let (icon, mime) = brand.icon();
     let manifest = json!({
@@ -149,13 +144,13 @@ async fn manifest(State(front): State<AppState>) -> Response {
 #[utoipa::path(get, path = "/brand/logo", tag = "portal",
     responses((status = 200, description = "SVG or PNG"),
         (status = 404, description = "The conf file names none")))]
-async fn logo(State(front): State<AppState>) -> Result<Response, Problem> {
-    let Some(logo) = &front.settings().brand.logo else {
+async fn logo(State(state): State<AppState>) -> Result<Response, Problem> {
+    let Some(logo) = &state.settings().brand.logo else {
         return Err(no_such_path("/brand/logo"));
     };
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static(logo.mime)),
-        (header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY)),
+        (header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(LOGO_CSP)),
         (header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=3600")),
     ];
     Ok((headers, logo.bytes.clone()).into_response())
@@ -166,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_logo_is_known_by_what_it_holds() {
+    fn the_type_of_a_logo_is_detected_from_its_content() {
         assert_eq!(mime(b"\x89PNG\r\n\x1a\nrest"), Some("image/png"));
         assert_eq!(mime(b"<?xml version=\"1.0\"?>\n<svg/>"), Some("image/svg+xml"));
         for other in [&b"<html></html>"[..], b"GIF89a", b"<\xff<svg", b""] {

@@ -1,4 +1,4 @@
-//! What was asked of the programs a moment ago, shared by all who want it now.
+//! A short-lived cache for one value, shared by concurrent requests.
 
 use std::{
     sync::Arc,
@@ -6,12 +6,12 @@ use std::{
 };
 use tokio::sync::Mutex;
 
-/// Asked at most once in so long, however many pages are open.
+/// A value is fetched at most once in this time, however many pages are open.
 pub const FRESH: Duration = Duration::from_millis(1_000);
-/// Between two reads of what the store has, however often that changes.
-const PAUSE: Duration = Duration::from_millis(200);
+/// Minimum time between two reads of the store, however often it changes.
+const MIN_FETCH_INTERVAL: Duration = Duration::from_millis(200);
 
-/// The last answer. Whoever comes while it is being fetched waits for it.
+/// The last value. Callers that arrive during a fetch wait for it.
 pub struct TimedCache<T>(Mutex<Option<(Instant, Arc<T>)>>);
 
 impl<T> Default for TimedCache<T> {
@@ -21,55 +21,48 @@ impl<T> Default for TimedCache<T> {
 }
 
 impl<T> TimedCache<T> {
-    /// The answer that is at hand while it is fresh, else what `fetch` brings.
-    ///
-    /// # Errors
-    /// Those of `fetch`; nothing is kept then.
+    /// The cached value if it is younger than [`FRESH`], else the result of `fetch`. Errors are not cached.
     pub async fn get<E>(&self, fetch: impl Future<Output = Result<T, E>>) -> Result<Arc<T>, E> {
         self.get_for(FRESH, fetch).await
     }
 
-    /// As [`TimedCache::get`], asked at most once in `fresh`.
-    ///
-    /// # Errors
-    /// Those of `fetch`; nothing is kept then.
+    /// As [`TimedCache::get`], with `fresh` as the maximum age.
     pub async fn get_for<E>(
         &self,
         fresh: Duration,
         fetch: impl Future<Output = Result<T, E>>,
     ) -> Result<Arc<T>, E> {
         let mut last = self.0.lock().await;
-        if let Some((at, answer)) = &*last
+        if let Some((at, value)) = &*last
             && at.elapsed() < fresh
         {
-            return Ok(answer.clone());
+            return Ok(value.clone());
         }
-        let answer = Arc::new(fetch.await?);
-        *last = Some((Instant::now(), answer.clone()));
-        Ok(answer)
+        let value = Arc::new(fetch.await?);
+        *last = Some((Instant::now(), value.clone()));
+        Ok(value)
     }
 
-    /// The answer that is at hand unless it `is_old`: then a new one. For what clients are told the changes of:
-    /// they read once after each, so that an answer from just before it would stay with them.
+    /// The cached value unless it `is_old`, else the result of `fetch`. On an error the old value stays.
     ///
-    /// # Errors
-    /// Those of `fetch`; what was there before is kept then.
+    /// This is for data whose changes are announced to clients. They read once after each announcement, so with a time
+    /// limit they would be left with a value from just before the change.
     pub async fn get_unless<E>(
         &self,
         is_old: impl Fn(&T) -> bool,
         fetch: impl Future<Output = Result<T, E>>,
     ) -> Result<Arc<T>, E> {
         let mut last = self.0.lock().await;
-        if let Some((at, answer)) = &*last {
-            if !is_old(answer) {
-                return Ok(answer.clone());
+        if let Some((at, value)) = &*last {
+            if !is_old(value) {
+                return Ok(value.clone());
             }
-            // Whoever comes meanwhile gets what is fetched then.
-            tokio::time::sleep(PAUSE.saturating_sub(at.elapsed())).await;
+            // Callers that arrive during the pause share the next fetch.
+            tokio::time::sleep(MIN_FETCH_INTERVAL.saturating_sub(at.elapsed())).await;
         }
-        let answer = Arc::new(fetch.await?);
-        *last = Some((Instant::now(), answer.clone()));
-        Ok(answer)
+        let value = Arc::new(fetch.await?);
+        *last = Some((Instant::now(), value.clone()));
+        Ok(value)
     }
 }
 
@@ -79,19 +72,19 @@ mod tests {
     use std::convert::Infallible;
 
     #[tokio::test]
-    async fn whoever_comes_meanwhile_gets_the_same_answer_and_a_failure_is_not_kept() {
-        let fresh = TimedCache::default();
-        assert_eq!(fresh.get(async { Err("down") }).await, Err("down"));
-        let answer = |n: u8| fresh.get(async move { Ok::<_, Infallible>(n) });
-        let (Ok(one), Ok(other)) = tokio::join!(answer(1), answer(2));
+    async fn concurrent_callers_share_a_value_and_an_error_is_not_cached() {
+        let cache = TimedCache::default();
+        assert_eq!(cache.get(async { Err("down") }).await, Err("down"));
+        let value = |n: u8| cache.get(async move { Ok::<_, Infallible>(n) });
+        let (Ok(one), Ok(other)) = tokio::join!(value(1), value(2));
         assert_eq!((*one, *other), (1, 1));
     }
 
     #[tokio::test]
-    async fn nobody_gets_an_answer_from_before_the_change_that_they_were_told_of() {
-        let fresh = TimedCache::default();
-        let as_of = |asked: u8, now: u8| {
-            fresh.get_unless(move |known| *known < asked, async move { Ok::<_, Infallible>(now) })
+    async fn a_value_from_before_an_announced_change_is_fetched_again() {
+        let cache = TimedCache::default();
+        let as_of = |wanted: u8, now: u8| {
+            cache.get_unless(move |known| *known < wanted, async move { Ok::<_, Infallible>(now) })
         };
         assert_eq!(*as_of(1, 1).await.unwrap(), 1);
         assert_eq!(*as_of(1, 9).await.unwrap(), 1, "nothing has changed");

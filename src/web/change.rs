@@ -1,5 +1,5 @@
-//! What every change of declared objects has in common: who may, through admission, and how the
-//! outcome is told. Batches, single objects, reverts all go through here.
+//! The write path of declared objects: authorisation, admission, and the mapping of the outcome to a response.
+//! Batches, single objects and reverts all go through here.
 
 use crate::{
     deps::{Deps, WRITE_DEADLINE, off_runtime},
@@ -31,25 +31,25 @@ use watchkeep_store::{
     command::{Change, Space, Written},
 };
 
-/// So many objects are judged faster than another thread is woken.
-const FEW: usize = 100;
-/// Longest reason that is kept.
-const WHY_MAX: usize = 500;
+/// Up to this many objects, authorising inline is faster than waking a blocking thread.
+const MAX_INLINE_OBJECTS: usize = 100;
+/// Maximum length of a change's reason, in characters.
+const REASON_MAX_CHARS: usize = 500;
 
-/// Who changes something, and what a repetition of the request is recognised by.
+/// The author of a change, with the request id by which a retry is recognised.
 #[derive(Debug, Clone)]
 pub struct Author {
     pub identity: Identity,
     why: String,
     request: u128,
-    keyed: bool,
+    has_key: bool,
 }
 
 impl Author {
     /// From the headers `Idempotency-Key` and `X-WK-Why` (percent-encoded).
     pub fn of(identity: Identity, parts: &Parts) -> Result<Self, Problem> {
-        let key = text(&parts.headers, "idempotency-key")?;
-        let why = text(&parts.headers, "x-wk-why")?.unwrap_or_default();
+        let key = header_text(&parts.headers, "idempotency-key")?;
+        let why = header_text(&parts.headers, "x-wk-why")?.unwrap_or_default();
         let why = percent_encoding::percent_decode_str(why)
             .decode_utf8()
             .map_err(|_| Problem::malformed("X-WK-Why is not percent-encoded UTF-8"))?;
@@ -57,23 +57,23 @@ impl Author {
             None => unguessable::id128(),
             Some(key) => {
                 let method = parts.method.as_str();
-                keyed(&[&identity.actor, method, parts.uri.path(), key])
+                request_id(&[&identity.actor, method, parts.uri.path(), key])
             }
         };
-        Ok(Self { identity, why: reason(&why), request, keyed: key.is_some() })
+        Ok(Self { identity, why: reason(&why), request, has_key: key.is_some() })
     }
 
-    /// The same author with another request, made anew since somebody else was faster.
-    pub fn again(self) -> Self {
-        Self { request: unguessable::id128(), keyed: false, ..self }
+    /// The same author with a new request id, for another attempt after a concurrent write won.
+    pub fn with_new_id(self) -> Self {
+        Self { request: unguessable::id128(), has_key: false, ..self }
     }
 
-    /// An empty request in this author's name; `why` unless a reason was given.
+    /// An empty request in this author's name. `why` is the reason unless the client gave one.
     pub fn request(&self, why: &str) -> Request {
         self.request_to(Verb::Change, why)
     }
 
-    /// As [`Author::request`], for something else than a plain change.
+    /// As [`Author::request`], with another audit verb.
     pub fn request_to(&self, verb: Verb, why: &str) -> Request {
         let why = if self.why.is_empty() { why.to_owned() } else { self.why.clone() };
         let note = Note { why: why.clone(), ..self.identity.note(verb) };
@@ -88,20 +88,20 @@ impl Author {
     }
 }
 
-/// A reason as it is kept.
+/// Strips control characters from a reason and truncates it.
 pub fn reason(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(WHY_MAX).collect()
+    text.chars().filter(|c| !c.is_control()).take(REASON_MAX_CHARS).collect()
 }
 
-/// A header that is there and says something.
-pub fn text<'h>(headers: &'h HeaderMap, name: &str) -> Result<Option<&'h str>, Problem> {
+/// The value of a header; `None` if it is absent or empty.
+pub fn header_text<'h>(headers: &'h HeaderMap, name: &str) -> Result<Option<&'h str>, Problem> {
     let value = headers.get(name).map(axum::http::HeaderValue::to_str).transpose();
     let value = value.map_err(|_| Problem::malformed(format!("{name} must be ASCII text")))?;
     Ok(value.filter(|value| !value.is_empty()))
 }
 
-/// A request id that a repetition has again.
-pub fn keyed(parts: &[&str]) -> u128 {
+/// Derives a request id from `parts`, so that a retry gets the same one.
+pub fn request_id(parts: &[&str]) -> u128 {
     let mut hash = Sha256::new();
     for part in parts {
         hash.update(part.len().to_be_bytes());
@@ -111,10 +111,10 @@ pub fn keyed(parts: &[&str]) -> u128 {
     digest.iter().take(16).fold(0, |id, byte| (id << 8) | u128::from(*byte))
 }
 
-/// Checks, has admission judge, and writes.
+/// Authorises a request, passes it through admission, and writes it.
 ///
 /// # Errors
-/// Every refusal as a problem; with `partial` only when nothing at all is good.
+/// Any refusal. With `partial`, invalid objects are an error only if no object is valid.
 pub async fn submit(
     deps: &Deps,
     author: &Author,
@@ -126,13 +126,13 @@ pub async fn submit(
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
     let (request, unseen) = authorize(authorizer, request).await?;
-    let mut outcome = judged(deps, author, request).await?;
-    outcome.plan.objects.extend(unseen.into_iter().map(not_there));
+    let mut outcome = admit(deps, author, request).await?;
+    outcome.plan.objects.extend(unseen.into_iter().map(already_absent));
     outcome.warnings.extend(notes);
     Ok(outcome)
 }
 
-/// Only for who may change definitions: the objects and notes name the services of all projects.
+/// Needs the right to change pack definitions, since the added objects and notes name services of all projects.
 async fn add_pack_upgrades(
     deps: &Deps,
     author: &Author,
@@ -145,7 +145,7 @@ async fn add_pack_upgrades(
     }
     author.identity.must_change(Kind::PackDefinition, "changing the definition of a pack")?;
     deps.store.barrier(WRITE_DEADLINE).await?;
-    packs::add_upgrades(&deps.whole(), request).map_err(|error| refused(&[error]))
+    packs::add_upgrades(&deps.unconfined_state(), request).map_err(|error| refused(&[error]))
 }
 
 /// The request as its author may make it, and the objects to delete that the author cannot see.
@@ -153,57 +153,58 @@ async fn authorize(
     authorizer: Authorizer,
     mut request: Request,
 ) -> Result<(Request, Vec<Key>), Problem> {
-    let is_small = request.puts.len() + request.deletes.len() <= FEW;
+    let is_small = request.puts.len() + request.deletes.len() <= MAX_INLINE_OBJECTS;
     let check = move || authorizer.authorize(&mut request).map(|unseen| (request, unseen));
     Ok(if is_small { check()? } else { off_runtime(check).await?? })
 }
 
-/// Has admission judge what the author may do, and writes.
-async fn judged(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
+/// Passes an authorised request through admission and writes it.
+async fn admit(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
     let partial = request.partial;
     let own = own_keys(&request);
-    let mut outcome = deps.admission.submit(request, WRITE_DEADLINE).await.map_err(failed)?;
+    let mut outcome =
+        deps.admission.submit(request, WRITE_DEADLINE).await.map_err(submit_problem)?;
     if let Some(conflict) = outcome.plan.conflicts.first() {
-        // A repeated request finds its own first outcome in the way.
-        match repeated(deps, author).await? {
+        // A retry conflicts with what its first attempt wrote.
+        match earlier_write(deps, author).await? {
             Some(written) => outcome.written = Some(written),
-            None => return Err(conflicted(conflict)),
+            None => return Err(conflict_problem(conflict)),
         }
     }
     confine_errors(deps, &own, &mut outcome.plan.errors);
-    let nothing_good = outcome.plan.objects.is_empty();
-    if !outcome.plan.errors.is_empty() && (!partial || nothing_good) {
+    let nothing_valid = outcome.plan.objects.is_empty();
+    if !outcome.plan.errors.is_empty() && (!partial || nothing_valid) {
         return Err(refused(&outcome.plan.errors));
     }
     Box::pin(narrowing::add_warnings(deps, &mut outcome)).await;
     Ok(outcome)
 }
 
-/// The deletion of what is not there, as admission tells it.
-const fn not_there(key: Key) -> ObjectPlan {
+/// The plan for deleting an object that does not exist, as admission reports it.
+const fn already_absent(key: Key) -> ObjectPlan {
     ObjectPlan { key, action: Action::Unchanged, before: None, after: None }
 }
 
-/// What a request changes.
+/// The keys of the objects that a request changes.
 pub fn own_keys(request: &Request) -> BTreeSet<String> {
     let puts = request.puts.iter().map(|put| put.key().to_string());
     puts.chain(request.deletes.iter().map(|delete| delete.key.to_string())).collect()
 }
 
-/// Errors of what somebody with a scope neither sends nor sees (who refers to it, a test of others
-/// that fails) say that they are there, and not what.
+/// Hides the details of errors about objects that a confined client neither sent nor sees, such as another project's
+/// reference or failing test.
 pub fn confine_errors(deps: &Deps, own: &BTreeSet<String>, errors: &mut [FieldError]) {
-    if deps.seen.is_all() || errors.is_empty() {
+    if deps.visible.is_all() || errors.is_empty() {
         return;
     }
     let visible = deps.state();
     for error in errors {
         let mut parts = error.path.splitn(3, '/');
         let (kind, name) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-        let seen = |kind: Kind| visible.get(kind, name).is_some();
-        // Parts of the text that was sent have no name.
+        let is_visible = |kind: Kind| visible.get(kind, name).is_some();
+        // Errors in the document itself name no object.
         let sent = kind == "document" || own.contains(&format!("{kind}/{name}"));
-        if !sent && !kind.parse().is_ok_and(seen) {
+        if !sent && !kind.parse().is_ok_and(is_visible) {
             error.path.clear();
             "an object outside your scope prevents it".clone_into(&mut error.message);
             (error.line, error.column) = (None, None);
@@ -211,8 +212,8 @@ pub fn confine_errors(deps: &Deps, own: &BTreeSet<String>, errors: &mut [FieldEr
     }
 }
 
-/// What [`submit`] would do. Errors are part of the outcome; a conflict is a problem.
-pub async fn foresee(
+/// A dry run of [`submit`]. Validation errors are part of the outcome; a conflict is an `Err`.
+pub async fn dry_run(
     deps: &Deps,
     author: &Author,
     mut request: Request,
@@ -220,21 +221,18 @@ pub async fn foresee(
     let notes = add_pack_upgrades(deps, author, &mut request).await?;
     let (request, unseen) = authorize(deps.authorizer(&author.identity), request).await?;
     let own = own_keys(&request);
-    let mut outcome = deps.admission.dry_run(request).await.map_err(failed)?;
+    let mut outcome = deps.admission.dry_run(request).await.map_err(submit_problem)?;
     confine_errors(deps, &own, &mut outcome.plan.errors);
     outcome.warnings.extend(notes);
-    outcome.plan.objects.extend(unseen.into_iter().map(not_there));
-    outcome.plan.conflicts.first().map_or(Ok(()), |conflict| Err(conflicted(conflict)))?;
+    outcome.plan.objects.extend(unseen.into_iter().map(already_absent));
+    outcome.plan.conflicts.first().map_or(Ok(()), |conflict| Err(conflict_problem(conflict)))?;
     Box::pin(narrowing::add_warnings(deps, &mut outcome)).await;
     Ok(outcome)
 }
 
-/// What an earlier request with the same key wrote, in whichever of its attempts.
-///
-/// # Errors
-/// Without a quorum nobody knows.
-async fn repeated(deps: &Deps, author: &Author) -> Result<Option<Written>, Problem> {
-    if !author.keyed {
+/// What an earlier request with the same idempotency key wrote, in any of its attempts. Needs a quorum.
+async fn earlier_write(deps: &Deps, author: &Author) -> Result<Option<Written>, Problem> {
+    if !author.has_key {
         return Ok(None);
     }
     deps.store.barrier(WRITE_DEADLINE).await?;
@@ -254,13 +252,13 @@ pub async fn delete(
     expect: Expect,
 ) -> Result<Written, Problem> {
     let missing = || Problem::missing(key.to_string());
-    let there = || deps.state().get(key.kind, key.name.as_str()).is_some();
-    if !there() {
+    let exists = || deps.state().get(key.kind, key.name.as_str()).is_some();
+    if !exists() {
         // This node may be behind.
         deps.store.barrier(WRITE_DEADLINE).await?;
     }
-    if !there() {
-        return repeated(deps, author).await?.ok_or_else(missing);
+    if !exists() {
+        return earlier_write(deps, author).await?.ok_or_else(missing);
     }
     if has_credential(&key) {
         return delete_with_secret(deps, author, key, expect).await;
@@ -295,19 +293,19 @@ async fn delete_with_secret(
         request.rows.push(SecondFactor::removal(name));
     }
     request.deletes = vec![Delete { key: key.clone(), expect }];
-    let outcome = judged(deps, author, request).await?;
+    let outcome = admit(deps, author, request).await?;
     outcome.written.ok_or_else(|| Problem::missing(key.to_string()))
 }
 
-/// What must hold according to `If-Match` and `If-None-Match`.
+/// The precondition in `If-Match` or `If-None-Match`.
 pub fn expectation(headers: &HeaderMap) -> Result<Expect, Problem> {
-    if let Some(none) = text(headers, "if-none-match")? {
+    if let Some(none) = header_text(headers, "if-none-match")? {
         return match none {
             "*" => Ok(Expect::Absent),
             _ => Err(Problem::malformed("If-None-Match on a change must be `*`")),
         };
     }
-    match text(headers, "if-match")? {
+    match header_text(headers, "if-match")? {
         None | Some("*") => Ok(Expect::Any),
         Some(tag) => strip_tag(tag)
             .parse()
@@ -316,7 +314,7 @@ pub fn expectation(headers: &HeaderMap) -> Result<Expect, Problem> {
     }
 }
 
-pub fn failed(error: SubmitError) -> Problem {
+pub fn submit_problem(error: SubmitError) -> Problem {
     let chain = watchkeep_base::error_chain::ErrorChain(&error).to_string();
     match error {
         SubmitError::Write(error) => error.into(),
@@ -327,7 +325,7 @@ pub fn failed(error: SubmitError) -> Problem {
     }
 }
 
-fn conflicted(conflict: &Conflict) -> Problem {
+fn conflict_problem(conflict: &Conflict) -> Problem {
     match conflict.expected {
         Expect::Absent => {
             let detail = format!("{} already exists", conflict.key);
@@ -385,13 +383,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_recognised_again_by_the_same_author_on_the_same_path_only() {
-        let id = keyed(&["ann", "PUT", "/a", "k"]);
-        assert_eq!(id, keyed(&["ann", "PUT", "/a", "k"]));
+    fn an_idempotency_key_is_bound_to_its_author_and_path() {
+        let id = request_id(&["ann", "PUT", "/a", "k"]);
+        assert_eq!(id, request_id(&["ann", "PUT", "/a", "k"]));
         for other in
             [["bob", "PUT", "/a", "k"], ["ann", "PUT", "/ak", ""], ["ann", "PUT", "/b", "k"]]
         {
-            assert_ne!(id, keyed(&other));
+            assert_ne!(id, request_id(&other));
         }
     }
 }

@@ -1,14 +1,15 @@
-//! Reads as fresh as they ask to be. Only for those who are signed in: waiting costs a connection.
+//! Read consistency: `X-WK-Min-Index` and `consistency=strong`. Only for authenticated clients, since waiting holds a
+//! connection.
 
 use super::{AppState, error::Problem};
 use axum::http::{HeaderName, HeaderValue, StatusCode, request::Parts};
 use std::time::Duration;
 
 const MIN_INDEX: HeaderName = HeaderName::from_static("x-wk-min-index");
-/// How long a read waits for the index it asked for.
-const FRESH_DEADLINE: Duration = Duration::from_secs(5);
+/// How long a read waits for the requested index.
+const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How fresh a read wants to be.
+/// The consistency that a read requests.
 #[derive(Default)]
 pub(crate) struct ConsistencyQuery {
     min_index: Option<u64>,
@@ -16,10 +17,7 @@ pub(crate) struct ConsistencyQuery {
 }
 
 impl ConsistencyQuery {
-    /// What a read below `/api/` or `/v1/` asks for.
-    ///
-    /// # Errors
-    /// 400.
+    /// Reads it from a safe request below `/api/` or `/v1/`.
     pub(crate) fn of(parts: &Parts) -> Result<Self, Problem> {
         let path = parts.uri.path();
         let api = path.starts_with("/api/") || path.starts_with("/v1/");
@@ -37,18 +35,18 @@ impl ConsistencyQuery {
         })
     }
 
-    /// Waits until this node is as fresh.
+    /// Waits until this node has caught up that far.
     ///
     /// # Errors
-    /// 503 when it is not in time, or there is no quorum to ask.
-    pub(crate) async fn wait(self, front: &AppState) -> Result<(), Problem> {
+    /// 503 on a timeout, or without a quorum.
+    pub(crate) async fn wait(self, state: &AppState) -> Result<(), Problem> {
         if let Some(wanted) = self.min_index
-            && !front.deps()?.store.wait_applied(wanted, FRESH_DEADLINE).await
+            && !state.deps()?.store.wait_applied(wanted, WAIT_TIMEOUT).await
         {
             return Err(behind(format!("index {wanted} is not applied on this node yet")));
         }
         if self.strong {
-            front.deps()?.store.barrier(FRESH_DEADLINE).await?;
+            state.deps()?.store.barrier(WAIT_TIMEOUT).await?;
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! Tokens and errors as clients of Consul have them on `/v1`.
+//! Tokens and errors on `/v1`, in the formats of Consul's API.
 
 use crate::error::Problem;
 use axum::{
@@ -8,10 +8,10 @@ use axum::{
     response::Response,
 };
 
-/// Where all of it is.
+/// The path prefix of Consul's API.
 pub const PREFIX: &str = "/v1/";
 
-/// The token of a request on `/v1` as clients of Consul show it: in a header, older ones in the address.
+/// The token of a request on `/v1`: from the header, or from the query string as older clients send it.
 pub fn token(parts: &Parts) -> Option<String> {
     if !parts.uri.path().starts_with(PREFIX) {
         return None;
@@ -24,7 +24,7 @@ pub fn token(parts: &Parts) -> Option<String> {
     header.map(str::to_owned).or_else(query).filter(|token| !token.is_empty())
 }
 
-/// A problem as Consul says it: clients look for its words and its status.
+/// A problem as Consul would report it. Clients match on its text and status.
 pub(crate) fn error_response(problem: &Problem) -> Response {
     let is_refused = matches!(problem.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN);
     let (status, text) = match is_refused {
@@ -32,9 +32,9 @@ pub(crate) fn error_response(problem: &Problem) -> Response {
         false => (problem.status, problem.detail.clone()),
     };
     let more = problem.errors.iter().map(|item| format!("\n{}: {}", item.path, item.message));
-    let mut answer = Response::new(Body::from(text + &more.collect::<String>()));
-    *answer.status_mut() = status;
+    let mut response = Response::new(Body::from(text + &more.collect::<String>()));
+    *response.status_mut() = status;
     let text = HeaderValue::from_static("text/plain; charset=utf-8");
-    answer.headers_mut().insert(header::CONTENT_TYPE, text);
-    answer
+    response.headers_mut().insert(header::CONTENT_TYPE, text);
+    response
 }

@@ -1,5 +1,5 @@
-//! What the API needs of the rest, as handles and narrow traits, so that it depends on no
-//! composition and tests can give it what they like.
+//! What the routes need from the rest of a node, as handles and narrow traits. So they do not depend on `app`, and
+//! tests can pass fakes.
 
 use super::error::Problem;
 use futures_util::future::BoxFuture;
@@ -47,19 +47,16 @@ pub struct IntakeResponse {
     /// 200 once durable, 400 for what is no webhook, 413 and 415 for a body that is not taken,
     /// 503 when it could be kept nowhere.
     pub status: u16,
-    /// For the log of the sender.
+    /// For the sender's log.
     pub text: String,
 }
 
-/// Alerts to people.
+/// The notifier, as the routes use it. Errors of type `String` are meant for the log.
 pub trait Notify: Send + Sync + 'static {
-    /// Takes a webhook of Alertmanager; reads as much of the body as it takes.
+    /// Accepts a webhook of Alertmanager, reading the body only up to its limit.
     fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse>;
 
     /// Reads receipts older than `before`, newest first.
-    ///
-    /// # Errors
-    /// The text for the log.
     fn receipts(
         &self,
         filter: &Filter,
@@ -67,38 +64,29 @@ pub trait Notify: Send + Sync + 'static {
         limit: usize,
     ) -> Result<receipt::Page, String>;
 
-    /// One receipt, also of a message on its way.
-    ///
-    /// # Errors
-    /// The text for the log.
+    /// One receipt, also of a message that is still queued.
     fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, String>;
 
-    /// Counts what became of notifications queued at `since` or later. Blocking.
-    ///
-    /// # Errors
-    /// The text for the log.
+    /// Counts the outcomes of the notifications queued at `since` or later. Blocking.
     fn tally(&self, since: UnixMs) -> Result<Tally, String>;
 
     /// The latest episodes of an alert, latest first.
-    ///
-    /// # Errors
-    /// The text for the log.
     fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, String>;
 
     /// Queues a program's message durably.
     fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>>;
 
-    /// Sends a test and waits for the answers.
+    /// Sends a test message and waits for the results.
     fn test(
         &self,
-        tried: TestAttempt,
+        attempt: TestAttempt,
         by: &str,
     ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>>;
 
     /// The write that sets a secret's value in the name of `by`.
     ///
     /// # Errors
-    /// There is no such secret, or the value cannot be kept.
+    /// There is no such secret, or the value cannot be stored.
     fn put_secret(
         &self,
         name: &str,
@@ -106,11 +94,8 @@ pub trait Notify: Send + Sync + 'static {
         by: &str,
     ) -> Result<(Precondition, Change), SecretError>;
 
-    /// The part of a write that gives a secret its first value in the name of `by`; the same write declares
-    /// it, at the time `at`.
-    ///
-    /// # Errors
-    /// The value cannot be kept.
+    /// The change that gives a secret its first value in the name of `by`. It belongs in the write that declares the
+    /// secret at the time `at`.
     fn first_secret(
         &self,
         secret: &Declared,
@@ -122,22 +107,22 @@ pub trait Notify: Send + Sync + 'static {
 
 /// A program that a machine downloads from a node.
 pub struct Program {
-    /// Holds it from the beginning on.
+    /// The program starts at the beginning of this file.
     pub file: tokio::fs::File,
-    /// How much of the file it is: a bundle may follow.
+    /// The program's length: a bundle may follow it in the file.
     pub bytes: u64,
-    /// Sum of it, lower-case hex.
+    /// Lower-case hex.
     pub sha256: String,
     /// `amd64` or `arm64`
     pub arch: &'static str,
 }
 
-/// What machines need that become hosts.
+/// What the install scripts of hosts download.
 pub trait Installer: Send + Sync + 'static {
-    /// The program that runs here, opened anew.
+    /// Opens the binary of this node.
     fn program(&self) -> BoxFuture<'_, std::io::Result<Program>>;
 
-    /// By what curl's `--pinnedpubkey` knows the public port; `None` where it speaks no TLS.
+    /// The public port's key, for curl's `--pinnedpubkey`; `None` without TLS.
     fn pin(&self) -> Option<String>;
 
     /// The same for PowerShell, which cannot get at the key's bytes: SHA-256 of the certificate, in Base64.
@@ -147,20 +132,19 @@ pub trait Installer: Send + Sync + 'static {
     fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>>;
 }
 
-/// Everything a formed node has.
+/// The handles of a node whose cluster is formed.
 #[derive(Clone)]
 pub struct Deps {
     /// This node.
     pub node: NodeId,
     /// The replicated store.
     pub store: Store,
-    /// The way declared objects get into it.
+    /// Validates and writes declared objects.
     pub admission: Admission,
     /// The other nodes.
     pub cluster: Arc<dyn Cluster>,
-    /// Alerts to people.
     pub notify: Arc<dyn Notify>,
-    /// Which metrics there are.
+    /// Metadata of the scraped metrics.
     pub metadata: Metadata,
     /// Our own metrics as Prometheus text.
     pub metrics: Arc<dyn Fn() -> String + Send + Sync>,
@@ -168,57 +152,57 @@ pub struct Deps {
     pub ca_hash: Arc<dyn Fn() -> String + Send + Sync>,
     /// Seals what the store keeps or a browser carries.
     pub data_key: DataKey,
-    /// Opens the value of a declared secret; the error is for people.
+    /// Decrypts a declared secret. Its error is shown to users.
     pub secret_value: SecretValue,
-    /// For machines that become hosts.
+    /// Downloads for new hosts.
     pub installer: Arc<dyn Installer>,
-    /// Takes binaries and bundles.
+    /// Accepts uploaded binaries and bundles.
     pub upgrades: Intake,
     /// The blocks of each Prometheus.
     pub blocks: ReplicaBlocks,
     /// The backups on each node.
     pub backups: Copies,
-    /// Resolves the names of other sites.
+    /// Resolves host names for outgoing connections.
     pub lookup: Lookup,
-    /// Other clusters that this one is the centre of.
+    /// Other clusters that this one polls.
     pub regions: Arc<Regions>,
     /// The background tasks of this node.
     pub tasks: TaskHealth,
-    /// The projects that whoever asks may see.
-    pub seen: Projects,
-    /// Parts of the declared state that were worked out lately.
-    pub parts: Parts,
+    /// The projects that the client may see.
+    pub visible: Projects,
+    /// Cache of the declared state as each scope sees it.
+    pub scope_cache: Parts,
 }
 
 impl Deps {
-    /// The same handles for somebody who may see these projects.
+    /// The same handles, confined to these projects.
     #[must_use]
-    pub fn confined(self, seen: Projects) -> Self {
-        Self { seen, ..self }
+    pub fn confined(self, visible: Projects) -> Self {
+        Self { visible, ..self }
     }
 
-    /// The declared state as of now on this node, as far as it may be seen.
+    /// This node's current declared state, confined to what the client may see.
     #[must_use]
     pub fn state(&self) -> Arc<DeclaredState> {
-        self.parts.of(&self.whole(), &self.seen)
+        self.scope_cache.of(&self.unconfined_state(), &self.visible)
     }
 
-    /// The declared state as of now on this node, also what may not be shown.
+    /// This node's current declared state, including what the client must not be shown.
     #[must_use]
-    pub fn whole(&self) -> Arc<DeclaredState> {
+    pub fn unconfined_state(&self) -> Arc<DeclaredState> {
         self.store.state()
     }
 
     /// What a client sees as of now.
     #[must_use]
-    pub fn sight(&self, identity: &Identity) -> Visibility {
-        Visibility::new(identity.access.clone(), self.whole(), self.parts.clone())
+    pub fn visibility(&self, identity: &Identity) -> Visibility {
+        Visibility::new(identity.access.clone(), self.unconfined_state(), self.scope_cache.clone())
     }
 
     /// Decides what a client may change, by the state as of now.
     #[must_use]
     pub fn authorizer(&self, identity: &Identity) -> Authorizer {
-        Authorizer::new(self.store.clone(), self.parts.clone(), identity.clone())
+        Authorizer::new(self.store.clone(), self.scope_cache.clone(), identity.clone())
     }
 
     /// `NUMBER:HASH` of the newest audit record on this node.
@@ -228,16 +212,13 @@ impl Deps {
         head.map(|head| format!("{}:{}", head.seq, audit::hex(&head.hash))).unwrap_or_default()
     }
 
-    /// The way to the instances of the programs.
+    /// Access to the instances of the components on all nodes.
     #[must_use]
     pub fn replicas(&self) -> Replicas {
         Replicas { cluster: self.cluster.clone(), me: self.node }
     }
 
     /// Writes with a fresh request id.
-    ///
-    /// # Errors
-    /// As [`Store::write`].
     pub async fn write(
         &self,
         actor: &str,
@@ -249,7 +230,7 @@ impl Deps {
     }
 }
 
-/// Does what takes long on a large site on a thread of its own: other requests go on meanwhile.
+/// Runs work that is slow on a large site on a blocking thread, so that other requests go on.
 ///
 /// # Errors
 /// 500: it panicked.

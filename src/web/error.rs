@@ -20,28 +20,27 @@ use watchkeep_protocol::{
 };
 use watchkeep_store::{StoreError, WriteError};
 
-/// Says that the code of a second factor is still to be given, or was wrong.
+/// The problem code for a missing or wrong second factor.
 pub const CODE_NEEDED: &str = "WK-2026";
 
-/// Why a request was not done.
+/// Why a request failed.
 #[derive(Debug, Clone)]
 pub struct Problem {
     /// HTTP status.
     pub status: StatusCode,
     /// One of [`codes::pages`].
     pub code: &'static str,
-    /// What happened this time, for the client.
+    /// Details of this occurrence, for the client.
     pub detail: String,
-    /// The single faults.
+    /// Errors of individual fields.
     pub errors: Vec<ProblemItem>,
     /// `Retry-After`, seconds.
     pub retry_after: Option<u64>,
-    /// More, for the log only.
+    /// Further details, for the log only.
     pub log: Option<String>,
 }
 
 impl Problem {
-    /// A problem with the code's standard status.
     #[must_use]
     pub fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Self {
         let detail = detail.into();
@@ -66,13 +65,13 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, "WK-2006", format!("there is no {what}"))
     }
 
-    /// 401: who are you?
+    /// 401: not authenticated.
     #[must_use]
     pub fn sign_in(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "WK-2020", detail)
     }
 
-    /// 401: the code of a second factor, please.
+    /// 401: the code of a second factor is required.
     #[must_use]
     pub fn code_needed(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::UNAUTHORIZED, CODE_NEEDED, detail)
@@ -84,7 +83,7 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "WK-2022", detail)
     }
 
-    /// 422 with the single faults.
+    /// 422 with the errors of individual fields.
     #[must_use]
     pub fn invalid(errors: Vec<ProblemItem>) -> Self {
         let detail = match errors.as_slice() {
@@ -94,7 +93,7 @@ impl Problem {
         Self { errors, ..Self::new(StatusCode::UNPROCESSABLE_ENTITY, "WK-2010", detail) }
     }
 
-    /// 503: no running instance could answer.
+    /// 503: no running instance responded.
     #[must_use]
     pub fn no_replica(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2033", detail).retry(2)
@@ -143,9 +142,9 @@ impl Problem {
         }
     }
 
-    /// Writes the whole answer.
+    /// The complete response, with the problem document as its body.
     #[must_use]
-    pub fn into_answer(
+    pub fn into_full_response(
         self,
         instance: &str,
         request_id: &str,
@@ -153,9 +152,9 @@ impl Problem {
     ) -> Response<Body> {
         let body = self.body(instance, request_id, language);
         let body = serde_json::to_vec(&body).unwrap_or_default();
-        let mut answer = Response::new(Body::from(body));
-        *answer.status_mut() = self.status;
-        let headers = answer.headers_mut();
+        let mut response = Response::new(Body::from(body));
+        *response.status_mut() = self.status;
+        let headers = response.headers_mut();
         headers.insert(
             header::CONTENT_TYPE,
             HeaderValue::from_static("application/problem+json; charset=utf-8"),
@@ -166,16 +165,16 @@ impl Problem {
         if self.status == StatusCode::UNAUTHORIZED {
             headers.insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
-        answer
+        response
     }
 }
 
 /// Carries the problem outwards as an extension; `super::context` writes it.
 impl IntoResponse for Problem {
     fn into_response(self) -> axum::response::Response {
-        let mut answer = self.status.into_response();
-        answer.extensions_mut().insert(self);
-        answer
+        let mut response = self.status.into_response();
+        response.extensions_mut().insert(self);
+        response
     }
 }
 
@@ -216,7 +215,7 @@ impl From<QueryError> for Problem {
 }
 
 impl From<WriteError> for Problem {
-    /// Preconditions are mapped by those who know what they stand for; here they are a conflict.
+    /// Callers that know what a precondition stands for map it themselves. Here it is a plain conflict.
     fn from(error: WriteError) -> Self {
         match error {
             WriteError::Precondition(failed) => {

@@ -43,7 +43,7 @@ pub(crate) fn response(
     language: Language,
 ) -> Response {
     let (status, body) = match ErrorFormat::of(path) {
-        ErrorFormat::Problem => return problem.into_answer(path, request_id, language),
+        ErrorFormat::Problem => return problem.into_full_response(path, request_id, language),
         ErrorFormat::Consul => return consul_compat::error_response(&problem),
         ErrorFormat::Prometheus => {
             let mut body = json!(problem.body(path, request_id, language));
@@ -59,7 +59,7 @@ pub(crate) fn response(
         ErrorFormat::Alertmanager => (problem.status, Value::from(message(&problem))),
     };
     // This keeps headers such as `Retry-After`.
-    let mut response = problem.into_answer(path, request_id, language);
+    let mut response = problem.into_full_response(path, request_id, language);
     *response.status_mut() = status;
     *response.body_mut() = Body::from(body.to_string());
     let json = HeaderValue::from_static("application/json");

@@ -1,4 +1,4 @@
-//! Extractors whose refusals are problem documents.
+//! Extractors whose rejections are problem documents.
 
 use super::{
     AppState,
@@ -16,13 +16,13 @@ use serde::de::DeserializeOwned;
 use watchkeep_access::Identity;
 use watchkeep_model::{Kind, Name};
 
-/// The formed node's handles, confined to what the request may see; 503 before.
+/// The node's handles, confined to what the client may see. 503 before the cluster is formed.
 pub struct ScopedDeps(pub Deps);
 
 impl FromRequestParts<AppState> for ScopedDeps {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
-        let deps = front.deps()?.clone();
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
+        let deps = state.deps()?.clone();
         Ok(Self(match parts.extensions.get::<VisibleProjects>() {
             Some(VisibleProjects(projects)) => deps.confined(projects.clone()),
             None => deps,
@@ -45,7 +45,7 @@ impl<T: DeserializeOwned> FromRequestParts<AppState> for Query<T> {
     async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         axum::extract::Query::try_from_uri(&parts.uri)
             .map(|axum::extract::Query(value)| Self(value))
-            .map_err(|refused| Problem::bad_query(refused.body_text()))
+            .map_err(|rejection| Problem::bad_query(rejection.body_text()))
     }
 }
 
@@ -54,11 +54,11 @@ pub struct Path<T>(pub T);
 
 impl<T: DeserializeOwned + Send> FromRequestParts<AppState> for Path<T> {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
-        axum::extract::Path::from_request_parts(parts, front)
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
+        axum::extract::Path::from_request_parts(parts, state)
             .await
             .map(|axum::extract::Path(value)| Self(value))
-            .map_err(|refused| Problem::malformed(refused.body_text()))
+            .map_err(|rejection| Problem::malformed(rejection.body_text()))
     }
 }
 
@@ -67,15 +67,15 @@ pub struct Raw(pub Bytes);
 
 impl FromRequest<AppState> for Raw {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
-        Bytes::from_request(request, front).await.map(Self).map_err(|refused| {
-            if refused.status() == StatusCode::PAYLOAD_TOO_LARGE {
-                Problem::new(refused.status(), "WK-2004", "the body is too large for this path")
-            } else if TooSlow::is_in(&refused) {
+    async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
+        Bytes::from_request(request, state).await.map(Self).map_err(|rejection| {
+            if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE {
+                Problem::new(rejection.status(), "WK-2004", "the body is too large for this path")
+            } else if TooSlow::is_in(&rejection) {
                 let detail = "the body did not come in time";
                 Problem::new(StatusCode::REQUEST_TIMEOUT, "WK-2013", detail)
             } else {
-                Problem::malformed(refused.body_text())
+                Problem::malformed(rejection.body_text())
             }
         })
     }
@@ -86,8 +86,8 @@ pub struct Json<T>(pub T);
 
 impl<T: DeserializeOwned> FromRequest<AppState> for Json<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
-        object(&json_body(request, front).await?).map(Self)
+    async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
+        object(&json_body(request, state).await?).map(Self)
     }
 }
 
@@ -96,19 +96,19 @@ pub struct Large<T>(pub T);
 
 impl<T: DeserializeOwned + Send + 'static> FromRequest<AppState> for Large<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
-        let body = json_body(request, front).await?;
+    async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
+        let body = json_body(request, state).await?;
         off_runtime(move || object(&body)).await?.map(Self)
     }
 }
 
-/// The body of a request that says it is JSON.
-async fn json_body(request: Request, front: &AppState) -> Result<Bytes, Problem> {
+/// The body of a request whose Content-Type is JSON.
+async fn json_body(request: Request, state: &AppState) -> Result<Bytes, Problem> {
     let mime = media_type(request.headers());
     if mime != "application/json" {
         return Err(unsupported(&mime, "application/json"));
     }
-    Raw::from_request(request, front).await.map(|Raw(body)| body)
+    Raw::from_request(request, state).await.map(|Raw(body)| body)
 }
 
 /// Parses a JSON object: serde would also take a list for a struct, its values by the order of
@@ -120,29 +120,29 @@ pub(crate) fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     json(body)
 }
 
-/// A JSON object that holds a secret: its errors say where, and never what was sent.
+/// A JSON object that holds a secret. Errors give the position, and never repeat the input.
 pub struct SecretJson<T>(pub T);
 
 impl<T: DeserializeOwned> FromRequest<AppState> for SecretJson<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
-        hushed(&json_body(request, front).await?).map(Self)
+    async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
+        secret_object(&json_body(request, state).await?).map(Self)
     }
 }
 
-/// As [`object`], for what holds a secret: parsers name values and unknown fields in their errors.
-pub fn hushed<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+/// As [`object`], for a body with a secret: serde's errors would quote values and unknown fields.
+pub fn secret_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     object(body).map_err(|_| {
-        let place = serde_json::from_slice::<T>(body).err();
-        let place = place.filter(|error| error.line() > 0);
-        let place = place.map_or_else(String::new, |error| {
+        let position = serde_json::from_slice::<T>(body).err();
+        let position = position.filter(|error| error.line() > 0);
+        let position = position.map_or_else(String::new, |error| {
             format!(" (line {}, column {})", error.line(), error.column())
         });
-        Problem::malformed(format!("the body is not what this path expects{place}"))
+        Problem::malformed(format!("the body is not what this path expects{position}"))
     })
 }
 
-/// Parses JSON with the place in the error.
+/// Parses JSON; an error names the path of the field.
 pub fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let mut reader = serde_json::Deserializer::from_slice(body);
     let value = serde_path_to_error::deserialize(&mut reader).map_err(|error| {
@@ -178,7 +178,7 @@ pub fn flag(name: &str, text: Option<&str>) -> Result<bool, Problem> {
     }
 }
 
-/// A name out of a path: what is no name does not exist.
+/// Parses a name in a path. An invalid name is a 404, since no such object can exist.
 pub fn parse_name(kind: Kind, text: &str) -> Result<Name, Problem> {
     text.parse().map_err(|error: watchkeep_model::name::NameError| {
         Problem::missing(format!("{kind} `{}`", error.text))
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn an_object_is_no_list() {
+    fn a_list_is_not_accepted_as_an_object() {
         let read = object::<Two>(b" {\"one\": 1}").unwrap();
         assert_eq!((read.one, read.two), (1, None));
         for bad in ["[1, 2]", " \n[1,null]", "", "null", "1", "{\"one\":1} {}"] {
@@ -205,11 +205,11 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_secret_is_said_without_it() {
+    fn an_error_does_not_repeat_the_secret() {
         for bad in
             ["{\"one\": \"s3cret\"}", "\"s3cret\"", "s3cret", "{\"s3cret\": 1, \"one\": \"x\"}"]
         {
-            let problem = hushed::<Two>(bad.as_bytes()).unwrap_err();
+            let problem = secret_object::<Two>(bad.as_bytes()).unwrap_err();
             assert!(!problem.detail.contains("s3cret"), "{}", problem.detail);
             assert!(problem.detail.contains("line 1, column"), "{}", problem.detail);
         }

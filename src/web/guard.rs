@@ -4,7 +4,7 @@ use super::{
     AppState, auth,
     consistency::ConsistencyQuery,
     error::Problem,
-    listener::body::{OpenBody, whole_within},
+    listener::body::{AnonymousBodyTimeout, with_total_timeout},
 };
 use axum::{
     extract::{MatchedPath, Request, State},
@@ -17,103 +17,103 @@ use watchkeep_access::{Identity, Policy, Via, audit, policy};
 use watchkeep_model::audit::{Note, Verb};
 use watchkeep_scope::Projects;
 
-/// The projects that a request is about at most; put there by the guard only.
+/// The projects that the client may see on this route; put there by the guard only.
 #[derive(Clone)]
 pub(crate) struct VisibleProjects(pub(crate) Projects);
 
-/// Marks the answer to somebody who showed who they are; for `super::context`.
+/// Marks the response to an authenticated client, for `super::context`.
 #[derive(Clone)]
 pub(crate) struct AuthenticatedMarker;
 
 pub(crate) async fn guard(
-    State((front, policy)): State<(AppState, Policy)>,
+    State((state, policy)): State<(AppState, Policy)>,
     request: Request,
     next: Next,
 ) -> Response {
     let (mut parts, body) = request.into_parts();
     let origin = Arc::new(crate::origin::of(&parts));
     let route = declared_route(&parts);
-    let (mut who, mut known) = (None, false);
-    let mut answer = match admit(&front, policy, &parts, &mut who).await {
+    let (mut actor, mut authenticated) = (None, false);
+    let mut response = match admit(&state, policy, &parts, &mut actor).await {
         Ok(identity) => {
             parts.extensions.insert(Arc::clone(&origin));
-            known = identity.is_some();
+            authenticated = identity.is_some();
             if let Some(mut identity) = identity {
                 identity.origin = Arc::clone(&origin);
                 parts.extensions.insert(VisibleProjects(policy::seen(policy, &identity.access)));
                 parts.extensions.insert(identity);
             }
-            let body = match (known, parts.extensions.get::<OpenBody>()) {
-                (false, Some(OpenBody(limit))) => whole_within(body, *limit),
+            let body = match (authenticated, parts.extensions.get::<AnonymousBodyTimeout>()) {
+                (false, Some(AnonymousBodyTimeout(limit))) => with_total_timeout(body, *limit),
                 _ => body,
             };
             next.run(Request::from_parts(parts, body)).await
         }
         Err(problem) => problem.into_response(),
     };
-    if known {
-        answer.extensions_mut().insert(AuthenticatedMarker);
+    if authenticated {
+        response.extensions_mut().insert(AuthenticatedMarker);
     }
-    if let (Some(who), Some(problem)) = (who, answer.extensions().get::<Problem>())
+    if let (Some(actor), Some(problem)) = (actor, response.extensions().get::<Problem>())
         && matches!(problem.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
     {
-        let said = origin.note(&who.actor, Verb::Request);
-        let via = who.via.map(|via| audit::via_text(via).to_owned());
-        front.refusals().add(Note { via, ..said }, problem.code, &route);
+        let note = origin.note(&actor.actor, Verb::Request);
+        let via = actor.via.map(|via| audit::via_text(via).to_owned());
+        state.refusals().add(Note { via, ..note }, problem.code, &route);
     }
-    answer
+    response
 }
 
-/// Who was refused, for the audit: nobody who said nothing.
+/// The actor of a refused request, for the audit. Anonymous requests have none.
 struct AuditActor {
     actor: String,
     via: Option<Via>,
 }
 
-/// The route as it is declared: what floods are told apart by.
+/// The method and the path pattern. The audit groups repeated refusals by it.
 fn declared_route(parts: &axum::http::request::Parts) -> String {
     let path = parts.extensions.get::<MatchedPath>();
     format!("{} {}", parts.method, path.map_or("", MatchedPath::as_str))
 }
 
 async fn admit(
-    front: &AppState,
+    state: &AppState,
     policy: Policy,
     parts: &axum::http::request::Parts,
-    who: &mut Option<AuditActor>,
+    actor: &mut Option<AuditActor>,
 ) -> Result<Option<Identity>, Problem> {
     if policy == Policy::Link {
         return Ok(None);
     }
-    // The link of a screen counts here alone, where it is known what is asked for.
-    let look = || match auth::wall::visitor(front, parts) {
-        Ok(None) => auth::identify(front, parts),
-        visitor => visitor,
+    // Wall links are accepted only here, where the requested path is known.
+    let identify = || match auth::wall::identify(state, parts) {
+        Ok(None) => auth::identify(state, parts),
+        wall_screen => wall_screen,
     };
-    let mut found = look();
-    if auth::is_unknown(front, parts, &found)
-        && let Ok(deps) = front.deps()
+    let mut found = identify();
+    if auth::is_unknown(state, parts, &found)
+        && let Ok(deps) = state.deps()
     {
-        front.late().wait(&deps.store).await;
-        found = look();
+        state.catch_up().wait(&deps.store).await;
+        found = identify();
     }
     let identity = match found {
         Ok(identity) => {
             let known = identity.as_ref();
-            *who = known.map(|it| AuditActor { actor: it.actor.clone(), via: Some(it.via) });
+            *actor = known.map(|it| AuditActor { actor: it.actor.clone(), via: Some(it.via) });
             identity
         }
-        // An open route stays open to somebody whose token has ended, or without a store.
+        // An open route stays open with an expired token, and without a store.
         Err(_) if policy == Policy::Open => None,
         Err(problem) => {
-            *who = Some(AuditActor { actor: auth::claimed(front, parts), via: None });
+            *actor = Some(AuditActor { actor: auth::claimed_actor(state, parts), via: None });
             return Err(problem);
         }
     };
     let Some(identity) = identity else {
         return match policy {
             Policy::Open => Ok(None),
-            _ => Err(nobody(front)),
+            _ => Err(unauthenticated(state)),
         };
     };
     if identity.via == Via::Session && !auth::is_safe(&parts.method) {
@@ -133,14 +133,14 @@ async fn admit(
             identity.must_be(role, parts.uri.path())?;
         }
     }
-    // Last of all: nobody waits here without a right to the answer.
-    ConsistencyQuery::of(parts)?.wait(front).await?;
+    // Last, so that only authorised clients can wait here.
+    ConsistencyQuery::of(parts)?.wait(state).await?;
     Ok(Some(identity))
 }
 
-/// Before formation nobody can be signed in: say that rather than "sign in".
-fn nobody(front: &AppState) -> Problem {
-    match front.deps() {
+/// Before the cluster is formed nobody can sign in, so report that instead of "sign in".
+fn unauthenticated(state: &AppState) -> Problem {
+    match state.deps() {
         Ok(_) => Problem::sign_in("sign in first"),
         Err(problem) => problem,
     }

@@ -1,6 +1,5 @@
-//! The language of the portal's page: what the account chose, for it counts on every browser; else
-//! what this reader chose here, else the site's, else what the browser asks for, else English. The portal
-//! keeps the choice in a cookie that says nothing else.
+//! Chooses the language of the portal's page. In order: the account's preference, the choice in this browser (a cookie
+//! that the portal sets), the site's setting, `Accept-Language`, English.
 
 use super::deps::Deps;
 use axum::http::{HeaderMap, header};
@@ -9,37 +8,37 @@ use watchkeep_model::{Kind, language::Language, spec::Settings};
 /// Written by the portal.
 const COOKIE: &str = "wk_language";
 
-/// One of the languages the portal speaks, for `<html lang>`.
+/// The portal's language, for `<html lang>`.
 pub fn of(account: Option<Language>, site: Option<Language>, headers: &HeaderMap) -> Language {
-    let chosen = account.or_else(|| chosen(headers)).or(site);
-    chosen.or_else(|| asked_for(headers)).unwrap_or_default()
+    let chosen = account.or_else(|| from_cookie(headers)).or(site);
+    chosen.or_else(|| accepted(headers)).unwrap_or_default()
 }
 
-/// What the site speaks, where it says so.
+/// The site's language, if the settings have one.
 pub fn of_site(deps: &Deps) -> Option<Language> {
-    deps.whole().get(Kind::Settings, "default")?.spec_as::<Settings>().ok()?.language
+    deps.unconfined_state().get(Kind::Settings, "default")?.spec_as::<Settings>().ok()?.language
 }
 
-/// Of what a program is answered, and the portal is one: English unless the request itself asks for another
-/// one. What a site speaks or a cookie remembers changes nothing for a script.
-pub fn of_answer(headers: &HeaderMap) -> Language {
-    asked_for(headers).unwrap_or_default()
+/// The language of API responses: English unless `Accept-Language` asks for another. The site's setting and the cookie
+/// must not change what a script reads.
+pub fn of_response(headers: &HeaderMap) -> Language {
+    accepted(headers).unwrap_or_default()
 }
 
-fn chosen(headers: &HeaderMap) -> Option<Language> {
+fn from_cookie(headers: &HeaderMap) -> Option<Language> {
     let texts = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = texts.flat_map(|text| text.split(';')).filter_map(|pair| pair.split_once('='));
-    pairs.find_map(|(name, value)| (name.trim() == COOKIE).then(|| spoken(value))?)
+    pairs.find_map(|(name, value)| (name.trim() == COOKIE).then(|| supported(value))?)
 }
 
-/// The best one of `Accept-Language`; the earlier one of two that are wanted alike.
+/// The supported language with the highest weight in `Accept-Language`; the first of those with equal weight.
 #[must_use]
-pub fn asked_for(headers: &HeaderMap) -> Option<Language> {
+pub fn accepted(headers: &HeaderMap) -> Option<Language> {
     let text = headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?;
     let mut best: Option<(f32, Language)> = None;
     for range in text.split(',') {
         let mut parts = range.split(';');
-        let Some(language) = parts.next().and_then(spoken) else { continue };
+        let Some(language) = parts.next().and_then(supported) else { continue };
         let weight = parts.find_map(|part| part.trim().strip_prefix("q=")?.trim().parse().ok());
         let weight: f32 = weight.unwrap_or(1.0);
         if weight > 0.0 && best.is_none_or(|(known, _)| weight > known) {
@@ -50,10 +49,10 @@ pub fn asked_for(headers: &HeaderMap) -> Option<Language> {
 }
 
 /// `zh` for `zh-Hans-CN`.
-fn spoken(tag: &str) -> Option<Language> {
+fn supported(tag: &str) -> Option<Language> {
     let base = tag.trim().split('-').next()?;
-    let spoken = [Language::En, Language::Zh];
-    spoken.into_iter().find(|language| base.eq_ignore_ascii_case(language.as_str()))
+    let supported = [Language::En, Language::Zh];
+    supported.into_iter().find(|language| base.eq_ignore_ascii_case(language.as_str()))
 }
 
 #[cfg(test)]
@@ -68,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn the_choice_counts_before_the_browser_and_english_comes_last() {
+    fn the_cookie_wins_over_the_browser_and_english_is_the_default() {
         assert_eq!(of_headers("a=b; wk_language=zh", "en"), "zh");
         assert_eq!(of_headers("wk_language=en", "zh-CN"), "en");
         assert_eq!(of_headers("wk_language=\"<b>", "zh-CN,zh;q=0.9"), "zh");
@@ -77,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn the_site_speaks_to_whoever_has_chosen_nothing() {
+    fn the_site_language_applies_unless_one_was_chosen() {
         let mut headers = HeaderMap::new();
         headers.insert(header::ACCEPT_LANGUAGE, "en".parse().unwrap());
         assert_eq!(of(None, Some(Language::Zh), &headers), Language::Zh);
@@ -86,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_account_chose_counts_before_what_this_browser_remembers() {
+    fn the_account_preference_wins_over_the_cookie() {
         let mut headers = HeaderMap::new();
         headers.insert(header::COOKIE, "wk_language=en".parse().unwrap());
         assert_eq!(of(Some(Language::Zh), None, &headers), Language::Zh);
@@ -94,16 +93,16 @@ mod tests {
     }
 
     #[test]
-    fn programs_are_answered_in_english_unless_they_ask() {
+    fn api_responses_ignore_the_cookie() {
         let mut headers = HeaderMap::new();
         headers.insert(header::COOKIE, "wk_language=zh".parse().unwrap());
-        assert_eq!(of_answer(&headers), Language::En);
+        assert_eq!(of_response(&headers), Language::En);
         headers.insert(header::ACCEPT_LANGUAGE, "zh".parse().unwrap());
-        assert_eq!(of_answer(&headers), Language::Zh);
+        assert_eq!(of_response(&headers), Language::Zh);
     }
 
     #[test]
-    fn the_browser_weighs_its_languages() {
+    fn weights_in_accept_language_are_respected() {
         assert_eq!(of_headers("", "en;q=0.3, zh-TW;q=0.8"), "zh");
         assert_eq!(of_headers("", "fr, en;q=0.9, zh;q=0.8"), "en");
         assert_eq!(of_headers("", "zh;q=0, en;q=0.1"), "en");

@@ -1,16 +1,16 @@
 //! What all routes of the public server share.
 //!
 //! ```text
-//! listener ─► context (request id, index, problems, log) ─► router ─► guard (who, may they,
-//!                                                     same origin) ─► handler ─► Deps
+//! listener ─► context (request id, index, problems, log) ─► router ─► guard (authentication,
+//!                                                policy, same origin) ─► handler ─► Deps
 //! ```
 //!
 //! Invariants: no route without a declared [`Policy`](watchkeep_access::Policy); no error leaves without a
-//! code and a request id; nothing is served from a path somebody else chose (assets are embedded, the
-//! proxy has an allow-list). It answers from the first moment of a node on: before the cluster
-//! is formed everything that needs the store says 503 and what is waited for.
+//! code and a request id; nothing is served from a path that a client chose (assets are embedded, the
+//! proxy has an allow-list). The server responds from the start of a node on: until the cluster is formed,
+//! routes that need the store return 503 and say what formation is waiting for.
 //!
-//! The routes are in the `api-*` crates. `app` builds a [`AppState`], serves the router of `watchkeep-api` with
+//! The routes are in the `api-*` crates. `app` builds an [`AppState`], serves the router of `watchkeep-api` with
 //! [`listener`], and calls [`AppState::open`] once the store is there.
 
 pub mod alert_action;
@@ -64,19 +64,18 @@ use watchkeep_access::{audit::refusals::Refusals, catch_up::CatchUp};
 pub struct Settings {
     /// Version of this binary.
     pub version: String,
-    /// The public port speaks TLS.
+    /// The public port uses TLS.
     pub tls: bool,
     /// Path prefix with a slash at both ends; `/` for none.
     pub base_path: String,
     /// Our own user id: it and root are admins over the socket.
     pub own_uid: u32,
-    /// Browsers are told to come over TLS alone from now on. Only with a certificate that they
-    /// trust by themselves: with one of the cluster's own CA nobody could click past the warning
-    /// any more, and a new CA would lock everybody out.
+    /// Whether to send HSTS. Only with a certificate that browsers trust by themselves: with one of the cluster's own
+    /// CA nobody could click past the warning any more, and a new CA would lock everybody out.
     pub hsts: bool,
-    /// Whose word counts on who a request is from.
+    /// The trusted proxies, whose `X-Forwarded-*` headers are believed.
     pub proxies: proxies::Proxies,
-    /// Under which name and logo people meet it.
+    /// The product's name and logo.
     pub brand: brand::Brand,
     /// Alerts go to the site's own Alertmanager, and none of ours runs.
     pub own_alertmanager: bool,
@@ -89,13 +88,13 @@ impl Settings {
         if self.is_strict() { "__Host-wk" } else { "wk_session" }
     }
 
-    /// Name of the cookie that lives while somebody is at the OpenID provider's page.
+    /// Name of the cookie that holds the state of a pending OpenID sign-in.
     #[must_use]
     pub fn oidc_cookie_name(&self) -> &'static str {
         if self.is_strict() { "__Host-wk-oidc" } else { "wk_oidc" }
     }
 
-    /// Name of the cookie by which a browser is known that somebody signed in with before.
+    /// Name of the cookie that marks a browser from which the account has signed in before.
     #[must_use]
     pub fn device_cookie_name(&self) -> &'static str {
         if self.is_strict() { auth::STRICT_DEVICE_COOKIE } else { auth::DEVICE_COOKIE }
@@ -118,12 +117,12 @@ struct Inner {
     deps: OnceLock<Deps>,
     closed: OnceLock<String>,
     refusals: Arc<Refusals>,
-    late: CatchUp,
+    catch_up: CatchUp,
     caches: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
 }
 
 impl AppState {
-    /// A server that knows nothing yet but what formation waits for.
+    /// The state before the cluster is formed. `formation` says what that is waiting for.
     #[must_use]
     pub fn new(settings: Settings, formation: watch::Receiver<String>) -> Self {
         let inner = Inner {
@@ -132,7 +131,7 @@ impl AppState {
             deps: OnceLock::new(),
             closed: OnceLock::new(),
             refusals: Arc::default(),
-            late: CatchUp::default(),
+            catch_up: CatchUp::default(),
             caches: Mutex::default(),
         };
         Self { inner: Arc::new(inner) }
@@ -143,26 +142,25 @@ impl AppState {
         let _ = self.inner.deps.set(deps);
     }
 
-    /// From now on nothing of the cluster is shown, only why: this node is no member any more.
+    /// The node was removed from its cluster: from now on requests get 503 with this reason.
     pub fn close(&self, reason: &str) {
         let _ = self.inner.closed.set(reason.to_owned());
     }
 
-    /// Settings of the server.
     #[must_use]
     pub fn settings(&self) -> &Settings {
         &self.inner.settings
     }
 
-    /// Refusals that are on their way into the audit.
+    /// Refused requests that have not been written to the audit yet.
     #[must_use]
     pub fn refusals(&self) -> &Arc<Refusals> {
         &self.inner.refusals
     }
 
-    /// Hears what others have just made before it is refused.
-    pub(crate) fn late(&self) -> &CatchUp {
-        &self.inner.late
+    /// Lets this node catch up before it refuses a credential that another node may just have created.
+    pub(crate) fn catch_up(&self) -> &CatchUp {
+        &self.inner.catch_up
     }
 
     /// The server's one value of a handler's type, made on first use: this crate need not know the handlers.
@@ -173,13 +171,13 @@ impl AppState {
         cache.clone().downcast().expect("stored under the id of its type")
     }
 
-    /// What formation is doing, for people.
+    /// The progress of formation, as text for users.
     #[must_use]
     pub fn formation(&self) -> String {
         self.inner.formation.borrow().clone()
     }
 
-    /// Everything else.
+    /// The handles of the formed node.
     ///
     /// # Errors
     /// 503 before [`AppState::open`] and after [`AppState::close`].

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::{cmp::Ordering, collections::BTreeMap};
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, label::Labels};
 
-/// Default and highest number of items in a page.
+/// Default number of items in a page.
 pub const PAGE: usize = 50;
 /// Highest `limit`.
 pub const PAGE_MAX: usize = 1000;
@@ -41,14 +41,14 @@ impl Scope {
         self.wanted().iter().all(|(_, value)| value.is_none())
     }
 
-    /// The labels of what lies within.
+    /// The dimension labels that this scope requires.
     #[must_use]
     pub fn labels(&self) -> Labels {
         let wanted = self.wanted().into_iter();
         wanted.filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect()
     }
 
-    /// Whether labels of a series or alert lie within.
+    /// Whether the labels of a series or alert are in this scope.
     #[must_use]
     pub fn holds(&self, labels: &Labels) -> bool {
         self.wanted().iter().all(|(name, wanted)| {
@@ -62,7 +62,7 @@ impl Scope {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub struct ListQuery {
-    /// Items a page, 1 to 1000; default 50.
+    /// Items per page, 1 to 1000; default 50.
     #[param(value_type = Option<u32>, minimum = 1, maximum = 1000)]
     pub limit: Option<String>,
     /// Items to skip.
@@ -70,13 +70,13 @@ pub struct ListQuery {
     pub offset: Option<String>,
     /// `next` of the page before; instead of `offset`.
     pub cursor: Option<String>,
-    /// Words that must all occur, whatever their case.
+    /// Words that must all occur, ignoring case.
     pub q: Option<String>,
     /// The object's own labels: `team=web,stage!=test`.
     pub label: Option<String>,
-    /// `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around.
+    /// `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order.
     pub sort: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     pub consistency: Option<String>,
     /// Only this department.
     pub department: Option<String>,
@@ -103,23 +103,23 @@ impl ListQuery {
     /// Offset and limit.
     ///
     /// # Errors
-    /// 400 for what is no number or out of range.
+    /// 400 for a value that is not a number or out of range.
     pub fn window(&self) -> Result<(usize, usize), Problem> {
         window(self.limit.as_deref(), self.offset.as_deref().or(self.cursor.as_deref()))
     }
 }
 
-/// Offset and limit from their texts.
+/// Parses offset and limit.
 ///
 /// # Errors
-/// 400 for what is no number or out of range.
+/// 400 for a value that is not a number or out of range.
 pub fn window(limit: Option<&str>, offset: Option<&str>) -> Result<(usize, usize), Problem> {
     let limit = number("limit", limit, PAGE)?;
     if !(1..=PAGE_MAX).contains(&limit) {
         return Err(Problem::bad_query(format!("`limit` must be 1 to {PAGE_MAX}")));
     }
     let offset = number("offset", offset, 0)?;
-    // As the document says: other readers have 32 bits with a sign.
+    // The limit in the API document: generated clients use signed 32-bit integers.
     if i32::try_from(offset).is_err() {
         return Err(Problem::bad_query(format!("`offset` must be at most {}", i32::MAX)));
     }
@@ -138,7 +138,7 @@ pub struct Page<T> {
     pub items: Vec<T>,
     /// How many there are over all pages.
     pub total: usize,
-    /// Give it as `cursor` for the next page; none = this is the last.
+    /// Pass it as `cursor` for the next page; absent on the last page.
     pub next: Option<String>,
     /// How many items have which value, before the filter on that same field.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -156,7 +156,7 @@ impl<T> Page<T> {
         Self { items, total, next, facets: BTreeMap::new() }
     }
 
-    /// The same page of something else.
+    /// Converts the items.
     #[must_use]
     pub fn map<U>(self, to: impl FnMut(T) -> U) -> Page<U> {
         let Self { items, total, next, facets } = self;
@@ -168,12 +168,12 @@ impl<T> Page<T> {
 #[must_use]
 pub fn matches_words<'t>(q: Option<&str>, texts: impl Iterator<Item = &'t str>) -> bool {
     let Some(q) = q.filter(|q| !q.trim().is_empty()) else { return true };
-    let hay = texts.map(str::to_lowercase).collect::<Vec<_>>().join("\n");
-    q.to_lowercase().split_whitespace().all(|word| hay.contains(word))
+    let haystack = texts.map(str::to_lowercase).collect::<Vec<_>>().join("\n");
+    q.to_lowercase().split_whitespace().all(|word| haystack.contains(word))
 }
 
-/// The dimension labels that place an object in the organisation; `None` = it belongs to nobody
-/// in particular and is shown in every scope.
+/// The dimension labels that place an object in the organisation. `None` for a shared object, which is shown in every
+/// scope.
 #[must_use]
 pub fn dimensions(state: &DeclaredState, object: &Resource) -> Option<Labels> {
     match object.kind {
@@ -218,7 +218,7 @@ impl Selector {
         parts.map(term).collect::<Result<_, _>>().map(Self)
     }
 
-    /// Whether labels fulfil it.
+    /// Whether the labels match.
     #[must_use]
     pub fn holds(&self, labels: &Labels) -> bool {
         self.0.iter().all(|(name, equal, value)| {
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn selectors_hold_by_value_and_by_absence() {
+    fn selectors_match_by_value_and_by_absence() {
         let labels = Labels::from([("a".into(), "1".into())]);
         let holds = |text: &str| Selector::parse(Some(text)).unwrap().holds(&labels);
         assert!(holds("a=1") && holds("a!=2") && holds("b!=1") && holds("a=1,b="));

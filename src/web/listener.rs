@@ -1,8 +1,8 @@
-//! The public port: TLS with a certificate that can be swapped while it runs, plain HTTP on the
-//! same port answered with a redirect; or plain HTTP alone.
+//! The public port. It serves either plain HTTP, or TLS with a certificate that can be replaced at run time; a plain
+//! request on the TLS port is redirected.
 //!
-//! Nobody holds a connection by doing nothing with it: handshake, header, body, the next request
-//! and the taking of an answer each have their time, and no source has all connections.
+//! An idle client cannot hold a connection: the handshake, the header, the body, the wait for the next request and
+//! writing the response each have a timeout, and each source address has a quota of connections.
 
 pub mod body;
 mod idle;
@@ -20,7 +20,7 @@ use axum::{
     http::{Extensions, HeaderValue, Request, StatusCode, Version, header},
     response::Response,
 };
-use body::{OpenBody, kept_coming};
+use body::{AnonymousBodyTimeout, with_chunk_timeout};
 use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::conn::auto,
@@ -45,12 +45,12 @@ use watchkeep_base::shutdown::Shutdown;
 
 /// How long open requests may go on after shutdown.
 pub(crate) const DRAIN: Duration = Duration::from_secs(5);
-/// That the port is full is said at most so often.
-const SAY_FULL: Duration = Duration::from_secs(60);
+/// Minimum time between two warnings that the port is full.
+const FULL_WARNING_INTERVAL: Duration = Duration::from_secs(60);
 /// First byte of a TLS handshake record.
 const HANDSHAKE: u8 = 22;
 
-/// How the public port speaks.
+/// Whether the public port uses TLS.
 #[derive(Clone)]
 pub enum PublicTls {
     /// Plain HTTP: behind a proxy, or in a lab.
@@ -59,19 +59,19 @@ pub enum PublicTls {
     On(watch::Receiver<Arc<rustls::ServerConfig>>),
 }
 
-/// How long the listener waits for those who say nothing.
+/// How long the listener waits for a client.
 #[derive(Debug, Clone, Copy)]
 pub struct Timeouts {
-    /// First byte, TLS handshake and header of a request each have so long.
+    /// For each of: the first byte, the TLS handshake, a request's header.
     pub head: Duration,
-    /// The whole body of somebody who is not signed in.
+    /// For the whole body of an unauthenticated request.
     pub open_body: Duration,
-    /// From one part of a body to the next.
+    /// Between two chunks of a body.
     pub body: Duration,
-    /// From one request to the next of a connection.
+    /// Between two requests on a connection.
     pub idle: Duration,
-    /// For something of an answer to be taken.
-    pub answer: Duration,
+    /// For the client to read more of a response.
+    pub write: Duration,
 }
 
 impl Default for Timeouts {
@@ -82,19 +82,18 @@ impl Default for Timeouts {
             open_body: seconds(10),
             body: seconds(30),
             idle: seconds(60),
-            answer: seconds(60),
+            write: seconds(60),
         }
     }
 }
 
-/// What the public port takes from whom.
+/// The limits of the public port.
 #[derive(Debug, Clone, Default)]
 pub struct ListenerLimits {
-    /// Connections.
+    /// Numbers of connections.
     pub limits: Limits,
-    /// Time.
-    pub patience: Timeouts,
-    /// Whose connections are those of many people.
+    pub timeouts: Timeouts,
+    /// Trusted proxies have no quota per source, since they carry many clients.
     pub proxies: Proxies,
 }
 
@@ -103,12 +102,12 @@ pub async fn serve(
     listener: TcpListener,
     tls: PublicTls,
     router: Router,
-    terms: ListenerLimits,
+    config: ListenerLimits,
     shutdown: Shutdown,
 ) {
     let tasks = tokio_util::task::TaskTracker::new();
-    let slots = Slots::new(terms.limits, terms.proxies);
-    let mut said: Option<Instant> = None;
+    let slots = Slots::new(config.limits, config.proxies);
+    let mut last_warning: Option<Instant> = None;
     loop {
         let (stream, from) = tokio::select! {
             () = shutdown.cancelled() => break,
@@ -118,8 +117,10 @@ pub async fn serve(
             },
         };
         let Some(slot) = slots.take(from.ip()) else {
-            if said.is_none_or(|said| said.elapsed() > SAY_FULL) {
-                said = Some(Instant::now());
+            if last_warning
+                .is_none_or(|last_warning| last_warning.elapsed() > FULL_WARNING_INTERVAL)
+            {
+                last_warning = Some(Instant::now());
                 tracing::warn!(%from, "too many connections to the public port, some are dropped");
             }
             continue;
@@ -127,7 +128,7 @@ pub async fn serve(
         let (tls, router, shutdown) = (tls.clone(), router.clone(), shutdown.clone());
         tasks.spawn(async move {
             if let Err(error) =
-                connection(stream, from, tls, router, terms.patience, shutdown).await
+                connection(stream, from, tls, router, config.timeouts, shutdown).await
             {
                 tracing::debug!(%from, %error, "connection ended");
             }
@@ -138,7 +139,7 @@ pub async fn serve(
     let _ = timeout(DRAIN, tasks.wait()).await;
 }
 
-/// Out of file descriptors and the like: waits instead of spinning.
+/// Pauses after an error such as running out of file descriptors, so that the loop does not spin.
 pub(crate) async fn after_accept_error(error: &io::Error) {
     tracing::warn!(%error, "connection not accepted");
     tokio::time::sleep(Duration::from_millis(100)).await;
@@ -149,59 +150,70 @@ async fn connection(
     from: SocketAddr,
     tls: PublicTls,
     router: Router,
-    patience: Timeouts,
+    timeouts: Timeouts,
     shutdown: Shutdown,
 ) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let remote = RemoteAddress(from.ip());
     let PublicTls::On(configs) = tls else {
-        let stream = WriteTimeout::new(stream, patience.answer);
-        serve_stream(stream, router, marks(remote, Scheme::Http), patience, shutdown).await;
+        let stream = WriteTimeout::new(stream, timeouts.write);
+        serve_stream(
+            stream,
+            router,
+            connection_extensions(remote, Scheme::Http),
+            timeouts,
+            shutdown,
+        )
+        .await;
         return Ok(());
     };
     let mut first = [0];
-    timeout(patience.head, stream.peek(&mut first)).await??;
+    timeout(timeouts.head, stream.peek(&mut first)).await??;
     if first[0] != HANDSHAKE {
-        return timeout(patience.head, redirect(stream)).await?;
+        return timeout(timeouts.head, redirect(stream)).await?;
     }
     let config = configs.borrow().clone();
-    let stream = WriteTimeout::new(stream, patience.answer);
-    let stream = timeout(patience.head, TlsAcceptor::from(config).accept(stream)).await??;
-    serve_stream(stream, router, marks(remote, Scheme::Https), patience, shutdown).await;
+    let stream = WriteTimeout::new(stream, timeouts.write);
+    let stream = timeout(timeouts.head, TlsAcceptor::from(config).accept(stream)).await??;
+    serve_stream(stream, router, connection_extensions(remote, Scheme::Https), timeouts, shutdown)
+        .await;
     Ok(())
 }
 
-fn marks(remote: RemoteAddress, scheme: Scheme) -> impl Fn(&mut Extensions) + Send + 'static {
+fn connection_extensions(
+    remote: RemoteAddress,
+    scheme: Scheme,
+) -> impl Fn(&mut Extensions) + Send + 'static {
     move |extensions| {
         extensions.insert(remote);
         extensions.insert(scheme);
     }
 }
 
-/// Serves HTTP/1 and HTTP/2 on one connection; every request carries what `mark` says of it.
+/// Serves HTTP/1 and HTTP/2 on one connection. `mark` adds the connection's extensions to every request.
 pub(crate) async fn serve_stream<S, M>(
     stream: S,
     router: Router,
     mark: M,
-    patience: Timeouts,
+    timeouts: Timeouts,
     shutdown: Shutdown,
 ) where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     M: Fn(&mut Extensions) + Send + 'static,
 {
-    let work = OpenRequests::new();
-    let (begun, quiet) = (work.clone(), work.quiet(patience));
+    let open_requests = OpenRequests::new();
+    let (requests, idle) = (open_requests.clone(), open_requests.idle(timeouts));
     let service = hyper::service::service_fn(move |request: Request<hyper::body::Incoming>| {
-        let underway = begun.begin();
-        let mut request = request.map(|body| kept_coming(Body::new(body), patience.body));
+        let guard = requests.begin();
+        let mut request = request.map(|body| with_chunk_timeout(Body::new(body), timeouts.body));
         mark(request.extensions_mut());
-        request.extensions_mut().insert(OpenBody(patience.open_body));
+        request.extensions_mut().insert(AnonymousBodyTimeout(timeouts.open_body));
         let version = request.version();
-        let answer = router.clone().oneshot(request);
-        async move { answer.await.map(|answer| ended_with(answer, version, underway)) }
+        let response = router.clone().oneshot(request);
+        async move { response.await.map(|response| with_guard(response, version, guard)) }
     });
     let mut builder = auto::Builder::new(TokioExecutor::new());
-    builder.http1().timer(TokioTimer::new()).header_read_timeout(patience.head);
+    builder.http1().timer(TokioTimer::new()).header_read_timeout(timeouts.head);
     builder
         .http2()
         .timer(TokioTimer::new())
@@ -217,27 +229,27 @@ pub(crate) async fn serve_stream<S, M>(
             }
             return;
         }
-        () = quiet => {}
+        () = idle => {}
         () = shutdown.cancelled() => {}
     }
     connection.as_mut().graceful_shutdown();
     let _ = timeout(DRAIN, connection).await;
 }
 
-/// An answer whose request is under way until its body has ended.
-fn ended_with(
-    mut answer: Response,
+/// Keeps the request counted as open until the response's body has ended.
+fn with_guard(
+    mut response: Response,
     version: Version,
-    underway: RequestGuard,
+    guard: RequestGuard,
 ) -> Response<ResponseBody> {
-    // What is left of the request is not waited for.
-    if answer.status() == StatusCode::REQUEST_TIMEOUT && version < Version::HTTP_2 {
-        answer.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+    // Do not wait for the rest of the request.
+    if response.status() == StatusCode::REQUEST_TIMEOUT && version < Version::HTTP_2 {
+        response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
-    answer.map(|body| ResponseBody { body, _underway: underway })
+    response.map(|body| ResponseBody { body, _guard: guard })
 }
 
-/// Answers a plain HTTP request on a TLS port with the same address under `https`.
+/// Redirects a plain HTTP request on the TLS port to the same URL with `https`.
 async fn redirect(mut stream: TcpStream) -> io::Result<()> {
     let own = stream.local_addr()?;
     let mut head = Vec::with_capacity(1024);
@@ -247,18 +259,18 @@ async fn redirect(mut stream: TcpStream) -> io::Result<()> {
         }
     }
     let text = String::from_utf8_lossy(&head);
-    let answer = match location(&text, own) {
+    let response = match location(&text, own) {
         Some(to) => format!(
             "HTTP/1.1 308 Permanent Redirect\r\nLocation: {to}\r\n\
              Content-Length: 0\r\nConnection: close\r\n\r\n"
         ),
         None => "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".into(),
     };
-    stream.write_all(answer.as_bytes()).await?;
+    stream.write_all(response.as_bytes()).await?;
     stream.shutdown().await
 }
 
-/// Where a plain request should have gone. Only a well-formed host and path go into the header.
+/// The target of the redirect. Only a well-formed host and path go into the header.
 fn location(head: &str, own: SocketAddr) -> Option<String> {
     let mut lines = head.split("\r\n");
     let mut request = lines.next()?.split(' ');
@@ -282,7 +294,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_redirect_keeps_host_port_and_path_and_takes_nothing_odd() {
+    fn the_redirect_keeps_host_port_and_path_and_refuses_malformed_ones() {
         let own: SocketAddr = "10.0.0.1:8420".parse().unwrap();
         let to = |head: &str| location(head, own);
         let head = "GET /targets?a=b HTTP/1.1\r\nHost: mon1:8420\r\n\r\n";

@@ -1,4 +1,4 @@
-//! Who is notified before and after a change, as far as whoever foresees it may see.
+//! Who is notified before and after a change, for a dry run.
 
 use crate::deps::Deps;
 use serde::Serialize;
@@ -6,14 +6,14 @@ use watchkeep_admission::Outcome;
 use watchkeep_model::Kind;
 use watchkeep_render::routing::{Notified, Shift};
 
-/// Alerts of which others are notified than before.
+/// Alerts whose recipients change.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct NotifiedLine {
     /// Names of projects; an empty one stands for alerts of no project.
     projects: Vec<String>,
     /// Severities, the worst first.
     severities: Vec<String>,
-    /// What else such an alert must be like, as written to Alertmanager; empty = nothing.
+    /// Further matchers that the alerts must satisfy, in Alertmanager's syntax.
     matchers: Vec<String>,
     /// Who is notified now; empty = nobody.
     before: Vec<NotifiedReceiver>,
@@ -25,29 +25,29 @@ pub(crate) struct NotifiedLine {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct NotifiedReceiver {
     receiver: String,
-    /// For people; its name where it has none.
+    /// The display name; defaults to the receiver's name.
     title: String,
-    /// What people call its channels; empty also where they may not be seen.
+    /// The titles of its channels; empty if the client may not see them.
     channels: Vec<String>,
-    /// Who is notified after it while nobody takes the alert.
+    /// The escalation steps, as long as nobody acknowledges the alert.
     steps: Vec<NotifiedStep>,
-    /// Names of the time intervals within which alone it is notified; empty = always.
+    /// Names of the time intervals during which it is notified; empty = always.
     within: Vec<String>,
-    /// Names of the time intervals within which it is not.
+    /// Names of the time intervals during which it is muted.
     except: Vec<String>,
 }
 
 /// Who is notified next.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct NotifiedStep {
-    /// So long after whoever was notified before: `10m`.
+    /// The delay after the previous notification: `10m`.
     after: String,
     /// Title of the receiver; its name where it has none.
     title: String,
 }
 
-/// What differs for the projects that may be seen. Receivers are named to everybody who may see an
-/// alert that goes there; what is behind them, and when, only to those who see that, too.
+/// The changes in the projects that the client may see. Whoever sees an alert sees the names of its receivers, but
+/// their channels and time intervals only if those are visible too.
 pub(super) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<NotifiedLine> {
     let visible = deps.state();
     let sees = |kind: Kind, name: &str| {
@@ -55,10 +55,10 @@ pub(super) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<NotifiedLine> {
             let mut keys = outcome.plan.objects.iter().map(|object| &object.key);
             keys.any(|key| key.kind == kind && key.name.as_str() == name)
         };
-        deps.seen.is_all() || visible.get(kind, name).is_some() || sent()
+        deps.visible.is_all() || visible.get(kind, name).is_some() || sent()
     };
     let receiver = |it: &Notified| {
-        let hours = |names: &[String]| -> Vec<String> {
+        let intervals = |names: &[String]| -> Vec<String> {
             names.iter().filter(|name| sees(Kind::TimeInterval, name)).cloned().collect()
         };
         let channels = it.channels.iter().filter(|_| sees(Kind::Receiver, &it.receiver));
@@ -72,12 +72,12 @@ pub(super) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<NotifiedLine> {
                 .cloned()
                 .map(|(after, title)| NotifiedStep { after, title })
                 .collect(),
-            within: hours(&it.within),
-            except: hours(&it.except),
+            within: intervals(&it.within),
+            except: intervals(&it.except),
         }
     };
     let line = |shift: &Shift| NotifiedLine {
-        projects: shift.projects.iter().filter(|name| deps.seen.holds(name)).cloned().collect(),
+        projects: shift.projects.iter().filter(|name| deps.visible.holds(name)).cloned().collect(),
         severities: shift.severities.clone(),
         matchers: shift.matchers.clone(),
         before: shift.before.iter().map(receiver).collect(),

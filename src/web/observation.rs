@@ -15,7 +15,7 @@ use watchkeep_health::{
 };
 use watchkeep_model::cluster::DeclaredState;
 
-/// The query for them reads a day of samples.
+/// Longer than for the others, since this query reads a day of samples.
 const PAST_SIGNALS_FRESH: Duration = Duration::from_mins(1);
 
 #[derive(Default)]
@@ -30,9 +30,9 @@ struct Cache {
 ///
 /// # Errors
 /// 500: building the catalog panicked.
-pub async fn observe(front: &AppState, deps: &Deps) -> Result<Observation, Problem> {
-    let state = deps.whole();
-    observe_within(front, deps, Staleness::bounded(FRESH + longer(&state), &state)).await
+pub async fn observe(state: &AppState, deps: &Deps) -> Result<Observation, Problem> {
+    let declared = deps.unconfined_state();
+    observe_within(state, deps, Staleness::bounded(FRESH + longer(&declared), &declared)).await
 }
 
 /// The same, with scrapes and current signals no older than `fresh` allows.
@@ -40,26 +40,26 @@ pub async fn observe(front: &AppState, deps: &Deps) -> Result<Observation, Probl
 /// # Errors
 /// 500: building the catalog panicked.
 pub async fn observe_within(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     fresh: Staleness,
 ) -> Result<Observation, Problem> {
-    let (cache, state) = (front.cache::<Cache>(), deps.whole());
-    let sources = || (deps.replicas(), Arc::clone(&state));
+    let (cache, declared) = (state.cache::<Cache>(), deps.unconfined_state());
+    let sources = || (deps.replicas(), Arc::clone(&declared));
     let (Ok(scrapes), Ok(signals), Ok(past_signals), catalog) = tokio::join!(
         cache.scrapes.get(fresh, {
-            let (replicas, state) = sources();
-            async move { Ok::<_, Infallible>(see(&replicas, &state).await) }
+            let (replicas, declared) = sources();
+            async move { Ok::<_, Infallible>(see(&replicas, &declared).await) }
         }),
         cache.signals.get(fresh, {
-            let (replicas, state) = sources();
-            async move { Ok::<_, Infallible>(Signals::current(&replicas, &state).await) }
+            let (replicas, declared) = sources();
+            async move { Ok::<_, Infallible>(Signals::current(&replicas, &declared).await) }
         }),
-        cache.past_signals.get(Staleness::bounded(PAST_SIGNALS_FRESH, &state), {
-            let (replicas, state) = sources();
-            async move { Ok::<_, Infallible>(Signals::past(&replicas, &state).await) }
+        cache.past_signals.get(Staleness::bounded(PAST_SIGNALS_FRESH, &declared), {
+            let (replicas, declared) = sources();
+            async move { Ok::<_, Infallible>(Signals::past(&replicas, &declared).await) }
         }),
-        catalog(&cache, Arc::clone(&state)),
+        catalog(&cache, Arc::clone(&declared)),
     );
     Ok(Observation { catalog: catalog?, scrapes, signals, past_signals })
 }

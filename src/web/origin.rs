@@ -1,4 +1,4 @@
-//! Where a request comes from, as the audit keeps it.
+//! Where a request comes from, for the audit.
 
 use super::auth::{RemoteAddress, SocketPeer};
 use axum::http::{header, request::Parts};

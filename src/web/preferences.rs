@@ -1,5 +1,4 @@
-//! `PUT /api/v1/session/language` and `/home`: what an account prefers, on every browser it signs in
-//! with.
+//! `PUT /api/v1/session/language` and `/home`: an account's preferences, which apply in every browser.
 
 use crate::{
     deps::Deps,
@@ -14,13 +13,13 @@ use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy, account_data::Owner};
 use watchkeep_model::language::Language;
 
-const PLACE: &str = "preferences";
+const DATA_KEY: &str = "preferences";
 
 pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::SignedIn, routes!(set_language)).add(Policy::SignedIn, routes!(set_home))
 }
 
-/// What the first page is about.
+/// The focus of the home page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Home {
@@ -32,7 +31,7 @@ pub enum Home {
     Operations,
 }
 
-/// As it is kept.
+/// The stored form.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Preferences {
@@ -42,26 +41,26 @@ pub struct Preferences {
 }
 
 impl Preferences {
-    /// Of somebody; nothing chosen where it cannot be read now.
+    /// An account's preferences; the defaults if they cannot be read.
     pub fn of(deps: &Deps, identity: &Identity) -> Self {
-        let owner = Owner::of(&deps.whole(), identity);
-        let kept = owner.and_then(|owner| owner.read::<Self>(&deps.store, PLACE).ok()?);
-        kept.map(|kept| kept.value).unwrap_or_default()
+        let owner = Owner::of(&deps.unconfined_state(), identity);
+        let stored = owner.and_then(|owner| owner.read::<Self>(&deps.store, DATA_KEY).ok()?);
+        stored.map(|stored| stored.value).unwrap_or_default()
     }
 
-    /// Changes them. Of two changes at the same moment the later may undo the other one: people
-    /// choose one thing at a time.
+    /// Read, modify, write, without a precondition. Of two concurrent changes one may be lost, which is fine, since a
+    /// person changes one thing at a time.
     async fn change(
         deps: &Deps,
         identity: &Identity,
         why: &str,
         change: impl FnOnce(&mut Self),
     ) -> Result<StatusCode, Problem> {
-        let owner = Owner::must(&deps.whole(), identity)?;
-        let kept = owner.read::<Self>(&deps.store, PLACE)?;
-        let mut preferences = kept.map(|kept| kept.value).unwrap_or_default();
+        let owner = Owner::must(&deps.unconfined_state(), identity)?;
+        let stored = owner.read::<Self>(&deps.store, DATA_KEY)?;
+        let mut preferences = stored.map(|stored| stored.value).unwrap_or_default();
         change(&mut preferences);
-        let put = owner.put(PLACE, preferences, None);
+        let put = owner.put(DATA_KEY, preferences, None);
         deps.write(&identity.actor, why, Vec::new(), vec![put]).await?;
         Ok(StatusCode::NO_CONTENT)
     }
@@ -109,7 +108,7 @@ async fn set_home(
     Preferences::change(&deps, &identity, "first page chosen", change).await
 }
 
-/// The language to answer somebody in: the one that is asked for, else the account's, else the browser's.
+/// The language for a client: `wanted` if given, else that of the portal's page (see [`language::of`]).
 pub fn language(
     deps: &Deps,
     identity: &Identity,

@@ -1,5 +1,5 @@
-//! Proxies in front of the public port whose word counts: who the request is from, and whether it
-//! came over TLS. Nobody else's does: such headers can be written by anybody.
+//! Trusted proxies in front of the public port. Only their `X-Forwarded-For` and `X-Forwarded-Proto` are believed,
+//! since any client can write these headers.
 
 use axum::http::{HeaderMap, HeaderName};
 use ipnet::IpNet;
@@ -14,7 +14,7 @@ const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto")
 #[serde(from = "Vec<Network>")]
 pub struct Proxies(Arc<[IpNet]>);
 
-/// One of them: `10.0.0.0/8`, or a single address.
+/// `10.0.0.0/8`, or a single address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "String")]
 struct Network(IpNet);
@@ -41,7 +41,7 @@ impl From<Vec<Network>> for Proxies {
     }
 }
 
-/// How a request came to the first server of ours: there where that is known.
+/// The scheme that the client used. A request has it as an extension if it is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scheme {
     Http,
@@ -58,36 +58,32 @@ impl Scheme {
 }
 
 impl Proxies {
-    /// Networks as they are written in the conf file.
-    ///
-    /// # Errors
-    /// What is wrong with one of them.
+    /// Parses networks as they are written in the conf file.
     pub fn parse(networks: &[&str]) -> Result<Self, String> {
         let networks = networks.iter().map(|text| Network::try_from((*text).to_owned()));
         networks.collect::<Result<Vec<_>, _>>().map(Self::from)
     }
 
-    /// Whether this is one of them.
+    /// Whether the address is a trusted proxy.
     #[must_use]
-    pub fn hold(&self, address: IpAddr) -> bool {
+    pub fn contains(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();
         self.0.iter().any(|network| network.contains(&address))
     }
 
-    /// Who sent the request that `peer` passed on: the last address in `X-Forwarded-For` that is
-    /// not a trusted proxy itself, as everything left of it may be invented. `peer` where that is
-    /// not trusted, or where what it says cannot be read.
+    /// The client's address: the last one in `X-Forwarded-For` that is not a trusted proxy, since everything left of it
+    /// may be forged. Falls back to `peer` if that is not trusted, or if the header cannot be parsed.
     #[must_use]
     pub fn source(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         let mut last = peer;
-        if !self.hold(peer) {
+        if !self.contains(peer) {
             return peer;
         }
         for line in headers.get_all(FORWARDED_FOR).iter().rev() {
             let Ok(line) = line.to_str() else { return peer };
             for entry in line.rsplit(',') {
                 let Some(address) = address(entry.trim()) else { return peer };
-                if !self.hold(address) {
+                if !self.contains(address) {
                     return address;
                 }
                 last = address;
@@ -96,12 +92,11 @@ impl Proxies {
         last
     }
 
-    /// What a trusted proxy says of how the request came to it.
+    /// The scheme in `X-Forwarded-Proto`, if `peer` is trusted.
     pub fn scheme(&self, peer: IpAddr, headers: &HeaderMap) -> Option<Scheme> {
-        // Each proxy in a row adds its own or puts it in place of what was there: the one that
-        // talks to us is believed.
+        // Each proxy in a chain appends or replaces the value. The last one is from the proxy that connects to us.
         let last = headers.get_all(FORWARDED_PROTO).iter().next_back();
-        let last = last.filter(|_| self.hold(peer))?.to_str().ok()?.rsplit(',').next()?;
+        let last = last.filter(|_| self.contains(peer))?.to_str().ok()?.rsplit(',').next()?;
         match last.trim().to_ascii_lowercase().as_str() {
             "https" => Some(Scheme::Https),
             "http" => Some(Scheme::Http),
@@ -110,7 +105,7 @@ impl Proxies {
     }
 }
 
-/// An address as proxies write it: some add the port.
+/// Parses an address, to which some proxies add the port.
 fn address(text: &str) -> Option<IpAddr> {
     let bare = text.strip_prefix('[').and_then(|text| text.split(']').next());
     let parsed = bare.unwrap_or(text).parse::<IpAddr>().ok();
@@ -142,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_client_wrote_itself_does_not_count() {
+    fn addresses_that_the_client_wrote_are_ignored() {
         assert_eq!(source("10.1.2.3", &["127.0.0.1, 198.51.100.1"]), "198.51.100.1");
         assert_eq!(source("10.1.2.3", &["127.0.0.1, 198.51.100.1, 10.7.7.7"]), "198.51.100.1");
         assert_eq!(source("10.1.2.3", &["rubbish, 198.51.100.1"]), "198.51.100.1");
@@ -150,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn several_lines_are_one_list_and_what_cannot_be_read_is_the_peers() {
+    fn several_headers_are_one_list_and_an_invalid_entry_falls_back_to_the_peer() {
         assert_eq!(source("10.1.2.3", &["127.0.0.1", "198.51.100.1", "10.7.7.7"]), "198.51.100.1");
         assert_eq!(source("10.1.2.3", &["198.51.100.1", "unknown"]), "10.1.2.3");
         assert_eq!(source("10.1.2.3", &["198.51.100.1,"]), "10.1.2.3");
@@ -159,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_that_is_none_or_everybody_is_refused() {
+    fn an_invalid_network_or_the_whole_internet_is_refused() {
         for bad in ["10.0.0.0/33", "proxy", "", "0.0.0.0/0", "::/0"] {
             assert!(Proxies::parse(&[bad]).unwrap_err().contains(bad), "{bad}");
         }

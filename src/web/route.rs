@@ -27,7 +27,7 @@ pub struct Routes {
 }
 
 impl Routes {
-    /// Adds a handler where its description, a type that utoipa made, says.
+    /// Adds a handler at the path and methods of `P`, the type that `#[utoipa::path]` generated for it.
     pub fn with<P, H, T>(mut self, _: P, handler: H) -> Self
     where
         P: utoipa::Path,
@@ -41,7 +41,7 @@ impl Routes {
         self.at(&P::path(), &methods)
     }
 
-    /// Takes the description from what utoipa makes of the same handlers.
+    /// Sets the description to what utoipa generates for the same handlers.
     #[must_use]
     pub fn described_by(self, describe: fn() -> UtoipaMethodRouter<AppState>) -> Self {
         let description = move |document: &mut OpenApi| {

@@ -28,7 +28,7 @@ pub struct RoutePolicy {
 
 /// Collects routes with their policies.
 pub struct GuardedRouter {
-    front: AppState,
+    state: AppState,
     router: Router<AppState>,
     declared: Vec<RoutePolicy>,
     descriptions: Vec<Description>,
@@ -45,20 +45,20 @@ pub struct ApiRouter {
 
 impl GuardedRouter {
     #[must_use]
-    pub fn new(front: &AppState) -> Self {
+    pub fn new(state: &AppState) -> Self {
         let (declared, descriptions) = (Vec::new(), Vec::new());
-        Self { front: front.clone(), router: Router::new(), declared, descriptions }
+        Self { state: state.clone(), router: Router::new(), declared, descriptions }
     }
 
     /// Completes the server; `fallback` takes the paths that no route has.
     pub fn finish<H: Handler<T, AppState>, T: 'static>(self, fallback: H) -> ApiRouter {
-        let Self { front, router, declared, descriptions } = self;
+        let Self { state, router, declared, descriptions } = self;
         let router = router
             .fallback(fallback)
             .method_not_allowed_fallback(wrong_method)
-            .with_state(front.clone())
-            .layer(from_fn_with_state(front.clone(), context::context));
-        let router = match front.settings().base_path.trim_end_matches('/') {
+            .with_state(state.clone())
+            .layer(from_fn_with_state(state.clone(), context::context));
+        let router = match state.settings().base_path.trim_end_matches('/') {
             "" => router,
             // Some reverse proxies strip the prefix, and clients of the node itself do not know it.
             prefix => Router::new().nest_service(prefix, router.clone()).fallback_service(router),
@@ -83,7 +83,7 @@ impl GuardedRouter {
         let guarded = routes
             .methods
             .layer(DefaultBodyLimit::max(limit_bytes))
-            .layer(from_fn_with_state((self.front.clone(), policy), guard::guard));
+            .layer(from_fn_with_state((self.state.clone(), policy), guard::guard));
         for (path, methods) in routes.paths {
             self.router = self.router.route(&path, guarded.clone());
             let declared = |method| RoutePolicy { method, path: path.clone(), policy };
@@ -93,8 +93,8 @@ impl GuardedRouter {
     }
 }
 
-/// Paths that are the server's own: what is not found below them is 404, never the portal.
-const OWN: [&str; 15] = [
+/// Prefixes of the server's own paths. An unknown path below them is a 404, never the portal's page.
+const OWN_PREFIXES: [&str; 15] = [
     "/api",
     "/v1",
     "/-",
@@ -112,14 +112,14 @@ const OWN: [&str; 15] = [
     "/push",
 ];
 
-/// Whether a path, without the prefix of the portal, is one of them.
+/// Whether a path, without the base path, is below one of the server's own prefixes.
 pub fn is_own(path: &str) -> bool {
-    OWN.iter().any(|prefix| {
+    OWN_PREFIXES.iter().any(|prefix| {
         path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     })
 }
 
-/// A path as logs and problems may name it: the rest of a job's address is its secret.
+/// A path that is safe for logs and problems: the rest of a job's ping URL is its secret.
 pub(crate) fn without_secret(path: &str) -> &str {
     if path.starts_with("/ping/") { "/ping" } else { path }
 }

@@ -1,5 +1,5 @@
-//! Whoever was told of an alert sees that somebody silences it: as what was last said about it. So it stands in
-//! the messages, and on the alert's page, whichever way the silence was made.
+//! Adds a comment to each alert that a new silence matches. So those who were notified see the silence in their
+//! messages and on the alert's page, whichever route created it.
 
 use super::change::Author;
 use crate::{alert_action::PendingAction, deps::Deps, language};
@@ -14,18 +14,18 @@ use watchkeep_notify::{
 };
 use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
 
-/// What holds back more alerts is maintenance: nobody needs a word about each.
-const MOST: usize = 20;
+/// A silence that matches more alerts is maintenance, and nobody needs a comment on each.
+const MAX_ALERTS: usize = 20;
 
-/// Says it of what a silence that was just made holds back. That it is silenced does not depend on it.
-pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
-    let made = outcome.plan.objects.iter().filter(|plan| {
+/// Comments on the alerts that the silences created by `outcome` match. Best effort: the silences work without it.
+pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) {
+    let created = outcome.plan.objects.iter().filter(|plan| {
         plan.key.kind == Kind::Silence && plan.action == Action::Create && outcome.written.is_some()
     });
-    let (state, now) = (deps.whole(), now());
-    let wanted = made
+    let (state, now) = (deps.unconfined_state(), now());
+    let silences = created
         .filter_map(|plan| DeclaredSilence::of(state.get(Kind::Silence, plan.key.name.as_str())?));
-    let active: Vec<(DeclaredSilence, CompiledMatchers)> = wanted
+    let active: Vec<(DeclaredSilence, CompiledMatchers)> = silences
         .filter(|silence| silence.phase(now) == Phase::Active)
         .filter_map(|silence| prepare(&silence.matchers).map(|matchers| (silence, matchers)))
         .collect();
@@ -34,29 +34,34 @@ pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
     }
     let Ok((alerts, _)) = gather(&deps.replicas()).await else { return };
     let by = crate::alert_action::person(&state, &author.identity.actor);
-    let mut said: Vec<(Act, Vec<&KnownAlert>)> = Vec::new();
+    let mut comments: Vec<(Act, Vec<&KnownAlert>)> = Vec::new();
     for (silence, matchers) in active {
-        let holds = |alert: &&KnownAlert| all_hold(&matchers, &alert.labels);
-        let held: Vec<&KnownAlert> = alerts.iter().filter(holds).take(MOST + 1).collect();
-        if held.len() <= MOST {
-            let text = words(deps, &state, &silence);
-            said.push((Act { by: by.clone(), at: now, wish: ActionRequest::Comment, text }, held));
+        let matches = |alert: &&KnownAlert| all_hold(&matchers, &alert.labels);
+        let matched: Vec<&KnownAlert> =
+            alerts.iter().filter(matches).take(MAX_ALERTS + 1).collect();
+        if matched.len() <= MAX_ALERTS {
+            let text = comment_text(deps, &state, &silence);
+            comments.push((
+                Act { by: by.clone(), at: now, wish: ActionRequest::Comment, text },
+                matched,
+            ));
         }
     }
-    let about = said.iter().flat_map(|(act, held)| held.iter().map(move |alert| (act, *alert)));
-    let doing = about.filter_map(|(act, alert)| {
+    let pairs =
+        comments.iter().flat_map(|(act, matched)| matched.iter().map(move |alert| (act, *alert)));
+    let actions = pairs.filter_map(|(act, alert)| {
         let (fingerprint, starts_at) =
             (alert.fingerprint.parse().ok()?, crate::alert_action::started(alert));
         Some(PendingAction { fingerprint, starts_at, act })
     });
-    let doing: Vec<PendingAction<'_>> = doing.collect();
+    let actions: Vec<PendingAction<'_>> = actions.collect();
     let note = author.identity.note(Verb::AlertComment);
-    if let Err(problem) = crate::alert_action::put_all(deps, &doing, &note).await {
+    if let Err(problem) = crate::alert_action::put_all(deps, &actions, &note).await {
         tracing::warn!(code = problem.code, "nobody is told that alerts are silenced");
     }
 }
 
-fn words(deps: &Deps, state: &DeclaredState, silence: &DeclaredSilence) -> String {
+fn comment_text(deps: &Deps, state: &DeclaredState, silence: &DeclaredSilence) -> String {
     let language = language::of_site(deps).unwrap_or_default();
     let until = format_time(silence.ends, language, zone(state).as_ref());
     match language {

@@ -14,7 +14,7 @@ use tokio::{
 };
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
-/// A query that takes longer is felt.
+/// Users notice a query that takes longer.
 const SLOW: Duration = Duration::from_millis(200);
 /// A slow result is refreshed in the background after this time at the earliest.
 const MIN_REFRESH: Duration = Duration::from_secs(2);

@@ -1,5 +1,4 @@
-//! The node's own socket: who may connect is decided by the kernel (mode 0600) and once more by
-//! the peer's user id.
+//! The node's Unix socket. The kernel restricts who may connect (mode 0600), and the peer's user id is checked again.
 
 use super::{auth::SocketPeer, listener};
 use axum::{Router, http::Extensions};
@@ -11,10 +10,10 @@ use std::{
 use tokio::net::UnixListener;
 use watchkeep_base::shutdown::Shutdown;
 
-/// Binds the socket, taking the place of one that a dead process left behind.
+/// Binds the socket, replacing one that a dead process left behind.
 ///
 /// # Errors
-/// `AddrInUse` when somebody answers on it; anything the file system says.
+/// `AddrInUse` if another process listens on it, or any error of the file system.
 pub fn bind(path: &Path, own_uid: u32) -> io::Result<UnixListener> {
     if let Some(folder) = path.parent() {
         private_folder(folder, own_uid)?;
@@ -31,7 +30,7 @@ pub fn bind(path: &Path, own_uid: u32) -> io::Result<UnixListener> {
     Ok(listener)
 }
 
-/// A folder in a place others can write to must be ours alone.
+/// Creates the socket's folder. Our folder directly below `/tmp` must be owned by us, and closed to others.
 fn private_folder(folder: &Path, own_uid: u32) -> io::Result<()> {
     if !folder.starts_with("/tmp") || folder.exists() && !is_run_folder(folder, own_uid) {
         return fs::create_dir_all(folder);
@@ -70,9 +69,9 @@ pub async fn serve(listener: UnixListener, router: Router, shutdown: Shutdown) {
                 let mark = move |extensions: &mut Extensions| {
                     extensions.insert(peer);
                 };
-                let patience = listener::Timeouts::default();
+                let timeouts = listener::Timeouts::default();
                 let serving =
-                    listener::serve_stream(stream, router, mark, patience, shutdown.clone());
+                    listener::serve_stream(stream, router, mark, timeouts, shutdown.clone());
                 tasks.spawn(serving);
             }
             Err(error) => tracing::warn!(%error, "socket peer without credentials"),
@@ -88,13 +87,13 @@ mod tests {
     use watchkeep_protocol::socket::path_for;
 
     #[tokio::test]
-    async fn a_leftover_socket_is_replaced_and_a_living_one_is_not() {
+    async fn a_stale_socket_is_replaced_and_a_live_one_is_not() {
         let dir = tempfile::tempdir().unwrap();
         let path = path_for(dir.path(), 1000);
         drop(bind(&path, 1000).unwrap());
-        let living = bind(&path, 1000).unwrap();
+        let live = bind(&path, 1000).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o600);
         assert_eq!(bind(&path, 1000).unwrap_err().kind(), io::ErrorKind::AddrInUse);
-        drop(living);
+        drop(live);
     }
 }

@@ -30,7 +30,7 @@ pub fn lines(deps: &Deps, outcome: &Outcome) -> Vec<UnroutedLine> {
         changed.filter_map(|object| state.get(object.key.kind, object.key.name.as_str())).collect();
     let found = unrouted::planned(state, &changed).into_iter();
     found
-        .filter(|it| deps.seen.holds(&it.project))
+        .filter(|it| deps.visible.holds(&it.project))
         .map(|it| UnroutedLine {
             message: it.message(),
             project: it.project,

@@ -28,7 +28,7 @@ pub(super) async fn export_audit(
     let note = identity.note(Verb::AuditExport);
     deps.write(&identity.actor, "audit exported", Vec::new(), vec![(&note).into()]).await?;
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let cluster = deps.whole().meta.cluster_id.clone();
+    let cluster = deps.unconfined_state().meta.cluster_id.clone();
     let store = deps.store.clone();
     let (sender, chunks) = mpsc::channel(4);
     tokio::task::spawn_blocking(move || {

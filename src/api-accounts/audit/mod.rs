@@ -85,7 +85,7 @@ async fn audit(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before = query.cursor.as_deref().map(str::parse::<u64>).transpose();
     let before = before.map_err(|_| Problem::bad_query("`cursor` must be the `next` of a page"))?;
-    let sight = deps.sight(&identity);
+    let sight = deps.visibility(&identity);
     let filter = Filter::of(query)?;
     let page = move || page(&deps.store, &filter, &Reader::of(&identity, sight), before, limit);
     let page = tokio::task::spawn_blocking(page)

@@ -67,7 +67,7 @@ pub(crate) async fn ask(
     let vouched = converse(deps, user, password, Lookup::Whether).await?;
     let Some(vouched) = vouched else { return Ok(LoginResult::Nobody) };
     let (name, groups) = (vouched.name.clone(), vouched.groups.join(", "));
-    Ok(match Person::of(&settings(&deps.whole()), vouched) {
+    Ok(match Person::of(&settings(&deps.unconfined_state()), vouched) {
         Some(person) => LoginResult::Known(Box::new(person)),
         None => {
             tracing::warn!(
@@ -109,7 +109,7 @@ async fn converse(
     password: &Secret<String>,
     what: Lookup,
 ) -> Result<Option<ExternalIdentity>, LdapError> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let Some(settings) = settings(&state).ldap else { return Ok(None) };
     let typed = password.expose();
     if typed.is_empty() || typed.len() > MAX_PASSWORD || !is_name(user) {

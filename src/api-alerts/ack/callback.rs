@@ -59,7 +59,7 @@ async fn call_back(
     headers: HeaderMap,
     Raw(body): Raw,
 ) -> Result<Response, Problem> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let (channel, secret) = listening(&deps, &state, &name)?;
     let query = uri.query().map_or_else(String::new, |query| format!("?{query}"));
     let portal = portal(&state, deps.node).unwrap_or_default();

@@ -72,18 +72,18 @@ struct LinkedAlert {
         (status = "4XX", description = "The link leads nowhere, or no more", body = String,
             content_type = "text/html")))]
 async fn ack_page(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<AckQuery>,
     headers: HeaderMap,
 ) -> Response {
     let language = language::of(None, language::of_site(&deps), &headers);
-    let product = &front.settings().brand.name;
+    let product = &state.settings().brand.name;
     match look(&deps, &query.t) {
         Ok(looked) => {
             let labels = &looked.episode.alert.labels;
-            let silenced = silence::until(&deps.whole(), labels, now(), language);
-            let shown = AlertView { silenced, ..shown(&front, &looked, &query.t) };
+            let silenced = silence::until(&deps.unconfined_state(), labels, now(), language);
+            let shown = AlertView { silenced, ..shown(&state, &looked, &query.t) };
             shown.answer(language, product)
         }
         Err(nothing) => nothing.answer(language, product),
@@ -97,7 +97,7 @@ async fn ack_page(
         (status = "4XX", description = "The link leads nowhere, or no more", body = String,
             content_type = "text/html")))]
 async fn ack(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
     Query(query): Query<AckQuery>,
@@ -110,7 +110,7 @@ async fn ack(
     };
     match done {
         Ok(()) => Redirect::to(&format!("?t={}", query.t)).into_response(),
-        Err(nothing) => nothing.answer(language, &front.settings().brand.name),
+        Err(nothing) => nothing.answer(language, &state.settings().brand.name),
     }
 }
 
@@ -155,7 +155,7 @@ fn look_at(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAlert, No
     let episode = episodes.into_iter().next().filter(is_meant).ok_or(NoAlert::Over)?;
     let holder = holder(&deps.store, fingerprint, began(&episode.span));
     let holder = holder.map_err(|error| failed(error.to_string()))?;
-    Ok(LinkedAlert { told: told(&deps.whole(), receipt), episode, holder })
+    Ok(LinkedAlert { told: told(&deps.unconfined_state(), receipt), episode, holder })
 }
 
 /// Whom a message went to: the contact with that address, the address, or all who read a channel.
@@ -181,7 +181,7 @@ fn told(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
 }
 
-fn shown(front: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
+fn shown(state: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
     let LinkedAlert { episode, told, holder } = looked;
     let alert = &episode.alert;
     let holder = holder.as_ref();
@@ -197,7 +197,7 @@ fn shown(front: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
         holder: holder.map(|holder| holder.person.name.clone()),
         is_theirs: holder.is_some_and(|holder| holder.person.id == told.id),
         silenced: None,
-        portal: format!("{}alerts/{}", front.settings().base_path, alert.fingerprint),
+        portal: format!("{}alerts/{}", state.settings().base_path, alert.fingerprint),
     }
 }
 

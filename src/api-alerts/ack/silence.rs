@@ -79,7 +79,7 @@ pub(super) async fn put(
     let length = Length::ALL.into_iter().find(|it| it.as_str() == length);
     let length = length.ok_or(NoAlert::Unknown)?;
     let LinkedAlert { episode, told, .. } = look(deps, link)?;
-    let (state, now) = (deps.whole(), now());
+    let (state, now) = (deps.unconfined_state(), now());
     let labels = &episode.alert.labels;
     if ends(&state, labels, now).is_some() {
         return Ok(());

@@ -31,7 +31,7 @@ pub(crate) struct Monitors {
 impl Monitors {
     /// Texts are translated only if the request names a language.
     pub(crate) async fn current(deps: &Deps, headers: &HeaderMap) -> Result<Self, Problem> {
-        let (state, language) = (deps.whole(), language::asked_for(headers));
+        let (state, language) = (deps.unconfined_state(), language::accepted(headers));
         off_runtime(move || Self { texts: AlertTexts::of(&state), language }).await
     }
 

@@ -126,7 +126,7 @@ pub(super) async fn routes_explain(
     identity: Identity,
     Json(question): Json<Question>,
 ) -> Result<axum::Json<Explained>, Problem> {
-    if !deps.seen.holds_labels(&question.labels) {
+    if !deps.visible.holds_labels(&question.labels) {
         return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
     }
     let at = match question.at.as_deref() {
@@ -135,7 +135,7 @@ pub(super) async fn routes_explain(
             .map_err(|_| Problem::malformed("`at` must be an instant like 2026-01-31T15:00:00Z"))?,
     };
     // Who is told is decided by all routes, also by those that may not be seen.
-    let mut state = deps.whole();
+    let mut state = deps.unconfined_state();
     if !question.changes.is_empty() {
         let (mut request, errors) = apply::read_json(Value::Array(question.changes));
         request.at = at;
@@ -143,7 +143,7 @@ pub(super) async fn routes_explain(
         deps.authorizer(&identity).authorize(&mut request)?;
         state = Arc::new(candidate(&deps, request, errors).await?);
     }
-    if deps.seen.is_all() {
+    if deps.visible.is_all() {
         return answer(&state, question.labels, at).map(axum::Json);
     }
     // A project has the dimensions that it has: those of another lead to who is told of that.
@@ -195,7 +195,7 @@ async fn candidate(
     request: Request,
     errors: Vec<FieldError>,
 ) -> Result<DeclaredState, Problem> {
-    let (state, own) = (deps.whole(), change::own_keys(&request));
+    let (state, own) = (deps.unconfined_state(), change::own_keys(&request));
     let planned = tokio::task::spawn_blocking(move || admission::plan(&state, &request));
     let mut plan = planned.await.map_err(|error| Problem::internal(error.to_string()))?;
     plan.errors.splice(0..0, errors);

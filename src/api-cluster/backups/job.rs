@@ -110,7 +110,7 @@ async fn record(deps: &Deps, schedule: &Schedule, made: Option<Note>) -> Result<
 /// The backup, and the responding nodes that could not take a copy.
 async fn store(deps: &Deps, settings: &BackupSettings) -> Result<(Backup, Vec<String>), String> {
     let at = now();
-    let name = file::name(&deps.whole().meta.cluster_id, at);
+    let name = file::name(&deps.unconfined_state().meta.cluster_id, at);
     let (sealed, sha256, bytes) = seal(deps, &settings.passphrase_secret).await?;
     let mut backup = Backup { name: name.clone(), at, bytes, nodes: Vec::new() };
     if let Some(place) = &settings.s3 {
@@ -169,7 +169,7 @@ async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
     };
     if let Some(place) = &schedule.settings.s3 {
         let bucket = bucket::open(deps, place)?;
-        let names = bucket.list(&file::prefix(&deps.whole().meta.cluster_id)).await?;
+        let names = bucket.list(&file::prefix(&deps.unconfined_state().meta.cluster_id)).await?;
         for name in names.iter().filter(|name| file::is_expired(name, &oldest.name)) {
             bucket.delete(name).await?;
         }
@@ -191,7 +191,7 @@ fn responding(deps: &Deps) -> Vec<Member> {
     let seen = deps.cluster.nodes();
     let is_silent =
         |member: &Member| seen.iter().any(|it| it.status.id == member.id && it.age_ms >= SILENT_MS);
-    let mut members: Vec<Member> = deps.whole().members.values().cloned().collect();
+    let mut members: Vec<Member> = deps.unconfined_state().members.values().cloned().collect();
     members.retain(|member| member.id == deps.node || !is_silent(member));
     members.sort_by(|a, b| a.name.cmp(&b.name));
     members

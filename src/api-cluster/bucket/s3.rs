@@ -39,7 +39,7 @@ pub(super) struct Access {
 impl Access {
     pub(super) fn of(deps: &Deps, place: &S3Place) -> Result<Self, String> {
         let secret = (deps.secret_value)(&place.secret_key)?;
-        Ok(Self { place: place.clone(), secret, guard: Guard::of(&deps.whole()) })
+        Ok(Self { place: place.clone(), secret, guard: Guard::of(&deps.unconfined_state()) })
     }
 }
 

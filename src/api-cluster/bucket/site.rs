@@ -20,7 +20,7 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
 }
 
 pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let Some(member) = state.members.get(&deps.node) else {
         return Err("this node is not ready yet".to_owned());
     };

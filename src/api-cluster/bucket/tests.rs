@@ -57,7 +57,7 @@ impl Service {
             place.bucket = bucket.to_owned();
         }
         place.prefix = more["prefix"].as_str().unwrap_or_default().to_owned();
-        let steps = attempt(site.front.deps().unwrap(), &StoragePlace::S3(place)).await;
+        let steps = attempt(site.state.deps().unwrap(), &StoragePlace::S3(place)).await;
         let why: Vec<&str> = steps.iter().map(|it| it.why.as_str()).collect();
         (steps.iter().map(|it| (it.step, it.went)).collect(), why.concat())
     }

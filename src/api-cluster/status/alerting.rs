@@ -20,19 +20,19 @@ const ALERTS_TIMEOUT: Duration = Duration::from_secs(1);
 #[derive(Default)]
 struct GroupFaults(Mutex<Option<(Arc<DeclaredState>, Vec<Fault>)>>);
 
-pub(super) async fn faults(front: &AppState, deps: &Deps) -> Vec<Fault> {
-    let (state, cache) = (deps.whole(), front.cache::<GroupFaults>());
-    let mut faults = unrouted_alerts(front, deps).await;
-    faults.extend(off_runtime(move || cache.of(state)).await.unwrap_or_default());
+pub(super) async fn faults(state: &AppState, deps: &Deps) -> Vec<Fault> {
+    let (declared, cache) = (deps.unconfined_state(), state.cache::<GroupFaults>());
+    let mut faults = unrouted_alerts(state, deps).await;
+    faults.extend(off_runtime(move || cache.of(declared)).await.unwrap_or_default());
     faults
 }
 
-async fn unrouted_alerts(front: &AppState, deps: &Deps) -> Vec<Fault> {
-    let (front, deps) = (front.clone(), deps.clone());
+async fn unrouted_alerts(state: &AppState, deps: &Deps) -> Vec<Fault> {
+    let (state, deps) = (state.clone(), deps.clone());
     // A task of its own outlasts the time-out, and leaves a slow response for the next request.
     let task = tokio::spawn(async move {
-        let alerts = everywhere(&front, &deps, false).await.ok()?;
-        Some(unrouted::faults(&deps.whole(), &alerts.0))
+        let alerts = everywhere(&state, &deps, false).await.ok()?;
+        Some(unrouted::faults(&deps.unconfined_state(), &alerts.0))
     });
     let faults = tokio::time::timeout(ALERTS_TIMEOUT, task).await;
     faults.ok().and_then(Result::ok).flatten().unwrap_or_default()

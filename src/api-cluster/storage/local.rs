@@ -29,7 +29,7 @@ pub(crate) struct LocalOnlyBlocks {
 
 /// One entry for each Prometheus that has such blocks, or does not say.
 pub(super) async fn only(deps: &Deps) -> Vec<LocalOnlyBlocks> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let storage = render::settings(&state).ok().and_then(|settings| settings.storage);
     let upload_list = storage.as_ref().map(thanos::list_of_uploaded);
     let entries = Placement::of(&state).prometheus.into_iter().filter_map(|((shard, _), node)| {

@@ -112,7 +112,7 @@ fn shown(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
         _ => None,
     };
     // Names and words of the machines are for those who look after them.
-    let hush = |text: String| if deps.seen.is_all() { text } else { String::new() };
+    let hush = |text: String| if deps.visible.is_all() { text } else { String::new() };
     let nodes = state.members.keys().map(|node| UpgradeNode {
         id: node.to_string(),
         name: name(*node),

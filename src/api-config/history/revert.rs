@@ -54,11 +54,11 @@ pub(super) async fn revert(
     let force = flag("force", query.force.as_deref())?;
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let (parts, _) = request.into_parts();
-    let sight = deps.sight(&identity);
+    let sight = deps.visibility(&identity);
     let author = Author::of(identity, &parts)?;
     let mut entries = entries_of(&deps, &text)?;
     // Of what somebody with a scope cannot see nothing is undone, and nothing said.
-    if !deps.seen.is_all() {
+    if !deps.visible.is_all() {
         entries.retain(|entry| visible(entry, &sight));
         if entries.is_empty() {
             return Err(no_revision(&text));
@@ -74,7 +74,7 @@ pub(super) async fn revert(
     }
     let request = undo::request(&entries, force, author.request_to(Verb::Revert, &what));
     let outcome = if dry_run {
-        change::foresee(&deps, &author, request).await?
+        change::dry_run(&deps, &author, request).await?
     } else {
         change::submit(&deps, &author, request).await?
     };

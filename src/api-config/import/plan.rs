@@ -98,7 +98,7 @@ impl ImportPlan {
                 return Ok(DeclaredState::clone(&state));
             }
             let request = Request { puts, partial: true, ..author.request("imported") };
-            let (errors, outcome) = match change::foresee(deps, author, request).await {
+            let (errors, outcome) = match change::dry_run(deps, author, request).await {
                 Ok(outcome) => {
                     (outcome.plan.errors.iter().map(change::item).collect(), Some(outcome))
                 }
@@ -175,7 +175,7 @@ impl ImportPlan {
         id: &str,
         agreed: Option<&str>,
     ) -> Result<Option<String>, Problem> {
-        let state = deps.whole();
+        let state = deps.unconfined_state();
         let is_update = |(_, it): &(&Key, &(Action, Value, String))| it.0 == Action::Update;
         let updates = self.outcome.iter().filter(is_update).map(|(key, _)| key);
         let replaced = self.new_values().filter(|(_, value)| value.replaces).map(|(key, _)| key);

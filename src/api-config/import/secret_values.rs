@@ -116,7 +116,7 @@ impl ImportPlan {
             }
             for given in std::mem::take(&mut self.files[at].values) {
                 let name = given.secret.as_str();
-                if deps.whole().get(Kind::Secret, name).is_none() {
+                if deps.unconfined_state().get(Kind::Secret, name).is_none() {
                     continue;
                 }
                 if let Err(problem) = secrets::set(deps, identity, name, &given.value).await {

@@ -71,7 +71,7 @@ struct AgentConfig {
 #[utoipa::path(get, path = "/v1/agent/self", tag = "consul",
     responses((status = 200, description = "Who it is", body = AgentSelf)))]
 async fn agent_self(ScopedDeps(deps): ScopedDeps) -> axum::Json<AgentSelf> {
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let node = state.members.get(&deps.node).map(|member| member.name.clone());
     axum::Json(AgentSelf {
         config: AgentConfig {
@@ -121,13 +121,13 @@ async fn agent_service(
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_pass(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, &id, Status::Passing, &note(query.as_deref())).await
+    report(&state, opened, &identity, &id, Status::Passing, &note(query.as_deref())).await
 }
 
 /// Report that somebody should look at a service.
@@ -136,13 +136,13 @@ async fn agent_check_pass(
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_warn(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, &id, Status::Warning, &note(query.as_deref())).await
+    report(&state, opened, &identity, &id, Status::Warning, &note(query.as_deref())).await
 }
 
 /// Report that a service fails.
@@ -151,13 +151,13 @@ async fn agent_check_warn(
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_fail(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, &id, Status::Critical, &note(query.as_deref())).await
+    report(&state, opened, &identity, &id, Status::Critical, &note(query.as_deref())).await
 }
 
 /// A report of a check. Field names are read in any case.
@@ -177,18 +177,18 @@ struct CheckUpdate {
     request_body = CheckUpdate,
     responses((status = 200, description = "It counts")))]
 async fn agent_check_update(
-    front: State<AppState>,
+    state: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     Raw(body): Raw,
 ) -> Result<StatusCode, Problem> {
     let CheckUpdate { status, output } = decode(&body)?;
-    report(&front, opened, &identity, &id, status, &output.unwrap_or_default()).await
+    report(&state, opened, &identity, &id, status, &output.unwrap_or_default()).await
 }
 
 async fn report(
-    front: &AppState,
+    state: &AppState,
     ScopedDeps(deps): ScopedDeps,
     identity: &Identity,
     id: &str,
@@ -201,11 +201,11 @@ async fn report(
         );
         Problem::new(StatusCode::NOT_FOUND, "WK-2005", detail)
     };
-    let mut found = find(front, &deps, identity, id)?;
+    let mut found = find(state, &deps, identity, id)?;
     if found.is_none() {
         // It may have been registered at another node a moment ago.
         deps.store.barrier(WRITE_DEADLINE).await?;
-        found = find(front, &deps, identity, id)?;
+        found = find(state, &deps, identity, id)?;
     }
     let (target, mut check) = found.ok_or_else(unknown)?;
     let output: String = output.chars().filter(|c| !c.is_control()).take(OUTPUT_MAX).collect();
@@ -221,20 +221,21 @@ async fn report(
 
 /// A check of the projects of whoever reports it, with the name of its target.
 fn find(
-    front: &AppState,
+    state: &AppState,
     deps: &Deps,
     identity: &Identity,
     id: &str,
 ) -> Result<Option<(String, Check)>, Problem> {
     let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
-    let (state, hints) = (deps.whole(), &front.cache::<crate::consul::hints::Hints>());
-    let is_own = |name: &str| state.get(Kind::Target, name).is_some_and(|it| is_of(it, &own));
+    let (declared, hints) =
+        (deps.unconfined_state(), &state.cache::<crate::consul::hints::Hints>());
+    let is_own = |name: &str| declared.get(Kind::Target, name).is_some_and(|it| is_of(it, &own));
     if let Some(target) = hints.get(&identity.actor, id).filter(|target| is_own(target))
         && let Some(check) = checks::one(deps, &target, id)?
     {
         return Ok(Some((target, check)));
     }
-    let found = look_for(deps, &state, &own, id)?;
+    let found = look_for(deps, &declared, &own, id)?;
     if let Some((target, _)) = &found {
         hints.set(&identity.actor, id, target);
     }

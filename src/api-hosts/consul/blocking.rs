@@ -66,7 +66,7 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
     make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
 ) -> Result<Response, Problem> {
     let until = Instant::now() + asked.patience();
-    let (changes, since) = (deps.store.changes(), deps.whole().index);
+    let (changes, since) = (deps.store.changes(), deps.unconfined_state().index);
     let make = || as_of(deps, &make);
     let mut made = make()?;
     if asked.index >= Some(made.index) {
@@ -77,7 +77,7 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
             }
         };
         made = other(made, ChangeSources { changes, reports, scrapes }, until, make).await?;
-        if !lasting.holds() {
+        if !lasting.is_valid() {
             return Err(Problem::sign_in(
                 "the token counts no more, or has other rights: ask anew",
             ));
@@ -166,7 +166,9 @@ impl Reports<'_> {
     async fn next(&mut self) {
         loop {
             match self.events.recv().await {
-                Some(event) if concerns(&event, self.service, &self.deps.whole()) => break,
+                Some(event) if concerns(&event, self.service, &self.deps.unconfined_state()) => {
+                    break;
+                }
                 Some(_) => {}
                 None => pending().await,
             }

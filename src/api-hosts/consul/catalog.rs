@@ -185,8 +185,8 @@ async fn catalog_nodes(
 #[utoipa::path(get, path = "/v1/catalog/datacenters", tag = "consul",
     responses((status = 200, description = "Its name", body = Vec<String>)))]
 async fn catalog_datacenters(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     _: ConsulQuery,
 ) -> Result<axum::Json<Vec<String>>, Problem> {
-    Ok(axum::Json(vec![front.deps()?.whole().meta.name.clone()]))
+    Ok(axum::Json(vec![state.deps()?.unconfined_state().meta.name.clone()]))
 }

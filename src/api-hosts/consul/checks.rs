@@ -165,7 +165,7 @@ pub(super) fn changes(
 /// The changes that tidy up after targets that went without being deregistered. Blocking: reads all checks.
 pub(super) fn left_behind(deps: &Deps) -> Result<Vec<Change>, Problem> {
     // In this order: a target comes no later than its checks.
-    let (all, state) = (all(deps)?, deps.whole());
+    let (all, state) = (all(deps)?, deps.unconfined_state());
     let gone = all.iter().filter(|(target, _)| state.get(Kind::Target, target).is_none());
     let rows = gone.flat_map(|(target, checks)| checks.keys().map(move |id| key(target, id)));
     Ok(rows.map(|key| Change::DeleteRow(Space::Discovery, key)).collect())

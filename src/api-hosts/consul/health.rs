@@ -72,7 +72,7 @@ struct HealthCheck {
     responses((status = 200, description = "None where there is no such service",
         body = Vec<HealthService>)))]
 async fn health_service(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
     query: ConsulQuery,
@@ -81,10 +81,10 @@ async fn health_service(
     // A service that has only TTL checks never waits for Prometheus.
     let needs_scrapes = with_checks(&deps, &name)?.0.iter().any(|it| it.checks.is_empty());
     if needs_scrapes {
-        scrapes::refresh(front.clone()).await?;
+        scrapes::refresh(state.clone()).await?;
     }
-    let source = Source::Health(&name, needs_scrapes.then(|| ScrapeWatch::new(&front)));
-    let make = |deps: &Deps| health(deps, &name, &query, &scrapes::latest(&front), now());
+    let source = Source::Health(&name, needs_scrapes.then(|| ScrapeWatch::new(&state)));
+    let make = |deps: &Deps| health(deps, &name, &query, &scrapes::latest(&state), now());
     answer(&deps, &query, source, auth, make).await
 }
 
@@ -92,23 +92,25 @@ async fn health_service(
 #[utoipa::path(get, path = "/v1/agent/checks", tag = "consul",
     responses((status = 200, description = "By id", body = BTreeMap<String, HealthCheck>)))]
 async fn agent_checks(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     _: ConsulQuery,
 ) -> Result<axum::Json<BTreeMap<String, HealthCheck>>, Problem> {
     let registered = off_runtime(move || {
-        let state = deps.state();
-        let mut all = instances(&state, None, &checks::all(&deps)?);
+        let declared = deps.state();
+        let mut all = instances(&declared, None, &checks::all(&deps)?);
         all.retain(|instance| {
-            state.get(Kind::Target, &instance.target).is_some_and(|it| it.labels.contains_key(ID))
+            declared
+                .get(Kind::Target, &instance.target)
+                .is_some_and(|it| it.labels.contains_key(ID))
         });
         Ok::<_, Problem>(all)
     });
     let registered = registered.await??;
     if registered.iter().any(|it| it.checks.is_empty()) {
-        scrapes::refresh(front.clone()).await?;
+        scrapes::refresh(state.clone()).await?;
     }
-    let (scrapes, now) = (scrapes::latest(&front), now());
+    let (scrapes, now) = (scrapes::latest(&state), now());
     let checks = registered.iter().flat_map(|it| checks_of(it, &scrapes, now));
     Ok(axum::Json(checks.map(|check| (check.check_id.clone(), check)).collect()))
 }

@@ -83,7 +83,7 @@ pub(super) struct Registration {
     request_body = Registration,
     responses((status = 200, description = "It is one")))]
 async fn register_service(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: axum::extract::Request,
@@ -94,7 +94,7 @@ async fn register_service(
     let from = parts.extensions.get::<RemoteAddress>().map(|RemoteAddress(address)| *address);
     let request = axum::extract::Request::from_parts(parts, body);
     // Clients send it without a type, or as a form.
-    let Raw(body) = Raw::from_request(request, &front).await?;
+    let Raw(body) = Raw::from_request(request, &state).await?;
     let it: Registration = read(&body)?;
     let mut attempts = 1;
     loop {
@@ -106,7 +106,7 @@ async fn register_service(
             return done.map(|()| StatusCode::OK);
         }
         // Instances of a new service start together, and each brings its scrape job.
-        (attempts, author) = (attempts + 1, author.again());
+        (attempts, author) = (attempts + 1, author.with_new_id());
     }
 }
 
@@ -119,7 +119,7 @@ async fn register(
 ) -> Result<(), Problem> {
     // It may have been registered at another node a moment ago.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let Service { id, target, puts } = service(it, &deps.whole(), own, from)?;
+    let Service { id, target, puts } = service(it, &deps.unconfined_state(), own, from)?;
     let (known, _) = checks::of_target(deps, target.as_str())?;
     let mut rows = checks::changes(target.as_str(), &known, &it.checks(&id, now(), &known))?;
     if puts.last().is_some_and(|put| put.expect == Expect::Absent) {
@@ -151,7 +151,7 @@ async fn deregister_service(
     let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
     let author = Author::of(identity, &parts)?;
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let Some(target) = registered(&state, &id, &own).next() else {
         let detail = format!(
             "Unknown service ID {id:?}. Ensure that the service ID is passed, not the service name."

@@ -87,21 +87,21 @@ impl Cache {
 }
 
 /// The latest results, without a query to Prometheus.
-pub(super) fn latest(front: &AppState) -> Arc<ScrapeResults> {
-    let cache = front.cache::<Cache>();
+pub(super) fn latest(state: &AppState) -> Arc<ScrapeResults> {
+    let cache = state.cache::<Cache>();
     Arc::clone(&cache.results())
 }
 
 /// Brings [`latest`] up to date.
-pub(super) async fn refresh(front: AppState) -> Result<(), Problem> {
-    let (cache, deps) = (front.cache::<Cache>(), front.deps()?.clone());
+pub(super) async fn refresh(state: AppState) -> Result<(), Problem> {
+    let (cache, deps) = (state.cache::<Cache>(), state.deps()?.clone());
     // Blocking queries keep this running all the time, and its cost grows with the number of targets.
-    let targets = deps.whole().of(Kind::Target).count() as u64;
+    let targets = deps.unconfined_state().of(Kind::Target).count() as u64;
     let fresh = Duration::from_millis((2_000 + targets).min(60_000));
     let flight = cache.refresh.clone();
     let query = async move {
-        let observation = observe(&front, &deps).await?;
-        let last = latest(&front);
+        let observation = observe(&state, &deps).await?;
+        let last = latest(&state);
         let update = move || last.updated(&observation.statuses(None, now()), now());
         let updated = Arc::new(off_runtime(update).await?);
         *cache.results() = updated;
@@ -112,21 +112,21 @@ pub(super) async fn refresh(front: AppState) -> Result<(), Problem> {
 
 /// Follows the results for a blocking query.
 pub(super) struct ScrapeWatch {
-    front: AppState,
+    state: AppState,
     index: u64,
 }
 
 impl ScrapeWatch {
-    pub(super) fn new(front: &AppState) -> Self {
-        Self { front: front.clone(), index: latest(front).index }
+    pub(super) fn new(state: &AppState) -> Self {
+        Self { state: state.clone(), index: latest(state).index }
     }
 
     /// Returns when an address has gone up or down.
     pub(super) async fn changed(&mut self) {
         loop {
             // A task of its own, because other changes cancel this wait. After an error the last results stay.
-            drop(tokio::spawn(refresh(self.front.clone())).await);
-            let index = latest(&self.front).index;
+            drop(tokio::spawn(refresh(self.state.clone())).await);
+            let index = latest(&self.state).index;
             if std::mem::replace(&mut self.index, index) != index {
                 return;
             }

@@ -19,15 +19,15 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     responses((status = 200, description = "Empty while there is no leader", body = String,
         content_type = "application/json")))]
 async fn status_leader(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     identity: Option<Extension<Identity>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> axum::Json<String> {
-    let Ok(deps) = front.deps() else { return axum::Json(String::new()) };
+    let Ok(deps) = state.deps() else { return axum::Json(String::new()) };
     let Some(leader) = deps.store.raft().borrow().leader else { return axum::Json(String::new()) };
     let sees_members = identity.is_some_and(|it| it.access.is_everywhere(RoleName::Viewer));
-    axum::Json(match deps.whole().members.get(&leader).filter(|_| sees_members) {
+    axum::Json(match deps.unconfined_state().members.get(&leader).filter(|_| sees_members) {
         Some(leader) => SocketAddr::new(leader.address, leader.ports.public).to_string(),
         None => {
             let host = headers.get(header::HOST).and_then(|host| host.to_str().ok());

@@ -77,7 +77,7 @@ async fn job_status(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<Json<JobStatus>, Problem> {
-    let (visible, whole) = (deps.state(), deps.whole());
+    let (visible, whole) = (deps.state(), deps.unconfined_state());
     let job = visible.get(Kind::Job, &name).ok_or_else(|| Problem::missing("job of this name"))?;
     let state = JobState::read(&deps.store, job)?;
     let state = state

@@ -37,12 +37,12 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         ("rid" = Option<String>, Query, description = "Id of the run, such as a UUID: the same in its start and its end")),
     responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
 async fn ping(
-    front: State<AppState>,
+    state: State<AppState>,
     deps: ScopedDeps,
     key: Path<String>,
     query: RawQuery,
 ) -> Result<&'static str, Problem> {
-    post_ping(front, deps, key, query, Body::empty()).await
+    post_ping(state, deps, key, query, Body::empty()).await
 }
 
 /// Reports that a job has succeeded, with its output.
@@ -52,13 +52,13 @@ async fn ping(
     request_body(content = String, content_type = "text/plain", description = "The first 10,000 bytes are kept"),
     responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
 async fn post_ping(
-    front: State<AppState>,
+    state: State<AppState>,
     deps: ScopedDeps,
     Path(key): Path<String>,
     query: RawQuery,
     body: Body,
 ) -> Result<&'static str, Problem> {
-    post_ping_event(front, deps, Path((key, "0".to_owned())), query, body).await
+    post_ping_event(state, deps, Path((key, "0".to_owned())), query, body).await
 }
 
 /// Reports a start, a failure, an exit code or a note.
@@ -68,12 +68,12 @@ async fn post_ping(
         ("event" = String, Path, description = "`start`, `fail`, `log`, or an exit code from 0 to 255")),
     responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
 async fn ping_event(
-    front: State<AppState>,
+    state: State<AppState>,
     deps: ScopedDeps,
     path: Path<(String, String)>,
     query: RawQuery,
 ) -> Result<&'static str, Problem> {
-    post_ping_event(front, deps, path, query, Body::empty()).await
+    post_ping_event(state, deps, path, query, Body::empty()).await
 }
 
 /// Reports a start, a failure, an exit code or a note, with the job's output.
@@ -84,22 +84,22 @@ async fn ping_event(
     request_body(content = String, content_type = "text/plain", description = "The first 10,000 bytes are kept"),
     responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
 async fn post_ping_event(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Path((key, event)): Path<(String, String)>,
     RawQuery(query): RawQuery,
     body: Body,
 ) -> Result<&'static str, Problem> {
     let at = now();
-    let state = deps.whole();
-    let job = find(&deps, &state, &key).filter(|job| !is_sender(&job.spec));
+    let declared = deps.unconfined_state();
+    let job = find(&deps, &declared, &key).filter(|job| !is_sender(&job.spec));
     let job = job.ok_or_else(|| Problem::missing("job with this address"))?;
     let event = Event::parse(&event).ok_or_else(|| {
         Problem::malformed(
             "the address may end in /start, /fail, /log, or an exit code from 0 to 255",
         )
     })?;
-    front.cache::<RateLimit>().count(&job.name, REPORTS_A_MINUTE, at)?;
+    state.cache::<RateLimit>().count(&job.name, REPORTS_A_MINUTE, at)?;
     // No query is a reason to refuse a report.
     let mut pairs = query.as_deref().unwrap_or_default().split('&');
     let run = pairs.find_map(|pair| RunId::parse(pair.strip_prefix("rid=")?));

@@ -79,18 +79,18 @@ fn describe(id: &str, summary: &str, status: &str) -> Operation {
     request_body(content = String, content_type = "application/x-protobuf", description = "A `WriteRequest`, in snappy's block format"),
     responses((status = 204, description = "A Prometheus has stored it")))]
 async fn remote_write(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     body: Body,
 ) -> Result<StatusCode, Problem> {
-    let (sender, receiver) = (authenticate(&deps, &headers)?, front.cache::<Receiver>());
+    let (sender, receiver) = (authenticate(&deps, &headers)?, state.cache::<Receiver>());
     let body = read(body, MAX_WRITE_BODY_BYTES).await;
     let body =
         body.inspect_err(|it| receiver.note_refusal(&deps.store, &sender, it)).map_err(problem)?;
-    let state = deps.whole();
-    let placement = Placement::of(&state);
-    let nodes = state.members.keys().copied().filter(|node| placement.has(*node, Shard::FIRST));
+    let declared = deps.unconfined_state();
+    let placement = Placement::of(&declared);
+    let nodes = declared.members.keys().copied().filter(|node| placement.has(*node, Shard::FIRST));
     let replicas = Replicas { cluster: deps.cluster.clone(), nodes: nodes.collect() };
     let format = (text(&headers, header::CONTENT_TYPE), text(&headers, header::CONTENT_ENCODING));
     receiver.write((&deps.store, &replicas), &sender, format, body).await.map_err(problem)?;
@@ -98,13 +98,13 @@ async fn remote_write(
 }
 
 async fn push_group(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     (method, uri, headers): (Method, Uri, HeaderMap),
     body: Body,
 ) -> Result<StatusCode, Problem> {
-    let (sender, receiver) = (authenticate(&deps, &headers)?, front.cache::<Receiver>());
-    front.cache::<RateLimit>().count(sender.name(), GROUP_PUSHES_A_MINUTE, now())?;
+    let (sender, receiver) = (authenticate(&deps, &headers)?, state.cache::<Receiver>());
+    state.cache::<RateLimit>().count(sender.name(), GROUP_PUSHES_A_MINUTE, now())?;
     let body = read(body, MAX_GROUP_BODY_BYTES).await;
     let body =
         body.inspect_err(|it| receiver.note_refusal(&deps.store, &sender, it)).map_err(problem)?;
@@ -132,7 +132,7 @@ fn authenticate(deps: &Deps, headers: &HeaderMap) -> Result<Sender, Problem> {
     };
     let token =
         if scheme.eq_ignore_ascii_case("basic") { password() } else { Some(value.to_owned()) };
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     let sender = token.and_then(|token| Sender::of(find(deps, &state, token.trim())?, &state));
     sender.ok_or_else(|| {
         Problem::sign_in("send the token of a sender, as a bearer token or a password; `watchkeep job NAME` shows it")

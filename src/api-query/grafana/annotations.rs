@@ -9,8 +9,8 @@ use watchkeep_model::Kind;
 use watchkeep_scope::params;
 use watchkeep_web::{AppState, error::Problem, extract};
 
-pub(super) async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let visible = Visibility::by(&call.visitor.identity, front.deps()?);
+pub(super) async fn list(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let visible = Visibility::by(&call.visitor.identity, state.deps()?);
     if !matches!(visible, Visibility::All) {
         let query = call.parts.uri.query().unwrap_or_default();
         let params = params::read("the address", query.as_bytes())
@@ -22,7 +22,7 @@ pub(super) async fn list(State(front): State<AppState>, call: Call) -> Result<Re
             return Err(Problem::forbidden(detail));
         }
     }
-    call.pass(&front).await
+    call.pass(&state).await
 }
 
 #[derive(Default, Deserialize, Serialize)]
@@ -38,16 +38,16 @@ struct Annotation {
 }
 
 pub(super) async fn create(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     mut call: Call,
 ) -> Result<Response, Problem> {
     if call.visitor.is_admin() {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     let annotation: Annotation = extract::json(&call.body)?;
-    let state = front.deps()?.whole();
-    let name = uids(state.of(Kind::Dashboard)).remove(&annotation.dashboard);
-    let dashboard = name.and_then(|name| state.get(Kind::Dashboard, name.as_str()));
+    let declared = state.deps()?.unconfined_state();
+    let name = uids(declared.of(Kind::Dashboard)).remove(&annotation.dashboard);
+    let dashboard = name.and_then(|name| declared.get(Kind::Dashboard, name.as_str()));
     let writable = |whose| policy::writable(&call.visitor.identity.access, Kind::Dashboard, whose);
     let may_write = match dashboard.and_then(|it| it.spec.get("project")?.as_str()) {
         Some(project) => writable(Belonging::Projects).holds(project),
@@ -60,5 +60,5 @@ pub(super) async fn create(
     let body =
         serde_json::to_vec(&annotation).map_err(|error| Problem::internal(error.to_string()))?;
     call.body = body.into();
-    call.pass(&front).await
+    call.pass(&state).await
 }

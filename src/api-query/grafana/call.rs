@@ -52,13 +52,13 @@ pub(super) struct Visitor {
 
 impl Visitor {
     pub(super) fn new(
-        front: &AppState,
+        state: &AppState,
         parts: &Parts,
         identity: Identity,
     ) -> Result<Self, Problem> {
-        let deps = front.deps()?;
+        let deps = state.deps()?;
         let title = Session::of(deps, &identity).title;
-        let cookie = format!("{PERSON_COOKIE}={}", delegation::seal(front, parts)?);
+        let cookie = format!("{PERSON_COOKIE}={}", delegation::seal(state, parts)?);
         let mut headers = HeaderMap::new();
         for (name, text) in [
             (keys::user_header(&deps.data_key)?, quoted_printable(&identity.actor)),
@@ -115,7 +115,7 @@ pub(super) struct Call {
 
 impl FromRequest<AppState> for Call {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
+    async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
         let (mut parts, body) = request.into_parts();
         if parts.uri.path().starts_with("/api") {
             // Some of it is read here.
@@ -123,7 +123,7 @@ impl FromRequest<AppState> for Call {
         }
         let visitor = parts.extensions.get::<Visitor>().cloned();
         let visitor = visitor.ok_or_else(|| Problem::sign_in("sign in first"))?;
-        let Raw(body) = Raw::from_request(Request::from_parts(parts.clone(), body), front).await?;
+        let Raw(body) = Raw::from_request(Request::from_parts(parts.clone(), body), state).await?;
         Ok(Self { visitor, parts, body })
     }
 }
@@ -142,10 +142,10 @@ impl Call {
     }
 
     /// A new request of Watchkeep's own admin account. It has no cookie, and so reads no metrics.
-    pub(super) fn as_service(&self, front: &AppState) -> Result<Self, Problem> {
+    pub(super) fn as_service(&self, state: &AppState) -> Result<Self, Problem> {
         let mut call = self.anew();
         call.visitor.headers = HeaderMap::from_iter([
-            (keys::user_header(&front.deps()?.data_key)?, HeaderValue::from_static(SERVICE_LOGIN)),
+            (keys::user_header(&state.deps()?.data_key)?, HeaderValue::from_static(SERVICE_LOGIN)),
             (HeaderName::from_static(ROLE_HEADER), HeaderValue::from_static("Admin")),
         ]);
         Ok(call)
@@ -157,16 +157,16 @@ impl Call {
     }
 
     /// What Grafana says to it as it is.
-    pub(super) async fn pass(&self, front: &AppState) -> Result<Response, Problem> {
+    pub(super) async fn pass(&self, state: &AppState) -> Result<Response, Problem> {
         let method = &self.parts.method;
-        let answer = self.ask(front, method, self.target(), self.body.clone()).await?;
+        let answer = self.ask(state, method, self.target(), self.body.clone()).await?;
         Ok(outward(answer))
     }
 
     /// What Grafana says to something else that is asked in the same name.
     pub(super) async fn ask(
         &self,
-        front: &AppState,
+        state: &AppState,
         method: &Method,
         target: &str,
         body: Bytes,
@@ -177,18 +177,19 @@ impl Call {
         let headers = request.headers_mut();
         copy(&PASS_IN, &self.parts.headers, headers);
         headers.extend(self.visitor.headers.clone());
-        let deps = front.deps()?;
-        let (_, answer) = replica::ask(&deps.replicas(), &deps.whole(), NAME, &request).await?;
+        let deps = state.deps()?;
+        let (_, answer) =
+            replica::ask(&deps.replicas(), &deps.unconfined_state(), NAME, &request).await?;
         Ok(answer)
     }
 
     /// What can be read there in the same name.
     pub(super) async fn read(
         &self,
-        front: &AppState,
+        state: &AppState,
         target: &str,
     ) -> Result<http::Response<Bytes>, Problem> {
-        self.ask(front, &Method::GET, target, Bytes::new()).await
+        self.ask(state, &Method::GET, target, Bytes::new()).await
     }
 }
 

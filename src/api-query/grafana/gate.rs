@@ -21,30 +21,30 @@ const ODD: [&str; 10] = ["//", "/./", "/../", "\\", ";", "%25", "%2e", "%2f", "%
 
 #[derive(Clone)]
 struct Gate {
-    front: AppState,
+    state: AppState,
     paths: Router,
 }
 
 /// The service of the port.
-pub fn router(front: &AppState) -> Router {
-    let gate = Gate { front: front.clone(), paths: paths::router(front) };
+pub fn router(state: &AppState) -> Router {
+    let gate = Gate { state: state.clone(), paths: paths::router(state) };
     Router::new()
         .fallback(enter)
         .with_state(gate)
-        .layer(from_fn_with_state(front.clone(), context::context))
+        .layer(from_fn_with_state(state.clone(), context::context))
 }
 
 async fn enter(State(gate): State<Gate>, request: Request) -> Response {
     let (mut parts, body) = request.into_parts();
     let is_page = is_page(&parts);
-    let reader = is_page.then(|| language::of_answer(&parts.headers));
-    let mut answer = match admit(&gate.front, &mut parts) {
+    let reader = is_page.then(|| language::of_response(&parts.headers));
+    let mut answer = match admit(&gate.state, &mut parts) {
         Ok(()) => {
             let Ok(answer) = gate.paths.oneshot(Request::from_parts(parts, body)).await;
             answer
         }
         Err(problem) if is_page && problem.status == StatusCode::UNAUTHORIZED => {
-            match link::sign_in(&gate.front, &parts) {
+            match link::sign_in(&gate.state, &parts) {
                 Some(there) => return Redirect::to(&there).into_response(),
                 None => problem.into_response(),
             }
@@ -58,9 +58,9 @@ async fn enter(State(gate): State<Gate>, request: Request) -> Response {
 }
 
 /// Puts a [`Visitor`] to the request, and its path into the one form that is judged and passed on.
-fn admit(front: &AppState, parts: &mut Parts) -> Result<(), Problem> {
-    front.deps()?;
-    let identity = auth::identify(front, parts)?;
+fn admit(state: &AppState, parts: &mut Parts) -> Result<(), Problem> {
+    state.deps()?;
+    let identity = auth::identify(state, parts)?;
     let mut identity = identity.ok_or_else(|| Problem::sign_in("sign in first"))?;
     if identity.via == Via::Session && !auth::is_safe(&parts.method) {
         auth::own_origin(parts)
@@ -68,7 +68,7 @@ fn admit(front: &AppState, parts: &mut Parts) -> Result<(), Problem> {
     }
     identity.must_be_somewhere(RoleName::Viewer, "Grafana")?;
     identity.origin = Arc::new(watchkeep_web::origin::of(parts));
-    let visitor = Visitor::new(front, parts, identity)?;
+    let visitor = Visitor::new(state, parts, identity)?;
     parts.uri = plain(&parts.uri)?;
     parts.extensions.insert(visitor);
     Ok(())

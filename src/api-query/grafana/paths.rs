@@ -119,7 +119,7 @@ pub fn ruled() -> impl Iterator<Item = (&'static str, bool)> {
 }
 
 /// For somebody who came in.
-pub(super) fn router(front: &AppState) -> Router {
+pub(super) fn router(state: &AppState) -> Router {
     let resources = "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards";
     let mut router = Router::new()
         .route(&format!("{PORTAL}/{{*page}}"), get(portal))
@@ -146,29 +146,29 @@ pub(super) fn router(front: &AppState) -> Router {
         .fallback(others)
         .method_not_allowed_fallback(others)
         .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
-        .with_state(front.clone())
+        .with_state(state.clone())
 }
 
-async fn portal(State(front): State<AppState>, call: Call) -> Result<Redirect, Problem> {
-    let there = link::back(&front, &call.parts);
+async fn portal(State(state): State<AppState>, call: Call) -> Result<Redirect, Problem> {
+    let there = link::back(&state, &call.parts);
     there.map(|there| Redirect::to(&there)).ok_or_else(|| Problem::missing("page of the portal"))
 }
 
-async fn pass(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    call.pass(&front).await
+async fn pass(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    call.pass(&state).await
 }
 
 /// What is kept of it here is kept before it is answered.
-async fn pass_own(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let answer = call.pass(&front).await?;
+async fn pass_own(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let answer = call.pass(&state).await?;
     if answer.status().is_success() {
-        user_state::copy(&front, &call).await?;
+        user_state::copy(&state, &call).await?;
     }
     Ok(answer)
 }
 
 /// Everything that has no route.
-async fn others(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
+async fn others(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
     let path = call.path();
     let is_api = ["/api", "/apis"].iter().any(|api| {
         path.strip_prefix(api).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -186,11 +186,11 @@ async fn others(State(front): State<AppState>, call: Call) -> Result<Response, P
     }
     let is_page = is_reading && !is_api && !path.starts_with("/render");
     if is_page && gate::is_page(&call.parts) {
-        prepare::for_page(&front, &call).await;
-        user_state::give_back(&front, &call).await;
+        prepare::for_page(&state, &call).await;
+        user_state::give_back(&state, &call).await;
     }
     if is_page || call.visitor.is_admin() {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     Err(Problem::forbidden(format!("{} {path} of Grafana is for admins", call.parts.method)))
 }
@@ -206,9 +206,9 @@ struct Queries {
 }
 
 /// Queries of our source, and what is calculated from them.
-async fn queries(State(front): State<AppState>, mut call: Call) -> Result<Response, Problem> {
+async fn queries(State(state): State<AppState>, mut call: Call) -> Result<Response, Problem> {
     if call.visitor.is_admin() {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     let asked: Queries = extract::json(&call.body)?;
     let is_ours = |query: &Value| {
@@ -221,22 +221,22 @@ async fn queries(State(front): State<AppState>, mut call: Call) -> Result<Respon
     // Written anew: Grafana would also take `Queries`, beside what was looked at.
     let body = serde_json::to_vec(&asked).map_err(|error| Problem::internal(error.to_string()))?;
     call.body = body.into();
-    call.pass(&front).await
+    call.pass(&state).await
 }
 
-fn seen_by(front: &AppState, call: &Call) -> Result<Visibility, Problem> {
-    Ok(Visibility::by(&call.visitor.identity, front.deps()?))
+fn seen_by(state: &AppState, call: &Call) -> Result<Visibility, Problem> {
+    Ok(Visibility::by(&call.visitor.identity, state.deps()?))
 }
 
 async fn dashboard(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
-    if !seen_by(&front, &call)?.has(&path.uid) {
+    if !seen_by(&state, &call)?.has(&path.uid) {
         return Err(Problem::missing(format!("dashboard {}", path.uid)));
     }
-    call.pass(&front).await
+    call.pass(&state).await
 }
 
 /// What of a path names something.
@@ -245,14 +245,14 @@ struct PathParams {
     uid: String,
 }
 
-async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&front, &call)?;
+async fn list(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let seen = seen_by(&state, &call)?;
     if matches!(seen, Visibility::All) {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     let (query, page) = visibility::whole(call.parts.uri.query())?;
     let target = format!("{}?{query}", call.path());
-    let answer = call.read(&front, &target).await?;
+    let answer = call.read(&state, &target).await?;
     if !answer.status().is_success() {
         return Ok(outward(answer));
     }
@@ -260,13 +260,13 @@ async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Pro
 }
 
 /// Counted here for those who do not see all: Grafana would count those of every project.
-async fn tags(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&front, &call)?;
+async fn tags(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let seen = seen_by(&state, &call)?;
     if matches!(seen, Visibility::All) {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     let (query, _) = visibility::whole(Some("type=dash-db"))?;
-    let answer = call.read(&front, &format!("/api/search?{query}")).await?;
+    let answer = call.read(&state, &format!("/api/search?{query}")).await?;
     if !answer.status().is_success() {
         return Ok(outward(answer));
     }
@@ -274,25 +274,25 @@ async fn tags(State(front): State<AppState>, call: Call) -> Result<Response, Pro
 }
 
 async fn folder(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
-    let seen = seen_by(&front, &call)?;
+    let seen = seen_by(&state, &call)?;
     // What stands above all folders.
     if matches!(seen, Visibility::All) || path.uid == "general" {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
-    let answer = call.read(&front, call.target()).await?;
+    let answer = call.read(&state, call.target()).await?;
     let is_theirs =
         answer.status().is_success() && seen.shows(&extract::json::<Value>(answer.body())?);
     if is_theirs { Ok(outward(answer)) } else { Err(Problem::missing("such folder")) }
 }
 
-async fn of_all(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&front, &call)?;
+async fn of_all(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let seen = seen_by(&state, &call)?;
     if matches!(seen, Visibility::All) || history_of(&call).is_some_and(|uid| seen.has(&uid)) {
-        return call.pass(&front).await;
+        return call.pass(&state).await;
     }
     Err(Problem::forbidden(format!("{} shows more than your projects", call.path())))
 }

@@ -18,35 +18,35 @@ const FOLDERS: &str = "/api/folders";
 const MAX_NEW_FOLDERS: usize = 50;
 
 /// A failure keeps no page from opening, and the next page tries again.
-pub(super) async fn for_page(front: &AppState, call: &Call) {
-    if let Err(problem) = create_folders(front, call).await {
+pub(super) async fn for_page(state: &AppState, call: &Call) {
+    if let Err(problem) = create_folders(state, call).await {
         let cause = problem.log.as_ref().unwrap_or(&problem.detail);
         tracing::warn!(%cause, "cannot create the folders of projects in Grafana");
     }
 }
 
-async fn create_folders(front: &AppState, call: &Call) -> Result<(), Problem> {
-    let service = call.as_service(front)?;
-    let response = service.read(front, &format!("{FOLDERS}?limit=5000")).await?;
+async fn create_folders(state: &AppState, call: &Call) -> Result<(), Problem> {
+    let service = call.as_service(state)?;
+    let response = service.read(state, &format!("{FOLDERS}?limit=5000")).await?;
     if !response.status().is_success() {
         return Err(Problem::internal(format!("its list has the status {}", response.status())));
     }
     let folders: Value = extract::json(response.body())?;
-    let state = front.deps()?.whole();
+    let declared = state.deps()?.unconfined_state();
     let titles = folders.as_array().into_iter().flatten().map(|folder| &folder["title"]);
     // Grafana may be creating these from their files right now.
     let with_files =
-        state.of(Kind::Dashboard).filter_map(|dashboard| dashboard.spec.get("project"));
+        declared.of(Kind::Dashboard).filter_map(|dashboard| dashboard.spec.get("project"));
     let present: BTreeSet<&str> = titles.chain(with_files).filter_map(Value::as_str).collect();
     let writable =
         policy::writable(&call.visitor.identity.access, Kind::Dashboard, Belonging::Projects);
-    let projects = state.of(Kind::Project).map(|project| project.name.as_str());
+    let projects = declared.of(Kind::Project).map(|project| project.name.as_str());
     let missing = projects.filter(|name| writable.holds(name) && !present.contains(name));
     for project in missing.take(MAX_NEW_FOLDERS).collect::<Vec<_>>() {
         // With a fixed uid, two pages at the same moment create one folder.
         let uid = uid::of_name(&format!("project/{project}"));
         let body = json!({"uid": uid, "title": project}).to_string();
-        service.ask(front, &Method::POST, FOLDERS, body.into()).await?;
+        service.ask(state, &Method::POST, FOLDERS, body.into()).await?;
     }
     Ok(())
 }

@@ -22,27 +22,27 @@ use watchkeep_web::{
 const BODY_LIMIT_BYTES: usize = 1024 * 1024;
 
 /// What stands below `/query`.
-pub fn router(front: &AppState) -> Router {
+pub fn router(state: &AppState) -> Router {
     Router::new()
         .fallback(query)
         .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
-        .with_state(front.clone())
+        .with_state(state.clone())
 }
 
-async fn query(State(front): State<AppState>, request: Request) -> Response {
-    answer(&front, request).await.unwrap_or_else(|problem| in_words_of_prometheus(&problem))
+async fn query(State(state): State<AppState>, request: Request) -> Response {
+    answer(&state, request).await.unwrap_or_else(|problem| in_words_of_prometheus(&problem))
 }
 
-async fn answer(front: &AppState, request: Request) -> Result<Response, Problem> {
+async fn answer(state: &AppState, request: Request) -> Result<Response, Problem> {
     let person = auth::cookie(request.headers(), PERSON_COOKIE)
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
-    let identity = delegation::open(front, person)?;
+    let identity = delegation::open(state, person)?;
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
     let seen = policy::seen(Policy::Within(RoleName::Viewer), &identity.access);
-    let deps = front.deps()?.clone().confined(seen);
+    let deps = state.deps()?.clone().confined(seen);
     let (uri, method) = (request.uri().clone(), request.method().clone());
     let headers = request.headers().clone();
-    let Raw(body) = Raw::from_request(request, front).await?;
+    let Raw(body) = Raw::from_request(request, state).await?;
     let asked = ProxyRequest { path: uri.path(), query: uri.query(), method, headers, body };
     proxy::answer(&PROMETHEUS, &deps, asked).await
 }

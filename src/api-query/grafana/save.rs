@@ -52,7 +52,7 @@ struct Form {
 }
 
 pub(super) async fn form(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     mut call: Call,
 ) -> Result<Response, Problem> {
     let mut form: Form = extract::json(&call.body)?;
@@ -66,12 +66,12 @@ pub(super) async fn form(
         folder: form.folder_uid.clone(),
         why: form.message.clone().unwrap_or_default(),
     };
-    let uid = declare(&front, &call, saved).await?;
+    let uid = declare(&state, &call, saved).await?;
     form.dashboard.remove("id");
     form.dashboard.insert("uid".to_owned(), uid.into());
     form.overwrite = true;
     call.body = written(&form)?;
-    call.pass(&front).await
+    call.pass(&state).await
 }
 
 /// What a path says of a resource.
@@ -95,7 +95,7 @@ struct Resource {
 }
 
 pub(super) async fn resource(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     Path(place): Path<Place>,
     call: Call,
 ) -> Result<Response, Problem> {
@@ -110,31 +110,31 @@ pub(super) async fn resource(
         "spec": resource.spec,
     });
     let uid =
-        declare(&front, &call, SaveRequest { dashboard, uid, folder: Some(folder), why }).await?;
+        declare(&state, &call, SaveRequest { dashboard, uid, folder: Some(folder), why }).await?;
     // Nothing is refused any more because somebody else was quicker.
     resource
         .metadata
         .retain(|field, _| !["generateName", "resourceVersion"].contains(&field.as_str()));
     resource.metadata.insert("name".to_owned(), uid.as_str().into());
     let (body, method) = (written(&resource)?, &call.parts.method);
-    let answer = call.ask(&front, method, call.target(), body.clone()).await?;
+    let answer = call.ask(&state, method, call.target(), body.clone()).await?;
     if *method == Method::POST && answer.status() == StatusCode::CONFLICT {
         // It has read the file already.
         let target = format!("{}/{uid}", call.path());
-        return Ok(outward(call.ask(&front, &Method::PUT, &target, body).await?));
+        return Ok(outward(call.ask(&state, &Method::PUT, &target, body).await?));
     }
     Ok(outward(answer))
 }
 
 /// Declares it in the name of whoever saves. Gives the uid that it has from then on.
-async fn declare(front: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
+async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
         uid if uid::is_valid(uid) => saved.uid,
         _ => return Err(Problem::malformed("this is not the uid of a dashboard")),
     };
     let wanted = match &saved.folder {
-        Some(folder) => Some(project(front, call, folder).await?),
+        Some(folder) => Some(project(state, call, folder).await?),
         None => None,
     };
     let classic = dashboard::convert(saved.dashboard);
@@ -142,10 +142,10 @@ async fn declare(front: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     model.retain(|field, _| !["project", "version"].contains(&field.as_str()));
     grafana::take_link(&mut model);
     model.insert("uid".to_owned(), uid.as_str().into());
-    let deps = front.deps()?;
+    let deps = state.deps()?;
     // One that was just made on another node is no new one.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let whole = deps.whole();
+    let whole = deps.unconfined_state();
     let known = uid::uids(whole.of(Kind::Dashboard)).remove(&uid);
     let name = known.unwrap_or_else(|| import::dashboard_name(&model, &whole));
     let there = whole.get(Kind::Dashboard, name.as_str());
@@ -172,19 +172,19 @@ async fn declare(front: &AppState, call: &Call, saved: SaveRequest) -> Result<St
 }
 
 /// The project that a folder is for: they are called alike.
-async fn project(front: &AppState, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
+async fn project(state: &AppState, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
     if ["", "general"].contains(&folder) {
         return Ok(None);
     }
     if !uid::is_valid(folder) {
         return Err(Problem::malformed("this is not the uid of a folder"));
     }
-    let answer = call.read(front, &format!("/api/folders/{folder}")).await?;
+    let answer = call.read(state, &format!("/api/folders/{folder}")).await?;
     if !answer.status().is_success() {
         return Err(Problem::missing("such folder"));
     }
     let title = text(&extract::json(answer.body())?, "title");
-    match front.deps()?.whole().get(Kind::Project, &title) {
+    match state.deps()?.unconfined_state().get(Kind::Project, &title) {
         Some(_) => Ok(Some(title)),
         None => {
             Err(Problem::missing(format!("project `{title}`: save it in the folder of a project")))

@@ -59,10 +59,12 @@ struct UserState {
 ///
 /// # Errors
 /// It could not be kept, and would be gone one day.
-pub(super) async fn copy(front: &AppState, call: &Call) -> Result<(), Problem> {
+pub(super) async fn copy(state: &AppState, call: &Call) -> Result<(), Problem> {
     let Some(changed) = StateChange::by(&call.parts.method, call.path()) else { return Ok(()) };
-    let deps = front.deps()?;
-    let Some(owner) = Owner::of(&deps.whole(), &call.visitor.identity) else { return Ok(()) };
+    let deps = state.deps()?;
+    let Some(owner) = Owner::of(&deps.unconfined_state(), &call.visitor.identity) else {
+        return Ok(());
+    };
     // Of two changes at the same moment the later may undo the other one: people do one thing at a time.
     let kept = owner.read::<UserState>(&deps.store, PLACE)?.map(|kept| kept.value);
     let own = match (kept, changed) {
@@ -75,31 +77,31 @@ pub(super) async fn copy(front: &AppState, call: &Call) -> Result<(), Problem> {
             own
         }
         (Some(own), StateChange::Stars) => {
-            UserState { stars: UserState::there(front, call).await?.stars, ..own }
+            UserState { stars: UserState::there(state, call).await?.stars, ..own }
         }
         (Some(own), StateChange::Preferences) => {
-            UserState { preferences: UserState::there(front, call).await?.preferences, ..own }
+            UserState { preferences: UserState::there(state, call).await?.preferences, ..own }
         }
-        (None, _) => UserState::there(front, call).await?,
+        (None, _) => UserState::there(state, call).await?,
     };
-    let own = if own.is_part { own.joined(&UserState::there(front, call).await?) } else { own };
+    let own = if own.is_part { own.joined(&UserState::there(state, call).await?) } else { own };
     own.keep(deps, &owner, call).await
 }
 
 /// Gives Grafana back what it does not have of whoever opens a page. What cannot be given back now is at the
 /// next one.
-pub(super) async fn give_back(front: &AppState, call: &Call) {
-    if let Err(problem) = given_back(front, call).await {
+pub(super) async fn give_back(state: &AppState, call: &Call) {
+    if let Err(problem) = given_back(state, call).await {
         let cause = problem.log.as_ref().unwrap_or(&problem.detail);
         tracing::warn!(%cause, "Grafana did not get back somebody's stars and preferences");
     }
 }
 
-async fn given_back(front: &AppState, call: &Call) -> Result<(), Problem> {
-    let deps = front.deps()?;
-    let state = deps.whole();
-    let Some(owner) = Owner::of(&state, &call.visitor.identity) else { return Ok(()) };
-    let there = UserState::there(front, call).await?;
+async fn given_back(state: &AppState, call: &Call) -> Result<(), Problem> {
+    let deps = state.deps()?;
+    let declared = deps.unconfined_state();
+    let Some(owner) = Owner::of(&declared, &call.visitor.identity) else { return Ok(()) };
+    let there = UserState::there(state, call).await?;
     let Some(kept) = owner.read::<UserState>(&deps.store, PLACE)? else {
         // They have changed nothing since copies are made.
         return match there == UserState::default() {
@@ -108,25 +110,25 @@ async fn given_back(front: &AppState, call: &Call) -> Result<(), Problem> {
         };
     };
     let mut kept = kept.value;
-    if kept.is_part || state.meta.feature_level < LEVEL {
+    if kept.is_part || declared.meta.feature_level < LEVEL {
         let joined = kept.clone().joined(&there);
-        if joined != kept || state.meta.feature_level >= LEVEL {
+        if joined != kept || declared.meta.feature_level >= LEVEL {
             joined.clone().keep(deps, &owner, call).await?;
         }
         kept = joined;
     }
-    let known = uids(state.of(Kind::Dashboard));
+    let known = uids(declared.of(Kind::Dashboard));
     let is_built_in = |uid: &String| built_in::all().iter().any(|it| of_built_in(it.name) == *uid);
     kept.stars.retain(|uid| known.contains_key(uid) || is_built_in(uid));
     let call = call.anew();
     for uid in there.stars.symmetric_difference(&kept.stars) {
         let method = if kept.stars.contains(uid) { Method::POST } else { Method::DELETE };
         // Grafana may not have read its dashboard yet.
-        call.ask(front, &method, &format!("{STAR}{uid}"), Bytes::new()).await?;
+        call.ask(state, &method, &format!("{STAR}{uid}"), Bytes::new()).await?;
     }
     if there.preferences != kept.preferences {
         let body = Value::Object(kept.preferences).to_string();
-        call.ask(front, &Method::PUT, PREFERENCES, body.into()).await?;
+        call.ask(state, &Method::PUT, PREFERENCES, body.into()).await?;
     }
     Ok(())
 }
@@ -159,10 +161,10 @@ impl StateChange {
 
 impl UserState {
     /// As Grafana has it now.
-    async fn there(front: &AppState, call: &Call) -> Result<Self, Problem> {
+    async fn there(state: &AppState, call: &Call) -> Result<Self, Problem> {
         let call = call.anew();
         let (starred, preferences) =
-            tokio::try_join!(call.read(front, STARRED), call.read(front, PREFERENCES))?;
+            tokio::try_join!(call.read(state, STARRED), call.read(state, PREFERENCES))?;
         Ok(Self::read(&said(&starred)?, said(&preferences)?))
     }
 
@@ -187,7 +189,7 @@ impl UserState {
     }
 
     async fn keep(mut self, deps: &Deps, owner: &Owner, call: &Call) -> Result<(), Problem> {
-        self.is_part = deps.whole().meta.feature_level < LEVEL;
+        self.is_part = deps.unconfined_state().meta.feature_level < LEVEL;
         if serde_json::to_vec(&self).is_ok_and(|row| row.len() > MOST_BYTES) {
             let detail = "there are too many starred dashboards to keep them; take some stars away";
             return Err(Problem::malformed(detail));

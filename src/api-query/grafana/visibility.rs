@@ -35,11 +35,11 @@ pub(super) enum Visibility {
 
 impl Visibility {
     pub(super) fn by(identity: &Identity, deps: &Deps) -> Self {
-        let sight = deps.sight(identity);
+        let sight = deps.visibility(identity);
         if sight.sees_all(Kind::Dashboard) {
             return Self::All;
         }
-        let (whole, state) = (deps.whole(), sight.part(Kind::Dashboard));
+        let (whole, state) = (deps.unconfined_state(), sight.part(Kind::Dashboard));
         let declared = uids(whole.of(Kind::Dashboard));
         let everybodys = built_in::all().iter().map(|it| of_built_in(it.name));
         let everybodys = everybodys.filter(|uid| !declared.contains_key(uid)).collect::<Vec<_>>();

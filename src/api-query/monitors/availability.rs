@@ -157,7 +157,7 @@ struct AvailabilityPoint {
 #[utoipa::path(get, path = "/api/v1/availability", tag = "observed", params(AvailabilityQuery),
     responses((status = 200, description = "One item per project", body = Availability)))]
 async fn availability(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<AvailabilityQuery>,
 ) -> Result<Json<Availability>, Problem> {
@@ -166,13 +166,13 @@ async fn availability(
         department, project, owner, environment, day, machines, monitors, ..
     } = query;
     let scope = Scope { department, project, owner, environment };
-    let (observation, state, replicas) =
-        (observe(&front, &deps).await?, deps.whole(), deps.replicas());
-    let (of, store, whole) = (observation.clone(), deps.store.clone(), state.clone());
+    let (observation, declared, replicas) =
+        (observe(&state, &deps).await?, deps.unconfined_state(), deps.replicas());
+    let (of, store, whole) = (observation.clone(), deps.store.clone(), declared.clone());
     let past = off_runtime(move || of.of_removed(&store, &whole, period.start)).await??;
     let [current, removed] =
         [&observation, &past].map(|it| visible(&deps, &scope, it.statuses(None, now())));
-    let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
+    let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let rows = history.measure(&current, &removed, period).await.map_err(Problem::no_replica)?;
     let mut projects = projects(&rows);
     let current: Vec<_> = current.iter().collect();
@@ -185,7 +185,7 @@ async fn availability(
         }
     }
     let listed = if monitors { &rows[..] } else { &[] };
-    let outages = outage_lines(listed, &state);
+    let outages = outage_lines(listed, &declared);
     let mut monitors: Vec<_> = listed.iter().map(MonitorAvailability::from).collect();
     monitors.sort_by(|a, b| a.project.cmp(&b.project).then_with(|| natural(&a.title, &b.title)));
     Ok(Json(Availability {

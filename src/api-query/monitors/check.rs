@@ -49,7 +49,7 @@ struct MonitorCheckResult {
     params(("id" = String, Path, description = "Its `id` in the list")),
     responses((status = 200, description = "The result", body = MonitorCheckResult)))]
 async fn check_monitor(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Path(id): Path<String>,
@@ -59,14 +59,14 @@ async fn check_monitor(
     loop {
         let observation = match fresh {
             // Cached metrics may be older than the scrape that was just seen.
-            true => observe_within(&front, &deps, Staleness::None).await?,
-            false => observe(&front, &deps).await?,
+            true => observe_within(&state, &deps, Staleness::None).await?,
+            false => observe(&state, &deps).await?,
         };
         let status = find(&deps, observation.statuses(Some(&[]), now()), &id)?;
         if fresh || observation.scrapes.as_of.is_none() || Instant::now() >= deadline {
             return Ok(Json(MonitorCheckResult {
                 up: status.reason.state() == MonitorState::Up,
-                reason: status.reason_text(language::of_answer(&headers)),
+                reason: status.reason_text(language::of_response(&headers)),
                 duration_ms: status.scrape.and_then(|scrape| scrape.scrape_ms),
                 fresh,
             }));

@@ -70,21 +70,21 @@ struct MonitorEvent {
     params(("id" = String, Path, description = "Its `id` in the list")),
     responses((status = 200, description = "The events", body = MonitorEvents)))]
 async fn monitor_events(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Json<MonitorEvents>, Problem> {
     let (observation, now, language) =
-        (observe(&front, &deps).await?, now(), language::of_answer(&headers));
+        (observe(&state, &deps).await?, now(), language::of_response(&headers));
     let status = find(&deps, observation.statuses(None, now), &id)?;
-    let (state, replicas) = (deps.whole(), deps.replicas());
+    let (declared, replicas) = (deps.unconfined_state(), deps.replicas());
     let period = Window { start: UnixMs(now.0.saturating_sub(PERIOD_MS)), end: now };
-    let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
+    let history = History { replicas: &replicas, state: &declared, catalog: &observation.catalog };
     let uptime = history.uptime(&[&status], period).await.map_err(Problem::no_replica)?.remove(0);
     let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
     let firings = off_runtime(move || firings(&store, &monitor, period.start)).await??;
-    let rules = Rules::of(state.clone()).reporting_down(&status);
+    let rules = Rules::of(declared.clone()).reporting_down(&status);
     let reports_down = |name: &str| {
         [dependency::ALERT, "JobFailed"].contains(&name)
             || rules.iter().any(|rule| rule.alert == name)

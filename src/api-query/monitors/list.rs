@@ -75,7 +75,7 @@ struct MonitorQuery {
 #[utoipa::path(get, path = "/api/v1/monitors", tag = "observed", params(MonitorQuery),
     responses((status = 200, description = "One item per monitor", body = Monitors)))]
 async fn list_monitors(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Query(query): Query<MonitorQuery>,
@@ -84,7 +84,7 @@ async fn list_monitors(
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
-        tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, strong));
+        tokio::join!(observe(&state, &deps), alerts::everywhere(&state, &deps, strong));
     let (observation, alerts) = (observation?, alerts.ok());
     let scope = Scope {
         department: query.department.clone(),
@@ -94,9 +94,10 @@ async fn list_monitors(
     };
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
-    let behind = Behind::among(&statuses, &deps.whole());
+    let behind = Behind::among(&statuses, &deps.unconfined_state());
     let Page { items, total, next, facets } = page(statuses, &behind, &query, window)?;
-    let (known, language) = ((alerts.unwrap_or_default(), &behind), language::of_answer(&headers));
+    let (known, language) =
+        ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
     let items = response::monitors(&deps, &observation, &items, known, language).await;
     let as_of = observation.scrapes.as_of.map(|at| at.to_string());
     Ok(Json(Monitors { page: Page { items, total, next, facets }, as_of }))
@@ -107,19 +108,20 @@ async fn list_monitors(
     params(("id" = String, Path, description = "Its `id` in the list")),
     responses((status = 200, description = "The monitor", body = Monitor)))]
 async fn get_monitor(
-    State(front): State<AppState>,
+    State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<Json<Monitor>, Problem> {
     let (observation, alerts) =
-        tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, false));
+        tokio::join!(observe(&state, &deps), alerts::everywhere(&state, &deps, false));
     let (observation, alerts) = (observation?, alerts.ok());
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
     let mut statuses = visible(&deps, &Scope::default(), observation.statuses(alerts, now()));
-    let behind = Behind::among(&statuses, &deps.whole());
+    let behind = Behind::among(&statuses, &deps.unconfined_state());
     statuses.retain(|status| status.entry.monitor.id == id);
-    let (known, language) = ((alerts.unwrap_or_default(), &behind), language::of_answer(&headers));
+    let (known, language) =
+        ((alerts.unwrap_or_default(), &behind), language::of_response(&headers));
     let mut found = response::monitors(&deps, &observation, &statuses, known, language).await;
     found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
 }

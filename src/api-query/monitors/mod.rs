@@ -28,7 +28,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) fn visible<'o>(deps: &Deps, scope: &Scope, mut all: Vec<Status<'o>>) -> Vec<Status<'o>> {
     all.retain(|status| {
         let labels = &status.entry.monitor.labels;
-        deps.seen.holds_labels(labels) && scope.holds(labels)
+        deps.visible.holds_labels(labels) && scope.holds(labels)
     });
     all
 }

@@ -172,7 +172,7 @@ pub(super) async fn monitors(
     (alerts, behind): (&[KnownAlert], &Behind<'_>),
     language: Language,
 ) -> Vec<Monitor> {
-    let (state, replicas) = (deps.whole(), deps.replicas());
+    let (state, replicas) = (deps.unconfined_state(), deps.replicas());
     let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
     let statuses: Vec<&Status<'_>> = statuses.iter().collect();
     let (days, usage) =

@@ -22,12 +22,12 @@ struct MonitorTitles {
 #[utoipa::path(get, path = "/api/v1/monitor-titles", tag = "observed",
     responses((status = 200, description = "Of the monitors that the client may see", body = MonitorTitles)))]
 async fn monitor_titles(ScopedDeps(deps): ScopedDeps) -> Json<MonitorTitles> {
-    let all = monitor::all(&deps.whole());
+    let all = monitor::all(&deps.unconfined_state());
     let mut titles: BTreeMap<&str, &str> = BTreeMap::new();
     // An exporter has the `instance` of its machine.
     let own =
         all.shared().iter().filter(|it| it.label("exporter").is_empty() || it.machine.is_none());
-    for monitor in own.filter(|it| deps.seen.holds_labels(&it.labels)) {
+    for monitor in own.filter(|it| deps.visible.holds_labels(&it.labels)) {
         let instance = monitor.label("instance");
         let title = titles.entry(instance).or_insert(&monitor.title);
         if *title != monitor.title {

@@ -150,14 +150,14 @@ pub(crate) struct Cache {
 #[utoipa::path(get, path = "/api/v1/overview", tag = "observed", params(OverviewQuery),
     responses((status = 200, description = "One item per project", body = Overview)))]
 async fn overview(
-    AxumState(front): AxumState<AppState>,
+    AxumState(state): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<OverviewQuery>,
 ) -> Result<axum::Json<Overview>, Problem> {
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let counted = Box::pin(counted(&front, &deps, strong)).await?;
+    let counted = Box::pin(counted(&state, &deps, strong)).await?;
     answer(&counted, &deps, &query, window).map(axum::Json)
 }
 
@@ -168,14 +168,14 @@ fn answer(
     window: (usize, usize),
 ) -> Result<Overview, Problem> {
     let Snapshot { inputs, declared, counts, elsewhere } = counted;
-    let (scope, whole) = (query.scope(), deps.seen.is_all());
+    let (scope, whole) = (query.scope(), deps.visible.is_all());
     let answered = Responders {
         prometheus: inputs.monitors.scrapes.as_of.is_some(),
         alertmanager: inputs.alerts.is_some(),
     };
     let both = declared.projects.iter().zip(counts);
     let visible = both
-        .filter(|(it, _)| deps.seen.holds(&it.name) && scope.holds(&it.labels))
+        .filter(|(it, _)| deps.visible.holds(&it.name) && scope.holds(&it.labels))
         .collect::<Vec<_>>();
     let all: Vec<ProjectHealth> = visible
         .iter()
@@ -215,19 +215,24 @@ fn answer(
 }
 
 /// Everything counted, from the newest answers.
-async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
-    let cache = &front.cache::<Cache>();
+async fn counted(state: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
+    let cache = &state.cache::<Cache>();
     let (monitors, rules, alerts, past) = tokio::join!(
-        monitors::observe(front, deps),
-        observed_rules::observe(front, deps),
-        alerts::everywhere(front, deps, strong),
+        monitors::observe(state, deps),
+        observed_rules::observe(state, deps),
+        alerts::everywhere(state, deps, strong),
         cache.past.get_for(TOLD_FRESH, past(deps)),
     );
     // Taken last: what is declared is never older than what is seen of it.
-    let state = deps.whole();
+    let declared = deps.unconfined_state();
     // A cluster without Alertmanager still has targets.
-    let inputs =
-        Inputs { state, monitors: monitors?, rules: rules?, alerts: alerts.ok(), past: past? };
+    let inputs = Inputs {
+        state: declared,
+        monitors: monitors?,
+        rules: rules?,
+        alerts: alerts.ok(),
+        past: past?,
+    };
     let last = cache.last.lock().unwrap_or_else(PoisonError::into_inner).clone();
     if let Some(last) = last.as_ref().filter(|last| last.inputs.are(&inputs)) {
         return Ok(Arc::clone(last));
@@ -237,18 +242,18 @@ async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snap
     let notify = Arc::clone(&deps.notify);
     let counting = tokio::task::spawn_blocking(move || count_all(inputs, known, &*notify));
     let mut counted = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
-    discount_routed_rules(front, deps, &mut counted).await;
+    discount_routed_rules(state, deps, &mut counted).await;
     let counted = Arc::new(counted);
     *cache.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Arc::clone(&counted));
     Ok(counted)
 }
 
 /// A route may match on a label of a rule's series. Only the rules that seem to notify nobody are queried.
-async fn discount_routed_rules(front: &AppState, deps: &Deps, snapshot: &mut Snapshot) {
+async fn discount_routed_rules(state: &AppState, deps: &Deps, snapshot: &mut Snapshot) {
     let Snapshot { inputs, declared, counts, .. } = snapshot;
     let rules =
         declared.projects.iter().flat_map(|project| &project.unrouted_rules).cloned().collect();
-    let cache = front.cache::<AudienceCache>();
+    let cache = state.cache::<AudienceCache>();
     let audiences = cache.get(&deps.replicas(), &inputs.state, rules).await;
     for (project, counts) in declared.projects.iter().zip(counts) {
         let found = project.unrouted_rules.iter().filter_map(|rule| audiences.get(rule));

@@ -21,7 +21,7 @@ pub(super) async fn ask(
 ) -> Result<(NodeId, Response<Bytes>), Problem> {
     let confined = request::confine(call, projects).map_err(refused)?;
     let request = of(&confined)?;
-    let (node, answer) = replica::ask(&deps.replicas(), &deps.whole(), component, &request).await?;
+    let (node, answer) = replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
     let state = deps.state();
     let is_seen = |name: &str| state.get(Kind::TimeInterval, name).is_some();
     Ok((node, cut(answer, &confined, projects, &is_seen)?))

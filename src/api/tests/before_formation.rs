@@ -5,8 +5,8 @@ use watchkeep_access::Policy;
 
 #[tokio::test]
 async fn the_page_and_health_answer_at_once_and_say_what_is_waited_for() {
-    let front = closed();
-    let router = service(&front);
+    let state = closed();
+    let router = service(&state);
     assert_eq!(get(&router, "/-/healthy").await.status, StatusCode::OK);
     let ready = get(&router, "/-/ready").await;
     assert_eq!(ready.status, StatusCode::SERVICE_UNAVAILABLE);
@@ -21,8 +21,8 @@ async fn the_page_and_health_answer_at_once_and_say_what_is_waited_for() {
 
 #[tokio::test]
 async fn every_other_route_says_503_with_the_reason() {
-    let front = closed();
-    let built = crate::build(&front);
+    let state = closed();
+    let built = crate::build(&state);
     let mut n_checked = 0;
     for route in built.declared.iter().filter(|route| route.policy != Policy::Open) {
         let path = route.path.replace(['{', '}', '*'], "");

@@ -21,12 +21,12 @@ const SHORT: Duration = Duration::from_millis(200);
 const LONG: Duration = Duration::from_secs(3600);
 
 const NEVER: Timeouts =
-    Timeouts { head: LONG, open_body: LONG, body: LONG, idle: LONG, answer: LONG };
+    Timeouts { head: LONG, open_body: LONG, body: LONG, idle: LONG, write: LONG };
 
-async fn opened(router: Router, limits: Limits, patience: Timeouts) -> (SocketAddr, Shutdown) {
+async fn opened(router: Router, limits: Limits, timeouts: Timeouts) -> (SocketAddr, Shutdown) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
     let (address, shutdown) = (listener.local_addr().unwrap(), Shutdown::new());
-    let terms = ListenerLimits { limits, patience, proxies: Proxies::default() };
+    let terms = ListenerLimits { limits, timeouts, proxies: Proxies::default() };
     tokio::spawn(serve(listener, PublicTls::Off, router, terms, shutdown.clone()));
     (address, shutdown)
 }
@@ -65,8 +65,8 @@ fn half(head: &str) -> String {
 #[tokio::test]
 async fn half_a_body_without_a_sign_in_holds_no_connection() {
     let site = site().await;
-    let patience = Timeouts { open_body: SHORT, ..NEVER };
-    let (address, _end) = opened(service(&site.front), limits(3), patience).await;
+    let timeouts = Timeouts { open_body: SHORT, ..NEVER };
+    let (address, _end) = opened(service(&site.state), limits(3), timeouts).await;
     let half = half("POST /api/v1/session HTTP/1.1");
     let mut held = Vec::new();
     for _ in 0..3 {
@@ -85,8 +85,8 @@ async fn half_a_body_without_a_sign_in_holds_no_connection() {
 async fn a_body_that_stops_is_given_up_also_after_a_sign_in() {
     let site = site().await;
     let cookie = site.cookie("admin").await;
-    let patience = Timeouts { body: SHORT, ..NEVER };
-    let (address, _end) = opened(service(&site.front), limits(3), patience).await;
+    let timeouts = Timeouts { body: SHORT, ..NEVER };
+    let (address, _end) = opened(service(&site.state), limits(3), timeouts).await;
     let head = format!("POST /api/v1/apply HTTP/1.1\r\nCookie: {cookie}\r\nX-WK-Request: 1");
     let head = format!("{head}\r\nOrigin: http://a");
     let answer = rest(send(address, half(&head).as_bytes()).await).await;
@@ -107,20 +107,20 @@ async fn one_source_does_not_take_all_connections() {
 #[tokio::test]
 async fn who_says_nothing_is_let_go() {
     let router = Router::new().route("/-/healthy", get(async || "ok"));
-    let patience = Timeouts { head: SHORT, ..NEVER };
-    let (address, _end) = opened(router.clone(), limits(8), patience).await;
+    let timeouts = Timeouts { head: SHORT, ..NEVER };
+    let (address, _end) = opened(router.clone(), limits(8), timeouts).await;
     for begun in [&b""[..], b"PRI * HTTP/2", b"GET / HTTP/1.1\r\nHo"] {
         rest(send(address, begun).await).await;
     }
-    let patience = Timeouts { idle: SHORT, ..NEVER };
-    let (address, _end) = opened(router, limits(8), patience).await;
+    let timeouts = Timeouts { idle: SHORT, ..NEVER };
+    let (address, _end) = opened(router, limits(8), timeouts).await;
     let answer = rest(send(address, b"GET /-/healthy HTTP/1.1\r\nHost: a\r\n\r\n").await).await;
     assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
     // Of HTTP/2 only the greeting: preface, and settings of nothing.
     let greeting = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
-    let patience = Timeouts { head: SHORT, ..NEVER };
+    let timeouts = Timeouts { head: SHORT, ..NEVER };
     let router = Router::new().route("/-/healthy", get(async || "ok"));
-    let (address, _end) = opened(router, limits(8), patience).await;
+    let (address, _end) = opened(router, limits(8), timeouts).await;
     rest(send(address, greeting).await).await;
 }
 
@@ -132,8 +132,8 @@ async fn an_answer_that_comes_slowly_is_waited_for_and_one_that_nobody_takes_is_
     });
     let large = get(async || vec![b'x'; 64 << 20]);
     let router = Router::new().route("/slow", slow).route("/large", large);
-    let patience = Timeouts { head: LONG, idle: SHORT, answer: SHORT, ..NEVER };
-    let (address, _end) = opened(router, limits(1), patience).await;
+    let timeouts = Timeouts { head: LONG, idle: SHORT, write: SHORT, ..NEVER };
+    let (address, _end) = opened(router, limits(1), timeouts).await;
     let answer = rest(send(address, b"GET /slow HTTP/1.1\r\nHost: a\r\n\r\n").await).await;
     assert!(answer.ends_with("done"), "{answer}");
     let held = send(address, b"GET /large HTTP/1.1\r\nHost: a\r\n\r\n").await;

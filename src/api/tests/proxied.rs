@@ -56,7 +56,7 @@ async fn a_session_is_from_whom_a_listed_proxy_says_and_from_the_peer_else() {
     ] {
         let answer = sign_in(&site, peer, lines, &[]).await;
         assert_eq!(opened_from(&site, &answer).await, expected, "{peer} {lines:?}");
-        site.forget_tries().await;
+        site.clear_failed_sign_ins().await;
     }
 }
 
@@ -72,7 +72,7 @@ async fn a_guesser_behind_a_proxy_locks_nobody_else_out() {
     let mut last = StatusCode::OK;
     for _ in 0..11 {
         last = send(&site.router, guess("198.51.100.1")).await.status;
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     assert_eq!(last, StatusCode::TOO_MANY_REQUESTS);
     assert_eq!(sign_in(&site, PROXY, &["198.51.100.2"], &[]).await.status, StatusCode::CREATED);
@@ -130,14 +130,14 @@ async fn of_two_hosts_none_is_taken() {
 
 #[test]
 fn only_a_server_with_a_certificate_of_its_own_asks_for_tls_for_good() {
-    let front = |hsts| {
+    let state = |hsts| {
         let (_, waiting) = watch::channel(String::new());
         AppState::new(Settings { hsts, ..settings() }, waiting)
     };
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
         for (hsts, expected) in [(true, "max-age=15552000"), (false, "")] {
-            let answer = get(&service(&front(hsts)), "/-/healthy").await;
+            let answer = get(&service(&state(hsts)), "/-/healthy").await;
             assert_eq!(answer.header("strict-transport-security"), expected);
         }
     });

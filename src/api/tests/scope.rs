@@ -23,7 +23,7 @@ fn clean(path: &str, answer: &TestResponse) {
 #[tokio::test]
 async fn no_read_of_the_whole_interface_shows_anything_of_the_other_tenant() {
     let tenants = Tenants::new().await;
-    let built = crate::build(&tenants.site.front);
+    let built = crate::build(&tenants.site.state);
     let mut asked = 0;
     for route in built.declared.iter().filter(|route| route.method == "GET") {
         // The stream does not end, and the portal's page names the site, as it does for everybody. The
@@ -153,7 +153,7 @@ async fn a_monitor_of_another_project_does_not_exist_on_any_route() {
 async fn what_is_for_everybody_together_needs_a_role_everywhere() {
     let tenants = Tenants::new().await;
     let operator = made_token(&tenants.site, "op", RoleName::Admin, &[MATCHER]).await;
-    let built = crate::build(&tenants.site.front);
+    let built = crate::build(&tenants.site.state);
     let mut refused = 0;
     for route in &built.declared {
         let is_whole = match route.policy {

@@ -40,11 +40,11 @@ impl Tenants {
         let developer = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
         let alerts = json!([alert("shop", "of-shop"), alert("bank", CANARY), alert("", CANARY)]);
         site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
-        site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
+        site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
         let held = json!({"id": "1", "status": {"state": "active"}, "comment": CANARY,
             "matchers": [{"name": "project", "value": "bank", "isRegex": false, "isEqual": true}]});
-        site.cluster.answer(1, "alertmanager", "/api/v2/silence/1", &held);
-        site.cluster.answer(1, "alertmanager", "/api/v2/silences", &json!([held]));
+        site.cluster.set_response(1, "alertmanager", "/api/v2/silence/1", &held);
+        site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!([held]));
         Self { site, developer }
     }
 
@@ -204,7 +204,7 @@ pub(crate) async fn made_token(site: &Site, name: &str, role: RoleName, scope: &
     let role = serde_json::to_value(role).unwrap();
     site.put(Kind::Token, name, json!({ "role": role, "scope": scope })).await;
     let (secret, change) = token::mint("cahash", name);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "token", Vec::new(), vec![change]).await.unwrap();
     secret.expose().clone()
 }

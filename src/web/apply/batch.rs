@@ -16,13 +16,13 @@ use watchkeep_model::{Kind, Resource, Revision, cluster::DeclaredState, resource
 
 pub const YAML: [&str; 3] = ["application/yaml", "application/x-yaml", "text/yaml"];
 
-/// The text of a body, whatever program saved the file that it is.
+/// Decodes a body as text, in any encoding that an editor may have saved it in.
 pub fn text(body: &[u8]) -> Result<String, Problem> {
     text_file::decode(body.to_vec())
         .map_err(|error| Problem::malformed(format!("the body cannot be read: {error}")))
 }
 
-/// Reads the body into puts and deletes; what cannot be read comes as errors.
+/// Parses the body into puts and deletes, and returns the parse errors beside them.
 pub(super) fn parse(mime: &str, body: &[u8]) -> Result<(Request, Vec<FieldError>), Problem> {
     if YAML.contains(&mime) {
         let Parsed { puts, errors } = document::parse_yaml(&text(body)?);
@@ -53,16 +53,15 @@ pub fn read_json(value: Value) -> (Request, Vec<FieldError>) {
 
 /// One object of a JSON batch.
 pub enum Item {
-    /// Is to be created or replaced.
+    /// Create or replace.
     Put(Box<Put>),
-    /// Is to be removed.
     Delete(Delete),
 }
 
 pub fn read(mut value: Value) -> Result<Item, Vec<FieldError>> {
     let mut take = |field: &str| value.as_object_mut().and_then(|object| object.remove(field));
     let delete = take("delete") == Some(Value::Bool(true));
-    let expect = expected(take("if_match"))?;
+    let expect = parse_if_match(take("if_match"))?;
     if delete && let Some(object) = value.as_object_mut() {
         object.entry("spec").or_insert_with(|| Value::Object(serde_json::Map::new()));
     }
@@ -74,23 +73,23 @@ pub fn read(mut value: Value) -> Result<Item, Vec<FieldError>> {
     Ok(Item::Delete(Delete { key, expect }))
 }
 
-fn expected(given: Option<Value>) -> Result<Expect, Vec<FieldError>> {
+fn parse_if_match(given: Option<Value>) -> Result<Expect, Vec<FieldError>> {
     let Some(given) = given else { return Ok(Expect::Any) };
     let revision = given.as_str().and_then(|text| text.parse().ok());
     revision.map(|revision| Expect::Revision(Revision(revision))).ok_or_else(|| {
-        let words = "`if_match` must be the revision of the object, as a text of digits";
+        let message = "`if_match` must be the revision of the object, as a text of digits";
         vec![FieldError {
             path: "if_match".to_owned(),
             code: Code::BadValue,
-            message: words.to_owned(),
+            message: message.to_owned(),
             line: None,
             column: None,
         }]
     })
 }
 
-/// Objects that fulfil the selector and are not in the batch. An empty selector would delete
-/// everything else there is: refused.
+/// Deletes for the objects that match the selector and are not in the batch. An empty selector is refused: it would
+/// delete every other object.
 pub(super) fn prune(
     state: &DeclaredState,
     selector: &str,
@@ -106,11 +105,11 @@ pub(super) fn prune(
         .map(Put::key)
         .chain(batch.deletes.iter().map(|delete| delete.key.clone()))
         .collect();
-    let of_config = Kind::ALL.iter().filter(|kind| !is_account(**kind));
-    let objects = of_config.flat_map(|kind| state.of(*kind));
-    let gone = objects.filter(|object| selector.holds(&object.labels)).map(Resource::key);
-    let gone = gone.filter(|key| !kept.contains(key));
-    Ok(gone.map(|key| Delete { key, expect: Expect::Any }).collect())
+    let config_kinds = Kind::ALL.iter().filter(|kind| !is_account(**kind));
+    let objects = config_kinds.flat_map(|kind| state.of(*kind));
+    let pruned = objects.filter(|object| selector.holds(&object.labels)).map(Resource::key);
+    let pruned = pruned.filter(|key| !kept.contains(key));
+    Ok(pruned.map(|key| Delete { key, expect: Expect::Any }).collect())
 }
 
 const fn is_account(kind: Kind) -> bool {

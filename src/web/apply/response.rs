@@ -1,4 +1,4 @@
-//! What became of a batch, as the answer shows it.
+//! The response to a batch.
 
 use crate::{
     blocked::{self, BlockedChannel},
@@ -20,12 +20,12 @@ pub struct Applied {
     dry_run: bool,
     /// Log index of the write; none when nothing was written.
     index: Option<String>,
-    /// Every object of the batch that is good.
+    /// The valid objects of the batch.
     changes: Vec<ChangeLine>,
-    /// Programs that notice. In a dry run on all nodes and with differences, else on one node and
-    /// by path alone.
+    /// The components that the change affects. A dry run lists all nodes, with diffs; a write lists one node, with
+    /// paths only.
     affected: Vec<AffectedLine>,
-    /// Alerts of which others are notified than before; only in a dry run.
+    /// Alerts whose recipients change; only in a dry run.
     notified: Vec<NotifiedLine>,
     /// Alerts that the batch sets up and that would reach nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -33,7 +33,7 @@ pub struct Applied {
     /// Channels that could deliver nothing; each has a warning, too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     blocked: Vec<BlockedChannel>,
-    /// What is wrong: in a dry run, and what `partial` left out.
+    /// The errors of a dry run, or of the objects that `partial` left out.
     errors: Vec<ProblemItem>,
     /// What could not be checked.
     warnings: Vec<String>,
@@ -60,10 +60,9 @@ pub(crate) struct AffectedLine {
     component: String,
     /// `targets` (no reload), `reload`, `restart`, `start` or `stop`.
     effect: String,
-    /// Files that change, come or go.
+    /// Files that are changed, added or removed.
     files: Vec<FileLine>,
-    /// Rendered with the builds and folders of the answering node: those of the other one are
-    /// known to it alone.
+    /// Rendered with the builds and folders of the responding node, since only the other node knows its own.
     assumed: bool,
 }
 
@@ -74,14 +73,11 @@ pub(crate) struct FileLine {
     path: String,
     /// Unified diff, at most 64 KiB.
     diff: String,
-    /// There is more of it than is shown.
+    /// The diff is truncated.
     cut: bool,
 }
 
-/// An outcome as the answer shows it. Of a hundred thousand objects the differences alone take seconds.
-///
-/// # Errors
-/// 500: a bug.
+/// Builds the response on a blocking thread: the diffs of a hundred thousand objects take seconds.
 pub fn applied(
     deps: &Deps,
     dry_run: bool,
@@ -89,19 +85,19 @@ pub fn applied(
     outcome: Outcome,
 ) -> impl Future<Output = Result<Applied, Problem>> + use<> {
     let deps = deps.clone();
-    off_runtime(move || told(&deps, dry_run, index, &outcome))
+    off_runtime(move || build(&deps, dry_run, index, &outcome))
 }
 
-fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -> Applied {
+fn build(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) -> Applied {
     let change = |object: &ObjectPlan| ChangeLine {
         kind: object.key.kind.to_string(),
         name: object.key.name.to_string(),
         action: action_text(object.action).into(),
         diff: object.diff(),
     };
-    // Most warnings speak of metrics and objects of everybody.
+    // Most warnings name metrics and objects of other projects, so a confined client does not get them.
     let is_visible = |warning: &&String| {
-        deps.seen.is_all() || outcome.narrowings.iter().any(|it| it.warning == **warning)
+        deps.visible.is_all() || outcome.narrowings.iter().any(|it| it.warning == **warning)
     };
     let blocked = blocked::lines(deps, outcome);
     let warnings = outcome.warnings.iter().filter(is_visible).cloned();
@@ -109,7 +105,7 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
         dry_run,
         index,
         changes: outcome.plan.objects.iter().map(change).collect(),
-        affected: outcome.affected.iter().map(|it| affected_line(it, &deps.seen)).collect(),
+        affected: outcome.affected.iter().map(|it| affected_line(it, &deps.visible)).collect(),
         notified: notified::lines(deps, outcome),
         errors: outcome.plan.errors.iter().map(change::item).collect(),
         unrouted: unrouted::lines(deps, outcome),
@@ -118,7 +114,7 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
     }
 }
 
-/// The files are everybody's together: who sees a part of it all sees that they change, not how.
+/// The files mix all projects, so a confined client sees the effect but not the files.
 fn affected_line(affected: &Affected, seen: &Projects) -> AffectedLine {
     let effect = match affected.effect {
         Effect::Targets => "targets",

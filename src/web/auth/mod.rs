@@ -1,5 +1,5 @@
-//! What a request shows of who sends it: a cookie, a header, the node's own socket. Who that is and
-//! what they may do says `access`.
+//! Authentication: takes the credential from a request (session cookie, bearer token or the node's Unix socket).
+//! The `access` crate resolves it to an identity and its rights.
 
 pub mod delegation;
 mod same_origin;
@@ -14,9 +14,9 @@ use watchkeep_base::redact::Secret;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_scope::Access;
 
-/// Name of the cookie by which a browser is known that somebody signed in with before.
+/// Name of the cookie that marks a browser from which the account has signed in before.
 pub const DEVICE_COOKIE: &str = "wk_device";
-/// Its name where browsers take the strict form.
+/// Its name where browsers accept the `__Host-` prefix.
 pub const STRICT_DEVICE_COOKIE: &str = "__Host-wk-device";
 
 /// The peer of a connection over the node's own socket; put there by the listener only.
@@ -30,24 +30,24 @@ pub struct SocketPeer {
 #[derive(Debug, Clone, Copy)]
 pub struct RemoteAddress(pub std::net::IpAddr);
 
-/// What a request shows of who sends it.
+/// The credential that a request presents.
 #[derive(Clone)]
-enum Proof {
+enum Credential {
     Socket(SocketPeer),
     Token(Secret<String>),
     Session(Secret<String>),
 }
 
-impl Proof {
-    /// `None` = nothing is shown.
-    fn of(front: &AppState, parts: &Parts) -> Result<Option<Self>, Problem> {
+impl Credential {
+    /// `None` if the request has no credential.
+    fn of(state: &AppState, parts: &Parts) -> Result<Option<Self>, Problem> {
         if let Some(peer) = parts.extensions.get::<SocketPeer>() {
             return Ok(Some(Self::Socket(*peer)));
         }
-        let mut said = parts.headers.get_all(header::AUTHORIZATION).iter();
-        if let Some(header) = said.next() {
-            // A proxy in front may go by another one than we would.
-            if said.next().is_some() {
+        let mut headers = parts.headers.get_all(header::AUTHORIZATION).iter();
+        if let Some(header) = headers.next() {
+            // A reverse proxy might have checked a different one than we would use.
+            if headers.next().is_some() {
                 return Err(Problem::malformed("there are two Authorization headers"));
             }
             let secret = strip_scheme(header.to_str().unwrap_or_default());
@@ -59,14 +59,14 @@ impl Proof {
         if let Some(secret) = crate::consul_compat::token(parts) {
             return Ok(Some(Self::Token(Secret::new(secret))));
         }
-        let id = cookie(&parts.headers, front.settings().cookie_name());
+        let id = cookie(&parts.headers, state.settings().cookie_name());
         Ok(id.map(|id| Self::Session(Secret::new(id.to_owned()))))
     }
 
-    /// Who shows it; leaves no trace. `None` = their session ended.
-    fn holder(&self, front: &AppState) -> Result<Option<Holder>, Problem> {
+    /// Resolves the credential without recording its use. `None` if the session has ended.
+    fn holder(&self, state: &AppState) -> Result<Option<Holder>, Problem> {
         match self {
-            Self::Socket(peer) if peer.uid == 0 || peer.uid == front.settings().own_uid => {
+            Self::Socket(peer) if peer.uid == 0 || peer.uid == state.settings().own_uid => {
                 let actor = format!("local/{}", peer.uid);
                 let access = Access::everywhere(RoleName::Admin);
                 let identity = Identity::new(actor, access, Via::Socket);
@@ -75,36 +75,36 @@ impl Proof {
             Self::Socket(peer) => {
                 Err(Problem::forbidden(format!("user id {} may not use this socket", peer.uid)))
             }
-            Self::Token(secret) => Ok(Some(token::find(&front.deps()?.store, secret.expose())?)),
-            Self::Session(id) => Ok(session::find(&front.deps()?.store, id.expose())?),
+            Self::Token(secret) => Ok(Some(token::find(&state.deps()?.store, secret.expose())?)),
+            Self::Session(id) => Ok(session::find(&state.deps()?.store, id.expose())?),
         }
     }
 }
 
-/// Finds out who sent a request. `None` = nobody said anything, or their session ended.
+/// Identifies the client and records the use of its credential. `None` without a credential, or if the session has ended.
 ///
 /// # Errors
-/// 401 for a bearer token that is not valid, 503 while there is no store to ask.
-pub fn identify(front: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
-    let Some(proof) = Proof::of(front, parts)? else { return Ok(None) };
-    let Some(Holder { identity, .. }) = proof.holder(front)? else { return Ok(None) };
-    match &proof {
-        Proof::Socket(_) => {}
-        Proof::Token(_) => {
-            token_use::seen(&front.deps()?.store, &identity.actor, &crate::origin::of(parts));
+/// 401 for an invalid bearer token, 503 while the store is not open.
+pub fn identify(state: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
+    let Some(credential) = Credential::of(state, parts)? else { return Ok(None) };
+    let Some(Holder { identity, .. }) = credential.holder(state)? else { return Ok(None) };
+    match &credential {
+        Credential::Socket(_) => {}
+        Credential::Token(_) => {
+            token_use::seen(&state.deps()?.store, &identity.actor, &crate::origin::of(parts));
         }
-        Proof::Session(id) => {
+        Credential::Session(id) => {
             let from = parts.extensions.get::<RemoteAddress>();
             let from = from.map(|RemoteAddress(address)| *address);
-            session::used(&front.deps()?.store, id.expose(), from)?;
+            session::used(&state.deps()?.store, id.expose(), from)?;
         }
     }
     Ok(Some(identity))
 }
 
-/// Whether somebody showed a token or session that this node does not know.
+/// Whether the request has a token or session that this node does not know.
 pub(crate) fn is_unknown<T>(
-    front: &AppState,
+    state: &AppState,
     parts: &Parts,
     found: &Result<Option<T>, Problem>,
 ) -> bool {
@@ -112,15 +112,20 @@ pub(crate) fn is_unknown<T>(
         Ok(found) => found.is_none(),
         Err(problem) => problem.status == StatusCode::UNAUTHORIZED,
     };
-    refused && matches!(Proof::of(front, parts), Ok(Some(Proof::Token(_) | Proof::Session(_))))
+    refused
+        && matches!(
+            Credential::of(state, parts),
+            Ok(Some(Credential::Token(_) | Credential::Session(_)))
+        )
 }
 
-/// Whose credential a refused one says it is, where there is such a token; never what was sent.
-pub(crate) fn claimed(front: &AppState, parts: &Parts) -> String {
+/// The actor to audit for a refused credential: an existing token's id or the socket's peer, never text that was sent.
+pub(crate) fn claimed_actor(state: &AppState, parts: &Parts) -> String {
     let header = parts.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
     let id = header.and_then(strip_scheme).and_then(token::split).map(|(_, id, _)| id);
-    let known =
-        |id: &&str| front.deps().is_ok_and(|deps| deps.whole().get(Kind::Token, id).is_some());
+    let known = |id: &&str| {
+        state.deps().is_ok_and(|deps| deps.unconfined_state().get(Kind::Token, id).is_some())
+    };
     match (id.filter(known), parts.extensions.get::<SocketPeer>()) {
         (Some(id), _) => format!("token/{id}"),
         (None, Some(peer)) => format!("local/{}", peer.uid),

@@ -1,4 +1,4 @@
-//! Whether a change with a cookie comes from our own pages.
+//! CSRF protection for changes that are authenticated by a cookie.
 
 use crate::{error::Problem, proxies::Scheme};
 use axum::http::request::Parts;
@@ -17,7 +17,7 @@ pub fn same_origin(parts: &Parts) -> Result<(), Problem> {
     own_origin(parts).map_err(refused)
 }
 
-/// Whether Origin, or else Sec-Fetch-Site, says that our own page asks.
+/// Checks that Origin, or else Sec-Fetch-Site, names our own origin.
 pub fn own_origin(parts: &Parts) -> Result<(), &'static str> {
     let text = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok());
     if let Some(origin) = text("origin") {
@@ -28,14 +28,19 @@ pub fn own_origin(parts: &Parts) -> Result<(), &'static str> {
         if !from.eq_ignore_ascii_case(host) {
             return Err("the Origin header names another site");
         }
-        // A proxy that is not listed may have ended TLS: then the browser's own word counts.
-        let known = parts.extensions.get::<Scheme>().copied();
-        let vouched = known == Some(Scheme::Http) && text("sec-fetch-site") == Some("same-origin");
-        return match known {
-            Some(known) if !scheme.eq_ignore_ascii_case(known.as_str()) && !vouched => Err(
-                "the scheme of the Origin header differs from the request's; a proxy that ends TLS \
+        // An unlisted proxy may have terminated TLS. Then the browser's Sec-Fetch-Site is trusted.
+        let request_scheme = parts.extensions.get::<Scheme>().copied();
+        let browser_confirms =
+            request_scheme == Some(Scheme::Http) && text("sec-fetch-site") == Some("same-origin");
+        return match request_scheme {
+            Some(request_scheme)
+                if !scheme.eq_ignore_ascii_case(request_scheme.as_str()) && !browser_confirms =>
+            {
+                Err(
+                    "the scheme of the Origin header differs from the request's; a proxy that ends TLS \
                  must be in `trusted_proxies` and send X-Forwarded-Proto",
-            ),
+                )
+            }
             _ => Ok(()),
         };
     }

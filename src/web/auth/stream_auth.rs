@@ -1,7 +1,7 @@
-//! Answers that go on: who reads them must still be who they were when it began, with the same
-//! rights. What changes ends the answer; the client comes back and is judged anew.
+//! Authentication of streaming responses. A stream ends when the client's credential ends or its rights change; the
+//! client then reconnects and is authorised again.
 
-use super::Proof;
+use super::Credential;
 use crate::{AppState, error::Problem};
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
@@ -11,61 +11,61 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs};
 use watchkeep_store::{Event, command::Space};
 
-/// The clock may be set: an end far ahead is looked at again now and then.
-const LOOK_AGAIN: Duration = Duration::from_secs(60);
+/// The clock may be changed, so a distant expiry is checked again at this interval.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Somebody who reads an answer that goes on.
+/// The client of a streaming response.
 pub struct StreamAuth {
-    front: AppState,
-    proof: Proof,
+    state: AppState,
+    credential: Credential,
     identity: Identity,
     until: Option<UnixMs>,
 }
 
 impl FromRequestParts<AppState> for StreamAuth {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
-        let nobody = || Problem::sign_in("sign in first");
-        let identity = parts.extensions.get::<Identity>().cloned().ok_or_else(nobody)?;
-        let proof = Proof::of(front, parts)?.ok_or_else(nobody)?;
-        let mut lasting = Self { front: front.clone(), proof, identity, until: None };
-        if lasting.holds() { Ok(lasting) } else { Err(nobody()) }
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
+        let unauthenticated = || Problem::sign_in("sign in first");
+        let identity = parts.extensions.get::<Identity>().cloned().ok_or_else(unauthenticated)?;
+        let credential = Credential::of(state, parts)?.ok_or_else(unauthenticated)?;
+        let mut auth = Self { state: state.clone(), credential, identity, until: None };
+        if auth.is_valid() { Ok(auth) } else { Err(unauthenticated()) }
     }
 }
 
 impl StreamAuth {
-    /// Who it was when the answer began, and still is as far as was looked.
+    /// The identity at the start of the stream.
     pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
-    /// Looks again: whether it is the same person with the same rights.
-    pub fn holds(&mut self) -> bool {
+    /// Resolves the credential again: whether it is still the same actor with the same rights.
+    pub fn is_valid(&mut self) -> bool {
         // A node that was removed from its cluster shows nothing of it any more.
-        if self.front.deps().is_err() {
+        if self.state.deps().is_err() {
             return false;
         }
-        let Ok(Some(Holder { identity, until })) = self.proof.holder(&self.front) else {
+        let Ok(Some(Holder { identity, until })) = self.credential.holder(&self.state) else {
             return false;
         };
         self.until = until;
-        let now = (&identity.actor, &identity.access, &identity.outside);
-        now == (&self.identity.actor, &self.identity.access, &self.identity.outside)
+        let current = (&identity.actor, &identity.access, &identity.outside);
+        current == (&self.identity.actor, &self.identity.access, &self.identity.outside)
     }
 
-    /// Whether nothing that changed, nor the time, ends it.
-    pub fn holds_after(&mut self, changes: &[Event]) -> bool {
+    /// Whether the stream may go on, given these changes and the current time.
+    pub fn is_valid_after(&mut self, changes: &[Event]) -> bool {
         let in_time = self.until.is_none_or(|until| now() < until);
-        in_time && (!changes.iter().any(concerns) || self.holds())
+        in_time && (!changes.iter().any(affects_rights) || self.is_valid())
     }
 
-    /// Returns when the time of what was shown may be over.
-    pub async fn time(&self) {
+    /// Sleeps until the credential may have expired.
+    pub async fn expiry(&self) {
         let left = self.until.map(|until| Duration::from_millis(until.since(now())));
-        tokio::time::sleep(left.unwrap_or(LOOK_AGAIN).min(LOOK_AGAIN)).await;
+        tokio::time::sleep(left.unwrap_or(RECHECK_INTERVAL).min(RECHECK_INTERVAL)).await;
     }
 
-    /// Returns once it does not hold any more; `changes` are those since it began.
+    /// Returns once the stream must end. `changes` are the store's events since it began.
     pub async fn ended(mut self, mut changes: mpsc::Receiver<Event>) {
         loop {
             let changed = tokio::select! {
@@ -73,18 +73,18 @@ impl StreamAuth {
                     Some(change) => vec![change],
                     None => return,
                 },
-                () = self.time() => Vec::new(),
+                () = self.expiry() => Vec::new(),
             };
-            if !self.holds_after(&changed) {
+            if !self.is_valid_after(&changed) {
                 return;
             }
         }
     }
 }
 
-/// Whether what changed may be about somebody's rights: accounts and what they show, roles, the
-/// groups of people from outside, and the projects that scopes select.
-fn concerns(change: &Event) -> bool {
+/// Whether a change may affect rights: accounts, credentials, roles, the group mappings of external accounts, and the
+/// projects that scopes select.
+fn affects_rights(change: &Event) -> bool {
     let Event::Changed { keys, rows, .. } = change else { return true };
     let kinds =
         [Kind::User, Kind::Token, Kind::Role, Kind::Settings, Kind::Project, Kind::Department];

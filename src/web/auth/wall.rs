@@ -1,10 +1,10 @@
-//! Links of screens on a wall: tokens that open one page, for reading, and nothing else.
+//! Wall links: tokens that let a wall screen read one page and nothing else.
 //!
-//! Every other way in refuses such a token (`access::token`); this one knows its paths one by one, as
-//! they are written, before any decoding. A dashboard may ask Prometheus for the metrics that it names.
-//! What the screen sees of it says `access::wall`.
+//! All other authentication refuses such a token (`access::token`). This module allows a fixed list of paths, compared
+//! before any decoding. A dashboard may query Prometheus for the metrics that it names. `access::wall` decides which
+//! projects the screen sees.
 
-use super::Proof;
+use super::Credential;
 use crate::{AppState, error::Problem};
 use axum::http::{Method, request::Parts};
 use serde_json::Value;
@@ -18,30 +18,31 @@ use watchkeep_dashboard::{Metrics, built_in};
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Language, spec::WallPage};
 use watchkeep_scope::{Access, params};
 
-/// Says what a link shows, to whoever has it.
+/// The route that tells a link's holder which page it shows.
 pub(crate) const VIEW: &str = "/api/v1/wall";
-/// What the overview is made of.
+/// The routes that the overview page reads.
 const OVERVIEW: [&str; 2] = ["/api/v1/overview", "/api/v1/alerts"];
 
-/// The screen that asks, where its link leads there; `None` = no link is shown.
+/// Identifies a wall screen. `None` if the request does not use a wall link.
 ///
 /// # Errors
 /// 401 once the link has ended, 403 for anything but its page.
-pub(crate) fn visitor(front: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
-    let Some(Proof::Token(secret)) = Proof::of(front, parts)? else { return Ok(None) };
-    let deps = front.deps()?;
-    let state = deps.whole();
-    let named = token::split(secret.expose()).and_then(|(_, id, _)| state.get(Kind::Token, id));
-    if named.is_none_or(|token| token.spec.get("wall").is_none()) {
+pub(crate) fn identify(state: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
+    let Some(Credential::Token(secret)) = Credential::of(state, parts)? else { return Ok(None) };
+    let deps = state.deps()?;
+    let declared = deps.unconfined_state();
+    let declared_token =
+        token::split(secret.expose()).and_then(|(_, id, _)| declared.get(Kind::Token, id));
+    if declared_token.is_none_or(|token| token.spec.get("wall").is_none()) {
         return Ok(None);
     }
-    let VerifiedToken { id, spec, .. } = token::proven(&deps.store, &state, secret.expose())?;
+    let VerifiedToken { id, spec, .. } = token::proven(&deps.store, &declared, secret.expose())?;
     let Some(wall) = &spec.wall else { return Ok(None) };
-    let Some(projects) = shown(&deps.store, &state, &id, &spec, wall)? else {
+    let Some(projects) = shown(&deps.store, &declared, &id, &spec, wall)? else {
         let detail = format!("whoever made the link {id} may not show this any more");
         return Err(Problem::sign_in(detail));
     };
-    if !opens(&state, &wall.page, parts) {
+    if !allows(&declared, &wall.page, parts) {
         return Err(AccessError::ScreenOnly.into());
     }
     let actor = format!("token/{id}");
@@ -49,8 +50,8 @@ pub(crate) fn visitor(front: &AppState, parts: &Parts) -> Result<Option<Identity
     Ok(Some(Identity::new(actor, Access::reading(projects), Via::Token)))
 }
 
-/// Whether a page needs what is asked for.
-fn opens(state: &DeclaredState, page: &WallPage, parts: &Parts) -> bool {
+/// Whether the page needs this request.
+fn allows(state: &DeclaredState, page: &WallPage, parts: &Parts) -> bool {
     let path = parts.uri.path();
     if parts.method != Method::GET {
         return false;
@@ -63,18 +64,18 @@ fn opens(state: &DeclaredState, page: &WallPage, parts: &Parts) -> bool {
         WallPage::Dashboard(name) => {
             let model = state.get(Kind::Dashboard, name.as_str()).map(|it| &*it.spec);
             path.strip_prefix("/api/v1/dashboards/") == Some(name.as_str())
-                || model.is_some_and(|model| asks(model, parts))
+                || model.is_some_and(|model| is_dashboard_query(model, parts))
         }
         WallPage::BuiltIn(name) => {
             let model = built_in::all().iter().find(|it| it.name == name.as_str());
             path.strip_prefix("/api/v1/dashboards/built-in/") == Some(name.as_str())
-                || model.is_some_and(|it| asks(&it.model(Language::default()), parts))
+                || model.is_some_and(|it| is_dashboard_query(&it.model(Language::default()), parts))
         }
     }
 }
 
-/// Whether Prometheus is asked for what a dashboard shows.
-fn asks(model: &Value, parts: &Parts) -> bool {
+/// Whether this is a Prometheus query for metrics that the dashboard names.
+fn is_dashboard_query(model: &Value, parts: &Parts) -> bool {
     let path = parts.uri.path().strip_prefix("/prometheus/api/v1/").unwrap_or_default();
     let label = path.strip_prefix("label/").and_then(|rest| rest.strip_suffix("/values"));
     if label.is_none() && !["query", "query_range", "series", "labels"].contains(&path) {
@@ -83,10 +84,11 @@ fn asks(model: &Value, parts: &Parts) -> bool {
     let query = parts.uri.query().unwrap_or_default();
     let Ok(sent) = params::read("the address", query.as_bytes()) else { return false };
     let metrics = Metrics::of(model);
-    let mut asked = sent.iter().filter(|(name, _)| name == "query" || name == "match[]").peekable();
-    // Without a selector the answer is about all series: for what a variable offers alone.
-    let is_meant = asked.peek().is_some() || metrics.names(label.unwrap_or("label_names"));
-    is_meant && asked.all(|(_, text)| metrics.cover(text))
+    let mut selectors =
+        sent.iter().filter(|(name, _)| name == "query" || name == "match[]").peekable();
+    // Without a selector the response covers all series. That is allowed only for the values of a dashboard variable.
+    let is_allowed = selectors.peek().is_some() || metrics.names(label.unwrap_or("label_names"));
+    is_allowed && selectors.all(|(_, text)| metrics.cover(text))
 }
 
 #[cfg(test)]
@@ -100,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_opens_what_it_is_made_of_and_nothing_else() {
+    fn a_link_allows_only_the_requests_that_its_page_needs() {
         let dashboard = r#"{"title": "Shop", "panels": [{"targets": [{"expr": "hits_total"}]}],
             "templating": {"list": [{"query": "label_values(job)"}]}}"#;
         let state = state(&[("dashboard/shop", dashboard), ("dashboard/bank", "{}")]);
@@ -109,7 +111,7 @@ mod tests {
             WallPage::Dashboard("shop".parse().unwrap()),
             WallPage::BuiltIn("machines".parse().unwrap()),
         ];
-        for (path, opened) in [
+        for (path, allowed) in [
             ("/api/v1/wall", [true, true, true]),
             ("/api/v1/overview?limit=1", [true, false, false]),
             ("/api/v1/alerts", [true, false, false]),
@@ -134,11 +136,11 @@ mod tests {
             ("/prometheus/federate?match[]=hits_total", [false, false, false]),
             ("/alertmanager/api/v2/alerts", [false, false, false]),
         ] {
-            let found = pages.each_ref().map(|page| opens(&state, page, &get(path)));
-            assert_eq!(found, opened, "{path}");
+            let found = pages.each_ref().map(|page| allows(&state, page, &get(path)));
+            assert_eq!(found, allowed, "{path}");
         }
         let mut post = get("/api/v1/overview");
         post.method = Method::POST;
-        assert!(!opens(&state, &WallPage::Overview, &post));
+        assert!(!allows(&state, &WallPage::Overview, &post));
     }
 }

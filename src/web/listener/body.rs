@@ -1,5 +1,4 @@
-//! Bodies that must keep coming: who sends half of one and then nothing holds a connection no
-//! longer than the patience of the listener.
+//! Timeouts for request bodies, so that a client cannot hold a connection by sending half of one.
 
 use axum::body::{Body, HttpBody};
 use bytes::Bytes;
@@ -18,7 +17,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 pub struct TooSlow(Duration);
 
 impl TooSlow {
-    /// Whether that is what became of reading a body.
+    /// Whether this error is in the chain of sources of `error`.
     pub fn is_in(error: &(dyn Error + 'static)) -> bool {
         let mut at = Some(error);
         while let Some(error) = at {
@@ -31,36 +30,35 @@ impl TooSlow {
     }
 }
 
-/// How long the whole body of somebody who is not signed in may take; put there by the listener
-/// only.
+/// The timeout for the whole body of an unauthenticated request; put there by the listener only.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct OpenBody(pub(crate) Duration);
+pub(crate) struct AnonymousBodyTimeout(pub(crate) Duration);
 
-/// A body with a limit to waiting for it.
+/// A body with a timeout.
 struct Timed {
     body: Body,
     limit: Duration,
-    /// When all of it must be there; `None` = `limit` counts from each part to the next.
-    end: Option<Instant>,
-    /// Runs only while a part is waited for: a slow reader is not the sender's fault.
+    /// The deadline for the whole body. With `None`, `limit` applies between two chunks.
+    deadline: Option<Instant>,
+    /// Runs only while a chunk is awaited: a slow handler is not the client's fault.
     timer: Option<Pin<Box<Sleep>>>,
 }
 
-/// Ends the body with [`TooSlow`] when nothing of it comes for so long.
-pub(crate) fn kept_coming(body: Body, limit: Duration) -> Body {
+/// Fails with [`TooSlow`] when no chunk arrives within `limit`.
+pub(crate) fn with_chunk_timeout(body: Body, limit: Duration) -> Body {
     timed(body, limit, None)
 }
 
-/// Ends the body with [`TooSlow`] when it is not whole after so long.
-pub(crate) fn whole_within(body: Body, limit: Duration) -> Body {
+/// Fails with [`TooSlow`] when the body is not complete within `limit`.
+pub(crate) fn with_total_timeout(body: Body, limit: Duration) -> Body {
     timed(body, limit, Some(Instant::now() + limit))
 }
 
-fn timed(body: Body, limit: Duration, end: Option<Instant>) -> Body {
+fn timed(body: Body, limit: Duration, deadline: Option<Instant>) -> Body {
     if body.is_end_stream() {
         return body;
     }
-    Body::new(Timed { body, limit, end, timer: None })
+    Body::new(Timed { body, limit, deadline, timer: None })
 }
 
 impl HttpBody for Timed {
@@ -72,13 +70,13 @@ impl HttpBody for Timed {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::BoxError>>> {
         let this = &mut *self;
-        let late = this.end.is_some_and(|end| Instant::now() >= end);
-        if !late && let Poll::Ready(part) = Pin::new(&mut this.body).poll_frame(context) {
+        let late = this.deadline.is_some_and(|deadline| Instant::now() >= deadline);
+        if !late && let Poll::Ready(chunk) = Pin::new(&mut this.body).poll_frame(context) {
             this.timer = None;
-            return Poll::Ready(part.map(|part| part.map_err(Into::into)));
+            return Poll::Ready(chunk.map(|chunk| chunk.map_err(Into::into)));
         }
-        let end = this.end.unwrap_or_else(|| Instant::now() + this.limit);
-        let timer = this.timer.get_or_insert_with(|| Box::pin(sleep_until(end)));
+        let deadline = this.deadline.unwrap_or_else(|| Instant::now() + this.limit);
+        let timer = this.timer.get_or_insert_with(|| Box::pin(sleep_until(deadline)));
         ready!(timer.as_mut().poll(context));
         Poll::Ready(Some(Err(Box::new(TooSlow(this.limit)))))
     }
@@ -98,32 +96,32 @@ mod tests {
     use axum::body::to_bytes;
     use futures_util::{StreamExt as _, stream};
 
-    async fn part(after: Duration) -> Result<Bytes, std::io::Error> {
+    async fn chunk(after: Duration) -> Result<Bytes, std::io::Error> {
         tokio::time::sleep(after).await;
         Ok(Bytes::from_static(b"x"))
     }
 
-    /// Parts that come so many seconds after each other.
+    /// A body whose chunks arrive after these delays.
     fn slow(seconds: &[u64]) -> Body {
-        let parts: Vec<_> = seconds.iter().map(|wait| Duration::from_secs(*wait)).collect();
-        Body::from_stream(stream::iter(parts).then(part))
+        let chunks: Vec<_> = seconds.iter().map(|wait| Duration::from_secs(*wait)).collect();
+        Body::from_stream(stream::iter(chunks).then(chunk))
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_long_upload_goes_on_while_something_comes() {
+    async fn a_long_upload_goes_on_while_chunks_arrive() {
         let limit = Duration::from_secs(30);
-        let whole = to_bytes(kept_coming(slow(&[29, 29, 29, 29]), limit), 99).await.unwrap();
+        let whole = to_bytes(with_chunk_timeout(slow(&[29, 29, 29, 29]), limit), 99).await.unwrap();
         assert_eq!(whole, "xxxx");
-        let error = to_bytes(kept_coming(slow(&[1, 31]), limit), 99).await.unwrap_err();
+        let error = to_bytes(with_chunk_timeout(slow(&[1, 31]), limit), 99).await.unwrap_err();
         assert!(TooSlow::is_in(&error), "{error:?}");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn drop_by_drop_is_no_way_around_the_deadline() {
+    async fn a_trickle_does_not_extend_the_deadline() {
         let limit = Duration::from_secs(10);
-        assert_eq!(to_bytes(whole_within(slow(&[4, 5]), limit), 99).await.unwrap(), "xx");
-        let drops = slow(&[1; 60]);
-        let error = to_bytes(whole_within(drops, limit), 99).await.unwrap_err();
+        assert_eq!(to_bytes(with_total_timeout(slow(&[4, 5]), limit), 99).await.unwrap(), "xx");
+        let trickle = slow(&[1; 60]);
+        let error = to_bytes(with_total_timeout(trickle, limit), 99).await.unwrap_err();
         assert!(TooSlow::is_in(&error), "{error:?}");
     }
 }

@@ -1,5 +1,4 @@
-//! Connections on which nothing happens: without a request for a while, or with an answer that
-//! nobody takes.
+//! Detects idle connections: those without a request for a while, and those whose client does not read the response.
 
 use super::Timeouts;
 use axum::body::{Body, HttpBody};
@@ -17,11 +16,11 @@ use tokio::{
     time::{Sleep, sleep, timeout},
 };
 
-/// Requests of one connection that are not answered to their end yet. Cheap to clone.
+/// Counts the requests of one connection whose responses have not ended. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct OpenRequests(watch::Sender<usize>);
 
-/// One of them.
+/// Counts one request as open until it is dropped.
 pub(super) struct RequestGuard(watch::Sender<usize>);
 
 impl OpenRequests {
@@ -34,20 +33,20 @@ impl OpenRequests {
         RequestGuard(self.0.clone())
     }
 
-    /// Returns once there was no request for as long as `patience` has. Counts from the call on,
-    /// not from the first poll: a request may be answered before that.
-    pub(super) fn quiet(&self, patience: Timeouts) -> impl Future<Output = ()> + Send + use<> {
+    /// Returns once the connection has been idle for its timeout. It subscribes when it is called, not when it is first
+    /// polled, since a request may be complete before that.
+    pub(super) fn idle(&self, timeouts: Timeouts) -> impl Future<Output = ()> + Send + use<> {
         let mut count = self.0.subscribe();
         async move {
-            let begun = count.has_changed().unwrap_or(true);
-            let mut limit = if begun { patience.idle } else { patience.head };
+            let had_request = count.has_changed().unwrap_or(true);
+            let mut limit = if had_request { timeouts.idle } else { timeouts.head };
             loop {
                 if *count.borrow_and_update() > 0 {
                     let _ = count.changed().await;
                 } else if timeout(limit, count.changed()).await.is_err() {
                     return;
                 }
-                limit = patience.idle;
+                limit = timeouts.idle;
             }
         }
     }
@@ -59,10 +58,10 @@ impl Drop for RequestGuard {
     }
 }
 
-/// The body of an answer; its request is under way until the body has ended or is given up.
+/// A response's body. Its request counts as open until the body is dropped.
 pub(super) struct ResponseBody {
     pub(super) body: Body,
-    pub(super) _underway: RequestGuard,
+    pub(super) _guard: RequestGuard,
 }
 
 impl HttpBody for ResponseBody {
@@ -85,7 +84,7 @@ impl HttpBody for ResponseBody {
     }
 }
 
-/// A stream that fails when nothing of what is written is taken for so long.
+/// A stream that fails when a write makes no progress within `limit`.
 pub(super) struct WriteTimeout<S> {
     stream: S,
     limit: Duration,
@@ -97,7 +96,7 @@ impl<S> WriteTimeout<S> {
         Self { stream, limit, stalled: None }
     }
 
-    fn watch(
+    fn check_stall(
         &mut self,
         context: &mut Context<'_>,
         written: Poll<io::Result<usize>>,
@@ -130,7 +129,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for WriteTimeout<S> {
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write(context, bytes);
-        self.watch(context, written)
+        self.check_stall(context, written)
     }
 
     fn poll_write_vectored(
@@ -139,7 +138,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for WriteTimeout<S> {
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write_vectored(context, parts);
-        self.watch(context, written)
+        self.check_stall(context, written)
     }
 
     fn is_write_vectored(&self) -> bool {

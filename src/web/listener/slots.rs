@@ -1,5 +1,5 @@
-//! Who holds how many connections of the public port: no source takes all of them, and some stay
-//! for this machine, so that its health can always be asked.
+//! Connection quotas of the public port. No source can take all connections, and some are reserved for loopback, so
+//! that health checks always get through.
 
 use crate::proxies::Proxies;
 use std::net::IpAddr;
@@ -8,13 +8,13 @@ use watchkeep_base::connection_quota::{ConnectionQuota, Permit};
 /// How many connections there may be at the same time.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// From everywhere.
+    /// In total.
     pub all: usize,
-    /// Of these only for this machine.
+    /// The part of `all` that is reserved for loopback.
     pub spare: usize,
-    /// From one source: an address, of IPv6 a /64. Trusted proxies have no limit of their own.
+    /// From one source: an IPv4 address or an IPv6 /64. Trusted proxies are exempt.
     pub source: usize,
-    /// From an address of this machine: proxies and what watches it live here.
+    /// From loopback, where local proxies and health checks come from.
     pub loopback: usize,
 }
 
@@ -24,28 +24,28 @@ impl Default for Limits {
     }
 }
 
-/// Places within the limits.
+/// Grants connections within the limits.
 pub(super) struct Slots {
     limits: Limits,
     proxies: Proxies,
-    places: ConnectionQuota,
+    quota: ConnectionQuota,
 }
 
 impl Slots {
     pub(super) fn new(limits: Limits, proxies: Proxies) -> Self {
-        Self { limits, proxies, places: ConnectionQuota::default() }
+        Self { limits, proxies, quota: ConnectionQuota::default() }
     }
 
-    /// A place for a connection from there; `None` when that source, or the port, has no more.
+    /// A permit for a connection from this address; `None` if the source or the port is at its limit.
     pub(super) fn take(&self, from: IpAddr) -> Option<Permit> {
         let limits = &self.limits;
         let open = limits.all - limits.spare;
         let (all, own) = match from.to_canonical() {
             address if address.is_loopback() => (limits.all, limits.loopback),
-            address if self.proxies.hold(address) => (open, open),
+            address if self.proxies.contains(address) => (open, open),
             _ => (open, limits.source),
         };
-        self.places.take(from, all, own)
+        self.quota.take(from, all, own)
     }
 }
 
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn some_places_are_this_machines_and_a_proxy_brings_many_people() {
+    fn loopback_has_a_reserve_and_a_proxy_has_no_quota_of_its_own() {
         let limits = Limits { all: 6, spare: 2, source: 2, loopback: 3 };
         let slots = Slots::new(limits, Proxies::parse(&["10.9.0.0/16"]).unwrap());
         let take = |from: &str, times: usize| -> Vec<Permit> {

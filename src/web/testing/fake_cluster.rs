@@ -1,4 +1,4 @@
-//! Other nodes and their programs, which answer what a test says.
+//! Fake nodes and components, with responses that the test sets.
 
 use crate::deps::{Cluster, ObservedNode, ReachError};
 use axum::body::Bytes;
@@ -15,31 +15,31 @@ use watchkeep_model::{
     observed::{ComponentStatus, NodeStatus, ProcessState},
 };
 
-/// What a component on a node answers: status and body; `None` = unreachable.
+/// A component's response: status and body; `None` = unreachable.
 type CannedResponse = Option<(u16, String)>;
 
 #[derive(Default)]
 pub struct FakeCluster {
     pub nodes: Mutex<Vec<ObservedNode>>,
-    pub says: Mutex<BTreeMap<(u64, String), CannedResponse>>,
-    /// By path, before what the component says to everything.
-    answers: Mutex<BTreeMap<(u64, String, String), String>>,
-    pub asked: Mutex<Vec<(u64, String)>>,
+    pub default_responses: Mutex<BTreeMap<(u64, String), CannedResponse>>,
+    /// Responses by path. They take precedence over `default_responses`.
+    path_responses: Mutex<BTreeMap<(u64, String, String), String>>,
+    pub requests: Mutex<Vec<(u64, String)>>,
     /// Requests to this node never end.
     pub hanging_node: Mutex<Option<u64>>,
     /// By path: the last `Accept-Encoding`.
     pub encodings: Mutex<BTreeMap<String, http::HeaderValue>>,
-    /// The last question, whole.
+    /// The last request.
     pub last: Mutex<Option<http::Request<Bytes>>>,
     changed: Mutex<Option<watch::Sender<u64>>>,
     follows: Mutex<bool>,
 }
 
 impl FakeCluster {
-    /// What a component answers on one path.
-    pub fn answer(&self, node: u64, component: &str, path: &str, body: &Value) {
+    /// Sets a component's response for one path.
+    pub fn set_response(&self, node: u64, component: &str, path: &str, body: &Value) {
         let key = (node, component.to_owned(), path.to_owned());
-        self.answers.lock().unwrap().insert(key, body.to_string());
+        self.path_responses.lock().unwrap().insert(key, body.to_string());
     }
 
     /// From now on logs that are followed do not end.
@@ -47,7 +47,13 @@ impl FakeCluster {
         *self.follows.lock().unwrap() = true;
     }
 
-    pub fn component(&self, node: u64, name: &str, state: ProcessState, says: CannedResponse) {
+    pub fn component(
+        &self,
+        node: u64,
+        name: &str,
+        state: ProcessState,
+        default_response: CannedResponse,
+    ) {
         let component = ComponentStatus {
             node: NodeId(node),
             name: name.into(),
@@ -75,7 +81,7 @@ impl FakeCluster {
             downloads: Default::default(),
         };
         self.nodes.lock().unwrap().push(ObservedNode { status, age_ms: node });
-        self.says.lock().unwrap().insert((node, name.into()), says);
+        self.default_responses.lock().unwrap().insert((node, name.into()), default_response);
     }
 }
 
@@ -96,20 +102,21 @@ impl Cluster for FakeCluster {
         component: &str,
         request: http::Request<Bytes>,
     ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>> {
-        self.asked.lock().unwrap().push((node.0, request.uri().to_string()));
+        self.requests.lock().unwrap().push((node.0, request.uri().to_string()));
         if *self.hanging_node.lock().unwrap() == Some(node.0) {
             return std::future::pending().boxed();
         }
-        let says = self.says.lock().unwrap().get(&(node.0, component.to_owned())).cloned();
+        let default =
+            self.default_responses.lock().unwrap().get(&(node.0, component.to_owned())).cloned();
         let key = (node.0, component.to_owned(), request.uri().path().to_owned());
-        let answer = self.answers.lock().unwrap().get(&key).cloned();
-        let says = answer.map(|body| Some((200, body))).or(says);
+        let by_path = self.path_responses.lock().unwrap().get(&key).cloned();
+        let canned = by_path.map(|body| Some((200, body))).or(default);
         if let Some(encoding) = request.headers().get("accept-encoding") {
             self.encodings.lock().unwrap().insert(key.2, encoding.clone());
         }
         *self.last.lock().unwrap() = Some(request);
         async move {
-            match says.flatten() {
+            match canned.flatten() {
                 None => Err(ReachError::Unreachable(format!("node {node}: connection refused"))),
                 Some((status, body)) => Ok(http::Response::builder()
                     .status(status)

@@ -59,9 +59,9 @@ impl Notify for FakeNotify {
         let fingerprint = filter.fingerprint.map(|fingerprint| fingerprint.to_string());
         let receipt = a_receipt(&fingerprint.unwrap_or_default());
         let is_any = filter.projects.is_none() && filter.labels.is_empty();
-        let in_sight = is_any || filter.takes(&receipt);
+        let is_visible = is_any || filter.takes(&receipt);
         Ok(receipt::Page {
-            receipts: if in_sight { vec![receipt] } else { Vec::new() },
+            receipts: if is_visible { vec![receipt] } else { Vec::new() },
             next: None,
         })
     }
@@ -71,12 +71,12 @@ impl Notify for FakeNotify {
     }
 
     fn tally(&self, since: UnixMs) -> Result<Tally, String> {
-        let told: Fingerprint = "00000000000000f1".parse().unwrap();
+        let notified: Fingerprint = "00000000000000f1".parse().unwrap();
         let sums = |delivered, failed| Sums { delivered, failed, pending: 0 };
         Ok(Tally {
             since,
             by_project: [("shop".to_owned(), sums(7, 1)), ("lab".to_owned(), sums(3, 0))].into(),
-            fates: [(told, Fate::Told)].into(),
+            fates: [(notified, Fate::Told)].into(),
         })
     }
 
@@ -90,19 +90,19 @@ impl Notify for FakeNotify {
 
     fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>> {
         let repeated = push.key.as_deref() == Some("again");
-        let answer = match push.title.as_str() {
+        let result = match push.title.as_str() {
             "reused" => Err(PushError::Reused),
             _ => Ok(Pushed { id: Fingerprint(0xfb), repeated }),
         };
-        async move { answer }.boxed()
+        async move { result }.boxed()
     }
 
     fn test(
         &self,
-        tried: TestAttempt,
+        attempt: TestAttempt,
         by: &str,
     ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
-        let answer = match tried {
+        let result = match attempt {
             TestAttempt::Receiver(name) => Err(TestError::Missing(format!("receiver `{name}`"))),
             TestAttempt::Channel(channel) => Ok(vec![TestResult {
                 channel,
@@ -115,7 +115,7 @@ impl Notify for FakeNotify {
                 took_ms: 12,
             }]),
         };
-        async move { answer }.boxed()
+        async move { result }.boxed()
     }
 
     fn put_secret(
@@ -129,7 +129,7 @@ impl Notify for FakeNotify {
         }
         let key = Key { kind: Kind::Secret, name: name.parse().unwrap() };
         let giver = Giver { actor: by.to_owned(), project: None };
-        // The other way round is enough for a test to see where a value gets out.
+        // Reversing the text is enough for a test to see where a value leaks.
         let sealed = value.expose().chars().rev().collect();
         let row = secret::row(UnixMs(1), sealed, giver);
         let row = Change::PutRow(Space::Secret, name.to_owned().into(), row);
@@ -168,7 +168,7 @@ fn a_receipt(fingerprint: &str) -> receipt::Receipt {
     .unwrap()
 }
 
-/// An alert that is over.
+/// The episode of a resolved alert.
 fn an_episode() -> Episode {
     serde_json::from_value(serde_json::json!({
         "v": 1,
@@ -183,7 +183,7 @@ fn an_episode() -> Episode {
     .unwrap()
 }
 
-/// An alert that fires.
+/// The episode of a firing alert.
 fn an_open_episode() -> Episode {
     let mut episode = an_episode();
     episode.alert.fingerprint = Fingerprint(0xfa);

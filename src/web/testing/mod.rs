@@ -52,8 +52,8 @@ impl TestResponse {
 }
 
 pub async fn send(router: &Router, request: Request<Body>) -> TestResponse {
-    let answer = router.clone().oneshot(request).await.unwrap();
-    let (parts, body) = answer.into_parts();
+    let response = router.clone().oneshot(request).await.unwrap();
+    let (parts, body) = response.into_parts();
     let body = to_bytes(body, 1 << 24).await.unwrap().to_vec();
     TestResponse { status: parts.status, headers: parts.headers, body }
 }

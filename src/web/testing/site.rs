@@ -1,4 +1,4 @@
-//! A formed node with a real store, accounts and a cluster that answers what a test says.
+//! A formed node with a real store, accounts and a fake cluster.
 
 use super::{fake_cluster::FakeCluster, fake_notify::FakeNotify, *};
 use crate::deps::{Deps, Installer, Program};
@@ -20,7 +20,7 @@ use watchkeep_store::{
 
 pub const PASSWORD: &str = "correct horse battery";
 
-/// No component is installed: admission checks all that needs none.
+/// No component is installed, so admission runs only the checks that need none.
 struct NoBuilds;
 
 impl Checker for NoBuilds {
@@ -71,7 +71,7 @@ fn lookup() -> Lookup {
 pub struct Site {
     pub _dir: tempfile::TempDir,
     pub store: Store,
-    pub front: AppState,
+    pub state: AppState,
     pub router: Router,
     pub cluster: Arc<FakeCluster>,
 }
@@ -117,8 +117,8 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         lookup: lookup(),
         regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
         tasks: watchkeep_task::TaskHealth::default(),
-        seen: Projects::All,
-        parts: Parts::default(),
+        visible: Projects::All,
+        scope_cache: Parts::default(),
     };
     let accounts =
         [("admin", RoleName::Admin), ("olga", RoleName::Operator), ("vera", RoleName::Viewer)];
@@ -130,10 +130,10 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         changes.push(Change::PutRow(Space::Credential, user.into(), hash.clone().into()));
     }
     deps.write("system", "accounts", Vec::new(), changes).await.unwrap();
-    let front = closed();
-    front.open(deps);
-    let router = routes(&front);
-    Site { _dir: dir, store, front, router, cluster }
+    let state = closed();
+    state.open(deps);
+    let router = routes(&state);
+    Site { _dir: dir, store, state, router, cluster }
 }
 
 /// The same without routes.
@@ -142,27 +142,27 @@ pub async fn bare_site() -> Site {
 }
 
 impl Site {
-    /// Puts an object past admission.
+    /// Writes an object directly, bypassing admission.
     pub async fn put(&self, kind: Kind, name: &str, spec: Value) -> u64 {
         let change = Change::Put { kind, name: name.parse().unwrap(), labels: Labels::new(), spec };
-        let deps = self.front.deps().unwrap();
+        let deps = self.state.deps().unwrap();
         deps.write("system", "seed", Vec::new(), vec![change]).await.unwrap().index
     }
 
-    /// Makes the one node a member that is shown, at 10.9.8.7.
-    pub async fn is_member(&self) {
+    /// Registers the node as a member, at 10.9.8.7.
+    pub async fn register_member(&self) {
         let mut member = watchkeep_peer::testing::member(1, "10.9.8.7:8421".parse().unwrap());
         member.url = "https://10.9.8.7:8420".into();
         let row = watchkeep_membership::rows::put_member(&member).unwrap();
-        let deps = self.front.deps().unwrap();
+        let deps = self.state.deps().unwrap();
         deps.write("system", "member", Vec::new(), vec![row]).await.unwrap();
     }
 
-    /// Signs in and gives the cookie.
+    /// Signs in and returns the cookie.
     pub async fn cookie(&self, user: &str) -> String {
-        let answer = self.sign_in(user, PASSWORD, "10.0.0.1").await;
-        assert_eq!(answer.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&answer.body));
-        answer.header("set-cookie").split(';').next().unwrap().to_owned()
+        let response = self.sign_in(user, PASSWORD, "10.0.0.1").await;
+        assert_eq!(response.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&response.body));
+        response.header("set-cookie").split(';').next().unwrap().to_owned()
     }
 
     pub async fn sign_in(&self, user: &str, password: &str, from: &str) -> TestResponse {
@@ -170,23 +170,23 @@ impl Site {
         self.sign_in_with(&body, from).await
     }
 
-    /// Takes the counters of failed sign-ins away.
-    pub async fn forget_tries(&self) {
+    /// Deletes the counters of failed sign-ins.
+    pub async fn clear_failed_sign_ins(&self) {
         let rows = self.store.rows(Space::Login, &[], 1000).unwrap();
         let changes = rows.into_iter().map(|(key, ..)| Change::DeleteRow(Space::Login, key));
-        let deps = self.front.deps().unwrap();
+        let deps = self.state.deps().unwrap();
         deps.write("test", "a minute later", Vec::new(), changes.collect()).await.unwrap();
     }
 
-    /// Failed sign-ins count from now on: a busy machine may need longer for some of them than they count.
-    pub async fn keep_tries(&self) {
+    /// Restarts the window of the failed sign-ins, which could otherwise expire during a test on a busy machine.
+    pub async fn renew_failed_sign_ins(&self) {
         let rows = self.store.rows(Space::Login, &[], 1000).unwrap();
         let changes = rows.into_iter().map(|(key, _, row)| {
             let mut row: Value = serde_json::from_slice(&row).unwrap();
             row["from"] = serde_json::to_value(watchkeep_base::clock::now()).unwrap();
             Change::PutRow(Space::Login, key, serde_json::to_vec(&row).unwrap().into())
         });
-        let deps = self.front.deps().unwrap();
+        let deps = self.state.deps().unwrap();
         deps.write("test", "no time passes", Vec::new(), changes.collect()).await.unwrap();
     }
 

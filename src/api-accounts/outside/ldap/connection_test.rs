@@ -15,7 +15,7 @@ pub(in crate::outside) async fn attempt(deps: &Deps, draft: &LdapSettings) -> Ve
         Ok(secret) => secret,
         Err(why) => return vec![Step::bad(Ldap, Tried::Secret, &why)],
     };
-    let to = match address(deps, draft, &Guard::of(&deps.whole())).await {
+    let to = match address(deps, draft, &Guard::of(&deps.unconfined_state())).await {
         Ok(to) => to,
         Err(error) => return vec![Step::bad(Ldap, Tried::Connect, &error)],
     };
@@ -41,7 +41,7 @@ fn secret(deps: &Deps, draft: &LdapSettings) -> Result<Option<Secret<String>>, S
     let to = |ldap: &LdapSettings| {
         (ldap.url.clone(), ldap.ca.clone(), ldap.bind_dn.clone(), ldap.bind_password.clone())
     };
-    let declared = settings(&deps.whole()).ldap;
+    let declared = settings(&deps.unconfined_state()).ldap;
     Ok(declared.filter(|declared| to(declared) == to(draft)).map(|_| value))
 }
 

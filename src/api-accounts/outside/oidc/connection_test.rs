@@ -31,7 +31,7 @@ async fn document(
     deps: &Deps,
     settings: &OidcSettings,
 ) -> Result<(Http, ProviderMetadata), OidcError> {
-    let guard = Guard::of(&deps.whole());
+    let guard = Guard::of(&deps.unconfined_state());
     let http = Http::new(settings.ca.as_deref(), guard, deps.lookup.clone())?;
     let known = ProviderMetadata::read(settings, &http).await?;
     http.url("authorization_endpoint", &known.document.authorization)?;

@@ -109,7 +109,7 @@ impl<'d> Oidc<'d> {
     /// # Errors
     /// There is no provider, or it cannot be reached.
     pub(crate) async fn new(deps: &'d Deps, cache: &Cache) -> Result<Self, OidcError> {
-        let state = deps.whole();
+        let state = deps.unconfined_state();
         let all = external::settings(&state);
         let settings = all.oidc.clone().ok_or(OidcError::None)?;
         let http = Http::new(settings.ca.as_deref(), Guard::of(&state), deps.lookup.clone())?;

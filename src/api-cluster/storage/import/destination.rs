@@ -22,7 +22,8 @@ pub(super) async fn read(deps: &Deps, sink: &Sink) -> Result<Destination, String
     let limits = if let Sink::Replicas(nodes) = sink {
         of_replicas(deps, nodes).await?
     } else {
-        let storage = render::settings(&deps.whole()).map_err(|error| error.to_string())?.storage;
+        let storage =
+            render::settings(&deps.unconfined_state()).map_err(|error| error.to_string())?.storage;
         of_long_term(&storage.map(|storage| storage.retention).unwrap_or_default(), now())
     };
     Ok(Destination { owners: owners(deps).await?, ..limits })
@@ -47,7 +48,8 @@ fn of_long_term(retention: &StorageRetention, now: i64) -> Destination {
 pub(super) async fn of_replicas(deps: &Deps, nodes: &[NodeId]) -> Result<Destination, String> {
     let mut all = Destination { accepted_until: Some(now()), ..Destination::default() };
     for node in nodes {
-        let name = deps.whole().members.get(node).map(|it| it.name.clone()).unwrap_or_default();
+        let name =
+            deps.unconfined_state().members.get(node).map(|it| it.name.clone()).unwrap_or_default();
         let metrics = program::ask(deps, *node, Shard::FIRST.prometheus(), "/metrics").await;
         let metrics =
             metrics.map_err(|why| format!("Prometheus on {name} must be running: {why}"))?;
@@ -96,7 +98,7 @@ struct Sample {
 /// Targets are read from `up`, since only Prometheus knows their `job` and `instance` after relabelling.
 async fn owners(deps: &Deps) -> Result<Owners, String> {
     let (state, replicas, request) =
-        (deps.whole(), deps.replicas(), replica::get("/api/v1/query?query=up"));
+        (deps.unconfined_state(), deps.replicas(), replica::get("/api/v1/query?query=up"));
     let (_, response) = replica::ask(&replicas, &state, "prometheus", &request)
         .await
         .map_err(|error| error.to_string())?;

@@ -69,7 +69,7 @@ async fn plan_block_import(
     Json(request): Json<BlockImportRequest>,
 ) -> Result<axum::Json<BlockImportPlan>, Problem> {
     request.blocks.keys().try_for_each(|id| check_id(id))?;
-    let state = deps.whole();
+    let state = deps.unconfined_state();
     if let Some(project) =
         request.project.as_deref().filter(|it| state.get(Kind::Project, it).is_none())
     {
@@ -164,7 +164,7 @@ async fn commit_block(
             ));
         }
     } else {
-        let origin = format!("{}/import-{group}", deps.whole().meta.cluster_id);
+        let origin = format!("{}/import-{group}", deps.unconfined_state().meta.cluster_id);
         meta.thanos.labels.insert(thanos::ORIGIN.to_owned(), origin);
         "bucket.upload".clone_into(&mut meta.thanos.source);
     }

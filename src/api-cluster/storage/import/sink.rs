@@ -49,7 +49,7 @@ pub(super) enum Sink {
 
 impl Sink {
     pub(super) fn of(deps: &Deps) -> Result<Self, String> {
-        let state = deps.whole();
+        let state = deps.unconfined_state();
         let Some(place) = crate::storage::declared(&state) else {
             let replicas = Placement::of(&state).prometheus.into_iter();
             let nodes: Vec<NodeId> = replicas

@@ -128,7 +128,7 @@ async fn a_token_works_until_it_is_revoked_and_its_secret_is_nowhere_to_be_read(
         name: "ci".parse().unwrap(),
     };
     let delete = watchkeep_store::command::Change::Delete(gone);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "revoked", Vec::new(), vec![delete]).await.unwrap();
     let after = site.bearer(&token, "GET", "/api/v1/status", Value::Null).await;
     assert_eq!(after.status, StatusCode::UNAUTHORIZED);
@@ -185,7 +185,7 @@ async fn a_change_with_a_cookie_from_another_site_is_refused() {
 #[tokio::test]
 async fn every_route_refuses_those_below_its_policy() {
     let site = site().await;
-    let declared = crate::build(&site.front).declared;
+    let declared = crate::build(&site.state).declared;
     let cookies = [
         ("vera", site.cookie("vera").await, watchkeep_model::spec::RoleName::Viewer),
         ("olga", site.cookie("olga").await, watchkeep_model::spec::RoleName::Operator),

@@ -10,7 +10,7 @@ use watchkeep_web::testing::site::*;
 
 /// The newest records first, as `cookie` sees them; what is on its way is written before.
 async fn audit(site: &Site, cookie: &str, query: &str) -> Vec<Value> {
-    site.front.refusals().flush(&site.store, now(), true).await.unwrap();
+    site.state.refusals().flush(&site.store, now(), true).await.unwrap();
     let answer = site.call(cookie, "GET", &format!("/api/v1/audit{query}"), Value::Null).await;
     assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
     answer.json()["items"].as_array().unwrap().clone()

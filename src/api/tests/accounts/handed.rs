@@ -14,28 +14,28 @@ fn parts(header: &str, value: &str) -> Parts {
 async fn what_was_handed_on_ends_with_the_session() {
     let site = site().await;
     let cookie = site.cookie("vera").await;
-    let sealed = seal(&site.front, &parts("cookie", &cookie)).unwrap();
+    let sealed = seal(&site.state, &parts("cookie", &cookie)).unwrap();
     assert!(!sealed.contains(cookie.split('=').nth(1).unwrap()));
-    assert_eq!(open(&site.front, &sealed).unwrap().actor, "vera");
+    assert_eq!(open(&site.state, &sealed).unwrap().actor, "vera");
     let signed_out = site.call(&cookie, "DELETE", "/api/v1/session", Value::Null).await;
     assert!(signed_out.status.is_success());
-    let over = open(&site.front, &sealed).unwrap_err();
+    let over = open(&site.state, &sealed).unwrap_err();
     assert_eq!(over.status, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
 async fn nobody_makes_one_but_us() {
     let site = site().await;
-    assert!(seal(&site.front, &parts("accept", "*/*")).is_err(), "nothing is shown");
-    let key = site.front.deps().unwrap().data_key.clone();
+    assert!(seal(&site.state, &parts("accept", "*/*")).is_err(), "nothing is shown");
+    let key = site.state.deps().unwrap().data_key.clone();
     let cookie = site.cookie("vera").await;
     let id = cookie.split('=').nth(1).unwrap();
     let of = |purpose: &str, until: u64| {
         key.seal(purpose, format!("session {until} {id}").as_bytes()).unwrap()
     };
     let soon = now().0 + 60_000;
-    assert!(open(&site.front, &of(PURPOSE, soon)).is_ok());
+    assert!(open(&site.state, &of(PURPOSE, soon)).is_ok());
     for bad in [of("device", soon), of(PURPOSE, now().0 - 1), id.to_owned(), String::new()] {
-        assert!(open(&site.front, &bad).is_err(), "{bad}");
+        assert!(open(&site.state, &bad).is_err(), "{bad}");
     }
 }

@@ -75,7 +75,7 @@ impl Case {
     }
 
     fn says(&self, change: impl FnOnce(&mut super::provider::Says)) {
-        change(&mut self.provider.says.lock().unwrap());
+        change(&mut self.provider.default_responses.lock().unwrap());
     }
 }
 
@@ -133,7 +133,7 @@ async fn who_is_in_no_mapped_group_is_refused() {
 async fn any_node_takes_the_answer() {
     let case = case().await;
     let other = closed();
-    other.open(case.site.front.deps().unwrap().clone());
+    other.open(case.site.state.deps().unwrap().clone());
     let begun = case.begin("/").await;
     let query = case.provider.vouch(&begun.location, "c1");
     let answer = case.back(&service(&other), &begun.cookie, &query).await;
@@ -219,7 +219,7 @@ async fn keys_that_the_provider_changed_are_read_again_but_not_for_every_bad_tok
     for _ in 0..3 {
         assert_refused(&case.sign_in().await, "WK-2028", "a key that is not published");
     }
-    assert_eq!(case.provider.says.lock().unwrap().n_keys_read, 2);
+    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
 }
 
 #[tokio::test]
@@ -238,7 +238,7 @@ async fn a_key_without_a_name_or_that_keeps_it_is_read_again_when_signatures_fai
         assert!(session(&case.sign_in().await).is_some());
         case.says(publish);
         assert!(session(&case.sign_in().await).is_some(), "named: {named}");
-        assert_eq!(case.provider.says.lock().unwrap().n_keys_read, 2);
+        assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
     }
 }
 

@@ -17,7 +17,7 @@ async fn language(site: &Site, cookie: &str) -> Value {
 
 /// Deletes an account and makes it anew.
 async fn make_anew(site: &Site, user: &str) {
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let key = Key { kind: Kind::User, name: user.parse().unwrap() };
     deps.write("admin", "gone", Vec::new(), vec![Change::Delete(key)]).await.unwrap();
     site.put(Kind::User, user, json!({"role": "viewer"})).await;

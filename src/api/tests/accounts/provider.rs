@@ -81,7 +81,7 @@ impl Provider {
         let params: HashMap<String, String> = url.query_pairs().into_owned().collect();
         let back = [("code", code), ("state", &params["state"]), ("iss", &self.issuer())]
             .map(|(name, value)| (name.to_owned(), value.to_owned()));
-        self.says.lock().unwrap().codes.insert(code.to_owned(), Asked { params });
+        self.default_responses.lock().unwrap().codes.insert(code.to_owned(), Asked { params });
         back.into()
     }
 }
@@ -96,19 +96,19 @@ async fn document(State(provider): State<Provider>) -> Json<Value> {
         "userinfo_endpoint": format!("{issuer}/userinfo"),
         "end_session_endpoint": format!("{issuer}/end"),
         "authorization_response_iss_parameter_supported":
-            provider.says.lock().unwrap().names_itself,
+            provider.default_responses.lock().unwrap().names_itself,
     }))
 }
 
 async fn keys(State(provider): State<Provider>) -> Json<Value> {
-    let mut says = provider.says.lock().unwrap();
+    let mut says = provider.default_responses.lock().unwrap();
     says.n_keys_read += 1;
     Json(json!({ "keys": says.published }))
 }
 
 async fn userinfo(State(provider): State<Provider>, headers: HeaderMap) -> Json<Value> {
     assert_eq!(headers["authorization"], "Bearer at");
-    Json(provider.says.lock().unwrap().userinfo.clone())
+    Json(provider.default_responses.lock().unwrap().userinfo.clone())
 }
 
 async fn token(
@@ -121,7 +121,7 @@ async fn token(
     if headers.get("authorization").is_none_or(|value| value != basic.as_str()) {
         return refused("invalid_client");
     }
-    let mut says = provider.says.lock().unwrap();
+    let mut says = provider.default_responses.lock().unwrap();
     // A code is good once.
     let Some(asked) = says.codes.remove(&form["code"]) else { return refused("invalid_grant") };
     let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(form["code_verifier"].as_bytes()));

@@ -139,7 +139,7 @@ async fn the_session_says_what_may_be_changed() {
 #[tokio::test]
 async fn a_role_opens_the_routes_of_its_kinds_and_no_others() {
     let site = site().await;
-    let declared = crate::build(&site.front).declared;
+    let declared = crate::build(&site.state).declared;
     let vera = site.cookie("vera").await;
     let mut n_opened = 0;
     for kind in Kind::ALL.iter().copied().filter(|kind| Role::may_give(*kind)) {

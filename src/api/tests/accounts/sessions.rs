@@ -86,7 +86,7 @@ async fn admins_see_and_end_the_sessions_of_all_and_a_new_password_ends_the_old_
 async fn a_session_of_an_older_binary_is_listed_without_what_that_did_not_keep() {
     let site = site().await;
     let cookie = site.cookie("vera").await;
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let space = Space::Session;
     let (key, _, row) = site.store.rows(space, b"", 1).unwrap().remove(0);
     let mut old: Value = serde_json::from_slice(&row).unwrap();
@@ -108,7 +108,7 @@ async fn unused_for(site: &Site, minutes: u64) {
         row["last"] = json!(watchkeep_model::UnixMs(last.0 - minutes * 60_000).to_string());
         Change::PutRow(Space::Session, key, serde_json::to_vec(&row).unwrap().into())
     });
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("test", "later", Vec::new(), earlier.collect()).await.unwrap();
 }
 

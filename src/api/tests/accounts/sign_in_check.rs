@@ -50,10 +50,10 @@ impl Case {
 #[tokio::test]
 async fn a_provider_is_tried_before_it_is_declared_and_nothing_is_written() {
     let case = case().await;
-    let before = case.site.front.deps().unwrap().whole().index;
+    let before = case.site.state.deps().unwrap().unconfined_state().index;
     let (steps, why) = case.steps(case.oidc(json!({"client_secret": "oidc"}))).await;
     assert_eq!(steps, ["oidc document good", "oidc keys good", "oidc secret good"], "{why}");
-    assert_eq!(case.site.front.deps().unwrap().whole().index, before);
+    assert_eq!(case.site.state.deps().unwrap().unconfined_state().index, before);
     let (nothing, _) = case.steps(json!({})).await;
     assert!(nothing.is_empty());
 }
@@ -79,7 +79,7 @@ async fn nothing_inside_is_asked_unless_it_is_listed() {
     let (steps, why) = case.steps(case.oidc(json!({}))).await;
     assert_eq!(steps, ["oidc document bad"]);
     assert!(why.contains("outgoing.allow"), "{why}");
-    assert_eq!(case.provider.says.lock().unwrap().n_keys_read, 0);
+    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 0);
     for url in ["ldaps://127.0.0.1:1", "ldap://[::1]:1", "ldapi://%2Fvar", "http://127.0.0.1:1"] {
         let (steps, why) = case.steps(json!({"ldap": {"url": url, "base": "dc=example"}})).await;
         assert_eq!(steps, ["ldap connect bad"], "{url}: {why}");
@@ -97,10 +97,10 @@ async fn a_draft_never_takes_the_place_of_what_sign_ins_use() {
     case.site.put(Kind::Settings, "default", declared).await;
     let (steps, why) = case.steps(case.oidc(json!({"client_id": "draft"}))).await;
     assert_eq!(steps.len(), 2, "{why}");
-    case.provider.says.lock().unwrap().published = vec![Signer::p256("two").jwk()];
+    case.provider.default_responses.lock().unwrap().published = vec![Signer::p256("two").jwk()];
     let (steps, why) = case.steps(case.oidc(json!({}))).await;
     assert_eq!(steps, ["oidc document good", "oidc keys good"], "{why}");
-    assert_eq!(case.provider.says.lock().unwrap().n_keys_read, 2);
+    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
 }
 
 #[tokio::test]

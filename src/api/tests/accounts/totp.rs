@@ -88,9 +88,9 @@ async fn one_code_opens_one_session_whichever_nodes_it_is_sent_to() {
     let site = site().await;
     let (app, _) = with_factor(&site).await;
     let services = [(); 3].map(|()| {
-        let front = closed();
-        front.open(site.front.deps().unwrap().clone());
-        service(&front)
+        let state = closed();
+        state.open(site.state.deps().unwrap().clone());
+        service(&state)
     });
     let code = app.code(0);
     let tries = services.iter().map(|service| sign_in_at(service, Some(&code)));
@@ -189,7 +189,7 @@ async fn the_store_holds_the_secret_sealed_and_a_damaged_one_opens_nothing() {
         "totp/vera".into(),
         text.replace("\"v\":1", "\"v\":\"x\"").into(),
     );
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("test", "damage", Vec::new(), vec![damaged]).await.unwrap();
     let answer = sign_in(&site, Some(&app.code(0))).await;
     assert_eq!(answer.status, StatusCode::INTERNAL_SERVER_ERROR);

@@ -60,7 +60,7 @@ async fn a_link_of_the_overview_shows_its_makers_projects_and_opens_nothing_else
         assert!(!text.contains(CANARY), "{path}: {text}");
     }
     let mut refused = 0;
-    for route in &crate::build(&site.front).declared {
+    for route in &crate::build(&site.state).declared {
         if matches!(route.policy, Policy::Open | Policy::Link)
             || route.method == "GET" && own.contains(&route.path.as_str())
         {
@@ -100,7 +100,7 @@ async fn a_link_of_a_dashboard_asks_for_its_metrics_within_its_scope() {
     let asked = String::from_utf8_lossy(asked.body()).into_owned();
     assert!(asked.contains("hits_total") && asked.contains("shop"), "{asked}");
     let key = Key { kind: Kind::Dashboard, name: "hits".parse().unwrap() };
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "gone", Vec::new(), vec![Change::Delete(key)]).await.unwrap();
     assert_eq!(status(site, &token, "/api/v1/dashboards/hits").await, StatusCode::NOT_FOUND);
 }
@@ -197,7 +197,7 @@ async fn a_link_shows_what_its_maker_may_show_by_now() {
     }
     // Somebody else of the same name has not made it.
     let account = Key { kind: Kind::User, name: "olga".parse().unwrap() };
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "gone", Vec::new(), vec![Change::Delete(account)]).await.unwrap();
     assert_eq!(projects(site, &whole).await, None);
     site.put(Kind::User, "olga", json!({"role": "admin"})).await;
@@ -213,7 +213,7 @@ async fn a_link_ends_in_time_and_with_the_token_that_made_it() {
     let text = |field: &str| answer.json()[field].as_str().unwrap().to_owned();
     let (name, token) = (text("name"), text("token"));
     assert_eq!(projects(&site, &token).await, Some(1));
-    let stored = site.front.deps().unwrap().whole();
+    let stored = site.state.deps().unwrap().unconfined_state();
     let spec: Token = stored.get(Kind::Token, &name).unwrap().spec_as().unwrap();
     for (expires, wanted) in [("2001-01-01T00:00:00Z", None), (LATER, Some(1))] {
         let spec = Token { expires: Some(expires.into()), ..spec.clone() };

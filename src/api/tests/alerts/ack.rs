@@ -16,7 +16,7 @@ use watchkeep_web::testing::site::*;
 const FIRES: u64 = 0xfa;
 
 pub(super) fn link(site: &Site, fingerprint: u64, episode: u32) -> String {
-    let key = site.front.deps().unwrap().data_key.clone();
+    let key = site.state.deps().unwrap().data_key.clone();
     let item = Item { fingerprint: Fingerprint(fingerprint), episode };
     let text = Signer::new(key.derive(PURPOSE)).sign(Ticket { item, message: DeliveryId(7) });
     format!("/ack?t={text}")
@@ -35,7 +35,7 @@ fn text(answer: &TestResponse) -> String {
 }
 
 fn holder(site: &Site) -> Option<String> {
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
     holder.map(|holder| holder.person.id)
 }
@@ -78,7 +78,7 @@ async fn whoever_was_told_silences_this_alert_alone_and_the_audit_says_who() {
     site.put(Kind::Contact, "cho", json!({"title": "Cho Min", "mail": "OPS@example.org"})).await;
     let path = link(&site, FIRES, 1);
     let silences = || {
-        let state = site.front.deps().unwrap().whole();
+        let state = site.state.deps().unwrap().unconfined_state();
         state.of(Kind::Silence).cloned().collect::<Vec<_>>()
     };
     let four_hours = format!("{path}&silence=4h");
@@ -111,7 +111,7 @@ async fn whoever_was_told_silences_this_alert_alone_and_the_audit_says_who() {
 async fn who_was_faster_keeps_the_alert_unless_it_is_taken_over() {
     let site = site().await;
     let path = link(&site, FIRES, 1);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let ann = handling::Person { id: "ann".into(), name: "Ann <Li>".into() };
     let wish = handling::ActionRequest::Take { over: false };
     let act = handling::Act { by: ann, at: now(), wish, text: String::new() };

@@ -27,7 +27,7 @@ async fn press(site: &Site, channel: &str, known: &str, link: &str, who: &str) -
 }
 
 fn holder(site: &Site) -> Option<String> {
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
     holder.map(|holder| format!("{} {}", holder.person.id, holder.person.name))
 }

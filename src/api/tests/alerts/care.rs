@@ -29,7 +29,7 @@ async fn firing() -> Site {
 fn begin(site: &Site, at: &str) {
     let both = json!([alert(SHOP, "shop", "warning", at), alert(BANK, "bank", "critical", at)]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &both);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &both);
 }
 
 async fn act(site: &Site, cookie: &str, alert: &str, what: &str, form: Value) -> TestResponse {
@@ -101,7 +101,7 @@ async fn an_alert_says_that_somebody_has_silenced_it() {
         "startsAt": "2026-01-01T00:00:00Z", "endsAt": "2999-01-01T00:00:00Z"}});
     let made = site.call(&olga, "PUT", "/api/v1/silences/work", silence).await;
     assert_eq!(made.status, StatusCode::CREATED);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let said = |alert: &str| {
         let care =
             watchkeep_notify::record::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
@@ -124,7 +124,7 @@ async fn that_several_alerts_are_silenced_is_one_write() {
         "startsAt": "2026-01-01T00:00:00Z", "endsAt": "2999-01-01T00:00:00Z"}});
     let made = site.call(&olga, "PUT", "/api/v1/silences/both", silence).await;
     assert_eq!(made.status, StatusCode::CREATED);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let written = [SHOP, BANK].map(|alert| {
         let care =
             watchkeep_notify::record::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
@@ -163,7 +163,7 @@ async fn what_fires_anew_is_nobodys_and_what_is_over_can_only_be_commented() {
     let site = firing().await;
     let olga = site.cookie("olga").await;
     assert_eq!(act(&site, &olga, SHOP, "acknowledge", json!({})).await.status, StatusCode::OK);
-    let deps: &Deps = site.front.deps().unwrap();
+    let deps: &Deps = site.state.deps().unwrap();
     let later = watchkeep_model::UnixMs(watchkeep_base::clock::now().0 + 60_000).to_string();
     begin(&site, &later);
     let fingerprint = SHOP.parse().unwrap();

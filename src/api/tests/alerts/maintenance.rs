@@ -44,13 +44,13 @@ async fn a_maintenance_is_in_effect_once_alertmanager_has_it_and_recurs_after_an
             "status": {"state": "suppressed", "silencedBy": ["a"], "inhibitedBy": []}})
     };
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.answer(
+    site.cluster.set_response(
         1,
         "alertmanager",
         "/api/v2/alerts",
         &json!([alert(1, "shop"), alert(2, "bank")]),
     );
-    site.cluster.answer(1, "alertmanager", "/api/v2/silences", &json!([]));
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!([]));
     let state = async || {
         let list = site.call(&vera, "GET", LIST, Value::Null).await.json();
         json!([list["items"][0]["state"], list["items"][0]["in_effect"]])
@@ -64,7 +64,7 @@ async fn a_maintenance_is_in_effect_once_alertmanager_has_it_and_recurs_after_an
             held
         })
         .collect();
-    site.cluster.answer(1, "alertmanager", "/api/v2/silences", &json!(held));
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!(held));
     assert_eq!(state().await, json!(["active", true]));
     let alerts = site.call(&vera, "GET", "/api/v1/alerts?sort=project", Value::Null).await.json();
     assert_eq!(alerts["items"][0]["maintenance"], Value::Null, "the bank's");
@@ -188,7 +188,7 @@ async fn a_monitor_says_what_kind_of_thing_holds_its_alerts_back() {
         alert(5, "PortSlow", app, &[], &[3]),
     ]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
     let own =
         site.bearer(&developer, "GET", "/api/v1/monitors?sort=name", Value::Null).await.json();
     assert_eq!(own["items"][0]["held_back"], json!(["silence", "inhibition"]), "{own}");

@@ -122,7 +122,7 @@ async fn a_template_that_fails_is_a_fault_until_it_is_changed() {
         json!({"v": 1, "template": "{{ labels.job }}", "message": "line 1", "since": UnixMs(1)});
     let key = "notify/template/receiver/ops".into();
     let row = Change::PutRow(Space::Lease, key, row.to_string().into());
-    site.front.deps().unwrap().write("node/1", "test", Vec::new(), vec![row]).await.unwrap();
+    site.state.deps().unwrap().write("node/1", "test", Vec::new(), vec![row]).await.unwrap();
     let olga = site.cookie("olga").await;
     let faults = async || {
         let status = site.call(&olga, "GET", "/api/v1/status", Value::Null).await.json();

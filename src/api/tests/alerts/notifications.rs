@@ -70,8 +70,8 @@ async fn silences_show_what_they_hide_and_which_alertmanager_lacks_them() {
     let alerts = json!([alert(1, "shop", "critical", &["a"]), alert(2, "lab", "critical", &[])]);
     let silences = json!([held("a", "kept", "shop", LATER)]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
-    site.cluster.answer(1, "alertmanager", "/api/v2/silences", &silences);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &silences);
     let seen = site.call(&vera, "GET", "/api/v1/observed/silences", Value::Null).await.json();
     let items = seen["items"].as_array().unwrap();
     let brief = |item: &Value| {
@@ -137,7 +137,7 @@ async fn a_silence_posted_as_to_alertmanager_becomes_an_object_and_is_ended_by_i
     let id = "0a1b2c3d-0000-4000-8000-000000000001";
     let has = json!([held(id, &name, "shop", LATER)]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.answer(1, "alertmanager", "/api/v2/silences", &has);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &has);
     let mut longer = body;
     longer["id"] = id.into();
     longer["comment"] = "longer".into();

@@ -12,7 +12,7 @@ async fn the_eleventh_wrong_try_in_a_minute_is_refused_even_with_the_right_passw
         let from = format!("10.0.1.{n}");
         let answer = site.sign_in("vera", "not the password", &from).await;
         assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "try {n}");
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     let answer = site.sign_in("vera", PASSWORD, "10.0.2.1").await;
     assert_eq!(answer.status, StatusCode::TOO_MANY_REQUESTS);
@@ -29,7 +29,7 @@ async fn one_source_cannot_try_many_accounts() {
     for n in 0..10 {
         let answer = site.sign_in(&format!("user-{n}"), "not the password", "10.9.9.9").await;
         assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "try {n}");
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     let answer = site.sign_in("vera", PASSWORD, "10.9.9.9").await;
     assert_eq!(answer.status, StatusCode::TOO_MANY_REQUESTS);
@@ -76,7 +76,7 @@ async fn wrong_tries_of_others_do_not_lock_out_the_browser_that_an_account_uses(
     for n in 0..10 {
         let wrong = site.sign_in("vera", "not the password", &format!("10.0.1.{n}")).await;
         assert_eq!(wrong.status, StatusCode::UNAUTHORIZED);
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     for (cookie, status) in [
         ("", StatusCode::TOO_MANY_REQUESTS),
@@ -87,14 +87,14 @@ async fn wrong_tries_of_others_do_not_lock_out_the_browser_that_an_account_uses(
     ] {
         let answer = site.sign_in_from(cookie, "vera", PASSWORD, "10.0.2.1").await;
         assert_eq!(answer.status, status, "{cookie}");
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     // Its own tries are counted all the same, wherever they come from.
     for n in 0..10 {
         let from = format!("10.0.3.{n}");
         let wrong = site.sign_in_from(&vera, "vera", "not the password", &from).await;
         assert_eq!(wrong.status, StatusCode::UNAUTHORIZED, "try {n}");
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     let locked = site.sign_in_from(&vera, "vera", PASSWORD, "10.0.4.1").await;
     assert_eq!(locked.status, StatusCode::TOO_MANY_REQUESTS);
@@ -110,7 +110,7 @@ async fn a_browser_is_known_by_the_password_that_it_signed_in_with() {
     let renewed = device(&set);
     for n in 0..10 {
         site.sign_in("vera", "not the password", &format!("10.0.1.{n}")).await;
-        site.keep_tries().await;
+        site.renew_failed_sign_ins().await;
     }
     let sign_in = |cookie: String| {
         let site = &site;

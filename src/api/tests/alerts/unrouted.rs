@@ -97,7 +97,7 @@ async fn an_alert_that_fires_and_reaches_nobody_is_a_fault() {
         alert(4, "Routed", "shop", "ops", "active"),
     ]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
     let found = faults(&site, &olga, "WK-5020").await;
     let objects: Vec<&Value> = found.iter().map(|fault| &fault["object"]).collect();
     assert_eq!(objects, ["settings/default", "project/lab"]);
@@ -105,7 +105,7 @@ async fn an_alert_that_fires_and_reaches_nobody_is_a_fault() {
     let page = site.call(&olga, "GET", "/api/v1/alerts/0000000000000001", Value::Null).await.json();
     assert_eq!(page["receivers"], json!([]));
 
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &json!([]));
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &json!([]));
     assert_eq!(faults(&site, &olga, "WK-5020").await, [Value::Null; 0]);
 }
 

@@ -13,12 +13,12 @@ use watchkeep_web::testing::site::*;
 /// A cluster of one node, at the level of the first release.
 async fn upgraded() -> Site {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
         "feature_level": FIRST_RELEASE, "of_tomorrow": true});
     let row = serde_json::to_vec(&meta).unwrap().into();
     let change = Change::PutRow(Space::Cluster, "meta".into(), row);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
     site
 }

@@ -82,7 +82,7 @@ async fn whoever_does_not_know_the_password_changes_what_is_sent_and_not_where_t
 #[tokio::test]
 async fn a_storage_of_which_no_prometheus_speaks_is_shown_as_unknown() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let spec = json!({"url": "https://far.example/write", "read": {"url": "https://far.example/"}});
     site.put(Kind::RemoteStorage, "far", spec).await;
     let nothing = json!({"status": "success", "data": {"resultType": "vector", "result": []}});

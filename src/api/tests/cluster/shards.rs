@@ -11,7 +11,7 @@ use watchkeep_store::command::{Change, Space};
 #[tokio::test]
 async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
     let vera = site.cookie("vera").await;
     let ask =
@@ -28,7 +28,7 @@ async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer(
         (json!([lost(0), lost(1)]), None),
     ] {
         let said = json!({"status": "success", "data": {"result": []}, "warnings": warnings});
-        site.cluster.answer(1, entry::NAME, "/api/v1/query", &said);
+        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &said);
         let answer = ask().await;
         let Some(n_missing) = expected else {
             assert!(answer.status.is_server_error(), "{}", answer.status);
@@ -48,7 +48,7 @@ async fn until_the_second_shard_has_settled_the_first_one_answers_for_all() {
         "settled": {"shards": 1, "running": 1, "since": began}});
     let row = serde_json::to_vec(&meta).unwrap().into();
     let change = Change::PutRow(Space::Cluster, "meta".into(), row);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
     site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
     let series = json!({"status": "success", "data": {"result": []}}).to_string();
@@ -64,7 +64,7 @@ async fn series_of_a_shard_are_those_of_one_prometheus_that_answers() {
     site.cluster.component(1, "prometheus_1", ProcessState::Ready, None);
     let series = Some((200, "series".to_owned()));
     site.cluster.component(2, "prometheus_1", ProcessState::Ready, series);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let router = shard_series::router(deps.replicas(), deps.store.clone());
     let ask = async |path: &str, body: &'static [u8]| {
         send(&router, Request::post(path).body(Body::from(body)).unwrap()).await
@@ -74,7 +74,7 @@ async fn series_of_a_shard_are_those_of_one_prometheus_that_answers() {
     let answer = ask("/1/read", all).await;
     assert_eq!((answer.status, &answer.body[..]), (StatusCode::OK, &b"series"[..]));
     assert_eq!(answer.header("set-cookie"), "");
-    let asked = site.cluster.asked.lock().unwrap().clone();
+    let asked = site.cluster.requests.lock().unwrap().clone();
     assert_eq!(asked, [1, 2].map(|node| (node, "/api/v1/read".to_owned())));
     assert_eq!(ask("/0/read", all).await.status, StatusCode::BAD_GATEWAY);
     assert_eq!(ask("/9/read", all).await.status, StatusCode::NOT_FOUND);
@@ -84,7 +84,7 @@ async fn series_of_a_shard_are_those_of_one_prometheus_that_answers() {
 #[tokio::test]
 async fn a_centre_gets_totals_over_all_shards_or_none() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
     site.cluster.component(1, entry::NAME, ProcessState::Ready, None);
     let vera = site.cookie("vera").await;
@@ -94,7 +94,7 @@ async fn a_centre_gets_totals_over_all_shards_or_none() {
         [(json!([]), Some(",instance=\"\",project=\"shop\"} 12\n")), (json!([lost]), None)]
     {
         let said = json!({"status": "success", "data": total, "warnings": warnings});
-        site.cluster.answer(1, entry::NAME, "/api/v1/query", &said);
+        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &said);
         let path = "/prometheus/federate?match%5B%5D=region:targets:count";
         let answer = site.call(&vera, "GET", path, Value::Null).await;
         match expected {
@@ -107,7 +107,7 @@ async fn a_centre_gets_totals_over_all_shards_or_none() {
 #[tokio::test]
 async fn a_query_does_not_wait_for_a_dead_machine_that_still_counts_as_ready() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let vera = site.cookie("vera").await;
     let response = json!({"status": "success", "data": {"result": []}}).to_string();
     for node in [2, 3] {
@@ -124,5 +124,5 @@ async fn a_query_does_not_wait_for_a_dead_machine_that_still_counts_as_ready() {
     let response = site.call(&vera, "GET", "/prometheus/api/v1/targets", Value::Null).await;
     assert_eq!(response.json()["status"], "success");
     assert!(began.elapsed() <= std::time::Duration::from_secs(3), "{:?}", began.elapsed());
-    assert_eq!(site.cluster.asked.lock().unwrap().last().unwrap().0, 3);
+    assert_eq!(site.cluster.requests.lock().unwrap().last().unwrap().0, 3);
 }

@@ -38,7 +38,7 @@ async fn a_program_whose_download_failed_is_not_also_reported_as_missing() {
 #[tokio::test]
 async fn without_a_responding_prometheus_the_status_says_that_nothing_is_monitored() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     assert_eq!(faults(&site, "WK-3003").await, [""; 0]);
     site.cluster.nodes.lock().unwrap()[0].age_ms = 600_000;

@@ -11,7 +11,7 @@ const CHECK: &str = "/api/v1/storage/check";
 
 async fn declared(folder: &str) -> Site {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let place = json!({"type": "directory", "directory": folder});
     site.put(Kind::Settings, "default", json!({"storage": {"place": place}})).await;
     site
@@ -29,7 +29,7 @@ async fn what_the_programs_say_is_shown() {
     let hours = |name: &str, from: u64, to: u64| json!({"ulid": name, "minTime": from * 3_600_000, "maxTime": to * 3_600_000, "thanos": {"labels": {"watchkeep_origin": "another/1"}}});
     let known = json!({"status": "success", "data": {"refreshedAt": "2026-11-21T12:00:00Z",
         "blocks": [hours("01A", 0, 2), hours("01B", 4, 8), hours("01C", 6, 8)]}});
-    site.cluster.answer(1, "thanos_store", "/api/v1/blocks", &known);
+    site.cluster.set_response(1, "thanos_store", "/api/v1/blocks", &known);
     site.cluster.component(1, "thanos_compact", ready, says("thanos_compact_halted 1\n"));
     let vera = site.cookie("vera").await;
     let answer = site.call(&vera, "GET", PATH, Value::Null).await;
@@ -68,7 +68,7 @@ async fn nobody_is_asked_where_no_place_is_declared() {
     let vera = site.cookie("vera").await;
     let shown = site.call(&vera, "GET", PATH, Value::Null).await.json();
     assert_eq!((&shown["type"], &shown["uploads"]), (&Value::Null, &json!([])));
-    assert!(site.cluster.asked.lock().unwrap().is_empty());
+    assert!(site.cluster.requests.lock().unwrap().is_empty());
 }
 
 #[tokio::test]

@@ -48,7 +48,7 @@ async fn rest(stream: &mut BodyDataStream) -> String {
 }
 
 async fn write(site: &Site, change: Change) {
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "test", Vec::new(), vec![change]).await.unwrap();
 }
 
@@ -175,7 +175,7 @@ async fn a_log_that_is_followed_ends_with_the_right_to_it() {
     let site = &tenants.site;
     site.cluster.follow();
     let token = made_token(site, "reader", RoleName::Operator, &[]).await;
-    site.is_member().await;
+    site.register_member().await;
     let path = "/api/v1/logs/1/prometheus?tail=1&follow=true";
     let bearer = format!("Bearer {token}");
     let mut stream = open(&site.router, path, "authorization", &bearer).await;

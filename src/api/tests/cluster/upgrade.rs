@@ -44,7 +44,7 @@ async fn what_is_no_binary_and_no_bundle_is_refused_with_the_reason() {
 #[tokio::test]
 async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
     let none = site.call(&vera, "GET", PATH, Value::Null).await.json();
     assert_eq!(none, json!({"plan": null, "back": null}));
@@ -54,7 +54,7 @@ async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
     assert_eq!((back.status, &back.json()["code"]), (StatusCode::CONFLICT, &"WK-2042".into()));
 
     // The binary of this very test stands for one that was sent before.
-    let own = site.front.deps().unwrap().upgrades.own().await.unwrap();
+    let own = site.state.deps().unwrap().upgrades.own().await.unwrap();
     let wish = json!({ "sha256": own.sha256 });
     let denied = site.call(&vera, "POST", PATH, wish.clone()).await;
     assert_eq!(denied.status, StatusCode::FORBIDDEN);
@@ -94,7 +94,7 @@ async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows(
         Change::PutRow(Space::Cluster, "meta".into(), serde_json::to_vec(&meta).unwrap().into())
     };
     let write = async |change| {
-        let deps = site.front.deps().unwrap();
+        let deps = site.state.deps().unwrap();
         deps.write("system", "test", Vec::new(), vec![change]).await.unwrap();
     };
     write(rows::put_plan(&plan).unwrap()).await;
@@ -108,7 +108,7 @@ async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows(
 
     // Members of the first release know nothing of upgrades.
     write(level(FIRST_RELEASE)).await;
-    let own = site.front.deps().unwrap().upgrades.own().await.unwrap();
+    let own = site.state.deps().unwrap().upgrades.own().await.unwrap();
     let early = site.call(&admin, "POST", PATH, json!({ "sha256": own.sha256 })).await;
     assert_eq!((early.status, &early.json()["code"]), (StatusCode::CONFLICT, &"WK-2012".into()));
 }

@@ -123,7 +123,7 @@ async fn another_value_of_a_secret_is_a_change_to_agree_to_and_is_shown_nowhere(
         )
     };
     let (old, new) = (file("hush"), file("whisper"));
-    let value = || (site.front.deps().unwrap().secret_value)("scrape-db").unwrap().expose().clone();
+    let value = || (site.state.deps().unwrap().secret_value)("scrape-db").unwrap().expose().clone();
     assert_eq!(bring(&site, &olga, PATH, old.as_bytes()).await.status, StatusCode::OK);
     let refused = bring(&site, &olga, PATH, new.as_bytes()).await;
     assert_eq!((refused.status, value()), (StatusCode::CONFLICT, "hush".to_owned()));
@@ -139,7 +139,7 @@ async fn another_value_of_a_secret_is_a_change_to_agree_to_and_is_shown_nowhere(
     assert_eq!(value(), "whisper");
     // One that could not be set the last time is a change, too, but replaces nothing.
     let lost = vec![Change::DeleteRow(Space::Secret, "scrape-db".into())];
-    site.front.deps().unwrap().write("test", "", Vec::new(), lost).await.unwrap();
+    site.state.deps().unwrap().write("test", "", Vec::new(), lost).await.unwrap();
     let plan = bring(&site, &olga, &dry, new.as_bytes()).await.json();
     assert!(actions(&plan).contains(&"update scrape-db".to_owned()), "{plan}");
     assert_eq!(bring(&site, &olga, PATH, new.as_bytes()).await.status, StatusCode::OK);

@@ -86,7 +86,7 @@ async fn a_project_does_not_see_the_alerts_of_others_in_its_widened_group() {
         "evaluationTime": 0.001});
     let groups = json!({"groups": [{"name": "down", "interval": 15, "rules": [rule]}]});
     site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, "{}".into())));
-    site.cluster.answer(
+    site.cluster.set_response(
         1,
         "prometheus",
         "/api/v1/rules",
@@ -109,7 +109,7 @@ async fn a_stored_group_goes_on_and_is_named_until_a_change_confines_it() {
     let prometheus_has = |result: Value| {
         let body = json!({"status": "success", "data": {"resultType": "vector", "result": result}});
         site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, "{}".into())));
-        site.cluster.answer(1, "prometheus", "/api/v1/query", &body);
+        site.cluster.set_response(1, "prometheus", "/api/v1/query", &body);
     };
     prometheus_has(json!([]));
     let plan = applied(&site, &admin, "?dry_run=true", changed.clone()).await;

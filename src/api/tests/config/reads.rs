@@ -149,8 +149,8 @@ async fn the_link_of_an_alert_to_its_expression_leads_to_the_portal_for_stranger
     let asked = "graph?g0.expr=up%7Bjob%3D%22a%22%7D+%3D%3D+0&g0.tab=1";
     for base_path in ["/", "/wk/"] {
         let (_, waiting) = watch::channel(String::new());
-        let front = AppState::new(Settings { base_path: base_path.into(), ..settings() }, waiting);
-        let answer = get(&service(&front), &format!("{base_path}prometheus/{asked}")).await;
+        let state = AppState::new(Settings { base_path: base_path.into(), ..settings() }, waiting);
+        let answer = get(&service(&state), &format!("{base_path}prometheus/{asked}")).await;
         assert_eq!(answer.status, StatusCode::SEE_OTHER);
         assert_eq!(answer.header("location"), format!("{base_path}{asked}"));
     }

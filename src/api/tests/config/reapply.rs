@@ -23,7 +23,7 @@ async fn every_object_and_every_list_that_is_read_applies_without_a_change() {
     let report = StoredHost::after(None, Report::default(), [10, 0, 0, 7].into(), now).unwrap();
     let row =
         Change::PutRow(Space::Host, agent.into(), serde_json::to_vec(&report).unwrap().into());
-    site.front.deps().unwrap().write("test", "report", Vec::new(), vec![row]).await.unwrap();
+    site.state.deps().unwrap().write("test", "report", Vec::new(), vec![row]).await.unwrap();
 
     let mut with_observed = 0;
     for kind in Kind::ALL {

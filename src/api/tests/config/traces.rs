@@ -36,7 +36,7 @@ async fn nothing_tells_that_a_revision_was_another_projects() {
 #[tokio::test]
 async fn members_tell_people_with_a_scope_no_more_than_the_status_does() {
     let tenants = Tenants::new().await;
-    tenants.site.is_member().await;
+    tenants.site.register_member().await;
     let vera = tenants.site.cookie("vera").await;
     let whole = tenants.site.call(&vera, "GET", "/api/v1/members", Value::Null).await.json();
     let line = &whole["items"][0];

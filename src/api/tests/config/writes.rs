@@ -9,7 +9,7 @@ use watchkeep_store::{
     command::{Command, Precondition},
     testing::PATIENCE,
 };
-use watchkeep_web::{change::keyed, testing::site::*};
+use watchkeep_web::{change::request_id, testing::site::*};
 
 pub(super) const SHOP: &str = "/api/v1/projects/shop";
 

@@ -228,7 +228,7 @@ async fn the_consul_service_of_the_move_in_cases_is_found_and_removed() {
 #[tokio::test]
 async fn no_list_ignores_filter_or_node_meta() {
     let (site, token) = shop().await;
-    let routes = crate::build(&site.front).declared;
+    let routes = crate::build(&site.state).declared;
     let lists: Vec<_> = routes
         .iter()
         .filter(|route| route.method == "GET" && route.path.starts_with("/v1/"))
@@ -290,7 +290,7 @@ async fn an_id_with_a_slash_works_on_every_route() {
     for path in ["/v1/agent/service/east/1", "/v1/agent/service/ledger"] {
         assert_eq!(ask(&site, &token, "GET", path, Value::Null).await.status, 404, "{path}");
     }
-    assert!(site.cluster.asked.lock().unwrap().is_empty(), "TTL checks need no Prometheus");
+    assert!(site.cluster.requests.lock().unwrap().is_empty(), "TTL checks need no Prometheus");
 }
 
 #[tokio::test]
@@ -311,7 +311,7 @@ async fn without_a_ttl_check_health_follows_the_scrape() {
                 "labels": {"job": "web", "project": "shop"}})
         });
         let body = json!({"data": {"activeTargets": active.collect::<Vec<_>>()}});
-        site.cluster.answer(1, "prometheus", "/api/v1/targets", &body);
+        site.cluster.set_response(1, "prometheus", "/api/v1/targets", &body);
     };
     let ids = |response: &TestResponse| -> Value {
         response.json().as_array().unwrap().iter().map(|it| it["Service"]["ID"].clone()).collect()
@@ -343,7 +343,7 @@ async fn without_a_ttl_check_health_follows_the_scrape() {
 #[tokio::test]
 async fn leader_nodes_and_datacenters_show_only_what_the_client_may_see() {
     let (site, token) = shop().await;
-    site.is_member().await;
+    site.register_member().await;
     let body = json!({"Name": "web", "Address": "10.0.0.5", "Port": 80});
     write(&site, &token, REGISTER, body).await;
     let name = site.store.state().meta.name.clone();

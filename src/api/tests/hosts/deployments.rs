@@ -48,7 +48,7 @@ async fn fleet() -> Site {
     }
     let rows = rows.into_iter();
     let rows = rows.map(|(space, key, row)| Change::PutRow(space, key.into(), row.unwrap().into()));
-    site.front.deps().unwrap().write("test", "", Vec::new(), rows.collect()).await.unwrap();
+    site.state.deps().unwrap().write("test", "", Vec::new(), rows.collect()).await.unwrap();
     site.put(Kind::Exporter, "mysql", json!({"program": "mysqld_exporter", "hosts": ["db-1"]}))
         .await;
     site
@@ -92,7 +92,7 @@ async fn every_host_is_checked_before_one_is_told() {
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     let lost = json!([{"metric": {"instance": "db-3"}, "value": [0, "0"]}]);
     let lost = json!({"status": "success", "data": {"resultType": "vector", "result": lost}});
-    site.cluster.answer(1, "prometheus", "/api/v1/query", &lost);
+    site.cluster.set_response(1, "prometheus", "/api/v1/query", &lost);
     let plan = site.call(&olga, "POST", &format!("{PATH}?dry_run=true"), all.clone()).await.json();
     let third = &plan["hosts"][1];
     assert_eq!((&third["obstacles"][0]["what"], &third["wave"]), (&json!("down"), &Value::Null));

@@ -20,7 +20,7 @@ async fn host(site: &Site, name: &str, id: u128, report: Report) {
         .unwrap();
     let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&kept).unwrap());
     let put = Change::PutRow(Space::Host, key.into(), row.into());
-    site.front.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();
+    site.state.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();
 }
 
 #[tokio::test]
@@ -173,7 +173,7 @@ async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it()
     let listening = vec![listens("redis-server", 6379), listens("nginx", 80)];
     let report = Report { listening, ..Report::default() };
     host(&site, "db-1", 1, report.clone()).await;
-    let admission = site.front.deps().unwrap().admission.clone();
+    let admission = site.state.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     let exporters = async || {
         finder.look(&mut RefusalCache::default()).await.unwrap();
@@ -205,7 +205,7 @@ async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored
     let address = [127, 0, 0, 1].into();
     let redis = Listening { port: 6379, address, process: "redis-server".into(), package: None };
     host(&site, "db-1", 1, Report { listening: vec![redis], ..Report::default() }).await;
-    let admission = site.front.deps().unwrap().admission.clone();
+    let admission = site.state.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     let mut refused = RefusalCache::default();
     let mut wrong = async || {
@@ -226,7 +226,7 @@ async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored
 #[tokio::test]
 async fn any_node_gives_windows_machines_the_script_and_the_installer() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let admin = site.cookie("admin").await;
     let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
     let line = told["windows_line"].as_str().unwrap();
@@ -243,7 +243,7 @@ async fn any_node_gives_windows_machines_the_script_and_the_installer() {
 #[tokio::test]
 async fn any_node_gives_machines_the_script_and_the_program() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let admin = site.cookie("admin").await;
     let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
     let line = "curl -gfsSk --pinnedpubkey 'sha256//AbC=' https://10.9.8.7:8420/install | sudo sh -s -- \

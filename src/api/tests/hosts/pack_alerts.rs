@@ -32,7 +32,7 @@ async fn add_port(site: &Site, name: &str) -> Value {
 }
 
 async fn reconcile(site: &Site) {
-    Keeper(site.front.deps().unwrap().admission.clone()).reconcile().await.unwrap();
+    Keeper(site.state.deps().unwrap().admission.clone()).reconcile().await.unwrap();
 }
 
 /// Of the first monitor: its alerts, its first receiver, and the pack that is offered.

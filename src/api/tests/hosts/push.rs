@@ -43,7 +43,7 @@ async fn push(
 /// What Prometheus would scrape of the pushed series.
 fn scraped(site: &Site, name: &str) -> Vec<String> {
     let text =
-        watchkeep_push::metrics(&site.front.deps().unwrap().store, &format!("job:{name}")).unwrap();
+        watchkeep_push::metrics(&site.state.deps().unwrap().store, &format!("job:{name}")).unwrap();
     let lines =
         text.lines().filter(|line| line.contains('{') && !line.starts_with("push_time_seconds"));
     let mut lines: Vec<String> = lines.map(str::to_owned).collect();

@@ -72,7 +72,7 @@ async fn fleet() -> Site {
     rows.push((Space::Renewal, "mysqld_exporter".to_owned(), renewal));
     let rows = rows.into_iter();
     let rows = rows.map(|(space, key, row)| Change::PutRow(space, key.into(), row.into()));
-    site.front.deps().unwrap().write("test", "", Vec::new(), rows.collect()).await.unwrap();
+    site.state.deps().unwrap().write("test", "", Vec::new(), rows.collect()).await.unwrap();
     let exporter = json!({"program": "mysqld_exporter", "matchers": ["host=~\".+\""]});
     site.put(Kind::Exporter, "mysql", exporter).await;
     site

@@ -226,7 +226,7 @@ async fn a_consul_is_asked_for_what_a_source_wants_and_under_its_token() {
         "token_secret": "consul", "datacenter": "lab", "services": ["web"], "tags": ["a", "b"],
         "filter": "Service.Meta.env == \"prod\""});
     site.put(Kind::Source, "consul", source).await;
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let puller = Puller {
         store: site.store.clone(),
         admission: deps.admission.clone(),

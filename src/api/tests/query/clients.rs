@@ -31,7 +31,7 @@ impl Server {
         let (address, shutdown) = (listener.local_addr().unwrap(), Shutdown::new());
         let limits = ListenerLimits {
             limits: Limits::default(),
-            patience: Timeouts::default(),
+            timeouts: Timeouts::default(),
             proxies: Proxies::default(),
         };
         tokio::spawn(serve(
@@ -104,11 +104,11 @@ async fn amtool_adds_an_alert_of_its_own_project_to_every_alertmanager() {
         let error = add(token, labels).await.unwrap_err();
         assert!(error.contains(message), "{labels}: {error}");
     }
-    assert!(server.site.cluster.asked.lock().unwrap().is_empty());
+    assert!(server.site.cluster.requests.lock().unwrap().is_empty());
 
     add(&developer, "Backup project=shop").await.unwrap();
     let expected = [1, 2, 3].map(|node| (node, "/api/v2/alerts".to_owned()));
-    assert_eq!(*server.site.cluster.asked.lock().unwrap(), expected);
+    assert_eq!(*server.site.cluster.requests.lock().unwrap(), expected);
     let labels = json!({"alertname": "Backup", "project": "shop", "department": "retail"});
     assert_eq!(server.last_posted_labels(), labels);
 }

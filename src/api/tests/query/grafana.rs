@@ -18,7 +18,7 @@ struct People<'s> {
 impl<'s> People<'s> {
     fn new(site: &'s Site, header: &'static str, value: String) -> Self {
         site.cluster.component(1, "grafana", ProcessState::Ready, Some((200, "{}".into())));
-        Self { site, gate: grafana::router(&site.front), shown: (header, value) }
+        Self { site, gate: grafana::router(&site.state), shown: (header, value) }
     }
 
     async fn ask(&self, method: &str, path: &str, body: Value) -> TestResponse {
@@ -47,7 +47,7 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
     let asked = olga.last();
     assert_eq!(asked.uri(), "/api/user?a=b");
     let headers = asked.headers();
-    let key = site.front.deps().unwrap().data_key.clone();
+    let key = site.state.deps().unwrap().data_key.clone();
     let [_, (_, header)] = grafana::files(&key);
     assert_eq!(headers[header.expose().as_str()], "olga");
     assert_eq!(headers["x-wk-role"], "Editor");
@@ -58,7 +58,7 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
     // Grafana asks for data in their name.
     let prometheus = Some((200, json!({"status": "success"}).to_string()));
     site.cluster.component(1, "prometheus", ProcessState::Ready, prometheus);
-    let queries = grafana::query_router(&site.front);
+    let queries = grafana::query_router(&site.state);
     let query = |cookie: &str| {
         let request = Request::get("/api/v1/query?query=up").header("cookie", cookie);
         request.body(Body::empty()).unwrap()
@@ -72,7 +72,7 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
 #[tokio::test]
 async fn who_is_not_signed_in_signs_in_at_the_portal_and_goes_on() {
     let site = site().await;
-    site.is_member().await;
+    site.register_member().await;
     let stranger = People::new(&site, "accept", "text/html".to_owned());
     let page = stranger.ask("GET", "/d/web?from=now-1h", Value::Null).await;
     assert_eq!(page.status, StatusCode::SEE_OTHER);
@@ -105,7 +105,7 @@ async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
     let olga = People::new(&site, "cookie", cookie.clone());
     let star = "/api/user/stars/dashboard/uid/n1";
     let (stars, chosen) = ("/api/search", "/api/user/preferences");
-    let has = |path: &str, answer: Value| site.cluster.answer(1, "grafana", path, &answer);
+    let has = |path: &str, answer: Value| site.cluster.set_response(1, "grafana", path, &answer);
     has(stars, json!([{"uid": "n1", "type": "dash-db"}]));
     has(chosen, json!({"theme": "dark"}));
     assert_eq!(olga.ask("POST", star, Value::Null).await.status, StatusCode::OK);
@@ -113,11 +113,11 @@ async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
     // As a new database has it.
     has(stars, json!([]));
     has(chosen, json!({"theme": ""}));
-    site.cluster.asked.lock().unwrap().clear();
+    site.cluster.requests.lock().unwrap().clear();
     let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
     let page = page.header("cookie", cookie).body(Body::empty()).unwrap();
     assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
-    let asked = site.cluster.asked.lock().unwrap().clone();
+    let asked = site.cluster.requests.lock().unwrap().clone();
     let asked: Vec<&str> = asked.iter().map(|(_, target)| target.as_str()).collect();
     assert_eq!(asked[0], "/api/folders?limit=5000");
     assert_eq!(asked[3..], [star, chosen, "/d/n1"], "{asked:?}");
@@ -133,18 +133,18 @@ async fn what_was_starred_through_an_older_node_stays() {
     let olga = People::new(&site, "cookie", cookie.clone());
     let has = |uids: &[&str]| {
         let stars: Vec<Value> = uids.iter().map(|uid| json!({"uid": uid})).collect();
-        site.cluster.answer(1, "grafana", "/api/search", &json!(stars));
+        site.cluster.set_response(1, "grafana", "/api/search", &json!(stars));
     };
-    site.cluster.answer(1, "grafana", "/api/user/preferences", &json!({}));
+    site.cluster.set_response(1, "grafana", "/api/user/preferences", &json!({}));
     let star = |uid: &str| format!("/api/user/stars/dashboard/uid/{uid}");
     has(&["n1"]);
     assert_eq!(olga.ask("POST", &star("n1"), Value::Null).await.status, StatusCode::OK);
     let asked_for_a_page = async || {
-        site.cluster.asked.lock().unwrap().clear();
+        site.cluster.requests.lock().unwrap().clear();
         let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
         let page = page.header("cookie", &cookie).body(Body::empty()).unwrap();
         assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
-        let asked = site.cluster.asked.lock().unwrap().clone();
+        let asked = site.cluster.requests.lock().unwrap().clone();
         asked.into_iter().skip(3).map(|(_, target)| target).collect::<Vec<String>>()
     };
     // Then the last node is exchanged.
@@ -153,7 +153,7 @@ async fn what_was_starred_through_an_older_node_stays() {
         "feature_level": FEATURE_LEVEL});
     let row = serde_json::to_vec(&meta).unwrap().into();
     let change = Change::PutRow(Space::Cluster, "meta".into(), row);
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
     assert_eq!(asked_for_a_page().await, ["/d/n1"], "nothing is taken away");
     has(&["n1"]);
@@ -174,14 +174,14 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         ("/api/search", json!([item(&theirs), item(&mine)])),
         ("/api/folders", json!([folder("shop"), folder("bank")])),
     ] {
-        site.cluster.answer(1, "grafana", path, &all);
+        site.cluster.set_response(1, "grafana", path, &all);
         let part = dev.ask("GET", &format!("{path}?limit=1"), Value::Null).await.json();
         assert_eq!(part.as_array().unwrap().len(), 1, "{path}: {part}");
         assert!(!part.to_string().contains(CANARY) && !part.to_string().contains("bank"));
     }
     let tags = dev.ask("GET", "/api/dashboards/tags", Value::Null).await.json();
     assert_eq!(tags, json!([{"term": mine, "count": 1}]));
-    site.cluster.answer(1, "grafana", "/api/folders/f-bank", &folder("bank"));
+    site.cluster.set_response(1, "grafana", "/api/folders/f-bank", &folder("bank"));
     let history = "/apis/dashboard.grafana.app/v1/namespaces/default/dashboards\
                    ?labelSelector=grafana.app/get-history=true&fieldSelector=metadata.name=";
     let of = |uid: &str| json!({"queries": [{"datasource": {"uid": uid}, "expr": "up"}]});
@@ -240,7 +240,7 @@ async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
                 .replace(['{', '}'], "");
             for body in [json!([item]), json!({"items": [item]}), item.clone()] {
                 let says = Some((200, body.to_string()));
-                site.cluster.says.lock().unwrap().insert((1, "grafana".into()), says);
+                site.cluster.default_responses.lock().unwrap().insert((1, "grafana".into()), says);
                 site.cluster.last.lock().unwrap().take();
                 for method in ["GET", "POST", "PUT", "PATCH", "DELETE"] {
                     let answer = tenant.ask(method, &path, json!({})).await;
@@ -277,7 +277,12 @@ async fn what_is_saved_is_declared_before_grafana_has_it() {
     let site = site().await;
     site.put(Kind::Project, "shop", json!({"title": "Shop"})).await;
     let olga = People::new(&site, "cookie", site.cookie("olga").await);
-    site.cluster.answer(1, "grafana", "/api/folders/f1", &json!({"uid": "f1", "title": "shop"}));
+    site.cluster.set_response(
+        1,
+        "grafana",
+        "/api/folders/f1",
+        &json!({"uid": "f1", "title": "shop"}),
+    );
     let declared = |name: &str| {
         let state = site.store.state();
         state.get(Kind::Dashboard, name).cloned().unwrap_or_else(|| panic!("no {name}"))

@@ -20,7 +20,7 @@ async fn queries_fail_over_to_a_healthy_replica_and_pass_no_cookie_back() {
     let answer = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
     assert_eq!((answer.status, answer.json()["ok"].as_u64()), (StatusCode::OK, Some(1)));
     assert_eq!((answer.header("x-wk-replica"), answer.header("set-cookie")), ("3", ""));
-    let asked = site.cluster.asked.lock().unwrap().clone();
+    let asked = site.cluster.requests.lock().unwrap().clone();
     assert_eq!(asked.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
     assert_eq!(asked[0].1, "/api/v1/query?query=up");
     for bad in
@@ -33,7 +33,7 @@ async fn queries_fail_over_to_a_healthy_replica_and_pass_no_cookie_back() {
             "{bad}"
         );
     }
-    assert_eq!(site.cluster.asked.lock().unwrap().len(), 3);
+    assert_eq!(site.cluster.requests.lock().unwrap().len(), 3);
 }
 
 #[tokio::test]

@@ -79,10 +79,10 @@ fn answering(site: &Site) {
         target("lab", "f:1", "down"),
     ];
     let targets = json!({"status": "success", "data": {"activeTargets": targets}});
-    site.cluster.answer(1, "prometheus", "/api/v1/targets", &targets);
-    site.cluster.answer(1, "prometheus", "/api/v1/rules", &rules());
+    site.cluster.set_response(1, "prometheus", "/api/v1/targets", &targets);
+    site.cluster.set_response(1, "prometheus", "/api/v1/rules", &rules());
     let none = json!({"status": "success", "data": {"alerts": []}});
-    site.cluster.answer(1, "prometheus", "/api/v1/alerts", &none);
+    site.cluster.set_response(1, "prometheus", "/api/v1/alerts", &none);
     // Of f1 somebody was told; f2 began just now, f3 an hour ago.
     let alerts = json!([
         alert("00000000000000f1", "shop", "critical", 7200),
@@ -91,7 +91,7 @@ fn answering(site: &Site) {
         alert("00000000000000f4", "shop", "critical", 5),
         alert("00000000000000f5", "unheard-of", "critical", 5),
     ]);
-    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
 }
 
 async fn read(site: &Site, cookie: &str, query: &str) -> Value {
@@ -195,7 +195,7 @@ async fn what_was_just_declared_is_there_and_a_lot_of_readers_ask_prometheus_onc
     for _ in 0..20 {
         assert!(names(&read(&site, &vera, "?sort=project").await).contains(&"new"));
     }
-    let asked = site.cluster.asked.lock().unwrap();
+    let asked = site.cluster.requests.lock().unwrap();
     let targets = asked.iter().filter(|(_, path)| path.starts_with("/api/v1/targets")).count();
     let seconds = usize::try_from(begun.elapsed().as_secs()).unwrap();
     assert!(targets <= 3 + 2 * seconds, "asked {targets} times in {seconds} s");
@@ -216,7 +216,7 @@ async fn people_with_a_scope_get_their_projects_and_no_number_of_others() {
     // A series of the shop's address that says it is the lab's.
     let moved = json!({"status": "success", "data": {"activeTargets": [
         target("lab", "a:1", "up"), target("shop", "b:1", "up")]}});
-    site.cluster.answer(1, "prometheus", "/api/v1/targets", &moved);
+    site.cluster.set_response(1, "prometheus", "/api/v1/targets", &moved);
     let page = read(&site, &dana, "").await;
     assert_eq!(names(&page), ["shop"]);
     assert_eq!(page["items"][0]["targets"], json!({"up": 1, "down": 0, "unknown": 1}));

@@ -143,7 +143,7 @@ async fn note(site: &Site, fingerprint: &str, states: &[(&str, &str, u64)]) {
         key.extend((!1_u64).to_be_bytes());
         Change::PutRow(Space::AlertLog, key.into(), row.to_string().into())
     });
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     deps.write("node/1", "test", Vec::new(), changes.collect()).await.unwrap();
 }
 
@@ -268,7 +268,7 @@ async fn templates_and_metrics_help_to_write_a_rule() {
         "setup":[{"type":"counter","help":"Of all"}],"load":[{"type":"gauge","help":"Going up"}],
         "other_bytes":[{"type":"gauge","help":"-"}]}}"#;
     site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, body.into())));
-    let deps = site.front.deps().unwrap();
+    let deps = site.state.deps().unwrap();
     let replicas = deps.replicas();
     assert_ne!(deps.metadata.refresh(&replicas).await, RefreshOutcome::Unanswered);
     let page = get(&site, &vera, "/api/v1/rules/metrics?q=up&limit=2").await;
@@ -291,14 +291,14 @@ async fn a_developer_of_one_project_is_helped_with_its_own_metrics() {
     cluster.component(1, "prometheus", ProcessState::Ready, None);
     let data = [described("shop", "shop_orders_total"), described("bank", "bank_orders_total")];
     let metadata = json!({"status": "success", "data": data});
-    cluster.answer(1, "prometheus", "/api/v1/targets/metadata", &metadata);
+    cluster.set_response(1, "prometheus", "/api/v1/targets/metadata", &metadata);
     let series = json!({"status": "success", "data": ["shop_orders_total", "shop:orders:rate"]});
-    cluster.answer(1, "prometheus", "/api/v1/label/__name__/values", &series);
+    cluster.set_response(1, "prometheus", "/api/v1/label/__name__/values", &series);
     let found = tenants.get("/api/v1/rules/metrics?q=orders").await.json();
     assert_eq!(names(&found, "name"), ["shop:orders:rate", "shop_orders_total"]);
     assert_eq!(found["items"][1]["help"], "Orders");
     // Names come from series, and only from those of the project.
-    let asked = cluster.asked.lock().unwrap();
+    let asked = cluster.requests.lock().unwrap();
     assert!(
         asked.iter().any(|(_, uri)| uri.contains("__name__") && uri.contains("shop")),
         "{asked:?}"

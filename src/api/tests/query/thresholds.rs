@@ -85,7 +85,7 @@ async fn the_link_of_an_alert_has_its_own_threshold_and_no_other_tenants_monitor
     alert["generatorURL"] = json!(format!(
         "/graph?g0.expr=%28vector%280%29+%3E+1+or+%28free+%3C+10%29+or+vector%280%29+%3E+1%29+unless+{CANARY}&g0.tab=1"
     ));
-    tenants.site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &json!([alert]));
+    tenants.site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &json!([alert]));
     let own = "/graph?g0.expr=free+%3C+10&g0.tab=1";
     assert_eq!(tenants.get("/alertmanager/api/v2/alerts").await.json()[0]["generatorURL"], own);
     let listed = tenants.get("/api/v1/alerts").await.json()["items"][0].clone();
