@@ -3,19 +3,19 @@
 use super::policy::{self, Belonging};
 use std::sync::Arc;
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, resource::Key};
-use watchkeep_scope::{Access, Owner, Parts, Projects, declared, owner};
+use watchkeep_scope::{Access, Owner, Projects, ScopeCache, declared, owner};
 
 /// As of when it was made.
 #[derive(Clone)]
 pub struct Visibility {
     access: Access,
     whole: Arc<DeclaredState>,
-    parts: Parts,
+    parts: ScopeCache,
 }
 
 impl Visibility {
     /// `parts` are those of `whole` that were worked out lately.
-    pub fn new(access: Access, whole: Arc<DeclaredState>, parts: Parts) -> Self {
+    pub fn new(access: Access, whole: Arc<DeclaredState>, parts: ScopeCache) -> Self {
         Self { access, whole, parts }
     }
 

@@ -234,7 +234,7 @@ mod tests {
         Kind, UnixMs,
         cluster::{ClusterMeta, DeclaredState},
     };
-    use watchkeep_scope::{Access, Parts};
+    use watchkeep_scope::{Access, ScopeCache};
 
     fn changed(index: u64, kind: Kind, space: Space) -> StoreEvent {
         let key = Key { kind, name: "a".parse().unwrap() };
@@ -257,7 +257,7 @@ mod tests {
         let (members, resources) = Default::default();
         let whole =
             DeclaredState { index: 1, meta, members, resources, derived: Default::default() };
-        Visibility::new(Access::everywhere(role), whole.into(), Parts::default())
+        Visibility::new(Access::everywhere(role), whole.into(), ScopeCache::default())
     }
 
     #[test]

@@ -159,7 +159,7 @@ pub(crate) async fn answer(
         let (node, answer) =
             replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
         // Alertmanager says it without a word.
-        if entry.answer == Some(ResponseFilter::Silence) && answer.status() == StatusCode::NOT_FOUND
+        if entry.filter == Some(ResponseFilter::Silence) && answer.status() == StatusCode::NOT_FOUND
         {
             return Err(Problem::missing("such silence"));
         }

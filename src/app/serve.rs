@@ -58,7 +58,7 @@ use watchkeep_peer::{
 use watchkeep_reconcile::{caught_up::CaughtUp, checker::Checkers, status::Reports};
 use watchkeep_region::Regions;
 use watchkeep_render::{ALERTMANAGER, NodeFacts, known};
-use watchkeep_scope::{Parts, Projects};
+use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::Store;
 use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};
 use watchkeep_task::Runner;
@@ -339,7 +339,7 @@ impl Node {
             regions: Arc::clone(&self.regions),
             tasks: self.runner.health().clone(),
             visible: Projects::All,
-            scope_cache: Parts::default(),
+            scope_cache: ScopeCache::default(),
         }
     }
 }

@@ -178,7 +178,7 @@ impl ComponentKind {
         let matches = |request: &ControlRequest| {
             method.as_str() == request.method
                 && accepts(request)
-                && paths::is_one_of(request.path, path)
+                && paths::matches_pattern(request.path, path)
         };
         self.control.iter().any(matches)
     }

@@ -1,8 +1,8 @@
-//! What somebody may do where: roles, each in a set of projects.
+//! A client's rights: its roles, each held in a set of projects.
 //!
-//! A scope is matchers over the dimensions. It is resolved against the declared projects: the
-//! dimension labels of a series are those of its project, so that "whose labels hold" and "whose
-//! project is one of these" are the same. A project declared later is in scope from then on.
+//! A scope is a list of matchers over the dimensions, and is resolved against the declared projects. A series has the
+//! dimension labels of its project, so matching the labels and matching the project give the same result. A project that
+//! is declared later is in scope from then on.
 
 use super::Projects;
 use std::sync::Arc;
@@ -14,25 +14,22 @@ use watchkeep_model::{
     spec::{self, Role, RoleName, RoleRef},
 };
 
-/// The dimensions that a scope may speak of.
+/// The labels that a scope's matchers may use.
 pub const DIMENSIONS: [&str; 6] =
     ["project", "department", "owner", "system", "module", "environment"];
 
-/// Why a scope is none.
+/// Why a scope is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ScopeError {
     /// Not a matcher.
     #[error(transparent)]
     Matcher(#[from] MatcherError),
-    /// Of a label that projects do not have.
+    /// The matcher is on a label that projects do not have.
     #[error("`{name}` is not a dimension of projects; those are {}", DIMENSIONS.join(", "))]
-    NoDimension {
-        /// The label.
-        name: String,
-    },
+    NoDimension { name: String },
 }
 
-/// What somebody may do where. Cheap to clone.
+/// A client's roles, each with the projects in which it is held. Cheap to clone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Access(Arc<[ScopedRole]>);
 
@@ -40,7 +37,7 @@ pub struct Access(Arc<[ScopedRole]>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct ScopedRole {
     role: RoleName,
-    /// May be changed beyond what the role gives.
+    /// Kinds that may be changed in addition to what the role allows.
     kinds: Vec<Kind>,
     projects: Projects,
 }
@@ -58,36 +55,36 @@ impl Access {
         Self(Arc::new([ScopedRole { role: RoleName::Viewer, kinds: Vec::new(), projects }]))
     }
 
-    /// What the spec of an account gives.
+    /// The rights of an account.
     #[must_use]
     pub fn of_user(state: &DeclaredState, user: &spec::User) -> Self {
-        let first = held(state, &user.role, &user.scope);
-        // Unlike the first, a further grant without matchers is nowhere: admission refuses it,
-        // and it must not become everything where that was passed by.
+        let first = resolve(state, &user.role, &user.scope);
+        // Unlike the first grant, a further one without matchers gives nothing. Admission refuses it, and if admission
+        // was bypassed it must not mean all projects.
         let further = user.also.iter().filter(|grant| !grant.scope.is_empty());
-        let further = further.map(|grant| held(state, &grant.role, &grant.scope));
+        let further = further.map(|grant| resolve(state, &grant.role, &grant.scope));
         Self([first].into_iter().chain(further).flatten().collect())
     }
 
-    /// What several roles give, each held where its scope says; none of them = everywhere.
+    /// The rights from several grants. An empty scope means all projects.
     #[must_use]
     pub fn of_grants<'g>(
         state: &DeclaredState,
         grants: impl Iterator<Item = (&'g RoleRef, &'g [String])>,
     ) -> Self {
-        Self(grants.filter_map(|(role, scope)| held(state, role, scope)).collect())
+        Self(grants.filter_map(|(role, scope)| resolve(state, role, scope)).collect())
     }
 
-    /// What the spec of a token gives.
+    /// The rights of a token.
     #[must_use]
     pub fn of_token(state: &DeclaredState, token: &spec::Token) -> Self {
-        Self(held(state, &token.role, &token.scope).into_iter().collect())
+        Self(resolve(state, &token.role, &token.scope).into_iter().collect())
     }
 
-    /// The highest role, wherever it is; `None` = none at all.
+    /// The highest role in any project; `None` without a role.
     #[must_use]
     pub fn highest(&self) -> Option<RoleName> {
-        self.0.iter().map(|held| held.role).max()
+        self.0.iter().map(|grant| grant.role).max()
     }
 
     /// Whether at least `role` is held everywhere.
@@ -99,46 +96,42 @@ impl Access {
     /// The highest role that is held everywhere.
     #[must_use]
     pub fn role_everywhere(&self) -> Option<RoleName> {
-        let everywhere = self.0.iter().filter(|held| held.projects.is_all());
-        everywhere.map(|held| held.role).max()
+        let everywhere = self.0.iter().filter(|grant| grant.projects.is_all());
+        everywhere.map(|grant| grant.role).max()
     }
 
-    /// Where at least `role` is held.
+    /// The projects in which at least `role` is held.
     #[must_use]
     pub fn within(&self, role: RoleName) -> Projects {
-        self.where_(|held| held.role >= role)
+        self.projects_where(|grant| grant.role >= role)
     }
 
-    /// Where at least `role` is held, or objects of `kind` may be changed without it.
+    /// The projects in which at least `role` is held, or a declared role allows changing `kind`.
     #[must_use]
     pub fn changing(&self, kind: Kind, role: RoleName) -> Projects {
-        self.where_(|held| held.role >= role || held.kinds.contains(&kind))
+        self.projects_where(|grant| grant.role >= role || grant.kinds.contains(&kind))
     }
 
-    /// Whether at least `role` is held, or objects of `kind` may be changed without it, anywhere:
-    /// also where no project is yet.
+    /// Whether any grant has at least `role` or allows changing `kind`, even if its scope selects no project yet.
     #[must_use]
     pub fn changes_somewhere(&self, kind: Kind, role: RoleName) -> bool {
-        self.0.iter().any(|held| held.role >= role || held.kinds.contains(&kind))
+        self.0.iter().any(|grant| grant.role >= role || grant.kinds.contains(&kind))
     }
 
-    fn where_(&self, wanted: impl Fn(&ScopedRole) -> bool) -> Projects {
-        let held = self.0.iter().filter(|held| wanted(held));
-        let all = held.map(|held| held.projects.clone()).reduce(|all, more| all.union(&more));
+    fn projects_where(&self, wanted: impl Fn(&ScopedRole) -> bool) -> Projects {
+        let grants = self.0.iter().filter(|grant| wanted(grant));
+        let all = grants.map(|grant| grant.projects.clone()).reduce(|all, more| all.union(&more));
         all.unwrap_or_else(|| Projects::only::<&str>([]))
     }
 
-    /// What may be seen.
+    /// The projects that the client may see.
     #[must_use]
     pub fn visible(&self) -> Projects {
         self.within(RoleName::Viewer)
     }
 }
 
-/// Reads one matcher of a scope.
-///
-/// # Errors
-/// [`ScopeError`].
+/// Parses one matcher of a scope.
 pub fn parse(text: &str) -> Result<Matcher, ScopeError> {
     let matcher = Matcher::parse(text)?;
     if DIMENSIONS.contains(&matcher.name.as_str()) {
@@ -147,8 +140,8 @@ pub fn parse(text: &str) -> Result<Matcher, ScopeError> {
     Err(ScopeError::NoDimension { name: matcher.name })
 }
 
-/// What a role gives within a scope; one that is unknown, or that should not be, gives nothing.
-fn held(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<ScopedRole> {
+/// Resolves a grant. An unknown or forbidden role gives nothing.
+fn resolve(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<ScopedRole> {
     let projects = projects(state, scope);
     if let Some(role) = role.built_in() {
         return Some(ScopedRole { role, kinds: Vec::new(), projects });
@@ -156,11 +149,11 @@ fn held(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<Scope
     let declared: Role = state.get(Kind::Role, role.name().as_str())?.spec_as().ok()?;
     let mut kinds = declared.write;
     kinds.retain(|kind| Role::may_give(*kind));
-    // Refused by admission; nobody becomes admin by a way around it.
+    // Admission refuses a role based on admin. Check again in case it was bypassed.
     (declared.base < RoleName::Admin).then_some(ScopedRole { role: declared.base, kinds, projects })
 }
 
-/// The declared projects that a scope selects; what cannot be read selects none.
+/// The declared projects that a scope selects; none if it cannot be parsed.
 fn projects(state: &DeclaredState, scope: &[String]) -> Projects {
     if scope.is_empty() {
         return Projects::All;
@@ -194,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scope_selects_projects_by_their_dimensions_all_of_which_must_hold() {
+    fn a_scope_selects_the_projects_that_match_all_its_matchers() {
         let site = site();
         for (scope, wanted) in [
             (&[r#"project="shop""#][..], &["shop"][..]),
@@ -211,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_selects_nothing() {
+    fn an_invalid_scope_selects_nothing() {
         for bad in ["", "project", r#"severity="critical""#, r#"project=~"(""#] {
             assert!(parse(bad).is_err(), "{bad}");
             let access = Access::of_user(&site(), &user(RoleName::Admin, &[bad], &[]));

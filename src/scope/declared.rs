@@ -1,8 +1,7 @@
-//! The declared state as people see it who are confined to some projects.
+//! The declared state as a confined client sees it.
 //!
-//! What belongs to projects is visible where all of them are in scope. What belongs to nobody
-//! (departments, people, jobs, shared receivers) is visible where something visible refers to it,
-//! and can be changed only by people who are not confined.
+//! An object that belongs to projects is visible if all of them are in scope. A shared object (department, contact,
+//! scrape job, shared receiver) is visible if a visible object refers to it, and only unconfined clients can change it.
 
 use super::{Owner, Projects, owner, responses::is_within};
 use imbl::OrdMap;
@@ -12,7 +11,7 @@ use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, reference::references, resource::Key,
 };
 
-/// Whether an object lies wholly within projects; what is shared lies within everything only.
+/// Whether all of an object's projects are in scope. A shared object lies only within [`Projects::All`].
 #[must_use]
 pub fn lies_within(
     kind: Kind,
@@ -25,7 +24,7 @@ pub fn lies_within(
         return true;
     }
     if kind == Kind::Silence {
-        return owner::written_out(spec).is_some_and(|silence| is_within(&silence, projects));
+        return owner::with_defaults(spec).is_some_and(|silence| is_within(&silence, projects));
     }
     match Owner::of(kind, name, spec, state) {
         Owner::Projects(owners) => owners.iter().all(|project| projects.holds(project)),
@@ -33,7 +32,7 @@ pub fn lies_within(
     }
 }
 
-/// Whether an object is seen for its own sake, and not because something refers to it.
+/// Whether an object is visible in its own right, without a reference to it.
 #[must_use]
 pub fn is_shown(
     kind: Kind,
@@ -42,11 +41,11 @@ pub fn is_shown(
     state: &DeclaredState,
     projects: &Projects,
 ) -> bool {
-    // A scope that selects nothing, or cannot be read, shows nothing.
-    let is_somewhere = || projects.names().is_none_or(|names| !names.is_empty());
+    // A scope that selects no project, or is invalid, shows nothing.
+    let has_projects = || projects.names().is_none_or(|names| !names.is_empty());
     lies_within(kind, name, spec, state, projects)
         || owner::is_for_everybody(kind)
-            && is_somewhere()
+            && has_projects()
             && Owner::of(kind, name, spec, state) == Owner::Shared
 }
 
@@ -58,19 +57,19 @@ pub fn confine(state: &DeclaredState, projects: &Projects) -> DeclaredState {
         return state.clone();
     }
     let mut visible: BTreeMap<Kind, OrdMap<Name, Arc<Resource>>> = BTreeMap::new();
-    let mut asked: Vec<Key> = Vec::new();
+    let mut referenced: Vec<Key> = Vec::new();
     for (kind, objects) in &state.resources {
         for (name, object) in objects {
             if is_shown(*kind, name.as_str(), &object.spec, state, projects) {
-                add(&mut visible, &mut asked, object);
+                add(&mut visible, &mut referenced, object);
             }
         }
     }
-    while let Some(key) = asked.pop() {
+    while let Some(key) = referenced.pop() {
         let known = visible.get(&key.kind).is_some_and(|of_kind| of_kind.contains_key(&key.name));
         let found = state.resources.get(&key.kind).and_then(|of_kind| of_kind.get(&key.name));
         let Some(object) = found.filter(|_| !known) else { continue };
-        // What is somebody's is visible by being within, never by being referred to.
+        // A reference never makes another project's object visible.
         let owner = Owner::of(key.kind, key.name.as_str(), &object.spec, state);
         if owner != Owner::Shared || key.kind == Kind::Silence {
             continue;
@@ -78,17 +77,17 @@ pub fn confine(state: &DeclaredState, projects: &Projects) -> DeclaredState {
         // A project's first target creates its job, so the author may belong to another project.
         let anonymous = (key.kind == Kind::ScrapeJob)
             .then(|| Arc::new(Resource { by: String::new(), ..Resource::clone(object) }));
-        add(&mut visible, &mut asked, anonymous.as_ref().unwrap_or(object));
+        add(&mut visible, &mut referenced, anonymous.as_ref().unwrap_or(object));
     }
     DeclaredState { resources: visible, ..state.clone() }
 }
 
 fn add(
     visible: &mut BTreeMap<Kind, OrdMap<Name, Arc<Resource>>>,
-    asked: &mut Vec<Key>,
+    referenced: &mut Vec<Key>,
     object: &Arc<Resource>,
 ) {
-    asked.extend(references(object.kind, &object.spec).iter().filter_map(|it| it.key()));
+    referenced.extend(references(object.kind, &object.spec).iter().filter_map(|it| it.key()));
     visible.entry(object.kind).or_default().insert(object.name.clone(), Arc::clone(object));
 }
 
@@ -98,7 +97,7 @@ mod tests {
 
     fn silence(name: &str, value: &str, regex: bool) -> String {
         let matcher = match regex {
-            // As people write it who leave out what is usual.
+            // Written as people do, without the default fields.
             false => serde_json::json!({"name": name, "value": value}),
             true => serde_json::json!({"name": name, "value": value, "isRegex": true}),
         };
@@ -160,10 +159,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_scope_and_what_it_refers_to_is_seen_and_nothing_else() {
-        let seen = confine(&site(), &Projects::only(["shop"]));
+    fn only_objects_in_scope_and_those_they_refer_to_are_visible() {
+        let visible = confine(&site(), &Projects::only(["shop"]));
         assert_eq!(
-            names(&seen),
+            names(&visible),
             [
                 "department/retail",
                 "contact/ann",
@@ -187,13 +186,13 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_scope_sees_nothing_and_everything_sees_all() {
+    fn an_empty_scope_sees_nothing_and_an_unconfined_client_everything() {
         assert_eq!(names(&confine(&site(), &Projects::only::<&str>([]))), Vec::<String>::new());
         assert_eq!(confine(&site(), &Projects::All), site());
     }
 
     #[test]
-    fn what_is_shared_lies_within_no_scope() {
+    fn a_shared_object_lies_within_no_scope() {
         let (site, shop) = (site(), Projects::only(["shop"]));
         let within = |kind, name: &str| {
             let object = site.get(kind, name).unwrap();

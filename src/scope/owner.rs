@@ -1,9 +1,9 @@
-//! Whose an object is, and what it may therefore refer to.
+//! Which projects own an object, and what it may therefore refer to.
 //!
-//! Channels, secrets, rotations, receivers and time intervals are somebody's by choice (`project`).
-//! What is a project's is used by that project alone: a receiver of one is nobody else's way to be
-//! told, and a password of the site goes to no server that a project names. Kept by admission, and
-//! again by rendering and by sending, since two writes that were judged apart may meet.
+//! Channels, secrets, rotations, receivers and time intervals belong to a project if their `project` field says so,
+//! and then only that project may use them. A project's channel cannot use a shared secret either, since the project
+//! names the server that gets it. Admission enforces this. Rendering and sending check it again, since two writes that
+//! are valid on their own can conflict.
 
 use super::responses::named_projects;
 use serde_json::Value;
@@ -14,17 +14,17 @@ use watchkeep_model::{
     spec,
 };
 
-/// Whose an object is.
+/// The owner of an object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Owner {
     /// These projects together, at least one.
     Projects(Vec<String>),
-    /// Nobody's in particular.
+    /// No project.
     Shared,
 }
 
 impl Owner {
-    /// Whose an object of this kind and spec is.
+    /// The owner of an object with this kind and spec.
     #[must_use]
     pub fn of(kind: Kind, name: &str, spec: &Value, state: &DeclaredState) -> Self {
         let one = |value: &Value| value.as_str().filter(|name| !name.is_empty()).map(str::to_owned);
@@ -49,13 +49,13 @@ impl Owner {
             | Kind::TimeInterval => one(&spec["project"]).into_iter().collect(),
             Kind::RuleTest => {
                 let group = |name: &String| one(&state.get(Kind::RuleGroup, name)?.spec["project"]);
-                // With a group that is gone nobody knows whose it was.
+                // If one of its groups is gone, the owner is unknown and the test counts as shared.
                 let owners: Option<_> = list(&spec["rule_groups"]).iter().map(group).collect();
                 owners.unwrap_or_default()
             }
             Kind::Policy if list(&spec["departments"]).is_empty() => list(&spec["projects"]),
             Kind::Silence => {
-                let silence = written_out(spec);
+                let silence = with_defaults(spec);
                 silence.and_then(|silence| named_projects(&silence).next()).unwrap_or_default()
             }
             _ => Vec::new(),
@@ -63,13 +63,13 @@ impl Owner {
         if projects.is_empty() { Self::Shared } else { Self::Projects(projects) }
     }
 
-    /// Whose a declared object is; `None` when there is none.
+    /// The owner of a declared object; `None` if it does not exist.
     #[must_use]
     pub fn of_declared(state: &DeclaredState, kind: Kind, name: &str) -> Option<Self> {
         Some(Self::of(kind, name, &state.get(kind, name)?.spec, state))
     }
 
-    /// Whether all of these are among those others.
+    /// Whether all of these projects are among `others`. `Shared` includes every owner.
     fn is_among(&self, others: &Self) -> bool {
         match (self, others) {
             (_, Self::Shared) => true,
@@ -80,17 +80,18 @@ impl Owner {
         }
     }
 
-    /// Whether an object of these may use the object `name` of `kind`, as far as ownership says.
-    /// What does not exist, or is not somebody's by choice, may be used by everybody.
+    /// Whether ownership allows an object of this owner to refer to `kind`/`name`. Always true for an object that does
+    /// not exist, and for kinds without optional ownership.
     #[must_use]
     pub fn may_use(&self, state: &DeclaredState, kind: Kind, name: &str) -> bool {
         if !is_owned_by_choice(kind) {
             return true;
         }
         let Some(owner) = Self::of_declared(state, kind, name) else { return true };
-        // A project's channel names any server: it gets no password but the project's own.
-        let is_given_away = kind == Kind::Secret && owner == Self::Shared && *self != Self::Shared;
-        self.is_among(&owner) && !is_given_away
+        // A project's channel can name any server, so it gets only the project's own secrets.
+        let leaks_shared_secret =
+            kind == Kind::Secret && owner == Self::Shared && *self != Self::Shared;
+        self.is_among(&owner) && !leaks_shared_secret
     }
 }
 
@@ -103,14 +104,14 @@ pub const fn is_owned_by_choice(kind: Kind) -> bool {
     )
 }
 
-/// Whether everybody may read what is shared of a kind. Of other kinds people with a scope see what
-/// something of theirs refers to.
+/// Whether all clients may read the shared objects of a kind. Of other kinds, a confined client sees only the shared
+/// objects that its own refer to.
 #[must_use]
 pub const fn is_for_everybody(kind: Kind) -> bool {
     matches!(kind, Kind::Dashboard)
 }
 
-/// What an object refers to and may not use.
+/// The references of an object that ownership forbids.
 #[must_use]
 pub fn misused(kind: Kind, name: &str, spec: &Value, state: &DeclaredState) -> Vec<Reference> {
     let mut found = references(kind, spec);
@@ -122,8 +123,8 @@ pub fn misused(kind: Kind, name: &str, spec: &Value, state: &DeclaredState) -> V
     found
 }
 
-/// A silence with what may be left out, as Alertmanager writes it.
-pub(super) fn written_out(silence: &Value) -> Option<Value> {
+/// A silence with its defaults filled in, as Alertmanager writes it.
+pub(super) fn with_defaults(silence: &Value) -> Option<Value> {
     let typed: spec::Silence = serde_json::from_value(silence.clone()).ok()?;
     serde_json::to_value(typed).ok()
 }
@@ -150,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_a_projects_is_used_by_that_project_alone() {
+    fn only_the_owning_project_may_use_an_object() {
         for (kind, spec, wanted) in [
             (Kind::Route, r#"{"project": "shop", "receiver": "shop"}"#, &[][..]),
             (Kind::Route, r#"{"project": "shop", "receiver": "site"}"#, &[]),

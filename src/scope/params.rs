@@ -1,5 +1,5 @@
-//! `application/x-www-form-urlencoded`, read strictly: once decoded, and refused where two readers
-//! could differ.
+//! A strict parser for `application/x-www-form-urlencoded`. It decodes once, and refuses input that two parsers could
+//! read differently.
 
 use super::Refusal;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
@@ -10,14 +10,13 @@ pub type Pairs = Vec<(String, String)>;
 /// All but what RFC 3986 calls unreserved.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
-/// Reads a query string or a form.
+/// Parses a query string or a form. `source` names it in error messages.
 ///
 /// # Errors
-/// A `;` (some readers take it as `&`), a `%` that two hexadecimal digits do not follow, and bytes
-/// that are no UTF-8. `whence` names the text in the message.
-pub fn read(whence: &str, text: &[u8]) -> Result<Pairs, Refusal> {
+/// A `;` (some parsers take it as `&`), a `%` without two hexadecimal digits, or invalid UTF-8.
+pub fn read(source: &str, text: &[u8]) -> Result<Pairs, Refusal> {
     let refused =
-        |reason: &str| Refusal::Parameter { name: whence.to_owned(), reason: reason.into() };
+        |reason: &str| Refusal::Parameter { name: source.to_owned(), reason: reason.into() };
     if text.contains(&b';') {
         return Err(refused(
             "a semicolon does not separate parameters here; write %3B for a literal one",
@@ -34,7 +33,7 @@ pub fn read(whence: &str, text: &[u8]) -> Result<Pairs, Refusal> {
         .collect()
 }
 
-/// Writes pairs so that every reader reads them alike.
+/// Encodes pairs so that every parser reads them alike.
 #[must_use]
 pub fn write(pairs: &[(&str, String)]) -> String {
     let escape = |text: &str| percent_encode(text.as_bytes(), ESCAPED).to_string();
@@ -85,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn what_two_readers_read_differently_is_refused() {
+    fn ambiguous_input_is_refused() {
         for bad in ["query=a;query=b", "a=1;", "a=%", "a=%2", "a=%zz", "a=%+1", "a=%ff", "a=%c0%80"]
         {
             assert_eq!(pairs(bad), None, "{bad}");
@@ -95,7 +94,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_written_is_read(given in proptest::collection::vec((".{0,8}", ".{0,20}"), 0..5)) {
+        fn writing_and_reading_round_trip(given in proptest::collection::vec((".{0,8}", ".{0,20}"), 0..5)) {
             let borrowed: Vec<_> = given.iter().map(|(n, v)| (n.as_str(), v.clone())).collect();
             let text = write(&borrowed);
             prop_assert!(text.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._~%&=".contains(&b)));

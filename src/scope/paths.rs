@@ -1,28 +1,27 @@
-//! How the paths of a program's API are described that people may ask through us. Each component lists
-//! its own, in `render`: with every parameter that is passed on, and how the answer is brought into
-//! scope.
+//! Describes the paths of a component's API that the proxy allows: the parameters that are forwarded, and how the
+//! response is confined. Each component lists its paths in `render`.
 
 use watchkeep_model::label::is_label_name;
 
-/// What a parameter is.
+/// How a parameter is checked and confined.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ParameterKind {
-    /// An expression, once, which must be there.
+    /// A required expression, given once.
     Expression,
-    /// Series selectors: one that selects the scope is added where there is none.
+    /// Series selectors. If there is none, one for the whole scope is added.
     Selectors,
     /// Series selectors, of which there must be one.
     SelectorsNeeded,
-    /// Says nothing of series; may stand once.
+    /// Selects no series; at most once.
     Once,
-    /// Says nothing of series; may stand often.
+    /// Selects no series; may be repeated.
     Often,
 }
 
-/// How what is answered is brought into scope.
+/// How a response is filtered for a scope.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ResponseFilter {
-    /// It is already: the question was confined.
+    /// Not at all: the query itself was confined.
     Confined,
     /// Rule groups.
     Rules,
@@ -44,18 +43,18 @@ pub enum ResponseFilter {
     Silence,
 }
 
-/// One path.
+/// A path that the proxy allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Path {
-    /// As it stands after `/prometheus` or `/alertmanager`. `{name}` stands for any label, `{id}` for
-    /// any id of a silence, `{any}` for whatever there is.
+    /// The part after `/prometheus` or `/alertmanager`. `{name}` matches a label name, `{id}` the id of a silence,
+    /// `{any}` anything.
     pub path: &'static str,
-    /// Whether a form is taken by POST; then it is passed on as one.
+    /// Whether it accepts a form by POST. A confined request is then forwarded as one.
     pub form: bool,
     /// The parameters that are passed on; others are dropped.
     pub parameters: &'static [Parameter],
-    /// `None` = not for people with a scope.
-    pub answer: Option<ResponseFilter>,
+    /// `None` = refused for confined clients.
+    pub filter: Option<ResponseFilter>,
 }
 
 /// A parameter by its name.
@@ -65,44 +64,44 @@ pub type Parameter = (&'static str, ParameterKind);
 pub const TARGETS_METADATA: &str = "/api/v1/targets/metadata";
 
 impl Path {
-    /// One whose question can be confined, and may be long.
+    /// A path whose query is confined. It accepts a form, since the query may be long.
     #[must_use]
-    pub const fn asked(path: &'static str, parameters: &'static [Parameter]) -> Self {
-        Self { path, form: true, parameters, answer: Some(ResponseFilter::Confined) }
+    pub const fn query(path: &'static str, parameters: &'static [Parameter]) -> Self {
+        Self { path, form: true, parameters, filter: Some(ResponseFilter::Confined) }
     }
 
-    /// One that is asked by GET alone.
+    /// A GET-only path whose response is filtered.
     #[must_use]
-    pub const fn cut(
+    pub const fn filtered(
         path: &'static str,
         parameters: &'static [Parameter],
-        answer: ResponseFilter,
+        filter: ResponseFilter,
     ) -> Self {
-        Self { path, form: false, parameters, answer: Some(answer) }
+        Self { path, form: false, parameters, filter: Some(filter) }
     }
 
-    /// One that shows what belongs to no project.
+    /// A path for unconfined clients only.
     #[must_use]
     pub const fn unscoped(path: &'static str) -> Self {
-        Self { path, form: false, parameters: &[], answer: None }
+        Self { path, form: false, parameters: &[], filter: None }
     }
 }
 
-/// The entry of `paths` that `path`, as it is written, is one of.
+/// The entry of `paths` that matches `path`.
 ///
-/// It must equal an entry before any decoding, so that `..`, `%2e`, `//` and the like never do.
+/// The path is compared before any decoding, so that `..`, `%2e`, `//` and the like never match.
 #[must_use]
 pub fn find(paths: &'static [Path], path: &str) -> Option<&'static Path> {
-    paths.iter().find(|entry| is_one_of(entry.path, path))
+    paths.iter().find(|entry| matches_pattern(entry.path, path))
 }
 
-/// Whether `path` is `pattern`, or one of those that it stands for.
+/// Whether `path` matches `pattern`.
 #[must_use]
-pub fn is_one_of(pattern: &str, path: &str) -> bool {
+pub fn matches_pattern(pattern: &str, path: &str) -> bool {
     let Some((before, rest)) = pattern.split_once('{') else { return pattern == path };
-    let Some((what, after)) = rest.split_once('}') else { return false };
+    let Some((placeholder, after)) = rest.split_once('}') else { return false };
     let part = path.strip_prefix(before).and_then(|path| path.strip_suffix(after));
-    part.is_some_and(|part| match what {
+    part.is_some_and(|part| match placeholder {
         "name" => is_label_name(part),
         "id" => is_id(part),
         "any" => true,
@@ -110,7 +109,7 @@ pub fn is_one_of(pattern: &str, path: &str) -> bool {
     })
 }
 
-/// An id as Alertmanager makes them.
+/// Whether this has the form of an Alertmanager id.
 fn is_id(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')
 }
@@ -120,10 +119,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pattern_stands_for_names_and_ids_and_nothing_else() {
+    fn a_placeholder_matches_only_names_or_ids() {
         let values = "/api/v1/label/{name}/values";
-        assert!(is_one_of(values, "/api/v1/label/job/values"));
-        assert!(is_one_of("/api/v2/silence/{id}", "/api/v2/silence/0a-1b"));
+        assert!(matches_pattern(values, "/api/v1/label/job/values"));
+        assert!(matches_pattern("/api/v2/silence/{id}", "/api/v2/silence/0a-1b"));
         for bad in [
             "/api/v1/label//values",
             "/api/v1/label/values",
@@ -133,10 +132,10 @@ mod tests {
             "/api/v1/label/{name}/values",
             "/api/v1/label/job/values/",
         ] {
-            assert!(!is_one_of(values, bad), "{bad}");
+            assert!(!matches_pattern(values, bad), "{bad}");
         }
-        assert!(!is_one_of("/api/v2/silence/{id}", "/api/v2/silence/../status"));
-        assert!(is_one_of("/{any}", "/") && is_one_of("/{any}", "/a/../b"));
-        assert!(!is_one_of("/a/{other}", "/a/b"));
+        assert!(!matches_pattern("/api/v2/silence/{id}", "/api/v2/silence/../status"));
+        assert!(matches_pattern("/{any}", "/") && matches_pattern("/{any}", "/a/../b"));
+        assert!(!matches_pattern("/a/{other}", "/a/b"));
     }
 }

@@ -1,4 +1,4 @@
-//! The projects somebody may see.
+//! The set of projects that a client may see.
 
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{
@@ -16,14 +16,14 @@ const NOTHING: &str = r"[^\s\S]";
 /// Projects that are in scope. Cheap to clone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Projects {
-    /// Everything, also what belongs to no project: somebody who is not confined.
+    /// Everything, including what belongs to no project: the client is not confined.
     All,
-    /// These alone, by name; may be empty: nothing.
+    /// Only these, by name; may be empty.
     Only(Arc<BTreeSet<String>>),
 }
 
 impl Projects {
-    /// These alone. An empty name is left out: it would mean what belongs to no project.
+    /// Only these projects. An empty name is dropped, since it would select what belongs to no project.
     pub fn only<N: Into<String>>(names: impl IntoIterator<Item = N>) -> Self {
         let names = names.into_iter().map(Into::into).filter(|name| !name.is_empty());
         Self::Only(Arc::new(names.collect()))
@@ -44,7 +44,7 @@ impl Projects {
         matches!(self, Self::All)
     }
 
-    /// Whether a project is in scope; the empty name, no project, is only where all is.
+    /// Whether a project is in scope. The empty name (no project) is in scope only for `All`.
     #[must_use]
     pub fn holds(&self, project: &str) -> bool {
         match self {
@@ -53,13 +53,12 @@ impl Projects {
         }
     }
 
-    /// Whether what carries these labels is visible.
+    /// Whether a series or alert with these labels is visible.
     #[must_use]
     pub fn holds_labels(&self, labels: &Labels) -> bool {
         self.holds(labels.get(LABEL).map_or("", String::as_str))
     }
 
-    /// What is in both.
     #[must_use]
     pub fn intersection(&self, other: &Self) -> Self {
         match (self, other) {
@@ -70,7 +69,6 @@ impl Projects {
         }
     }
 
-    /// What is in one of them.
     #[must_use]
     pub fn union(&self, other: &Self) -> Self {
         match (self, other) {
@@ -81,8 +79,8 @@ impl Projects {
 
     /// The matcher that selects what is in scope; `None` = everything is.
     ///
-    /// Always a pattern, also for one project: `absent()` makes labels of matchers by equality,
-    /// and would tell the scope's beside those that were asked for.
+    /// Always a regex, even for one project: `absent()` turns equality matchers into labels, and would add the scope's
+    /// to those of the query.
     #[must_use]
     pub fn matcher(&self) -> Option<Matcher> {
         let Self::Only(names) = self else { return None };
@@ -114,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn scopes_are_cut_and_joined() {
+    fn intersection_and_union() {
         let (some, other) = (Projects::only(["a", "b"]), Projects::only(["b", "c"]));
         assert_eq!(some.intersection(&other), Projects::only(["b"]));
         assert_eq!(some.union(&other), Projects::only(["a", "b", "c"]));
@@ -124,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn the_matcher_selects_what_is_held_and_nothing_else() {
+    fn the_matcher_selects_exactly_the_projects_in_scope() {
         let scopes: [&[&str]; 4] = [&[], &["a"], &["a.b"], &["a.b", "c-d", "e_f"]];
         for scope in scopes {
             let projects = Projects::only(scope.iter().copied());

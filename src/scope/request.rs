@@ -1,4 +1,4 @@
-//! A proxied call as one that sees only its scope: read strictly, and written from scratch.
+//! Confines a proxied request: parses it strictly, and builds a new one from the allowed parameters.
 
 use super::{
     Projects, Refusal,
@@ -7,129 +7,125 @@ use super::{
     promql,
 };
 
-/// The longest address that is passed on, in bytes.
-const LONGEST: usize = 60_000;
-/// The most entries of metadata that are asked for, in all targets.
-const MOST_METADATA: &str = "50000";
+/// The longest URL that is forwarded.
+const MAX_URL_BYTES: usize = 60_000;
+/// The most metadata entries that are requested, over all targets.
+const MAX_METADATA: &str = "50000";
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// A call as it came. The method was checked against the path.
+/// The client's request. Its method was already checked against the path.
 #[derive(Debug, Clone, Copy)]
 pub struct Call<'a> {
-    /// What the program's list says of it.
+    /// The allow-list's entry for the path.
     pub entry: &'static Path,
     /// The path as it was written.
     pub path: &'a str,
-    /// What stood after `?`.
+    /// The query string.
     pub query: Option<&'a str>,
-    /// The form of a POST; `None` for other methods, whose bodies mean nothing.
+    /// The form of a POST; `None` for other methods, whose bodies are ignored.
     pub form: Option<Form<'a>>,
 }
 
-/// A body.
+/// The body of a POST.
 #[derive(Debug, Clone, Copy)]
 pub struct Form<'a> {
     /// Content-Type, empty where there was none.
     pub content_type: &'a str,
-    /// The bytes.
     pub body: &'a [u8],
 }
 
-/// What is passed on.
+/// The request to forward.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConfinedCall {
     /// Path with the query string, in ASCII.
     pub target: String,
     /// A form to POST; `None` = GET.
     pub form: Option<String>,
-    /// What is done to the answer.
-    pub answer: ResponseFilter,
-    /// What of `/api/v1/metadata` was asked for.
+    /// How the response must be filtered.
+    pub filter: ResponseFilter,
+    /// The limits that the client gave for `/api/v1/metadata`.
     pub bounds: Bounds,
 }
 
-/// Bounds of an answer that is made of another; `None` = all.
+/// Limits for the metadata by metric, which is built here from the metadata by target; `None` = no limit.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Bounds {
-    /// The one metric, which Prometheus then does not name.
+    /// The requested metric. Prometheus then omits its name in the response.
     pub metric: Option<String>,
-    /// Metrics.
+    /// Maximum number of metrics.
     pub metrics: Option<usize>,
-    /// Entries of one metric.
+    /// Maximum number of entries for one metric.
     pub per_metric: Option<usize>,
 }
 
-/// The call as one that sees only `projects`.
-///
-/// # Errors
-/// [`Refusal`]: nothing may be passed on.
+/// Confines the request to `projects`. After a [`Refusal`] nothing may be forwarded.
 pub fn confine(call: &Call<'_>, projects: &Projects) -> Result<ConfinedCall, Refusal> {
-    let Some(answer) = call.entry.answer else {
+    let Some(filter) = call.entry.filter else {
         return Err(Refusal::Unscoped(call.path.to_owned()));
     };
     let sent = sent(call)?;
-    let mut written: Vec<(&str, String)> = Vec::new();
-    for &(name, what) in call.entry.parameters {
+    let mut forwarded: Vec<(&str, String)> = Vec::new();
+    for &(name, kind) in call.entry.parameters {
         let values: Vec<String> =
             sent.iter().filter(|(sent, _)| sent == name).map(|(_, value)| value.clone()).collect();
-        let values = values_of(name, what, values, projects)?;
-        written.extend(values.into_iter().map(|value| (name, value)));
+        let values = values_of(name, kind, values, projects)?;
+        forwarded.extend(values.into_iter().map(|value| (name, value)));
     }
-    let bounds = bounds(&written)?;
-    if matches!(answer, ResponseFilter::Received | ResponseFilter::Groups) {
-        // Less to send; what is shown is decided by the answer.
-        written.extend(projects.matcher().map(|matcher| ("filter", matcher.to_string())));
+    let bounds = bounds(&forwarded)?;
+    if matches!(filter, ResponseFilter::Received | ResponseFilter::Groups) {
+        // This only makes the response smaller. It is filtered all the same.
+        forwarded.extend(projects.matcher().map(|matcher| ("filter", matcher.to_string())));
     }
-    if answer == ResponseFilter::Metadata {
-        return of_targets(&written, projects, bounds);
+    if filter == ResponseFilter::Metadata {
+        return target_metadata_call(&forwarded, projects, bounds);
     }
-    finished(call, answer, &written, bounds)
+    build(call, filter, &forwarded, bounds)
 }
 
-fn finished(
+fn build(
     call: &Call<'_>,
-    answer: ResponseFilter,
-    written: &[(&str, String)],
+    filter: ResponseFilter,
+    forwarded: &[(&str, String)],
     bounds: Bounds,
 ) -> Result<ConfinedCall, Refusal> {
-    let text = params::write(written);
-    // A scope of many projects does not fit an address.
+    let text = params::write(forwarded);
+    // The matcher of a scope with many projects is too long for a URL.
     if call.entry.form {
-        return Ok(ConfinedCall { target: call.path.to_owned(), form: Some(text), answer, bounds });
+        return Ok(ConfinedCall { target: call.path.to_owned(), form: Some(text), filter, bounds });
     }
     let target = match text.as_str() {
         "" => call.path.to_owned(),
         text => format!("{}?{text}", call.path),
     };
-    fits(target).map(|target| ConfinedCall { target, form: None, answer, bounds })
+    check_length(target).map(|target| ConfinedCall { target, form: None, filter, bounds })
 }
 
-/// Metadata by metric says what all targets say: it is made of what those in scope do.
-fn of_targets(
-    written: &[(&str, String)],
+/// Metadata by metric covers all targets, so request the metadata of the targets in scope instead.
+fn target_metadata_call(
+    forwarded: &[(&str, String)],
     projects: &Projects,
     bounds: Bounds,
 ) -> Result<ConfinedCall, Refusal> {
-    let mut asked: Vec<(&str, String)> =
-        written.iter().filter(|(name, _)| *name == "metric").cloned().collect();
+    let mut parameters: Vec<(&str, String)> =
+        forwarded.iter().filter(|(name, _)| *name == "metric").cloned().collect();
     let targets = promql::confine_selectors("match_target", &[], projects)?;
-    asked.extend(targets.into_iter().map(|selector| ("match_target", selector)));
-    asked.push(("limit", MOST_METADATA.to_owned()));
-    let target = fits(format!("{TARGETS_METADATA}?{}", params::write(&asked)))?;
-    Ok(ConfinedCall { target, form: None, answer: ResponseFilter::Metadata, bounds })
+    parameters.extend(targets.into_iter().map(|selector| ("match_target", selector)));
+    parameters.push(("limit", MAX_METADATA.to_owned()));
+    let target = check_length(format!("{TARGETS_METADATA}?{}", params::write(&parameters)))?;
+    Ok(ConfinedCall { target, form: None, filter: ResponseFilter::Metadata, bounds })
 }
 
-fn fits(target: String) -> Result<String, Refusal> {
-    if target.len() > LONGEST { Err(Refusal::TooLong) } else { Ok(target) }
+fn check_length(target: String) -> Result<String, Refusal> {
+    if target.len() > MAX_URL_BYTES { Err(Refusal::TooLong) } else { Ok(target) }
 }
 
-/// All parameters, of the address and of the form.
+/// All parameters of the query string and the form.
 fn sent(call: &Call<'_>) -> Result<Pairs, Refusal> {
     let mut pairs = params::read("the address", call.query.unwrap_or_default().as_bytes())?;
     if let Some(Form { content_type, body }) = call.form {
         let media_type = content_type.split(';').next().unwrap_or_default().trim();
-        let nothing = media_type.is_empty() && body.is_empty();
-        if !nothing && !media_type.eq_ignore_ascii_case(FORM) {
+        let is_empty = media_type.is_empty() && body.is_empty();
+        if !is_empty && !media_type.eq_ignore_ascii_case(FORM) {
             return Err(Refusal::NotAForm(media_type.chars().take(80).collect()));
         }
         pairs.extend(params::read("the body", body)?);
@@ -139,13 +135,13 @@ fn sent(call: &Call<'_>) -> Result<Pairs, Refusal> {
 
 fn values_of(
     name: &str,
-    what: ParameterKind,
+    kind: ParameterKind,
     values: Vec<String>,
     projects: &Projects,
 ) -> Result<Vec<String>, Refusal> {
     let refused =
         |reason: &str| Err(Refusal::Parameter { name: name.to_owned(), reason: reason.to_owned() });
-    match what {
+    match kind {
         ParameterKind::Expression | ParameterKind::Once if values.len() > 1 => {
             refused("is given more than once")
         }
@@ -164,18 +160,19 @@ fn values_of(
     }
 }
 
-fn bounds(written: &[(&str, String)]) -> Result<Bounds, Refusal> {
+fn bounds(forwarded: &[(&str, String)]) -> Result<Bounds, Refusal> {
     let bound = |wanted: &str| {
-        let Some((_, text)) = written.iter().find(|(name, _)| *name == wanted) else {
+        let Some((_, text)) = forwarded.iter().find(|(name, _)| *name == wanted) else {
             return Ok(None);
         };
-        // Prometheus takes anything below one as all.
+        // For Prometheus, a limit below one means no limit.
         let number: i64 = text.parse().map_err(|_| Refusal::Parameter {
             name: wanted.to_owned(),
             reason: "is not a number".to_owned(),
         })?;
         Ok(usize::try_from(number).ok().filter(|number| *number > 0))
     };
-    let metric = written.iter().find(|(name, _)| *name == "metric").map(|(_, value)| value.clone());
+    let metric =
+        forwarded.iter().find(|(name, _)| *name == "metric").map(|(_, value)| value.clone());
     Ok(Bounds { metric, metrics: bound("limit")?, per_metric: bound("limit_per_metric")? })
 }

@@ -30,7 +30,7 @@ use watchkeep_notify::{
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
-use watchkeep_scope::{Parts, Projects};
+use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::{
     Store, WriteError,
     command::{Change, Precondition, Written},
@@ -171,7 +171,7 @@ pub struct Deps {
     /// The projects that the client may see.
     pub visible: Projects,
     /// Cache of the declared state as each scope sees it.
-    pub scope_cache: Parts,
+    pub scope_cache: ScopeCache,
 }
 
 impl Deps {

@@ -31,7 +31,7 @@ use watchkeep_model::{
     spec::RoleName,
 };
 use watchkeep_protocol::problem::ProblemItem;
-use watchkeep_scope::Parts;
+use watchkeep_scope::ScopeCache;
 use watchkeep_store::{Store, StoreError};
 
 /// Why an author may not make a change.
@@ -59,13 +59,13 @@ pub enum Denial {
 /// Checks the changes of one author.
 pub struct Authorizer {
     store: Store,
-    parts: Parts,
+    parts: ScopeCache,
     identity: Identity,
 }
 
 impl Authorizer {
     #[must_use]
-    pub const fn new(store: Store, parts: Parts, identity: Identity) -> Self {
+    pub const fn new(store: Store, parts: ScopeCache, identity: Identity) -> Self {
         Self { store, parts, identity }
     }
 
@@ -149,7 +149,7 @@ pub const fn has_credential(key: &Key) -> bool {
 /// What the objects of one request are checked against.
 struct Batch<'a> {
     identity: &'a Identity,
-    parts: &'a Parts,
+    parts: &'a ScopeCache,
     state: &'a Arc<DeclaredState>,
     /// The state with the request's rule groups, which decide who owns its rule tests.
     with_groups: DeclaredState,

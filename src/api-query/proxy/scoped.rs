@@ -21,7 +21,8 @@ pub(super) async fn ask(
 ) -> Result<(NodeId, Response<Bytes>), Problem> {
     let confined = request::confine(call, projects).map_err(refused)?;
     let request = of(&confined)?;
-    let (node, answer) = replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
+    let (node, answer) =
+        replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
     let state = deps.state();
     let is_seen = |name: &str| state.get(Kind::TimeInterval, name).is_some();
     Ok((node, cut(answer, &confined, projects, &is_seen)?))
@@ -50,12 +51,12 @@ fn cut(
     let hidden = || Problem::missing("such silence");
     match answer.status() {
         // A silence that is not there and one that is not shown are the same.
-        StatusCode::NOT_FOUND if confined.answer == ResponseFilter::Silence => return Err(hidden()),
+        StatusCode::NOT_FOUND if confined.filter == ResponseFilter::Silence => return Err(hidden()),
         status if !status.is_success() => return Ok(answer),
         _ => {}
     }
     let (parts, body) = answer.into_parts();
-    match responses::cut(confined.answer, &body, &confined.bounds, projects, is_seen) {
+    match responses::filter(confined.filter, &body, &confined.bounds, projects, is_seen) {
         Ok(Some(shown)) => Ok(Response::from_parts(parts, shown.into())),
         Ok(None) => Err(hidden()),
         Err(why) => Err(Problem::internal(format!("{}: {why}", confined.target))),

@@ -8,12 +8,12 @@ use watchkeep_scope::paths::{
 };
 
 pub(super) const ALL: &[Path] = &[
-    Path::cut("/api/v2/alerts", ALERTS, ResponseFilter::Received),
-    Path::cut("/api/v2/alerts/groups", ALERTS, ResponseFilter::Groups),
-    Path::cut("/api/v2/silences", &[("filter", Often)], ResponseFilter::Silences),
+    Path::filtered("/api/v2/alerts", ALERTS, ResponseFilter::Received),
+    Path::filtered("/api/v2/alerts/groups", ALERTS, ResponseFilter::Groups),
+    Path::filtered("/api/v2/silences", &[("filter", Often)], ResponseFilter::Silences),
     Path::unscoped("/api/v2/receivers"),
     Path::unscoped("/api/v2/status"),
-    Path::cut(ONE_SILENCE, &[], ResponseFilter::Silence),
+    Path::filtered(ONE_SILENCE, &[], ResponseFilter::Silence),
 ];
 
 /// Each Prometheus posts alerts. Only nodes post silences, to apply the declared ones.

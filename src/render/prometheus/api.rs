@@ -9,34 +9,38 @@ use watchkeep_scope::paths::{
 pub(super) const ALL: &[Path] = &[
     QUERY,
     QUERY_RANGE,
-    Path::asked(
+    Path::query(
         "/api/v1/query_exemplars",
         &[("query", Expression), ("start", Once), ("end", Once)],
     ),
-    Path::asked(
+    Path::query(
         "/api/v1/series",
         &[("match[]", SelectorsNeeded), ("start", Once), ("end", Once), ("limit", Once)],
     ),
-    Path::asked("/api/v1/labels", LABELS),
-    Path::cut(
+    Path::query("/api/v1/labels", LABELS),
+    Path::filtered(
         "/api/v1/metadata",
         &[("metric", Once), ("limit", Once), ("limit_per_metric", Once)],
         ResponseFilter::Metadata,
     ),
     RULES,
     ALERTS,
-    Path::cut("/api/v1/targets", &[("state", Once), ("scrapePool", Once)], ResponseFilter::Targets),
-    Path::cut(
+    Path::filtered(
+        "/api/v1/targets",
+        &[("state", Once), ("scrapePool", Once)],
+        ResponseFilter::Targets,
+    ),
+    Path::filtered(
         TARGETS_METADATA,
         &[("match_target", Selectors), ("metric", Once), ("limit", Once)],
         ResponseFilter::TargetsMetadata,
     ),
-    Path::cut("/api/v1/status/buildinfo", &[], ResponseFilter::Confined),
-    Path::cut("/federate", &[("match[]", SelectorsNeeded)], ResponseFilter::Confined),
+    Path::filtered("/api/v1/status/buildinfo", &[], ResponseFilter::Confined),
+    Path::filtered("/federate", &[("match[]", SelectorsNeeded)], ResponseFilter::Confined),
     LABEL_VALUES,
 ];
 
-pub(crate) const RULES: Path = Path::cut(
+pub(crate) const RULES: Path = Path::filtered(
     "/api/v1/rules",
     &[
         ("type", Once),
@@ -48,9 +52,9 @@ pub(crate) const RULES: Path = Path::cut(
     ResponseFilter::Rules,
 );
 
-pub(crate) const ALERTS: Path = Path::cut("/api/v1/alerts", &[], ResponseFilter::Alerts);
+pub(crate) const ALERTS: Path = Path::filtered("/api/v1/alerts", &[], ResponseFilter::Alerts);
 
-pub(crate) const QUERY: Path = Path::asked(
+pub(crate) const QUERY: Path = Path::query(
     "/api/v1/query",
     &[
         ("query", Expression),
@@ -62,7 +66,7 @@ pub(crate) const QUERY: Path = Path::asked(
     ],
 );
 
-pub(crate) const QUERY_RANGE: Path = Path::asked(
+pub(crate) const QUERY_RANGE: Path = Path::query(
     "/api/v1/query_range",
     &[
         ("query", Expression),
@@ -77,7 +81,7 @@ pub(crate) const QUERY_RANGE: Path = Path::asked(
 );
 
 pub(crate) const LABEL_VALUES: Path =
-    Path::cut("/api/v1/label/{name}/values", LABELS, ResponseFilter::Confined);
+    Path::filtered("/api/v1/label/{name}/values", LABELS, ResponseFilter::Confined);
 
 const LABELS: &[Parameter] =
     &[("match[]", Selectors), ("start", Once), ("end", Once), ("limit", Once)];

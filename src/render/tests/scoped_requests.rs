@@ -81,7 +81,7 @@ fn metadata_is_asked_of_the_targets_in_scope() {
         confined.bounds,
         Bounds { metric: Some("up".into()), metrics: Some(3), per_metric: None }
     );
-    assert_eq!(confined.answer, ResponseFilter::Metadata);
+    assert_eq!(confined.filter, ResponseFilter::Metadata);
 }
 
 #[test]

@@ -1,15 +1,13 @@
-//! Expressions that see only their scope: the scope's matcher is put into every selector.
+//! Confines PromQL expressions by adding the scope's matcher to every selector.
 //!
-//! The text that goes to Prometheus is printed from the tree, never cut from what was sent, and is
-//! read again: every selector of it must hold the matcher, and without the matchers it must be the
-//! tree that was asked for ([`verify`]; there a short matcher stands for one that may name a
-//! thousand projects). What promql-parser cannot read, reads otherwise than Prometheus, or loses is
-//! refused.
+//! The text for Prometheus is printed from the tree, never spliced into the client's text. It is then parsed again:
+//! every selector must have the matcher, and without the matchers the tree must equal the original ([`verify`]; that
+//! check uses a short placeholder for a matcher that may name a thousand projects). Anything that promql-parser cannot
+//! parse, parses differently from Prometheus, or drops is refused.
 //!
-//! A user's own matchers on `project` stay, and hold together with the scope's, which is left out
-//! of a selector that asks for one project of the scope by its name: what was confined before stays
-//! as it is. `info()` reads series that no selector names; it is experimental like all that
-//! `model::promql` refuses.
+//! The client's own matchers on `project` stay, and apply together with the scope's. The scope's matcher is left out of
+//! a selector that already names one project of the scope, so confining twice changes nothing. `info()` reads series
+//! that no selector names; `model::promql` refuses it, like all experimental functions.
 
 #[cfg(test)]
 mod tests;
@@ -17,7 +15,7 @@ mod verify;
 
 use super::{Projects, Refusal, projects::LABEL};
 use promql_parser::{
-    label::{MatchOp, Matcher as Asked},
+    label::{MatchOp, Matcher as QueryMatcher},
     parser::Expr,
 };
 use watchkeep_model::{
@@ -26,13 +24,9 @@ use watchkeep_model::{
 };
 
 /// The longest expression that is passed on, in bytes.
-const LONGEST: usize = 4 << 20;
+const MAX_EXPRESSION_BYTES: usize = 4 << 20;
 
-/// The expression as one that sees only `projects`; as it is, unchecked, where everything is
-/// visible.
-///
-/// # Errors
-/// What cannot be confined, with its place where that is known.
+/// The expression confined to `projects`. For [`Projects::All`] it is returned unchecked.
 pub fn confine(expression: &str, projects: &Projects) -> Result<String, Fault> {
     match projects.matcher() {
         Some(matcher) => confined(&read(expression)?, projects, &matcher),
@@ -40,11 +34,7 @@ pub fn confine(expression: &str, projects: &Projects) -> Result<String, Fault> {
     }
 }
 
-/// The selectors of a `match[]` parameter, each confined; where there is none, one that selects
-/// all that is in scope.
-///
-/// # Errors
-/// The first that is no selector or cannot be confined.
+/// Confines each selector of a `match[]` parameter. Without any, returns one for the whole scope.
 pub fn confine_selectors(
     parameter: &str,
     selectors: &[String],
@@ -61,28 +51,31 @@ pub fn confine_selectors(
 }
 
 fn confined(tree: &Expr, projects: &Projects, matcher: &Matcher) -> Result<String, Fault> {
-    let stand_in = Matcher::new(LABEL, Op::Regex, "scope");
-    verify::verify(&print(tree, &stand_in, &|_| false)?, tree, &stand_in)?;
+    let placeholder = Matcher::new(LABEL, Op::Regex, "scope");
+    verify::verify(&print(tree, &placeholder, &|_| false)?, tree, &placeholder)?;
     let own = matcher.to_string();
-    let text = print(tree, matcher, &|asked| {
+    let text = print(tree, matcher, &|given| {
         let names_one =
-            asked.name == LABEL && asked.op == MatchOp::Equal && projects.holds(&asked.value);
-        names_one || promql::print_matcher(asked) == own
+            given.name == LABEL && given.op == MatchOp::Equal && projects.holds(&given.value);
+        names_one || promql::print_matcher(given) == own
     })?;
-    if text.len() > LONGEST {
+    if text.len() > MAX_EXPRESSION_BYTES {
         let reason = "the scope has too many projects for an expression of this size".to_owned();
         return Err(Fault { place: None, reason });
     }
     Ok(text)
 }
 
-/// The text of `tree` with `scope` as the first matcher of every selector that has none which is
-/// `enough`.
-fn print(tree: &Expr, scope: &Matcher, enough: &dyn Fn(&Asked) -> bool) -> Result<String, Fault> {
+/// Prints `tree` with `scope` as the first matcher of every selector, except those with a matcher that `is_confining`.
+fn print(
+    tree: &Expr,
+    scope: &Matcher,
+    is_confining: &dyn Fn(&QueryMatcher) -> bool,
+) -> Result<String, Fault> {
     let scope = scope.to_string();
-    let matchers = |asked: &[Asked]| -> Vec<String> {
-        let scope = (!asked.iter().any(enough)).then(|| scope.clone());
-        scope.into_iter().chain(asked.iter().map(promql::print_matcher)).collect()
+    let matchers = |given: &[QueryMatcher]| -> Vec<String> {
+        let scope = (!given.iter().any(is_confining)).then(|| scope.clone());
+        scope.into_iter().chain(given.iter().map(promql::print_matcher)).collect()
     };
     promql::print_with(tree, &matchers).map_err(|what| Fault {
         place: None,
@@ -92,7 +85,7 @@ fn print(tree: &Expr, scope: &Matcher, enough: &dyn Fn(&Asked) -> bool) -> Resul
 
 fn read(expression: &str) -> Result<Expr, Fault> {
     let tree = promql::read(expression)?;
-    match bytes(expression) {
+    match find_high_byte_escape(expression) {
         None => Ok(tree),
         Some(place) => {
             let reason = "a string with bytes that are not text cannot be confined to a scope";
@@ -111,9 +104,9 @@ fn selector(text: &str) -> Result<Expr, Fault> {
     }
 }
 
-/// The place of the first string with an escape for a byte from 0x80: to Prometheus one byte, to
-/// promql-parser a character of two.
-fn bytes(text: &str) -> Option<(usize, usize)> {
+/// The position of the first string with an escaped byte of 0x80 or more. Prometheus reads that as one byte,
+/// promql-parser as a character of two.
+fn find_high_byte_escape(text: &str) -> Option<(usize, usize)> {
     let high = |string: &str| {
         let mut rest = string;
         while let Some(at) = rest.find('\\') {

@@ -130,7 +130,7 @@ fn what_cannot_be_confined_is_refused() {
 }
 
 #[test]
-fn no_project_selects_nothing_and_all_bypass() {
+fn an_empty_scope_selects_nothing_and_an_unconfined_query_is_unchanged() {
     let nothing = confine("a", &Projects::only::<&str>([])).unwrap();
     assert_eq!(nothing, r#"a{project=~"[^\\s\\S]"}"#);
     assert_eq!(confine("not a query (", &Projects::All).unwrap(), "not a query (");
@@ -178,8 +178,8 @@ fn the_largest_expressions_do_not_exhaust_a_small_stack() {
     std::thread::Builder::new().stack_size(2 << 20).spawn(run).unwrap().join().unwrap();
 }
 
-/// Whether, word by word, every brace opens with the matcher.
-fn braces_hold(text: &str) -> bool {
+/// Whether every `{` token is followed by the scope's matcher.
+fn all_selectors_are_confined(text: &str) -> bool {
     let tokens = promql::tokens(text);
     let open = tokens.iter().filter(|&&(start, end)| &text[start..end] == "{");
     open.clone().count() > 0 && open.clone().all(|&(_, end)| text[end..].starts_with(ONE))
@@ -187,7 +187,7 @@ fn braces_hold(text: &str) -> bool {
 
 proptest! {
     #[test]
-    fn words_in_any_order_are_refused_or_confined(
+    fn random_token_sequences_are_refused_or_confined(
         words in proptest::collection::vec(proptest::sample::select(vec![
             "a", "b", "{", "}", "(", ")", "[5m]", "[5m:]", "+", "-", "^", "/", "and", "or", "unless",
             "on (x)", "group_left ()", "ignoring ()", "bool", "==", "sum", "by (x)", "topk(1,", "rate(",
@@ -199,7 +199,7 @@ proptest! {
         if let Ok(confined) = confine(&text, &one()) {
             let reads = promql::read(&confined).unwrap();
             prop_assert!(
-                braces_hold(&confined) || !format!("{reads:?}").contains("Selector"),
+                all_selectors_are_confined(&confined) || !format!("{reads:?}").contains("Selector"),
                 "{text} became {confined}"
             );
         }

@@ -1,4 +1,4 @@
-//! Reads a confined expression again, and believes it only when it finds what it looks for.
+//! Parses a confined expression again, to verify that it is the original plus the scope's matcher.
 
 use promql_parser::{
     label::{MatchOp, Matcher, Matchers},
@@ -18,32 +18,36 @@ pub(super) fn verify(text: &str, tree: &Expr, scope: &matcher::Matcher) -> Resul
         Ok(printed) => printed,
         Err(reason) => return fault(&reason),
     };
-    if !open(&mut printed, scope) {
+    if !strip_scope(&mut printed, scope) {
         return fault("a selector of it would be free");
     }
     if printed == *tree { Ok(()) } else { fault("it would mean something else; simplify it") }
 }
 
 /// Takes `scope` out of every selector; false when one does not begin with it.
-fn open(tree: &mut Expr, scope: &matcher::Matcher) -> bool {
+fn strip_scope(tree: &mut Expr, scope: &matcher::Matcher) -> bool {
     match tree {
         Expr::Aggregate(AggregateExpr { op: _, expr, param, modifier: _ }) => {
-            param.as_mut().is_none_or(|param| open(param, scope)) && open(expr, scope)
+            param.as_mut().is_none_or(|param| strip_scope(param, scope)) && strip_scope(expr, scope)
         }
         Expr::Binary(BinaryExpr { op: _, lhs, rhs, modifier: _ }) => {
-            open(lhs, scope) && open(rhs, scope)
+            strip_scope(lhs, scope) && strip_scope(rhs, scope)
         }
         Expr::Unary(UnaryExpr { expr })
         | Expr::Paren(ParenExpr { expr })
         | Expr::Subquery(SubqueryExpr { expr, offset: _, at: _, range: _, step: _ }) => {
-            open(expr, scope)
+            strip_scope(expr, scope)
         }
-        Expr::Call(Call { func: _, args }) => args.args.iter_mut().all(|tree| open(tree, scope)),
+        Expr::Call(Call { func: _, args }) => {
+            args.args.iter_mut().all(|tree| strip_scope(tree, scope))
+        }
         Expr::VectorSelector(selector)
         | Expr::MatrixSelector(MatrixSelector { vs: selector, range: _ }) => {
             let VectorSelector { name: _, matchers, offset: _, at: _ } = selector;
             let Matchers { matchers, or_matchers } = matchers;
-            if !or_matchers.is_empty() || !matchers.first().is_some_and(|first| is(first, scope)) {
+            if !or_matchers.is_empty()
+                || !matchers.first().is_some_and(|first| is_scope(first, scope))
+            {
                 return false;
             }
             matchers.remove(0);
@@ -54,7 +58,7 @@ fn open(tree: &mut Expr, scope: &matcher::Matcher) -> bool {
     }
 }
 
-fn is(matcher: &Matcher, scope: &matcher::Matcher) -> bool {
+fn is_scope(matcher: &Matcher, scope: &matcher::Matcher) -> bool {
     let Matcher { op, name, value } = matcher;
     matches!(op, MatchOp::Re(_))
         && scope.op == matcher::Op::Regex

@@ -1,8 +1,8 @@
-//! Answers with two projects in them, seen by one.
+//! Responses with two projects, as a client of one of them sees them.
 
 use super::*;
 
-/// Every text of project `b`, and of nobody, has this in it.
+/// Occurs in every text that belongs to project `b` or to no project.
 const CANARY: &str = "canary";
 
 fn scope() -> Projects {
@@ -10,28 +10,28 @@ fn scope() -> Projects {
 }
 
 #[track_caller]
-/// Of the time intervals `mine` may be seen.
-fn cut(
-    answer: ResponseFilter,
+/// Only the time interval `mine` is visible.
+fn filter(
+    kind: ResponseFilter,
     body: &[u8],
     bounds: &Bounds,
     projects: &Projects,
 ) -> Result<Option<Vec<u8>>, Unreadable> {
-    super::cut(answer, body, bounds, projects, &|name| name == "mine")
+    super::filter(kind, body, bounds, projects, &|name| name == "mine")
 }
 
 #[test]
-fn the_time_intervals_that_mute_an_alert_are_named_as_far_as_they_may_be_seen() {
+fn only_visible_time_intervals_are_named_in_muted_by() {
     let of = |muted: Value| json!({"labels": {"project": "a"}, "status": {"mutedBy": muted}});
-    let (told, shown) = (of(json!(["mine", CANARY])), of(json!(["mine"])));
-    assert_eq!(see(ResponseFilter::Received, &json!([told]), &scope()), json!([shown]));
+    let (original, shown) = (of(json!(["mine", CANARY])), of(json!(["mine"])));
+    assert_eq!(filtered(ResponseFilter::Received, &json!([original]), &scope()), json!([shown]));
     let group =
         |alert: Value| json!([{"labels": {}, "receiver": {"name": "x"}, "alerts": [alert]}]);
-    assert_eq!(see(ResponseFilter::Groups, &group(told), &scope()), group(shown));
+    assert_eq!(filtered(ResponseFilter::Groups, &group(original), &scope()), group(shown));
 }
 
-fn see(answer: ResponseFilter, read: &Value, projects: &Projects) -> Value {
-    let body = cut(answer, read.to_string().as_bytes(), &Bounds::default(), projects);
+fn filtered(kind: ResponseFilter, response: &Value, projects: &Projects) -> Value {
+    let body = filter(kind, response.to_string().as_bytes(), &Bounds::default(), projects);
     let body = body.unwrap().unwrap();
     if *projects == scope() {
         let text = String::from_utf8(body.clone()).unwrap();
@@ -55,18 +55,18 @@ fn alert(project: Option<&str>) -> Value {
 }
 
 #[test]
-fn rules_and_alerts_of_others_are_gone_with_their_groups() {
+fn rules_and_alerts_of_other_projects_are_removed_with_their_groups() {
     let rule = |project: &str, name: &str| {
         json!({"name": name, "type": "alerting", "labels": {"project": project},
             "alerts": [alert(Some(project)), alert(Some("b")), alert(None)]})
     };
     let recording = json!({"name": "canary:r", "type": "recording", "query": "canary"});
-    let read = success(&json!({"groupNextToken": "canary", "groups": [
+    let response = success(&json!({"groupNextToken": "canary", "groups": [
         {"name": "one", "file": "f", "interval": 15, "rules": [rule("a", "x"), rule("b", "canary")], "new": "canary"},
         {"name": "canary", "file": "canary", "rules": [rule("b", "y"), recording]},
         {"name": "empty canary", "rules": []},
     ]}));
-    let shown = see(ResponseFilter::Rules, &read, &scope());
+    let shown = filtered(ResponseFilter::Rules, &response, &scope());
     let alerts = json!([alert(Some("a"))]);
     assert_eq!(
         shown["data"]["groups"],
@@ -74,27 +74,27 @@ fn rules_and_alerts_of_others_are_gone_with_their_groups() {
             {"name": "x", "type": "alerting", "labels": {"project": "a"}, "alerts": alerts}
         ]}])
     );
-    let read = success(&json!({"alerts": [alert(Some("a.b")), alert(Some("b")), alert(None)]}));
+    let response = success(&json!({"alerts": [alert(Some("a.b")), alert(Some("b")), alert(None)]}));
     assert_eq!(
-        see(ResponseFilter::Alerts, &read, &scope()),
+        filtered(ResponseFilter::Alerts, &response, &scope()),
         json!({"status": "success", "data": {"alerts": [alert(Some("a.b"))]}})
     );
 }
 
 #[test]
-fn targets_of_others_are_gone_and_those_that_were_dropped() {
+fn dropped_targets_and_those_of_other_projects_are_removed() {
     let target = |project: &str, url: &str| {
         json!({"labels": {"project": project, "job": "j"}, "scrapeUrl": url,
             "discoveredLabels": {"__meta_filepath": "/canary", "project": "a"}})
     };
     let unlabelled =
         json!({"labels": {}, "scrapeUrl": "canary", "discoveredLabels": {"project": "a"}});
-    let read = success(&json!({
+    let response = success(&json!({
         "activeTargets": [target("a", "u"), target("b", "canary"), unlabelled],
         "droppedTargets": [{"discoveredLabels": {"project": "a", "__address__": "canary"}}],
         "droppedTargetCounts": {"canary": 1},
     }));
-    let shown = see(ResponseFilter::Targets, &read, &scope());
+    let shown = filtered(ResponseFilter::Targets, &response, &scope());
     let own =
         json!({"labels": {"project": "a", "job": "j"}, "scrapeUrl": "u", "discoveredLabels": {}});
     assert_eq!(
@@ -104,7 +104,7 @@ fn targets_of_others_are_gone_and_those_that_were_dropped() {
 }
 
 #[test]
-fn metadata_is_what_targets_in_scope_say() {
+fn metadata_is_built_from_the_targets_in_scope() {
     let item = |project: &str, metric: &str, help: &str| json!({"target": {"project": project}, "metric": metric, "type": "gauge", "help": help, "unit": ""});
     let items = json!([
         item("a", "m", "one"),
@@ -115,34 +115,38 @@ fn metadata_is_what_targets_in_scope_say() {
         item("a", "n", "three"),
     ]);
     let entry = |help: &str| json!({"type": "gauge", "help": help, "unit": ""});
-    let shown = see(ResponseFilter::Metadata, &success(&items), &scope());
+    let shown = filtered(ResponseFilter::Metadata, &success(&items), &scope());
     assert_eq!(shown["data"], json!({"m": [entry("one"), entry("two")], "n": [entry("three")]}));
     let bounds = &Bounds { metric: None, metrics: Some(1), per_metric: Some(1) };
     let body =
-        cut(ResponseFilter::Metadata, success(&items).to_string().as_bytes(), bounds, &scope());
+        filter(ResponseFilter::Metadata, success(&items).to_string().as_bytes(), bounds, &scope());
     let shown: Value = serde_json::from_slice(&body.unwrap().unwrap()).unwrap();
     assert_eq!(shown["data"], json!({"m": [entry("one")]}));
     let unnamed = json!([{"target": {"project": "a"}, "type": "gauge", "help": "one", "unit": ""}]);
     let bounds = &Bounds { metric: Some("m".into()), ..Bounds::default() };
-    let body =
-        cut(ResponseFilter::Metadata, success(&unnamed).to_string().as_bytes(), bounds, &scope());
+    let body = filter(
+        ResponseFilter::Metadata,
+        success(&unnamed).to_string().as_bytes(),
+        bounds,
+        &scope(),
+    );
     let shown: Value = serde_json::from_slice(&body.unwrap().unwrap()).unwrap();
     assert_eq!(shown["data"], json!({"m": [entry("one")]}));
-    let shown = see(ResponseFilter::TargetsMetadata, &success(&items), &scope());
+    let shown = filtered(ResponseFilter::TargetsMetadata, &success(&items), &scope());
     assert_eq!(shown["data"].as_array().unwrap().len(), 4);
 }
 
 #[test]
 fn alertmanager_shows_alerts_of_the_scope_and_groups_that_have_some() {
-    let read = json!([alert(Some("a")), alert(Some("b")), alert(None)]);
-    assert_eq!(see(ResponseFilter::Received, &read, &scope()), json!([alert(Some("a"))]));
+    let response = json!([alert(Some("a")), alert(Some("b")), alert(None)]);
+    assert_eq!(filtered(ResponseFilter::Received, &response, &scope()), json!([alert(Some("a"))]));
     let receiver = json!({"name": "r"});
-    let read = json!([
+    let response = json!([
         {"labels": {"x": "y"}, "receiver": receiver, "alerts": [alert(Some("b")), alert(Some("a"))]},
         {"labels": {"x": "canary"}, "receiver": {"name": "canary"}, "alerts": [alert(Some("b"))]},
     ]);
     assert_eq!(
-        see(ResponseFilter::Groups, &read, &scope()),
+        filtered(ResponseFilter::Groups, &response, &scope()),
         json!([{"labels": {"x": "y"}, "receiver": receiver, "alerts": [alert(Some("a"))]}])
     );
 }
@@ -176,9 +180,9 @@ fn a_silence_shows_when_all_it_could_hide_is_in_scope() {
         (json!([{"name": "project", "value": "a"}]), false),
     ] {
         let silence = silence(&matchers);
-        let list = see(ResponseFilter::Silences, &json!([silence]), &scope());
+        let list = filtered(ResponseFilter::Silences, &json!([silence]), &scope());
         assert_eq!(list.as_array().unwrap().len() == 1, visible, "{matchers}");
-        let one = cut(
+        let one = filter(
             ResponseFilter::Silence,
             silence.to_string().as_bytes(),
             &Bounds::default(),
@@ -189,7 +193,7 @@ fn a_silence_shows_when_all_it_could_hide_is_in_scope() {
 }
 
 #[test]
-fn nothing_is_shown_of_an_answer_in_another_form() {
+fn a_response_with_an_unknown_structure_is_not_shown() {
     let all = [
         ResponseFilter::Rules,
         ResponseFilter::Alerts,
@@ -202,17 +206,17 @@ fn nothing_is_shown_of_an_answer_in_another_form() {
         ResponseFilter::Silences,
         ResponseFilter::Silence,
     ];
-    for answer in all.into_iter().chain(arrays).chain([ResponseFilter::Metadata]) {
+    for kind in all.into_iter().chain(arrays).chain([ResponseFilter::Metadata]) {
         for body in ["", "canary", "3", "\"canary\"", "{\"status\":\"error\",\"data\":\"canary\"}"]
         {
-            let shown = cut(answer, body.as_bytes(), &Bounds::default(), &scope());
+            let shown = filter(kind, body.as_bytes(), &Bounds::default(), &scope());
             match shown {
                 Err(Unreadable) | Ok(None) => {}
-                Ok(Some(body)) => panic!("{answer:?} of {body:?}"),
+                Ok(Some(body)) => panic!("{kind:?} of {body:?}"),
             }
         }
     }
     let nobody = Projects::only::<&str>([]);
-    let read = json!([alert(Some("a")), alert(None)]);
-    assert_eq!(see(ResponseFilter::Received, &read, &nobody), json!([]));
+    let response = json!([alert(Some("a")), alert(None)]);
+    assert_eq!(filtered(ResponseFilter::Received, &response, &nobody), json!([]));
 }

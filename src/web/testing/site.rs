@@ -11,7 +11,7 @@ use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_model::{Kind, NodeId, label::Labels, spec::RoleName};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
-use watchkeep_scope::{Parts, Projects};
+use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::{
     Store,
     command::{Change, Space},
@@ -118,7 +118,7 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
         tasks: watchkeep_task::TaskHealth::default(),
         visible: Projects::All,
-        scope_cache: Parts::default(),
+        scope_cache: ScopeCache::default(),
     };
     let accounts =
         [("admin", RoleName::Admin), ("olga", RoleName::Operator), ("vera", RoleName::Viewer)];
@@ -161,7 +161,12 @@ impl Site {
     /// Signs in and returns the cookie.
     pub async fn cookie(&self, user: &str) -> String {
         let response = self.sign_in(user, PASSWORD, "10.0.0.1").await;
-        assert_eq!(response.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&response.body));
+        assert_eq!(
+            response.status,
+            StatusCode::CREATED,
+            "{}",
+            String::from_utf8_lossy(&response.body)
+        );
         response.header("set-cookie").split(';').next().unwrap().to_owned()
     }
 

@@ -37,7 +37,7 @@ async fn see(server: &Server, program: &ComponentKind, path: &str, query: &str) 
     let (status, body) = server.raw(&confined.target, confined.form).await;
     assert_eq!(status, 200, "{path}: {body}");
     let shown =
-        responses::cut(confined.answer, body.as_bytes(), &confined.bounds, &projects, &|_| true);
+        responses::filter(confined.filter, body.as_bytes(), &confined.bounds, &projects, &|_| true);
     let shown = String::from_utf8(shown.unwrap()?).unwrap();
     assert!(!shown.contains(CANARY) && !shown.contains("Canary"), "{path}: {shown}");
     Some(serde_json::from_str(&shown).unwrap())
