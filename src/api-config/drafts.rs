@@ -1,5 +1,5 @@
-//! `/api/v1/drafts/KIND`: what somebody has typed and not saved yet, so that another browser can
-//! go on with it. One of each kind and account.
+//! `/api/v1/drafts/KIND`: unsaved input of a form, so that a user can go on in another browser. Each account has
+//! one draft of each kind.
 
 use axum::{
     http::StatusCode,
@@ -18,7 +18,7 @@ use watchkeep_web::{
 
 /// A draft is at most this large.
 const LIMIT_BYTES: usize = 64 * 1024;
-/// Nobody comes back to an older one.
+/// Drafts expire after 30 days.
 const KEEP_MS: u64 = 30 * 24 * 3_600_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -28,31 +28,31 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::SignedIn, routes!(delete_draft))
 }
 
-/// A draft to keep.
+/// A draft to store.
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DraftContent {
-    /// The object it is about; empty for a new one.
+    /// The object being edited; empty for a new one.
     #[serde(default)]
     name: String,
-    /// The form's own.
+    /// The form's state; opaque to the server.
     content: Value,
 }
 
-/// What was typed.
+/// A stored draft.
 #[derive(Debug, Clone, Serialize, utoipa::ToSchema)]
 pub(crate) struct Draft {
     /// `rule-group`, …
     kind: String,
-    /// The object it is about; empty for a new one.
+    /// The object being edited; empty for a new one.
     name: String,
-    /// RFC 3339: when it was kept.
+    /// RFC 3339: when it was stored.
     at: String,
-    /// The form's own.
+    /// The form's state; opaque to the server.
     content: Value,
 }
 
-fn place(kind: &str) -> Result<String, Problem> {
+fn data_key(kind: &str) -> Result<String, Problem> {
     let kind: Kind =
         kind.parse().map_err(|error: UnknownKind| Problem::missing(format!("kind: {error}")))?;
     Ok(format!("draft/{kind}"))
@@ -69,14 +69,14 @@ async fn draft(
     Path(kind): Path<String>,
 ) -> Result<Response, Problem> {
     let owner = Owner::must(&deps.unconfined_state(), &identity)?;
-    let Some(kept) = owner.read::<DraftContent>(&deps.store, &place(&kind)?)? else {
+    let Some(stored) = owner.read::<DraftContent>(&deps.store, &data_key(&kind)?)? else {
         return Ok(StatusCode::NO_CONTENT.into_response());
     };
-    let DraftContent { name, content } = kept.value;
-    Ok(axum::Json(Draft { kind, name, at: kept.at.to_string(), content }).into_response())
+    let DraftContent { name, content } = stored.value;
+    Ok(axum::Json(Draft { kind, name, at: stored.at.to_string(), content }).into_response())
 }
 
-/// Keep a draft for 30 days; it takes the place of the one before. At most 64 KiB.
+/// Store a draft for 30 days, replacing the previous one. At most 64 KiB.
 #[utoipa::path(put, path = "/api/v1/drafts/{kind}", tag = "drafts",
     params(("kind" = String, Path, description = "`rule-group`, …")),
     request_body = DraftContent, responses((status = 204, description = "Kept")))]
@@ -87,12 +87,12 @@ async fn put_draft(
     Json(draft): Json<DraftContent>,
 ) -> Result<StatusCode, Problem> {
     let owner = Owner::must(&deps.unconfined_state(), &identity)?;
-    let put = owner.put(&place(&kind)?, draft, Some(KEEP_MS));
+    let put = owner.put(&data_key(&kind)?, draft, Some(KEEP_MS));
     deps.write(&identity.actor, "draft kept", Vec::new(), vec![put]).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Forget a draft; none is no error.
+/// Delete a draft. Succeeds if there is none.
 #[utoipa::path(delete, path = "/api/v1/drafts/{kind}", tag = "drafts",
     params(("kind" = String, Path, description = "`rule-group`, …")),
     responses((status = 204, description = "There is none any more")))]
@@ -102,10 +102,10 @@ async fn delete_draft(
     Path(kind): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let owner = Owner::must(&deps.unconfined_state(), &identity)?;
-    let place = place(&kind)?;
-    if owner.read::<DraftContent>(&deps.store, &place)?.is_some() {
-        let forget = owner.forget(&place);
-        deps.write(&identity.actor, "draft forgotten", Vec::new(), vec![forget]).await?;
+    let key = data_key(&kind)?;
+    if owner.read::<DraftContent>(&deps.store, &key)?.is_some() {
+        let delete = owner.forget(&key);
+        deps.write(&identity.actor, "draft forgotten", Vec::new(), vec![delete]).await?;
     }
     Ok(StatusCode::NO_CONTENT)
 }

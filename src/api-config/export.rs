@@ -31,8 +31,7 @@ pub(crate) struct ExportQuery {
     label: Option<String>,
 }
 
-/// Declared objects as YAML that `apply` takes again; without API tokens, whose secrets nobody
-/// knows.
+/// Declared objects as YAML that `apply` accepts. API tokens are left out, since their secrets cannot be recovered.
 #[utoipa::path(get, path = "/api/v1/export", tag = "config", params(ExportQuery),
     responses((status = 200, description = "YAML documents", body = String, content_type = "application/yaml")))]
 async fn export(
@@ -49,14 +48,14 @@ async fn export(
             .collect::<Result<_, _>>()
             .map_err(|error| Problem::bad_query(error.to_string()))?,
     };
-    let (state, sight) = (deps.unconfined_state(), deps.visibility(&identity));
-    let readable = |kind: &&Kind| **kind != Kind::Token && sight.sees_some(**kind);
-    // The role for a kind may be held elsewhere than the role to read at all.
-    let parts = kinds.iter().filter(readable).map(|kind| (*kind, sight.part(*kind)));
+    let (state, visibility) = (deps.unconfined_state(), deps.visibility(&identity));
+    let readable = |kind: &&Kind| **kind != Kind::Token && visibility.sees_some(**kind);
+    // The client may be allowed to read each kind in different projects.
+    let parts = kinds.iter().filter(readable).map(|kind| (*kind, visibility.part(*kind)));
     let parts: Vec<_> = parts.collect();
     let objects = parts.iter().flat_map(|(kind, part)| part.of(*kind));
-    let chosen = objects.filter(|object| selector.holds(&object.labels));
-    let text = document::to_yaml(chosen).map_err(Problem::internal)?;
+    let selected = objects.filter(|object| selector.holds(&object.labels));
+    let text = document::to_yaml(selected).map_err(Problem::internal)?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];
     Ok((headers, [(INDEX, state.index.to_string())], text).into_response())
 }

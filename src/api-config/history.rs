@@ -1,4 +1,4 @@
-//! `/api/v1/history`: who changed what, when and why, with the difference.
+//! `/api/v1/history`: who changed what, when and why, with the diff.
 
 mod revert;
 
@@ -32,7 +32,7 @@ pub(crate) struct HistoryLine {
     pub revision: String,
     pub at: String,
     pub actor: String,
-    /// Why; may be empty.
+    /// The reason; may be empty.
     pub why: String,
     /// Kind of the object.
     pub kind: String,
@@ -48,7 +48,7 @@ pub(crate) struct HistoryLine {
 pub(crate) struct History {
     /// Newest first.
     pub items: Vec<HistoryLine>,
-    /// Give it as `cursor` for the next page; none = the end of what is kept.
+    /// Pass it as `cursor` for the next page; absent at the end of the retained history.
     pub next: Option<String>,
 }
 
@@ -62,13 +62,13 @@ pub(crate) struct HistoryQuery {
     kind: Option<String>,
     /// Only objects of this name.
     name: Option<String>,
-    /// Only changes by this account; `watchkeep` for what undid itself.
+    /// Only changes by this account; `watchkeep` for automatic reverts.
     by: Option<String>,
     /// Only revisions below this one: `next` of the page before.
     before: Option<String>,
     /// The same as `before`.
     cursor: Option<String>,
-    /// Items a page, 1 to 1000; a page ends with a whole revision.
+    /// Items per page, 1 to 1000; a revision is never split across pages.
     limit: Option<String>,
 }
 
@@ -92,11 +92,11 @@ async fn history(
                 let more = entries.len() == limit;
                 (entries, more)
             }
-            None => store.history_where(before, limit, |entry| filter.takes(entry, &deps))?,
+            None => store.history_where(before, limit, |entry| filter.matches(entry, &deps))?,
         };
         let next = entries.last().filter(|_| more).map(|last| last.revision.to_string());
-        let taken = entries.iter().filter(|entry| filter.takes(entry, &deps));
-        let items = taken.map(|entry| line(entry, &deps)).collect();
+        let matching = entries.iter().filter(|entry| filter.matches(entry, &deps));
+        let items = matching.map(|entry| line(entry, &deps)).collect();
         Ok(History { items, next })
     };
     let page = tokio::task::spawn_blocking(page)
@@ -105,9 +105,9 @@ async fn history(
     Ok(axum::Json(page))
 }
 
-/// Which entries are asked for, and may be seen.
+/// Selects the entries that were requested and that the client may see.
 struct Filter {
-    sight: Visibility,
+    visibility: Visibility,
     kind: Option<Kind>,
     name: Option<String>,
     by: Option<String>,
@@ -116,13 +116,13 @@ struct Filter {
 }
 
 impl Filter {
-    fn of(query: HistoryQuery, sight: Visibility) -> Result<Self, Problem> {
+    fn of(query: HistoryQuery, visibility: Visibility) -> Result<Self, Problem> {
         let kind = query.kind.as_deref().map(str::parse).transpose();
         let kind = kind
             .map_err(|e: watchkeep_model::kind::UnknownKind| Problem::bad_query(e.to_string()))?;
         let given = |text: Option<String>| text.filter(|text| !text.trim().is_empty());
         Ok(Self {
-            sight,
+            visibility,
             kind,
             name: given(query.name),
             by: given(query.by),
@@ -130,11 +130,10 @@ impl Filter {
         })
     }
 
-    /// The one object that is asked for by kind and name alone: the store finds its history
-    /// without looking at that of others.
+    /// The key, if the request is for one object and nothing else. The store can look up its history without a scan.
     fn one_object(&self) -> Option<Key> {
-        // Where a page ends would tell of what is not shown.
-        if !self.kind.is_some_and(|kind| self.sight.sees_all(kind))
+        // For a confined client, the end of a page would reveal hidden entries.
+        if !self.kind.is_some_and(|kind| self.visibility.sees_all(kind))
             || self.by.is_some()
             || self.text.is_some()
         {
@@ -143,8 +142,8 @@ impl Filter {
         Some(Key { kind: self.kind?, name: self.name.as_deref()?.parse().ok()? })
     }
 
-    fn takes(&self, entry: &HistoryEntry, deps: &Deps) -> bool {
-        visible(entry, &self.sight)
+    fn matches(&self, entry: &HistoryEntry, deps: &Deps) -> bool {
+        visible(entry, &self.visibility)
             && self.kind.is_none_or(|kind| kind == entry.key.kind)
             && self.name.as_deref().is_none_or(|name| name == entry.key.name.as_str())
             && self.by.as_deref().is_none_or(|by| by == entry.actor)
@@ -168,7 +167,7 @@ fn revision(text: &str) -> Result<Revision, Problem> {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct RevisionQuery {
-    /// Another revision: what differs between the states after the two, older to newer, instead.
+    /// Another revision: returns the diff between the states after the two, from older to newer.
     against: Option<String>,
 }
 
@@ -182,14 +181,14 @@ async fn one_revision(
     Path(text): Path<String>,
     Query(query): Query<RevisionQuery>,
 ) -> Result<axum::Json<History>, Problem> {
-    let sight = deps.visibility(&identity);
-    let mut entries = seen_of(&deps, &sight, &text)?;
+    let visibility = deps.visibility(&identity);
+    let mut entries = visible_entries(&deps, &visibility, &text)?;
     if let Some(other) = query.against.as_deref() {
-        // Both must be known, else what lies between them may not be kept any more; and seen,
-        // else the answer tells that there was a change of somebody else.
-        seen_of(&deps, &sight, other)?;
+        // Both must exist, or the entries between them may have been pruned. Both must be visible, or the response would
+        // reveal that another project made a change.
+        visible_entries(&deps, &visibility, other)?;
         entries = between(&deps, &text, other)?;
-        entries.retain(|entry| visible(entry, &sight));
+        entries.retain(|entry| visible(entry, &visibility));
     }
     Ok(axum::Json(History {
         items: entries.iter().map(|entry| line(entry, &deps)).collect(),
@@ -203,7 +202,7 @@ fn between(deps: &Deps, one: &str, other: &str) -> Result<Vec<HistoryEntry>, Pro
     let number = |text: &str| text.parse::<Revision>().map_err(|_| no_revision(text));
     let (one, other) = (number(one)?, number(other)?);
     let mut net: BTreeMap<Key, HistoryEntry> = BTreeMap::new();
-    // Newest first: the first met says who and what it is now, the last what it was.
+    // Newest first: an object's first entry has the author and the final state, its last one the initial state.
     for entry in deps.store.history_since(one.min(other))? {
         if entry.revision > one.max(other) {
             continue;
@@ -227,10 +226,14 @@ fn no_revision(text: &str) -> Problem {
     Problem::missing(format!("revision {}", text.chars().take(40).collect::<String>()))
 }
 
-/// What one revision changed, as far as it may be seen; 404 where that is nothing.
-fn seen_of(deps: &Deps, sight: &Visibility, text: &str) -> Result<Vec<HistoryEntry>, Problem> {
+/// The visible entries of one revision; 404 if there are none.
+fn visible_entries(
+    deps: &Deps,
+    visibility: &Visibility,
+    text: &str,
+) -> Result<Vec<HistoryEntry>, Problem> {
     let mut entries = entries_of(deps, text)?;
-    entries.retain(|entry| visible(entry, sight));
+    entries.retain(|entry| visible(entry, visibility));
     if entries.is_empty() { Err(no_revision(text)) } else { Ok(entries) }
 }
 
@@ -266,7 +269,7 @@ pub(crate) fn diff(before: Option<&Resource>, after: Option<&Resource>) -> Strin
     watchkeep_base::diff::unified((&before, &after), None, None)
 }
 
-/// An object as people write it.
+/// An object as a user would write it.
 fn yaml(object: &Resource) -> String {
     watchkeep_render::yaml::text(&undo::declared(object)).unwrap_or_default()
 }

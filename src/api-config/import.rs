@@ -1,7 +1,7 @@
-//! `POST /api/v1/import`: whatever people have becomes declared objects, with a plan before.
+//! `POST /api/v1/import`: turns existing files (host lists, rules, configurations, dashboards) into declared objects.
 //!
-//! A file with problems changes nothing, unless `partial` is asked for. What exists is changed only
-//! for the one who has seen that: by the id of the plan.
+//! A file with problems changes nothing, unless `partial` is set. Existing objects are changed only if the client
+//! confirms the plan of a dry run, by sending its id.
 
 mod comparison;
 mod limits;
@@ -50,23 +50,23 @@ pub(crate) struct ImportQuery {
     project: Option<String>,
     /// Scrape job of targets that name none; `node` without it.
     job: Option<String>,
-    /// Port of addresses that have none, instead of the one that the job's others have.
+    /// Port for addresses without one, instead of the port of the job's other targets.
     port: Option<u16>,
-    /// Encoding of the texts, instead of the recognised one: `gb18030`, `latin1`.
+    /// Encoding of the texts, instead of the detected one: `gb18030`, `latin1`.
     encoding: Option<String>,
     /// `true`: scrapes names where a list has both names and addresses.
     by_name: Option<String>,
     /// Host name or IP address of the machine that `localhost` means in a `prometheus.yml`.
     old_host: Option<String>,
-    /// Name of the file, where the body is one.
+    /// Name of the file, if the body is a single file.
     file: Option<String>,
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     dry_run: Option<String>,
-    /// `true`: says what the files are and hold, and checks nothing of it: for while somebody types.
+    /// `true`: only parses the files, without validating them: for a preview while the user types.
     only_read: Option<String>,
-    /// `true`: takes the good objects of files that have problems, too.
+    /// `true`: also imports the valid objects of files that have problems.
     partial: Option<String>,
-    /// Id of the plan that was shown: needed where objects that exist are changed.
+    /// Id of the plan from a dry run; required if existing objects are changed.
     plan: Option<String>,
 }
 
@@ -85,12 +85,12 @@ struct UploadedFile {
     content: String,
 }
 
-/// What becomes of files.
+/// The result of an import.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Imported {
     /// It was a dry run: nothing was written.
     dry_run: bool,
-    /// Id of this plan, which agrees to it.
+    /// Id of this plan; send it as `plan` to confirm.
     plan: String,
     /// Log index of the write; none when nothing was written.
     index: Option<String>,
@@ -103,35 +103,35 @@ pub(crate) struct Imported {
     comparison: Option<ImportComparison>,
 }
 
-/// What becomes of one file.
+/// The result for one file.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportedFile {
     file: String,
     /// `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`.
     kind: String,
-    /// How its text is written: `UTF-8`, `GB18030`, …
+    /// Its encoding: `UTF-8`, `GB18030`, …
     encoding: String,
     /// It has problems and changes nothing.
     left_out: bool,
-    /// What it becomes.
+    /// The objects made from it.
     objects: Vec<ImportedObject>,
-    /// What is wrong with it or cannot be held.
+    /// Errors, and what cannot be represented.
     problems: Vec<ImportFinding>,
-    /// What was decided for whoever sent it.
+    /// Choices that the import made for the user.
     notes: Vec<ImportFinding>,
 }
 
-/// What becomes of one object.
+/// The result for one object.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportedObject {
     kind: String,
     name: String,
-    /// Line that it begins in, where it has one.
+    /// The line at which it begins, if known.
     line: Option<u32>,
     /// Its labels, if it has any.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     labels: Labels,
-    /// What it shall be.
+    /// Its spec after the import.
     #[schema(value_type = Object)]
     spec: Value,
     /// `create`, `update` or `unchanged`.
@@ -139,12 +139,12 @@ pub(crate) struct ImportedObject {
     /// Unified diff of its YAML; none where nothing was planned.
     #[serde(skip_serializing_if = "String::is_empty")]
     diff: String,
-    /// Of a dashboard: what becomes of each panel but rows.
+    /// For a dashboard: its panels, without the rows.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     panels: Vec<ImportedPanel>,
 }
 
-/// What becomes of one panel of a dashboard.
+/// Whether a panel of a dashboard can be drawn.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportedPanel {
     /// Its number in the dashboard.
@@ -170,7 +170,7 @@ impl From<PanelReport> for ImportedPanel {
     }
 }
 
-/// One thing to know about a file.
+/// A problem or note about a file.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportFinding {
     /// Line in the file, from 1, where it is about one.
@@ -181,7 +181,7 @@ pub(crate) struct ImportFinding {
     message: String,
 }
 
-/// Import what is there already: lists of hosts in any form, rule files, `prometheus.yml`,
+/// Import existing files: lists of hosts in any form, rule files, `prometheus.yml`,
 /// `alertmanager.yml`, dashboards of Grafana. The body is one file as it is, or JSON with several:
 /// `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`. One import takes at most 16 MiB, 1000
 /// files and 20000 objects or hosts.
@@ -225,9 +225,9 @@ async fn import(
     let read = read.await.map_err(|error| Problem::internal(error.to_string()))?;
     limits::check_objects(&read)?;
     let mut plan = ImportPlan::new(read, partial);
-    plan.settle_values(&deps, &author.identity)?;
+    plan.plan_values(&deps, &author.identity)?;
     if !only_read {
-        Box::pin(plan.settle_and_compare(&deps, &author)).await?;
+        Box::pin(plan.validate_and_compare(&deps, &author)).await?;
     }
     let id = plan.id(&deps.unconfined_state());
     let mut index = None;
@@ -235,10 +235,10 @@ async fn import(
         index = plan.write(&deps, &author, &id, query.plan.as_deref()).await?;
         plan.set_values(&deps, &author.identity).await;
     }
-    let answer = plan.answer(&deps, dry_run, id, index.clone());
+    let response = plan.response(&deps, dry_run, id, index.clone());
     Ok(match index {
-        Some(index) => ([(INDEX, index)], axum::Json(answer)).into_response(),
-        None => axum::Json(answer).into_response(),
+        Some(index) => ([(INDEX, index)], axum::Json(response)).into_response(),
+        None => axum::Json(response).into_response(),
     })
 }
 
@@ -250,41 +250,46 @@ fn old_host(text: &str) -> Result<String, Problem> {
     })
 }
 
-/// What is there and cannot be seen by somebody with a scope.
+/// The targets, rule groups and dashboards that exist but are hidden from a confined client.
 fn hidden(deps: &Deps) -> BTreeSet<Key> {
     if deps.visible.is_all() {
         return BTreeSet::new();
     }
-    let (all, seen) = (deps.unconfined_state(), deps.state());
+    let (all, visible) = (deps.unconfined_state(), deps.state());
     let kinds = [Kind::Target, Kind::RuleGroup, Kind::Dashboard];
     let objects = kinds.iter().flat_map(|kind| all.of(*kind));
-    let unseen = objects.filter(|it| seen.get(it.kind, it.name.as_str()).is_none());
+    let unseen = objects.filter(|it| visible.get(it.kind, it.name.as_str()).is_none());
     unseen.map(Resource::key).collect()
 }
 
-/// The files of a body. JSON may be a file itself: a list of targets, say.
+/// The files of a body. A JSON body may also be a single file, such as a list of targets.
 fn sources(mime: &str, name: Option<String>, body: Vec<u8>) -> Result<Vec<Source>, Problem> {
-    let several = Some(&body).filter(|_| mime == "application/json" && name.is_none());
-    let Some(UploadBatch { files }) = several.and_then(|body| serde_json::from_slice(body).ok())
+    let batch_body = Some(&body).filter(|_| mime == "application/json" && name.is_none());
+    let Some(UploadBatch { files }) = batch_body.and_then(|body| serde_json::from_slice(body).ok())
     else {
         return Ok(vec![Source { name: name.unwrap_or_else(|| "-".to_owned()), bytes: body }]);
     };
-    let decode = |sent: UploadedFile| {
-        let bytes = base64::engine::general_purpose::STANDARD.decode(&sent.content);
+    let decode = |upload: UploadedFile| {
+        let bytes = base64::engine::general_purpose::STANDARD.decode(&upload.content);
         let bytes = bytes.map_err(|_| {
-            Problem::malformed(format!("the content of {} is not base64", sent.file))
+            Problem::malformed(format!("the content of {} is not base64", upload.file))
         })?;
-        Ok(Source { name: sent.file, bytes })
+        Ok(Source { name: upload.file, bytes })
     };
     files.into_iter().map(decode).collect()
 }
 
-/// How what became of files is told.
 impl ImportPlan {
-    fn answer(&self, deps: &Deps, dry_run: bool, plan: String, index: Option<String>) -> Imported {
+    fn response(
+        &self,
+        deps: &Deps,
+        dry_run: bool,
+        plan: String,
+        index: Option<String>,
+    ) -> Imported {
         let state = deps.state();
         let files = (0..self.files.len()).map(|at| self.file(at, &state)).collect();
-        // They speak of metrics and objects of everybody.
+        // Warnings name metrics and objects of all projects.
         let warnings = self.warnings.iter().filter(|_| deps.visible.is_all()).cloned().collect();
         Imported { dry_run, plan, index, files, warnings, comparison: self.comparison.clone() }
     }
@@ -301,18 +306,18 @@ impl ImportPlan {
             code: error.code.clone(),
             message: format!("{}: {}", error.path, error.message),
         });
-        let good = file.puts.iter().filter(|put| !self.bad.contains(&put.key()));
-        let is_alone = |(key, value): &(&Key, &NewValue)| {
+        let valid = file.puts.iter().filter(|put| !self.invalid.contains(&put.key()));
+        let is_value_only = |(key, value): &(&Key, &NewValue)| {
             value.file == at && !file.puts.iter().any(|put| put.key() == **key)
         };
-        let alone = self.values.iter().filter(is_alone);
-        let alone = alone.map(|(key, value)| value_alone(key, value, state));
+        let value_only = self.values.iter().filter(is_value_only);
+        let value_only = value_only.map(|(key, value)| value_only_change(key, value, state));
         ImportedFile {
             file: file.file.clone(),
             kind: kind_text(file.kind).into(),
             encoding: file.encoding.clone(),
             left_out: self.is_left_out(at),
-            objects: good.map(|put| self.object(put, state)).chain(alone).collect(),
+            objects: valid.map(|put| self.object(put, state)).chain(value_only).collect(),
             problems: file.problems.iter().map(finding).chain(refused).collect(),
             notes: file.notes.iter().map(finding).collect(),
         }
@@ -351,8 +356,8 @@ impl ImportPlan {
     }
 }
 
-/// A secret that gets another value and stays as it is declared.
-fn value_alone(key: &Key, value: &NewValue, state: &DeclaredState) -> ImportedObject {
+/// A secret whose value changes while its declaration stays the same.
+fn value_only_change(key: &Key, value: &NewValue, state: &DeclaredState) -> ImportedObject {
     let declared = state.get(key.kind, key.name.as_str());
     ImportedObject {
         kind: key.kind.to_string(),

@@ -1,4 +1,4 @@
-//! `/api/v1/KINDS` and `/api/v1/KINDS/NAME`: the declared objects, one pair of paths a kind.
+//! `/api/v1/KINDS` and `/api/v1/KINDS/NAME`: the declared objects, with one pair of paths for each kind.
 
 use watchkeep_web::{
     AppState,
@@ -35,15 +35,15 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
     for kind in Kind::ALL.iter().copied() {
         let reader = Policy::Read(kind);
         let many = format!("/api/v1/{}", kind.plural());
-        let list = move |state, opened, identity, query| {
-            list_objects(kind, state, opened, identity, query)
+        let list = move |state, deps, identity, query| {
+            list_objects(kind, state, deps, identity, query)
         };
         let operation = move || crate::operations::list_operation(kind);
         router = router.add(reader, by_hand(HttpMethod::Get, &many, operation, get(list)));
 
         let one = format!("{many}/{{name}}");
-        let read = move |state, opened, identity, path, headers| {
-            read_object(kind, state, opened, identity, path, headers)
+        let read = move |state, deps, identity, path, headers| {
+            read_object(kind, state, deps, identity, path, headers)
         };
         let operation = move || crate::operations::read_operation(kind);
         router = router.add(reader, by_hand(HttpMethod::Get, &one, operation, get(read)));
@@ -51,14 +51,14 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
         let writer = Policy::Write(kind);
         // A token without its secret is of no use: it is made by `POST /api/v1/tokens`.
         if kind != Kind::Token {
-            let write = move |state, opened, identity, path, request| {
-                put_object(kind, state, opened, identity, path, request)
+            let write = move |state, opened: deps, identity, path, request| {
+                put_object(kind, state, deps, identity, path, request)
             };
             let operation = move || crate::operations::put_operation(kind);
             router = router.add(writer, by_hand(HttpMethod::Put, &one, operation, put(write)));
         }
-        let remove = move |opened, identity, path, request| {
-            delete_object(kind, opened, identity, path, request)
+        let remove = move |deps, identity, path, request| {
+            delete_object(kind, deps, identity, path, request)
         };
         let operation = move || crate::operations::delete_operation(kind);
         router = router.add(writer, by_hand(HttpMethod::Delete, &one, operation, delete(remove)));
@@ -80,13 +80,13 @@ async fn list_objects(
     let page = Page::cut(found, window);
     let index = [(INDEX, declared.index.to_string())];
     if hosts::is_observed(kind) {
-        let look = hosts::HostView::of(&state, &deps, &identity).await?;
-        return Ok((index, axum::Json(page.map(|object| look.with(object)))).into_response());
+        let view = hosts::HostView::of(&state, &deps, &identity).await?;
+        return Ok((index, axum::Json(page.map(|object| view.with(object)))).into_response());
     }
     Ok((index, axum::Json(page)).into_response())
 }
 
-/// The objects of a kind that fulfil a query, by name.
+/// The objects of a kind that match a query, ordered by name.
 fn select<'s>(
     state: &'s DeclaredState,
     kind: Kind,
@@ -95,9 +95,9 @@ fn select<'s>(
     let selector = Selector::parse(query.label.as_deref())?;
     let scope = query.scope();
     let wanted = |object: &&Resource| {
-        let placed = || list::dimensions(state, object).is_none_or(|labels| scope.holds(&labels));
+        let in_scope = || list::dimensions(state, object).is_none_or(|labels| scope.holds(&labels));
         selector.holds(&object.labels)
-            && (scope.is_everything() || placed())
+            && (scope.is_everything() || in_scope())
             && (query.q.is_none() || has_words(object, query.q.as_deref()))
     };
     Ok(state.of(kind).filter(wanted).collect())
@@ -109,7 +109,7 @@ fn has_words(object: &Resource, q: Option<&str>) -> bool {
     list::matches_words(q, [object.name.as_str(), &spec].into_iter().chain(labels))
 }
 
-/// 404; for a project, with those that the client sees.
+/// 404; for a project, with a hint at those that the client sees.
 pub(super) fn missing(deps: &Deps, kind: Kind, name: &str) -> Problem {
     let hint = (kind == Kind::Project).then(|| project_hint(name, &deps.state(), &deps.visible));
     let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
@@ -132,10 +132,10 @@ async fn read_object(
     let known = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
     let tag = etag(object);
     if hosts::is_observed(kind) {
-        // What is seen of it changes without it.
-        let look = hosts::HostView::of(&state, &deps, &identity).await?;
+        // Its observed state changes without a new revision, so there is no 304.
+        let view = hosts::HostView::of(&state, &deps, &identity).await?;
         let headers = [(header::ETAG, tag), (INDEX, index)];
-        return Ok((headers, axum::Json(look.with(object))).into_response());
+        return Ok((headers, axum::Json(view.with(object))).into_response());
     }
     if known.is_some_and(|known| known.split(',').any(|k| strip_tag(k) == strip_tag(&tag))) {
         return Ok(
@@ -174,27 +174,27 @@ async fn put_object(
     Ok((status, headers, axum::Json(&*object)).into_response())
 }
 
-/// The object as this write left it, and its index. Not as it is by now: with the ETag of what
-/// somebody else wrote since, the author's next change would overwrite that unseen.
+/// The object as this write left it, and the write's index. Not its current state: with the ETag of a later write by
+/// somebody else, the author's next change would overwrite that write unseen.
 fn as_written(deps: &Deps, key: &Key, outcome: &Outcome) -> Result<(Arc<Resource>, u64), Problem> {
     let of = |state: &DeclaredState| state.resources.get(&key.kind)?.get(&key.name).cloned();
     let gone = || Problem::missing(format!("{key} any more"));
     let Some(written) = &outcome.written else {
         return Ok((of(&outcome.base_state).ok_or_else(gone)?, outcome.base_state.index));
     };
-    let now = of(&deps.state());
-    if let Some(object) = now.as_ref().filter(|object| object.revision.0 <= written.index) {
+    let current = of(&deps.state());
+    if let Some(object) = current.as_ref().filter(|object| object.revision.0 <= written.index) {
         return Ok((Arc::clone(object), written.index));
     }
     let upto = Some(Revision(written.index + 1));
     let found = deps.store.history(Some(key), upto, 1).map_err(|error| {
         Problem::internal(format!("the history of {key} cannot be read: {error}"))
     })?;
-    let then = found.into_iter().next().and_then(|entry| entry.after);
-    Ok((then.or(now).ok_or_else(gone)?, written.index))
+    let at_write = found.into_iter().next().and_then(|entry| entry.after);
+    Ok((at_write.or(current).ok_or_else(gone)?, written.index))
 }
 
-/// The body as a document: kind and name may be left out, but must not say otherwise.
+/// The body as a document. Kind and name may be omitted, but must not contradict the path.
 fn document_of(kind: Kind, name: &str, mut body: Value) -> Result<Declared, Problem> {
     let object = body.as_object_mut();
     let object = object.ok_or_else(|| Problem::malformed("the body must be a JSON object"))?;

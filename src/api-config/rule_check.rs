@@ -1,4 +1,4 @@
-//! `/api/v1/rules/check` and `/test`: is it good, before it is saved?
+//! `/api/v1/rules/check` and `/test`: validates and tests rules before they are saved.
 
 use axum::extract::{FromRequest as _, State};
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(viewer, routes!(check_rule)).add(tester, routes!(test_rules))
 }
 
-/// A rule to look at.
+/// A rule to check.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RuleDraft {
@@ -38,18 +38,18 @@ pub(crate) struct RuleDraft {
     rule: Value,
 }
 
-/// What is wrong with a rule, and what looks wrong. Paths are relative to the rule; line and
+/// The errors and warnings of a rule. Paths are relative to the rule; line and
 /// column count within the text of the field.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct RuleChecked {
-    /// Keep it from being saved.
+    /// These prevent saving.
     errors: Vec<ProblemItem>,
-    /// Do not.
+    /// These do not prevent saving.
     warnings: Vec<ProblemItem>,
 }
 
-/// Check one rule without saving it: `PromQL`, durations, labels, templates, and by what is known
-/// of the metrics it names.
+/// Check one rule without saving it: `PromQL`, durations, labels, templates, and the metadata of the metrics that it
+/// names.
 #[utoipa::path(post, path = "/api/v1/rules/check", tag = "rules", request_body = RuleDraft,
     responses((status = 200, description = "What is wrong, if anything", body = RuleChecked)))]
 async fn check_rule(
@@ -57,30 +57,34 @@ async fn check_rule(
     identity: Identity,
     Json(draft): Json<RuleDraft>,
 ) -> Result<axum::Json<RuleChecked>, Problem> {
-    let confined = confined(&identity, &draft);
-    let (judge, expr) = (deps.clone(), draft.rule["expr"].as_str().unwrap_or_default().to_owned());
+    let scope_errors = confinement_errors(&identity, &draft);
+    let (deps_for_check, expr) =
+        (deps.clone(), draft.rule["expr"].as_str().unwrap_or_default().to_owned());
     let checked = tokio::task::spawn_blocking(move || {
-        // What is known of metrics is known of everybody's.
+        // The metadata covers all projects, so a confined client does not get it.
         let facts = if deps.visible.is_all() { deps.admission.facts() } else { &NoFacts };
         rules::check(&deps.state(), facts, draft.project.as_deref(), &draft.rule)
     });
     let mut checked = checked.await.map_err(|error| Problem::internal(error.to_string()))?;
-    if judge.visible.is_all() && may_be_newer(&expr) {
-        let newer = judge.admission.newer_promql(&judge.unconfined_state(), [expr].into()).await;
+    if deps_for_check.visible.is_all() && may_be_newer(&expr) {
+        let newer = deps_for_check
+            .admission
+            .newer_promql(&deps_for_check.unconfined_state(), [expr].into())
+            .await;
         checked.errors.retain(|error| newer.is_empty() || error.code != Code::PromQl);
     }
     let items =
         |found: &[admission::FieldError]| found.iter().map(change::item).collect::<Vec<_>>();
     let mut errors = items(&checked.errors);
     let is_new = |error: &ProblemItem| errors.iter().all(|known| known.path != error.path);
-    let more: Vec<ProblemItem> = confined.into_iter().filter(is_new).collect();
+    let more: Vec<ProblemItem> = scope_errors.into_iter().filter(is_new).collect();
     errors.extend(more);
     Ok(axum::Json(RuleChecked { errors, warnings: items(&checked.warnings) }))
 }
 
-/// What would be refused when somebody with a scope saves it, and nobody else.
-fn confined(identity: &Identity, draft: &RuleDraft) -> Vec<ProblemItem> {
-    const BEFORE: &str = "rule-group/draft/spec/rules/0/";
+/// The errors that only a confined client would get when saving the rule.
+fn confinement_errors(identity: &Identity, draft: &RuleDraft) -> Vec<ProblemItem> {
+    const PATH_PREFIX: &str = "rule-group/draft/spec/rules/0/";
     let spec = json!({"project": draft.project, "rules": [draft.rule]});
     let object = json!({"kind": "rule-group", "name": "draft", "spec": spec});
     let object = admission::document::parse_value(object).ok();
@@ -88,14 +92,14 @@ fn confined(identity: &Identity, draft: &RuleDraft) -> Vec<ProblemItem> {
         return Vec::new();
     };
     let refused = watchkeep_admission::authorize::confine_rules(&mut object, None);
-    let below = |error: ProblemItem| {
-        let path = error.path.strip_prefix(BEFORE)?.to_owned();
+    let relative = |error: ProblemItem| {
+        let path = error.path.strip_prefix(PATH_PREFIX)?.to_owned();
         Some(ProblemItem { path, ..error })
     };
-    refused.into_iter().filter_map(below).collect()
+    refused.into_iter().filter_map(relative).collect()
 }
 
-/// A test of rules, with promtool's words for what is in `tests`.
+/// A unit test of rules; `tests` has promtool's format.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TestDraft {
@@ -104,20 +108,20 @@ pub(crate) struct TestDraft {
     /// Prometheus duration; promtool's default is 1 m.
     #[serde(default)]
     evaluation_interval: Option<String>,
-    /// promtool's own.
+    /// In promtool's format.
     tests: Vec<Map<String, Value>>,
-    /// Objects as `/api/v1/apply` takes them that are to be in force while the test runs: a rule
-    /// group that is not saved yet.
+    /// Objects in the format of `/api/v1/apply` that apply only during the test, such as a rule group that is not saved
+    /// yet.
     #[serde(default)]
     changes: Vec<Value>,
 }
 
-/// How a test ended.
+/// The result of a test.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct Tested {
-    /// Everything came out as expected.
+    /// All expectations were met.
     passed: bool,
-    /// promtool's words.
+    /// The output of promtool.
     output: String,
 }
 
@@ -164,7 +168,7 @@ async fn draft(
     TestDraft::deserialize(value).map_err(|error| Problem::malformed(error.to_string()))
 }
 
-/// The state with `changes` in it; refused when they are not good.
+/// The state with `changes` applied; an error if they are invalid.
 fn candidate(
     state: &watchkeep_model::cluster::DeclaredState,
     changes: Vec<Value>,
@@ -178,7 +182,7 @@ fn candidate(
             Err(found) => errors.extend(found),
         }
     }
-    // Nothing else decides how a test ends, and what it refers to is not told by trying.
+    // Only these kinds affect a test. Allowing others would let a client probe for objects that it cannot see.
     let puts = request.puts.iter().map(admission::Put::key);
     let mut keys = puts.chain(request.deletes.iter().map(|delete| delete.key.clone()));
     if let Some(key) = keys.find(|key| !matches!(key.kind, Kind::RuleGroup | Kind::RuleTest)) {

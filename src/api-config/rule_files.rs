@@ -1,4 +1,4 @@
-//! `/api/v1/rules/import` and `/export`: Prometheus' own rule files in and out.
+//! `/api/v1/rules/import` and `/export`: imports and exports Prometheus rule files.
 
 use super::resources::missing;
 use axum::{
@@ -32,16 +32,16 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ImportQuery {
-    /// Name of the project that will own the groups; general ones of an admin belong to none.
+    /// Name of the project that will own the groups. When an admin imports, general groups belong to no project.
     project: String,
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     dry_run: Option<String>,
-    /// `true`: keeps the good groups and reports the rest.
+    /// `true`: keeps the valid groups and reports the rest.
     partial: Option<String>,
 }
 
-/// Import a Prometheus rule file: one `rule-group` a group. What `promtool check rules` refuses
-/// is refused with line and column; the same file again changes nothing.
+/// Import a Prometheus rule file, with one `rule-group` for each group. What `promtool check rules` refuses is refused
+/// with line and column. Importing the same file again changes nothing.
 #[utoipa::path(post, path = "/api/v1/rules/import", tag = "rules", params(ImportQuery),
     request_body(content((String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
@@ -74,8 +74,8 @@ async fn import_rules(
     let parsed = tokio::task::spawn_blocking(move || read(&text, &project, &declared));
     let Parsed { puts, errors } =
         parsed.await.map_err(|error| Problem::internal(error.to_string()))?;
-    let named = author.request(&format!("imported rules for {}", query.project));
-    let batch = Request { puts, partial, ..named };
+    let base = author.request(&format!("imported rules for {}", query.project));
+    let batch = Request { puts, partial, ..base };
     apply::apply_batch(&deps, &author, batch, errors, dry_run).await
 }
 
@@ -100,13 +100,13 @@ async fn export_rules(
     Query(query): Query<ExportQuery>,
 ) -> Result<Response, Problem> {
     let state = deps.state();
-    let there = |kind: Kind, name: &Option<String>| match name {
+    let check_exists = |kind: Kind, name: &Option<String>| match name {
         Some(name) if state.get(kind, name).is_none() => Err(missing(&deps, kind, name)),
         _ => Ok(()),
     };
-    there(Kind::Project, &query.project)?;
-    there(Kind::RuleGroup, &query.group)?;
-    there(Kind::RuleTest, &query.test)?;
+    check_exists(Kind::Project, &query.project)?;
+    check_exists(Kind::RuleGroup, &query.group)?;
+    check_exists(Kind::RuleTest, &query.test)?;
     let text = match query.test.as_deref().and_then(|name| state.get(Kind::RuleTest, name)) {
         None => rules::export::rule_file(&state, query.project.as_deref(), query.group.as_deref()),
         Some(stored) => stored

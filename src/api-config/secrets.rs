@@ -44,7 +44,7 @@ async fn set_secret(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Sets a value in somebody's name, if it is theirs to set.
+/// Sets a secret's value, if the client may.
 pub(super) async fn set(
     deps: &Deps,
     identity: &Identity,
@@ -52,7 +52,7 @@ pub(super) async fn set(
     value: &Secret<String>,
 ) -> Result<(), Problem> {
     let (key, revision) = may_set(deps, identity, name)?;
-    let judged = Precondition::Revision(key, revision);
+    let unchanged = Precondition::Revision(key, revision);
     let (exists, put) =
         deps.notify.put_secret(name, value, &identity.actor).map_err(|error| match error {
             SecretError::Missing(name) => Problem::missing(format!("secret {name}")),
@@ -64,13 +64,13 @@ pub(super) async fn set(
         })?;
     let note = identity.note(Verb::SecretSet).about(format!("secret/{name}"));
     let changes = vec![put, (&note).into()];
-    let written = deps.write(&identity.actor, "secret set", vec![exists, judged], changes).await;
+    let written = deps.write(&identity.actor, "secret set", vec![exists, unchanged], changes).await;
     written.map_err(|error| match error {
-        WriteError::Precondition(lost) if lost.position == 0 => {
+        WriteError::Precondition(failed) if failed.position == 0 => {
             Problem::missing(format!("secret {name}"))
         }
-        WriteError::Precondition(lost) => {
-            Problem::changed(&format!("secret/{name}"), &revision.to_string(), lost.found)
+        WriteError::Precondition(failed) => {
+            Problem::changed(&format!("secret/{name}"), &revision.to_string(), failed.found)
         }
         other => other.into(),
     })?;
@@ -78,7 +78,8 @@ pub(super) async fn set(
     Ok(())
 }
 
-/// Whose value it is now is whose it must still be when it is written.
+/// Checks that the client may set the secret. Returns its revision, so that the write can require that the owner has not
+/// changed since.
 pub(super) fn may_set(
     deps: &Deps,
     identity: &Identity,
@@ -94,7 +95,7 @@ pub(super) fn may_set(
             Problem::forbidden(format!("secret {name} seals the backups: only an admin sets it")),
         ),
         Ok(()) => Ok((key, object.revision)),
-        // That of somebody else is none at all.
+        // Another project's secret is reported as missing.
         Err(_)
             if deps.visibility(identity).part(Kind::Secret).get(Kind::Secret, name).is_none() =>
         {

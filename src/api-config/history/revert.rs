@@ -19,9 +19,9 @@ use watchkeep_web::{
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct RevertQuery {
-    /// `true`: also where an object changed again since; those later changes are lost.
+    /// `true`: reverts even if an object was changed again since; those later changes are lost.
     force: Option<String>,
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     dry_run: Option<String>,
     /// Only what the revision changed in the object of this kind; needs `name`.
     kind: Option<String>,
@@ -29,12 +29,12 @@ pub(crate) struct RevertQuery {
     name: Option<String>,
 }
 
-/// A revert that was done, or would be.
+/// The result of a revert, or of its dry run.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Reverted {
-    /// The revision that undid it; none in a dry run and when everything was as before already.
+    /// The revision of the revert; none in a dry run, and if there was nothing to change.
     revision: Option<String>,
-    /// What it does.
+    /// Its changes.
     #[serde(flatten)]
     applied: Applied,
 }
@@ -54,25 +54,25 @@ pub(super) async fn revert(
     let force = flag("force", query.force.as_deref())?;
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let (parts, _) = request.into_parts();
-    let sight = deps.visibility(&identity);
+    let visibility = deps.visibility(&identity);
     let author = Author::of(identity, &parts)?;
     let mut entries = entries_of(&deps, &text)?;
-    // Of what somebody with a scope cannot see nothing is undone, and nothing said.
+    // Entries that a confined client cannot see are neither reverted nor mentioned.
     if !deps.visible.is_all() {
-        entries.retain(|entry| visible(entry, &sight));
+        entries.retain(|entry| visible(entry, &visibility));
         if entries.is_empty() {
             return Err(no_revision(&text));
         }
     }
-    let mut what = format!("revert of {text}");
+    let mut reason = format!("revert of {text}");
     if let Some(key) = key_of(&query)? {
         entries.retain(|entry| entry.key == key);
         if entries.is_empty() {
             return Err(Problem::missing(format!("{key} in {}", no_revision(&text).detail)));
         }
-        what = format!("revert of {text} in {key}");
+        reason = format!("revert of {text} in {key}");
     }
-    let request = undo::request(&entries, force, author.request_to(Verb::Revert, &what));
+    let request = undo::request(&entries, force, author.request_to(Verb::Revert, &reason));
     let outcome = if dry_run {
         change::dry_run(&deps, &author, request).await?
     } else {
@@ -80,10 +80,10 @@ pub(super) async fn revert(
     };
     let revision = outcome.written.as_ref().map(|written| written.index.to_string());
     let applied = apply::applied(&deps, dry_run, revision.clone(), outcome).await?;
-    let answer = axum::Json(Reverted { revision: revision.clone(), applied });
+    let response = axum::Json(Reverted { revision: revision.clone(), applied });
     Ok(match revision {
-        Some(index) => ([(INDEX, index)], answer).into_response(),
-        None => answer.into_response(),
+        Some(index) => ([(INDEX, index)], response).into_response(),
+        None => response.into_response(),
     })
 }
 

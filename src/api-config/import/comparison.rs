@@ -20,7 +20,7 @@ pub(crate) struct ImportComparison {
     rules: ComparedCount,
     /// By the channels that an alert reaches.
     routes: ComparedCount,
-    /// What could not be compared, and why. It is in no count.
+    /// What could not be compared, and why. It is not part of any count.
     not_compared: Vec<String>,
     /// What Watchkeep changes on purpose.
     intended: Vec<String>,
@@ -40,24 +40,24 @@ impl From<&Section> for ComparedCount {
 }
 
 impl ImportPlan {
-    /// Compares with all that can be imported, as with `partial`: a difference then is a problem like any other, and
-    /// shows what `partial` would cost.
-    pub(super) async fn settle_and_compare(
+    /// Validates the plan, and compares the original configuration with everything that can be imported, as with
+    /// `partial`. A difference becomes a problem of its file, and so shows what `partial` would lose.
+    pub(super) async fn validate_and_compare(
         &mut self,
         deps: &Deps,
         author: &Author,
     ) -> Result<(), Problem> {
         if !self.files.iter().any(verify::has_baseline) {
-            return self.settle(deps, author).await.map(drop);
+            return self.validate(deps, author).await.map(drop);
         }
         let has_left_out = self.left_out() > 0;
         let partial = std::mem::replace(&mut self.partial, true);
-        let after = self.settle(deps, author).await;
+        let after = self.validate(deps, author).await;
         self.partial = partial;
         let after = match after {
             Ok(after) => after,
-            // The refusal may be of a file that is not going to be written.
-            Err(_) if has_left_out => return self.settle(deps, author).await.map(drop),
+            // The error may come from a file that will not be written.
+            Err(_) if has_left_out => return self.validate(deps, author).await.map(drop),
             Err(problem) => return Err(problem),
         };
         let comparison = verify::compare(&self.files, &after, deps.admission.checker()).await;
@@ -69,7 +69,7 @@ impl ImportPlan {
         let mut summary = comparison.summary();
         if self.left_out() > 0 {
             summary.insert_str(0, "if the files with problems are imported, too: ");
-            self.settle(deps, author).await?;
+            self.validate(deps, author).await?;
         }
         self.comparison = Some(ImportComparison {
             summary,

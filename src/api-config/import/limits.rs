@@ -1,11 +1,11 @@
-//! Refuses an import that is too large, each time before the step that would be costly.
+//! Refuses an import that is too large. Each check comes before the step that would be costly.
 
 use axum::http::{HeaderMap, StatusCode, header::CONTENT_LENGTH};
 use watchkeep_import::{FileRead, Source};
 use watchkeep_protocol::import_limits::{MAX_OBJECTS, UploadSize};
 use watchkeep_web::error::Problem;
 
-/// The most that an import takes, in base64 and with the names of its files.
+/// The largest body: the upload limit in Base64, plus the file names.
 pub(super) const BODY_BYTES: usize = 24 << 20;
 
 /// Before the body is read. `file` is its name, where the body is one file.
@@ -28,7 +28,7 @@ pub(super) fn check_sizes(sources: &[Source]) -> Result<(), Problem> {
 
 /// Before the objects are planned.
 pub(super) fn check_objects(files: &[FileRead]) -> Result<(), Problem> {
-    // The project and jobs that a list of the largest size needs come on top.
+    // A list of the maximum size also needs its project and scrape jobs.
     const ALLOWANCE: usize = 100;
     let count: usize = files.iter().map(|file| file.puts.len()).sum();
     if count <= MAX_OBJECTS + ALLOWANCE {

@@ -1,5 +1,5 @@
-//! Files on their way into the store: what of them is good, what a write of it would change, and
-//! whether the one who sends them has seen that.
+//! The plan of an import: which objects are valid, what writing them would change, and whether the client has
+//! confirmed that.
 
 use super::{comparison::ImportComparison, secret_values::NewValue};
 use axum::http::StatusCode;
@@ -20,17 +20,16 @@ use watchkeep_web::{
     unrouted,
 };
 
-/// Files on their way into the store.
 pub(super) struct ImportPlan {
     pub(super) files: Vec<FileRead>,
     pub(super) partial: bool,
-    /// What planning found wrong, by file.
+    /// Validation errors, by file.
     pub(super) refused: Vec<Vec<ProblemItem>>,
-    /// Objects that cannot be.
-    pub(super) bad: BTreeSet<Key>,
-    /// What becomes of each object that is good.
+    /// Objects that failed validation.
+    pub(super) invalid: BTreeSet<Key>,
+    /// Action, spec and diff of each valid object.
     pub(super) outcome: BTreeMap<Key, (Action, Value, String)>,
-    /// What secrets get that are declared already.
+    /// New values for secrets that are already declared.
     pub(super) values: BTreeMap<Key, NewValue>,
     pub(super) warnings: Vec<String>,
     pub(super) comparison: Option<ImportComparison>,
@@ -39,12 +38,12 @@ pub(super) struct ImportPlan {
 impl ImportPlan {
     pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
         let refused = files.iter().map(|_| Vec::new()).collect();
-        let (bad, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+        let (invalid, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
         Self {
             files,
             partial,
             refused,
-            bad,
+            invalid,
             outcome,
             values: BTreeMap::new(),
             warnings,
@@ -56,19 +55,19 @@ impl ImportPlan {
         !self.partial && (!self.files[at].problems.is_empty() || !self.refused[at].is_empty())
     }
 
-    /// What is to be written, each object once: files may need the same new project.
+    /// The objects to write, each once: several files may need the same new project.
     fn puts(&self) -> Vec<Put> {
         let mut puts: Vec<Put> = Vec::new();
         let mut known: BTreeMap<Key, usize> = BTreeMap::new();
         let files = self.files.iter().enumerate().filter(|(at, _)| !self.is_left_out(*at));
         for (_, file) in files {
-            for put in file.puts.iter().filter(|put| !self.bad.contains(&put.key())) {
+            for put in file.puts.iter().filter(|put| !self.invalid.contains(&put.key())) {
                 match known.get(&put.key()) {
                     None => {
                         known.insert(put.key(), puts.len());
                         puts.push(put.clone());
                     }
-                    // What a list only needs gives way to what another file declares.
+                    // An object that a target list only implies gives way to one that another file declares.
                     Some(at) if file.kind != FileKind::Targets => puts[*at] = put.clone(),
                     Some(_) => {}
                 }
@@ -77,8 +76,8 @@ impl ImportPlan {
         puts
     }
 
-    /// Leaves out what cannot be, and then what needs it, until the rest is good. Returns the state with that rest.
-    pub(super) async fn settle(
+    /// Drops invalid objects, and then those that depend on them, until the rest is valid. Returns the resulting state.
+    pub(super) async fn validate(
         &mut self,
         deps: &Deps,
         author: &Author,
@@ -105,17 +104,17 @@ impl ImportPlan {
                 Err(problem) if !problem.errors.is_empty() => (problem.errors, None),
                 Err(problem) => return Err(problem),
             };
-            let before = (self.bad.len(), self.left_out());
-            self.blame(errors)?;
+            let before = (self.invalid.len(), self.left_out());
+            self.assign_errors(errors)?;
             if let Some(outcome) = outcome
-                && before == (self.bad.len(), self.left_out())
+                && before == (self.invalid.len(), self.left_out())
             {
                 let (deps, after) = (deps.clone(), outcome.plan.candidate.clone());
                 (self.warnings, self.outcome) = off_runtime(move || {
                     let unrouted = unrouted::lines(&deps, &outcome);
                     let mut warnings = outcome.warnings;
                     warnings.extend(unrouted.into_iter().map(|line| line.message));
-                    (warnings, outcome.plan.objects.into_iter().map(told).collect())
+                    (warnings, outcome.plan.objects.into_iter().map(outcome_entry).collect())
                 })
                 .await?;
                 return Ok(after);
@@ -127,8 +126,8 @@ impl ImportPlan {
         (0..self.files.len()).filter(|at| self.is_left_out(*at)).count()
     }
 
-    /// Gives each error to the file that its object is of.
-    fn blame(&mut self, errors: Vec<ProblemItem>) -> Result<(), Problem> {
+    /// Assigns each error to the file that its object came from.
+    fn assign_errors(&mut self, errors: Vec<ProblemItem>) -> Result<(), Problem> {
         let mut owners = HashMap::new();
         for (at, file) in self.files.iter().enumerate() {
             for put in &file.puts {
@@ -137,23 +136,23 @@ impl ImportPlan {
                 owners.entry(key.to_string()).or_insert((at, key, line));
             }
         }
-        let (mut strange, mut told) = (Vec::new(), HashSet::new());
+        let (mut unassigned, mut seen) = (Vec::new(), HashSet::new());
         for error in errors {
             let Some((at, key, line)) = owners.get(object(&error.path)) else {
-                strange.push(error);
+                unassigned.push(error);
                 continue;
             };
-            self.bad.insert(key.clone());
-            if told.insert((error.path.clone(), error.code.clone(), error.message.clone())) {
+            self.invalid.insert(key.clone());
+            if seen.insert((error.path.clone(), error.code.clone(), error.message.clone())) {
                 let line = error.line.or(*line);
                 self.refused[*at].push(ProblemItem { line, ..error });
             }
         }
-        // Of an object that is in no file: the whole would break it.
-        if strange.is_empty() { Ok(()) } else { Err(Problem::invalid(strange)) }
+        // An error about an object in none of the files means that the import as a whole would break it.
+        if unassigned.is_empty() { Ok(()) } else { Err(Problem::invalid(unassigned)) }
     }
 
-    /// The same for the same objects as long as what they would change is the same.
+    /// A hash of the planned changes and the revisions that they replace.
     pub(super) fn id(&self, state: &DeclaredState) -> String {
         let mut hash = Sha256::new();
         for (key, (action, spec, _)) in &self.outcome {
@@ -163,7 +162,7 @@ impl ImportPlan {
             hash.update(line.as_bytes());
         }
         for (key, value) in self.new_values() {
-            hash.update(format!("{key} {}\n", value.mark).as_bytes());
+            hash.update(format!("{key} {}\n", value.fingerprint).as_bytes());
         }
         data_encoding::HEXLOWER.encode(&hash.finalize()[..12])
     }
@@ -173,15 +172,17 @@ impl ImportPlan {
         deps: &Deps,
         author: &Author,
         id: &str,
-        agreed: Option<&str>,
+        confirmed: Option<&str>,
     ) -> Result<Option<String>, Problem> {
         let state = deps.unconfined_state();
         let is_update = |(_, it): &(&Key, &(Action, Value, String))| it.0 == Action::Update;
         let updates = self.outcome.iter().filter(is_update).map(|(key, _)| key);
         let replaced = self.new_values().filter(|(_, value)| value.replaces).map(|(key, _)| key);
         let updates: BTreeSet<String> = updates.chain(replaced).map(Key::to_string).collect();
-        if agreed.is_some_and(|agreed| agreed != id) || (agreed.is_none() && !updates.is_empty()) {
-            return Err(not_agreed(&updates, agreed.is_some()));
+        if confirmed.is_some_and(|confirmed| confirmed != id)
+            || (confirmed.is_none() && !updates.is_empty())
+        {
+            return Err(not_confirmed(&updates, confirmed.is_some()));
         }
         let mut puts = self.puts();
         puts.retain(|put| self.outcome.get(&put.key()).is_some_and(|it| it.0 != Action::Unchanged));
@@ -189,8 +190,8 @@ impl ImportPlan {
             return Ok(None);
         }
         for put in &mut puts {
-            let there = state.get(put.declared.kind, put.declared.name.as_str());
-            put.expect = there.map_or(Expect::Absent, |it| Expect::Revision(it.revision));
+            let existing = state.get(put.declared.kind, put.declared.name.as_str());
+            put.expect = existing.map_or(Expect::Absent, |it| Expect::Revision(it.revision));
         }
         let names: Vec<&str> = self.files.iter().map(|file| file.file.as_str()).take(3).collect();
         let why = format!("imported {}", names.join(", "));
@@ -204,18 +205,18 @@ impl ImportPlan {
     }
 }
 
-fn told(object: ObjectPlan) -> (Key, (Action, Value, String)) {
+fn outcome_entry(object: ObjectPlan) -> (Key, (Action, Value, String)) {
     let diff = object.diff();
     let spec = object.after.map(|it| it.spec).unwrap_or_default();
     (object.key, (object.action, spec, diff))
 }
 
-/// The object that an error is of: `target/web` of `target/web/spec/job`.
+/// The object in an error's path: `target/web` of `target/web/spec/job`.
 fn object(path: &str) -> &str {
     path.match_indices('/').nth(1).map_or(path, |(end, _)| &path[..end])
 }
 
-fn not_agreed(updates: &BTreeSet<String>, was_shown: bool) -> Problem {
+fn not_confirmed(updates: &BTreeSet<String>, was_shown: bool) -> Problem {
     let detail = if was_shown {
         "the plan has changed since it was shown: review it again".to_owned()
     } else {

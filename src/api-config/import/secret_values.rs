@@ -1,9 +1,8 @@
-//! Passwords that came with files become values of the secrets that the files declare. A value that is there
-//! changes like everything that exists: only for the one who has agreed to it. No value is shown, neither
-//! the old one nor the new one.
+//! Passwords in imported files become the values of the secrets that the files declare. Like any existing object, an
+//! existing value is replaced only if the client confirms the plan. Neither the old nor the new value is shown.
 //!
-//! Whether both are the same would answer a guess. So only those are told who know the value that is there; for
-//! everybody else another one is always a change.
+//! Reporting that both are equal would confirm a guess. So that is reported only to admins and to whoever set the
+//! value; for everybody else an imported value always counts as a change.
 
 use super::ImportPlan;
 use crate::secrets;
@@ -15,43 +14,44 @@ use watchkeep_model::{Kind, resource::Key, secret::Giver, spec::RoleName};
 use watchkeep_store::command::Space;
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// What a secret that is declared already gets.
+/// A new value for a secret that is already declared.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct NewValue {
-    /// The file that it comes with, by number.
+    /// Index of the file that it comes from.
     pub(super) file: usize,
-    /// Where it stands there.
+    /// Its line in that file.
     pub(super) line: Option<u32>,
-    /// It has one until then.
+    /// The secret already has a value.
     pub(super) replaces: bool,
-    /// Another one for each two values, from which nobody comes to them.
-    pub(super) mark: String,
+    /// A keyed hash of the old revision and the new value, for the plan's id. It reveals neither value.
+    pub(super) fingerprint: String,
 }
 
-/// What becomes of a value in a file.
+/// What happens to a value in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ValueOutcome {
-    /// There is none yet.
+    /// The secret has no value yet.
     First,
     Replaces,
-    /// It is set already.
+    /// The secret already has this value.
     Same,
-    /// The secret is somebody else's.
+    /// The client may not set this secret.
     Refused,
 }
 
 impl ValueOutcome {
     fn of(deps: &Deps, identity: &Identity, given: &SecretValue) -> Result<Self, Problem> {
         let name = given.secret.as_str();
-        let Ok(now) = (deps.secret_value)(name) else { return Ok(Self::First) };
+        let Ok(current) = (deps.secret_value)(name) else { return Ok(Self::First) };
         if secrets::may_set(deps, identity, name).is_err() {
             return Ok(Self::Refused);
         }
-        let is_same = knows(deps, identity, name)? && now.expose() == given.value.expose();
+        let is_same =
+            may_compare(deps, identity, name)? && current.expose() == given.value.expose();
         Ok(if is_same { Self::Same } else { Self::Replaces })
     }
 
-    fn told(self, name: &str) -> String {
+    fn note(self, name: &str) -> String {
         match self {
             Self::First => format!("a password or token becomes the value of secret/{name}"),
             Self::Replaces => format!(
@@ -65,33 +65,30 @@ impl ValueOutcome {
     }
 }
 
-/// Whether it is no news to somebody what the value of a secret is.
-fn knows(deps: &Deps, identity: &Identity, name: &str) -> Result<bool, Problem> {
+/// Whether the client set the secret's value or is an admin, and so may learn whether a value equals it.
+fn may_compare(deps: &Deps, identity: &Identity, name: &str) -> Result<bool, Problem> {
     let row = deps.store.row(Space::Secret, name.as_bytes())?;
     let has_set = row.is_some_and(|(_, row)| Giver::of(&row).actor == identity.actor);
     Ok(has_set || identity.access.is_everywhere(RoleName::Admin))
 }
 
 impl ImportPlan {
-    /// Says in each file what becomes of its passwords, and keeps those that are to be set.
-    pub(super) fn settle_values(
-        &mut self,
-        deps: &Deps,
-        identity: &Identity,
-    ) -> Result<(), Problem> {
+    /// Adds a note for each password in a file, and keeps those that are to be set.
+    pub(super) fn plan_values(&mut self, deps: &Deps, identity: &Identity) -> Result<(), Problem> {
         for (at, file) in self.files.iter_mut().enumerate() {
             for given in std::mem::take(&mut file.values) {
-                let fate = ValueOutcome::of(deps, identity, &given)?;
-                let (line, message) = (given.line, fate.told(given.secret.as_str()));
+                let outcome = ValueOutcome::of(deps, identity, &given)?;
+                let (line, message) = (given.line, outcome.note(given.secret.as_str()));
                 file.notes.push(Finding { line, code: Code::Choice, message, is_reading: false });
-                if matches!(fate, ValueOutcome::Same | ValueOutcome::Refused) {
+                if matches!(outcome, ValueOutcome::Same | ValueOutcome::Refused) {
                     continue;
                 }
-                // One that is declared only now comes with its value.
+                // A secret that this import declares is not listed: its creation is already in the plan.
                 if secrets::may_set(deps, identity, given.secret.as_str()).is_ok() {
                     let key = Key { kind: Kind::Secret, name: given.secret.clone() };
-                    let (replaces, mark) = (fate == ValueOutcome::Replaces, mark(deps, &given)?);
-                    self.values.insert(key, NewValue { file: at, line, replaces, mark });
+                    let (replaces, fingerprint) =
+                        (outcome == ValueOutcome::Replaces, fingerprint(deps, &given)?);
+                    self.values.insert(key, NewValue { file: at, line, replaces, fingerprint });
                 }
                 file.values.push(given);
             }
@@ -99,16 +96,15 @@ impl ImportPlan {
         Ok(())
     }
 
-    /// What secrets get that are there already, but for those of files that are left out.
+    /// The new values for existing secrets, except those from files that are left out.
     pub(super) fn new_values(&self) -> impl Iterator<Item = (&Key, &NewValue)> {
-        let is_taken = move |(key, value): &(&Key, &NewValue)| {
-            !self.is_left_out(value.file) && !self.bad.contains(*key)
+        let is_included = move |(key, value): &(&Key, &NewValue)| {
+            !self.is_left_out(value.file) && !self.invalid.contains(*key)
         };
-        self.values.iter().filter(is_taken)
+        self.values.iter().filter(is_included)
     }
 
-    /// Sets the values of secrets that are there now. What cannot be set is a warning: the objects are
-    /// written.
+    /// Sets the values of the secrets that exist now. A failure is only a warning, since the objects are written.
     pub(super) async fn set_values(&mut self, deps: &Deps, identity: &Identity) {
         for at in 0..self.files.len() {
             if self.is_left_out(at) {
@@ -130,7 +126,7 @@ impl ImportPlan {
     }
 }
 
-fn mark(deps: &Deps, given: &SecretValue) -> Result<String, Problem> {
+fn fingerprint(deps: &Deps, given: &SecretValue) -> Result<String, Problem> {
     let name = given.secret.as_str();
     let before = deps.store.row(Space::Secret, name.as_bytes())?;
     let before = before.map(|(revision, _)| revision.to_string()).unwrap_or_default();
@@ -139,7 +135,7 @@ fn mark(deps: &Deps, given: &SecretValue) -> Result<String, Problem> {
 }
 
 impl NewValue {
-    /// The change as people read it, without either value.
+    /// A diff that shows neither value.
     pub(super) fn diff(&self, key: &Key) -> String {
         let before = if self.replaces { "value: (as it was set)\n" } else { "" };
         let names = (format!("a/{key}"), format!("b/{key}"));
