@@ -1,6 +1,6 @@
-//! `/api/v1/dashboard-list`: the dashboards that somebody may see, without their panels, own ones and
-//! those that come with the product; and `/api/v1/dashboards/built-in/NAME`: one of the latter. Own ones
-//! are read and written like all declared objects.
+//! `/api/v1/dashboard-list` lists the declared and built-in dashboards that the client may see, without their panels.
+//! `/api/v1/dashboards/built-in/NAME` returns a built-in one. Declared dashboards are read and written like all
+//! declared objects.
 
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
@@ -26,14 +26,14 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct DashboardQuery {
-    /// Items a page, 1 to 1000; default 50.
+    /// Items per page, 1 to 1000; default 50.
     #[param(value_type = Option<u32>)]
     limit: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur in name, title, description or tags.
     q: Option<String>,
-    /// `en` or `zh`: of the built-in ones; else the account's, else the browser's.
+    /// `en` or `zh`, for the built-in dashboards. Default: the account's language, else the browser's.
     #[param(value_type = Option<String>)]
     language: Option<Language>,
     /// Only this department.
@@ -46,7 +46,7 @@ pub(crate) struct DashboardQuery {
     environment: Option<String>,
 }
 
-/// A page of dashboards: own ones first, each part by title.
+/// A page of dashboards: the declared ones, then the built-in ones, each by title.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DashboardList {
     /// Items and total.
@@ -57,20 +57,20 @@ pub(crate) struct DashboardList {
 /// One dashboard without its panels.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DashboardLine {
-    /// Unique among own ones, and among built-in ones.
+    /// Unique among the declared ones, and among the built-in ones.
     name: String,
-    /// For people; the name where it has none.
+    /// The display name; defaults to `name`.
     title: String,
     /// May be empty.
     description: String,
     tags: Vec<String>,
-    /// Whose it is; empty = it is for everybody.
+    /// The owning project; empty = shared.
     project: String,
-    /// How many there are, without rows.
+    /// The number of panels, without rows.
     panels: usize,
     /// It comes with the product and cannot be changed.
     built_in: bool,
-    /// RFC 3339: its last change; none of built-in ones.
+    /// RFC 3339: its last change; none for built-in ones.
     updated: Option<String>,
     /// Who made it; empty for built-in ones.
     by: String,
@@ -93,7 +93,7 @@ impl DashboardLine {
         }
     }
 
-    fn own(object: &Resource) -> Self {
+    fn declared(object: &Resource) -> Self {
         let (updated, by) = (Some(object.updated.to_string()), object.by.clone());
         Self { updated, by, ..Self::new(object.name.as_str(), &object.spec) }
     }
@@ -104,7 +104,7 @@ impl DashboardLine {
     }
 }
 
-/// Dashboards, own and built-in ones, without their panels.
+/// Declared and built-in dashboards, without their panels.
 #[utoipa::path(get, path = "/api/v1/dashboard-list", tag = "dashboards", params(DashboardQuery),
     responses((status = 200, description = "One page", body = DashboardList)))]
 async fn dashboard_list(
@@ -122,16 +122,16 @@ async fn dashboard_list(
         environment: query.environment,
     };
     let state = deps.visibility(&identity).part(Kind::Dashboard);
-    let is_placed = |object: &&Resource| {
+    let in_scope = |object: &&Resource| {
         list::dimensions(&state, object).is_none_or(|labels| scope.holds(&labels))
     };
-    let own = state.of(Kind::Dashboard).filter(is_placed).map(DashboardLine::own);
+    let declared = state.of(Kind::Dashboard).filter(in_scope).map(DashboardLine::declared);
     let built_in = built_in::all().iter().map(|it| {
         let line = DashboardLine::new(it.name, &it.model(language));
         DashboardLine { built_in: true, ..line }
     });
     let mut lines: Vec<DashboardLine> =
-        own.chain(built_in).filter(|line| line.has_words(query.q.as_deref())).collect();
+        declared.chain(built_in).filter(|line| line.has_words(query.q.as_deref())).collect();
     lines.sort_by_cached_key(|line| (line.built_in, line.title.to_lowercase(), line.name.clone()));
     Ok(axum::Json(DashboardList { page: Page::cut(lines, window) }))
 }
@@ -150,14 +150,14 @@ pub(crate) struct LanguageQuery {
 pub(crate) struct BuiltInDashboard {
     /// Unique among them.
     name: String,
-    /// For people.
+    /// The display name.
     title: String,
     /// Grafana's classic JSON model, as in the `spec` of a dashboard.
     #[schema(value_type = Object)]
     spec: Value,
 }
 
-/// One of the dashboards that come with the product. Whoever wants it otherwise declares a copy.
+/// A built-in dashboard. To change one, declare a copy.
 #[utoipa::path(get, path = "/api/v1/dashboards/built-in/{name}", tag = "dashboards",
     params(("name" = String, Path, description = "`machines`, …"), LanguageQuery),
     responses((status = 200, description = "The dashboard", body = BuiltInDashboard)))]

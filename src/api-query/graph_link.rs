@@ -1,5 +1,5 @@
-//! `/prometheus/graph`: the page of Prometheus that every alert links to (`generatorURL`). The
-//! portal has it, and takes what such a link asks for; whoever is not signed in signs in there.
+//! `/prometheus/graph`: the Prometheus page that every alert links to (`generatorURL`). It redirects to the portal's
+//! graph, which accepts the same parameters and handles sign-in.
 
 use axum::{
     extract::{OriginalUri, State},
@@ -12,7 +12,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(graph_link))
 }
 
-/// What an alert's link to its expression leads to.
+/// Redirects an alert's link to the graph of its expression.
 #[utoipa::path(get, path = "/prometheus/graph", tag = "portal",
     params(("g0.expr" = Option<String>, Query, description = "The expression; more parameters are those of Prometheus' own page")),
     responses((status = 303, description = "To the graph in the portal")))]

@@ -61,18 +61,18 @@ pub(crate) struct MonitorCheck {
     never: bool,
     /// The thresholds that apply, in the order in which they are tried.
     thresholds: Vec<CheckThreshold>,
-    /// How it reads, if it is a pack's rule and still measures the same.
+    /// Its wording, if it is a pack's rule and still measures the same thing.
     wording: Option<CheckWording>,
-    /// What its number is compared with now, the nearest to firing first; at most 200.
+    /// The current values that are compared with the threshold, the nearest to firing first; at most 200.
     current: Vec<CheckValue>,
     #[serde(skip)]
     query: Option<(String, Option<CheckText>)>,
 }
 
-/// A check in the terms of people. They see `offset + scale * number`, followed by `suffix`.
+/// How to display a check. Users see `offset + scale * number`, followed by `suffix`.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct CheckWording {
-    /// `{}` stands for the number; without it, the number is not for people.
+    /// `{}` stands for the number; without it, the number is not shown.
     text: String,
     offset: f64,
     scale: f64,
@@ -124,10 +124,10 @@ async fn monitor_checks(
         return Err(Problem::missing(format!("monitor `{shown}`")));
     };
     let metrics = metrics(&deps, &monitor).await;
-    let seen = deps.visible.clone();
+    let visible = deps.visible.clone();
     let language = language::of_response(&headers);
     let mut checks =
-        blocking(move || checks(&state, &monitor, &metrics, (&seen, language))).await?;
+        blocking(move || checks(&state, &monitor, &metrics, (&visible, language))).await?;
     let reads = checks.iter_mut().map(|check| check.read_values(&deps));
     stream::iter(reads.collect::<Vec<_>>()).buffer_unordered(CONCURRENT_QUERIES).count().await;
     Ok(axum::Json(checks))
@@ -176,7 +176,7 @@ fn checks(
     state: &DeclaredState,
     monitor: &Monitor,
     metrics: &BTreeSet<String>,
-    (seen, language): (&Projects, Language),
+    (visible, language): (&Projects, Language),
 ) -> Vec<MonitorCheck> {
     let (thresholds, packs) = (Thresholds::cached(state), Packs::of(state));
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
@@ -192,7 +192,7 @@ fn checks(
             if parsed.watches(monitor, &|name| is_of_pack || metrics.contains(name)) {
                 let mut check = MonitorCheck::new(object, &group, rule, &parsed);
                 check.for_ = thresholds.delay(&parsed, monitor).map(str::to_owned).or(check.for_);
-                check.add(thresholds.of_monitor(&parsed, monitor), seen);
+                check.add(thresholds.of_monitor(&parsed, monitor), visible);
                 let owner = object.labels.get(PACK).and_then(|name| packs.get(name));
                 let text = owner.and_then(|pack| check_text(pack, rule, &parsed));
                 check.wording = text.map(|it| CheckWording::new(it, language));
@@ -259,10 +259,10 @@ impl MonitorCheck {
         }
     }
 
-    /// Those after the first for the whole monitor never apply.
-    fn add(&mut self, thresholds: Vec<(&Override, Vec<Matcher>)>, seen: &Projects) {
+    /// Adds thresholds up to the first one for the whole monitor; later ones never apply.
+    fn add(&mut self, thresholds: Vec<(&Override, Vec<Matcher>)>, visible: &Projects) {
         for (Override { name, spec, .. }, matchers) in thresholds {
-            let is_visible = seen.holds(spec.project.as_deref().unwrap_or_default());
+            let is_visible = visible.holds(spec.project.as_deref().unwrap_or_default());
             self.thresholds.push(CheckThreshold {
                 name: is_visible.then(|| name.clone()),
                 project: spec.project.clone(),

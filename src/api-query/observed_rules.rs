@@ -1,4 +1,4 @@
-//! `/api/v1/observed/rules`: every declared rule with what the Prometheus replicas make of it.
+//! `/api/v1/observed/rules`: every declared rule with its state in the Prometheus replicas.
 
 mod order;
 
@@ -35,8 +35,8 @@ use watchkeep_web::{
     single_flight::{SingleFlight, Staleness},
 };
 
-const PATIENCE: Duration = Duration::from_secs(5);
-/// Active alerts shown of one rule; the worst and oldest.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// The most active alerts that are shown for one rule.
 const MAX_ACTIVE: usize = 100;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -61,7 +61,7 @@ pub(crate) struct ObservedRule {
     /// `inactive`, `pending`, `firing`; `unknown` while no replica shows the rule; `disabled` for
     /// one that is not run.
     state: &'static str,
-    /// It is kept, but not run.
+    /// It is stored, but not evaluated.
     disabled: bool,
     /// `ok`, `err` or `unknown`.
     health: String,
@@ -79,7 +79,7 @@ pub(crate) struct ObservedRule {
     fired_7d: u64,
     /// How often it fired today and the 29 days before (UTC).
     fired_30d: u64,
-    /// It fires often and short: at least ten times in 7 days, on average for less than 10
+    /// It fires often and briefly: at least ten times in 7 days, on average for less than 10
     /// minutes.
     noisy: bool,
     /// Of a rule that came with Watchkeep: `original`, or `changed` by somebody here. None for all
@@ -125,9 +125,9 @@ pub(crate) struct ObservedRules {
     /// Items, total, facets.
     #[serde(flatten)]
     page: Page<ObservedRule>,
-    /// When Prometheus answered; none when none did.
+    /// When Prometheus responded; none when none did.
     as_of: Option<String>,
-    /// Ids of the nodes whose Prometheus answered.
+    /// Ids of the nodes whose Prometheus responded.
     replicas: Vec<String>,
 }
 
@@ -135,16 +135,16 @@ pub(crate) struct ObservedRules {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct RuleQuery {
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
     /// Items to skip.
     offset: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur.
     q: Option<String>,
     /// `state` (worst first, the default), `name`, `group`, `project`, `severity` (worst first),
-    /// `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; `-` turns it around.
+    /// `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; a leading `-` reverses the order.
     sort: Option<String>,
     /// Comma-separated: `pending,firing`.
     state: Option<String>,
@@ -164,7 +164,7 @@ pub(crate) struct RuleQuery {
     owner: Option<String>,
     /// Only this environment.
     environment: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 
@@ -179,7 +179,7 @@ impl RuleQuery {
     }
 }
 
-/// What the replicas said last.
+/// The latest state of the rules in the replicas.
 #[derive(Debug, Default)]
 pub(crate) struct Observation {
     rules: SeenRules,
@@ -224,10 +224,7 @@ async fn observed_rules(
     }))
 }
 
-/// What the replicas say, asked at most once a second.
-///
-/// # Errors
-/// The store cannot be read.
+/// The state of the rules in the replicas, queried at most once a second.
 pub(super) async fn observe(state: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
     let (staleness, deps) = (Staleness::bounded(FRESH, &deps.unconfined_state()), deps.clone());
     state.cache::<Cache>().get(staleness, async move { fetch(&deps).await }).await
@@ -243,7 +240,7 @@ impl Observation {
 async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
     let state = deps.unconfined_state();
     let external = ExternalLabels::of(&state);
-    let mut rules = observed::rules(&deps.replicas(), "", &external, PATIENCE).await;
+    let mut rules = observed::rules(&deps.replicas(), "", &external, TIMEOUT).await;
     for name in watchkeep_render::cross_target::Groups::evaluated(&state).names() {
         let group =
             state.get(Kind::RuleGroup, name).and_then(|it| it.spec_as::<spec::RuleGroup>().ok());
@@ -254,7 +251,7 @@ async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
     Ok(Observation { rules, fired, as_of })
 }
 
-/// Of 7 and of 30 days.
+/// The firing counts of the last 7 and 30 days.
 async fn fired(deps: &Deps) -> Result<[FiredByRule; 2], Problem> {
     let log = AlertLog::new(deps.store.clone());
     let read = move || Ok([log.fired(now(), 6)?, log.fired(now(), 29)?]);
@@ -347,16 +344,16 @@ fn item(
 ) -> ObservedRule {
     let name = rule.alert.as_deref().or(rule.record.as_deref()).unwrap_or_default();
     let group = object.name.as_str();
-    // Prometheus knows and counts only those that run.
+    // Prometheus has only the enabled rules, so count those for the position.
     let before = spec.rules.iter().take(index).filter(|rule| !rule.disabled).count();
     let seen = observation.rules.rule(group, before, name).filter(|_| !rule.disabled);
     let seen = seen.map(|seen| with_copies(seen, &observation.rules, group, spec));
     let seen = seen.as_deref();
     let absent = if rule.disabled { "disabled" } else { "unknown" };
-    let of = (group.to_owned(), name.to_owned());
+    let key = (group.to_owned(), name.to_owned());
     // Such a group has alerts of other projects, too.
     let is_confined = !projects.is_all() && (spec.read_all_projects || spec.project.is_empty());
-    let fired = observation.fired.each_ref().map(|by_rule| by_rule.get(&of));
+    let fired = observation.fired.each_ref().map(|by_rule| by_rule.get(&key));
     let [fired_7d, fired_30d]: [u64; 2] = fired.map(|fired| {
         let times = fired.into_iter().flat_map(|it| it.by_project(&spec.project));
         times.filter(|(name, _)| !is_confined || projects.holds(name)).map(|it| it.1).sum()

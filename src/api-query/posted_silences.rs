@@ -1,6 +1,6 @@
-//! `POST /alertmanager/api/v2/silences` and `DELETE /alertmanager/api/v2/silence/ID`: what amtool
-//! and others do with silences becomes `silence` objects, checked, in the history, and kept alive
-//! as the others are. Ids are Alertmanager's own; where it has none yet, the object's name.
+//! `POST /alertmanager/api/v2/silences` and `DELETE /alertmanager/api/v2/silence/ID`. Silences from amtool and other
+//! clients become declared `silence` objects, so they are validated, recorded in the history and renewed like the
+//! others. The id is Alertmanager's, or the object's name while Alertmanager has none.
 
 use super::proxy;
 use axum::{
@@ -38,10 +38,9 @@ use watchkeep_web::{
     silenced,
 };
 
-/// For an Alertmanager to have what was declared.
-const ARRIVAL: Duration = Duration::from_secs(3);
-/// Between two looks at it.
-const AGAIN: Duration = Duration::from_millis(150);
+/// How long to wait for a declared silence to reach an Alertmanager.
+const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(150);
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     let writer = Policy::Write(Kind::Silence);
@@ -60,15 +59,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     };
     let (many, one) = ("/alertmanager/api/v2/silences", "/alertmanager/api/v2/silence/{id}");
     let reader = Policy::Read(Kind::Silence);
-    // The wildcard of the proxy does not see paths that are named here.
+    // The proxy's wildcard does not match a path that has a route of its own.
     router
         .add(reader, by_hand(HttpMethod::Get, many, list, get(proxy::read_alertmanager)))
         .add(reader, by_hand(HttpMethod::Get, one, read, get(proxy::read_alertmanager)))
-        .add(writer, by_hand(HttpMethod::Post, many, create, post(posted)))
-        .add(writer, by_hand(HttpMethod::Delete, one, expire, delete(deleted)))
+        .add(writer, by_hand(HttpMethod::Post, many, create, post(post_silence)))
+        .add(writer, by_hand(HttpMethod::Delete, one, expire, delete(delete_silence)))
 }
 
-/// Alertmanager answers what is asked of it, also with its own words about what it refuses.
+/// Describes a route that responds in Alertmanager's formats, errors included.
 pub(crate) fn operation(id: &str, summary: &str) -> OperationBuilder {
     let json = || ContentBuilder::new().build();
     let done = ResponseBuilder::new().description("As Alertmanager answers");
@@ -89,7 +88,7 @@ fn id() -> ParameterBuilder {
     id.required(Required::True).description(Some("Its id")).schema(Some(text))
 }
 
-/// A silence as Alertmanager's API takes it. `createdBy` is who signed in.
+/// A silence as Alertmanager's API takes it. `createdBy` is ignored: the author is the authenticated client.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Postable {
@@ -101,7 +100,7 @@ struct Postable {
     comment: String,
 }
 
-async fn posted(
+async fn post_silence(
     State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
@@ -127,10 +126,10 @@ async fn posted(
     let request = watchkeep_admission::Request { puts, ..author.request("silenced") };
     let outcome = change::submit(&deps, &author, request).await?;
     Box::pin(silenced::comment_on_alerts(&deps, &author, &outcome)).await;
-    Ok(axum::Json(json!({ "silenceID": arrived(&deps, &name).await })))
+    Ok(axum::Json(json!({ "silenceID": wait_for_id(&deps, &name).await })))
 }
 
-async fn deleted(
+async fn delete_silence(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
@@ -151,24 +150,24 @@ fn new_name() -> Result<Name, Problem> {
 /// The object behind an id of Alertmanager's, or the object of that name.
 async fn name_of(deps: &Deps, id: &str) -> Result<Name, Problem> {
     let missing = || Problem::missing(format!("silence {id}"));
-    let held = silences::ask_all(deps).await;
-    let found = held.values().flatten().find(|held| held.id == id).and_then(RemoteSilence::object);
+    let remote = silences::ask_all(deps).await;
+    let found = remote.values().flatten().find(|remote| remote.id == id).and_then(RemoteSilence::object);
     let name: Name = found.unwrap_or(id).parse().map_err(|_| missing())?;
     deps.state().get(Kind::Silence, name.as_str()).map(|_| name).ok_or_else(missing)
 }
 
-/// The id an Alertmanager gave it; its name when none has it in time.
-async fn arrived(deps: &Deps, name: &Name) -> String {
-    let until = Instant::now() + ARRIVAL;
+/// Waits for the silence's id in an Alertmanager; returns its name if none has it in time.
+async fn wait_for_id(deps: &Deps, name: &Name) -> String {
+    let deadline = Instant::now() + ARRIVAL_TIMEOUT;
     loop {
-        let ours = |held: &&RemoteSilence| held.is_alive() && held.object() == Some(name.as_str());
-        let held = silences::ask_all(deps).await;
-        if let Some(held) = held.values().flatten().find(ours) {
-            return held.id.clone();
+        let is_ours = |remote: &&RemoteSilence| remote.is_alive() && remote.object() == Some(name.as_str());
+        let remote = silences::ask_all(deps).await;
+        if let Some(remote) = remote.values().flatten().find(is_ours) {
+            return remote.id.clone();
         }
-        if held.is_empty() || Instant::now() >= until {
+        if remote.is_empty() || Instant::now() >= deadline {
             return name.to_string();
         }
-        tokio::time::sleep(AGAIN).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -31,11 +31,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(preview_rule))
 }
 
-/// A rule as far as it decides when it fires.
+/// The parts of a rule that decide when it fires.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PreviewRequest {
-    /// Whose rule it is.
+    /// The project that owns the rule.
     project: Option<String>,
     /// `PromQL`.
     expr: String,
@@ -95,7 +95,7 @@ pub(crate) struct RulePreview {
     from_s: i64,
     /// Last point.
     to_s: i64,
-    /// Distance of the points, at which the rule was judged.
+    /// The time between two points, at each of which the rule was evaluated.
     step_s: i64,
     /// At most 20: those that fired, then those that came nearest to it.
     series: Vec<PreviewSeries>,
@@ -115,14 +115,14 @@ pub(crate) struct RulePreview {
     pending_now: usize,
     /// What the drawn series are compared with; none where the whole expression is drawn.
     threshold: Option<PreviewThreshold>,
-    /// What its author should know.
+    /// Hints for the rule's author.
     warnings: Vec<PreviewWarning>,
 }
 
-/// Something the author of a rule should know.
+/// A hint for the author of a rule.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct PreviewWarning {
-    /// `nothing`, `foreign`, `mixed`, `coarse`, `bool`; `prometheus` for its own words.
+    /// `nothing`, `foreign`, `mixed`, `coarse`, `bool`; `prometheus` for a warning of Prometheus.
     code: String,
     /// In English.
     text: String,
@@ -172,10 +172,10 @@ async fn preview_rule(
     ScopedDeps(deps): ScopedDeps,
     Json(mut request): Json<PreviewRequest>,
 ) -> Result<axum::Json<RulePreview>, Problem> {
-    // What is newer than our parser Prometheus itself judges, where nothing has to be confined.
+    // For an unconfined client, syntax that is newer than our parser is left to Prometheus.
     let is_newer = deps.visible.is_all() && may_be_newer(&request.expr) && {
-        let strange = [request.expr.clone()].into();
-        !deps.admission.newer_promql(&deps.unconfined_state(), strange).await.is_empty()
+        let expressions = [request.expr.clone()].into();
+        !deps.admission.newer_promql(&deps.unconfined_state(), expressions).await.is_empty()
     };
     let threshold = request.threshold.take();
     let with_exceptions = with_exceptions(&deps, &request).filter(|_| threshold.is_none());
@@ -218,12 +218,12 @@ fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result
     })
 }
 
-fn parse(request: PreviewRequest, is_known: bool) -> Result<preview::PreviewRequest, Problem> {
+fn parse(request: PreviewRequest, check_syntax: bool) -> Result<preview::PreviewRequest, Problem> {
     let mut errors = Vec::new();
     let mut note = |path: &str, code: Code, message: String| {
         errors.push(ProblemItem::new(path, code.as_str(), message));
     };
-    if is_known && let Err(message) = admission::check_promql(&request.expr) {
+    if check_syntax && let Err(message) = admission::check_promql(&request.expr) {
         note("expr", Code::PromQl, message);
     }
     let mut seconds = |path: &str, text: Option<&str>| match text.filter(|text| !text.is_empty()) {

@@ -1,9 +1,8 @@
-//! `/prometheus/` and `/alertmanager/`: queries to a healthy replica with fail-over.
+//! `/prometheus/` and `/alertmanager/`: proxies queries to a healthy replica, with fail-over.
 //!
-//! The path must equal an entry of the program's own list as it is written, before any decoding, so that
-//! `..`, `%2e`, `//` and the like never match. Only the headers named here pass in either
-//! direction; cookies and Authorization never do. A call of somebody with a scope is written anew
-//! from what `scope` makes of it, and the answer cut down.
+//! The path must equal an entry of the component's allow-list before any decoding, so that `..`, `%2e`, `//` and the
+//! like never match. Only the headers named here are forwarded in either direction; cookies and Authorization never
+//! are. A confined client's request is rebuilt by the `scope` crate, and the response is filtered.
 
 mod scoped;
 
@@ -51,8 +50,8 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
             let verb = if method == HttpMethod::Get { "get" } else { "post" };
             let operation = move || operation(component, verb);
             let handler =
-                move |opened: ScopedDeps, uri: OriginalUri, method: Method, headers, body| {
-                    pass(program, opened, uri, method, headers, body)
+                move |deps: ScopedDeps, uri: OriginalUri, method: Method, headers, body| {
+                    handle(program, deps, uri, method, headers, body)
                 };
             let routes = by_hand(method, &path, operation, on(filter, handler));
             router = router.add(POLICY, routes);
@@ -61,42 +60,43 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
     router
 }
 
-/// The metrics of the projects that are seen, with what their own targets say of them.
+/// The metrics of the client's projects, with the metadata from their own targets.
 pub(super) async fn own_metrics(deps: &Deps) -> Result<BTreeMap<String, Metric>, Problem> {
     let (described, named) = tokio::try_join!(
-        own(deps, "/api/v1/metadata", Some("limit_per_metric=1")),
-        own(deps, "/api/v1/label/__name__/values", None),
+        query_data(deps, "/api/v1/metadata", Some("limit_per_metric=1")),
+        query_data(deps, "/api/v1/label/__name__/values", None),
     )?;
     Ok(metadata::union(vec![described], vec![named]))
 }
 
-/// `data` of an answer within the scope.
-async fn own<T: DeserializeOwned>(
+/// Sends a confined query to Prometheus, and returns the `data` of the response.
+async fn query_data<T: DeserializeOwned>(
     deps: &Deps,
     path: &str,
     query: Option<&str>,
 ) -> Result<T, Problem> {
     #[derive(Deserialize)]
-    struct Answered<T> {
+    struct Envelope<T> {
         data: T,
     }
     let entry = entry(&PROMETHEUS, path, &Method::GET)
         .ok_or_else(|| Problem::internal(format!("{path} does not pass")))?;
     let call = Call { entry, path, query, form: None };
-    let (_, answer) = scoped::ask(deps, PROMETHEUS.name(), &call, &deps.visible).await?;
-    let read = serde_json::from_slice::<Answered<T>>(answer.body());
-    read.map(|answer| answer.data).map_err(|why| Problem::internal(format!("{path}: {why}")))
+    let (_, response) = scoped::forward(deps, PROMETHEUS.name(), &call, &deps.visible).await?;
+    let read = serde_json::from_slice::<Envelope<T>>(response.body());
+    read.map(|response| response.data)
+        .map_err(|error| Problem::internal(format!("{path}: {error}")))
 }
 
-/// Reading one of Alertmanager's paths that is changed under the same path as well.
+/// Proxies a GET on an Alertmanager path that has its own route for writes.
 pub(super) async fn read_alertmanager(
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     uri: OriginalUri,
     method: Method,
     headers: HeaderMap,
     body: Raw,
 ) -> Result<Response, Problem> {
-    pass(&ALERTMANAGER, opened, uri, method, headers, body).await
+    handle(&ALERTMANAGER, deps, uri, method, headers, body).await
 }
 
 fn operation(component: &str, verb: &str) -> Operation {
@@ -107,14 +107,13 @@ fn operation(component: &str, verb: &str) -> Operation {
     operation
 }
 
-/// The entry of the list that a path below the component's prefix is, where it may pass with
-/// this method.
+/// The allow-list's entry for a path below the component's prefix, if it allows this method.
 fn entry(program: &ComponentKind, path: &str, method: &Method) -> Option<&'static Path> {
     let safe = matches!(*method, Method::GET | Method::HEAD);
     paths::find(program.api, path).filter(|entry| safe || (entry.form && method == Method::POST))
 }
 
-async fn pass(
+async fn handle(
     program: &'static ComponentKind,
     ScopedDeps(deps): ScopedDeps,
     OriginalUri(uri): OriginalUri,
@@ -124,29 +123,30 @@ async fn pass(
 ) -> Result<Response, Problem> {
     let marker = format!("/{}", program.name());
     let at = uri.path().find(&marker).map_or(0, |at| at + marker.len());
-    let asked = ProxyRequest { path: &uri.path()[at..], query: uri.query(), method, headers, body };
-    answer(program, &deps, asked).await
+    let proxied =
+        ProxyRequest { path: &uri.path()[at..], query: uri.query(), method, headers, body };
+    forward(program, &deps, proxied).await
 }
 
-/// A call as it came.
+/// The client's request.
 pub(crate) struct ProxyRequest<'u> {
-    /// The program's own, undecoded.
+    /// The path below the component's prefix, not decoded.
     pub(crate) path: &'u str,
-    /// What stood after `?`.
+    /// The query string.
     pub(crate) query: Option<&'u str>,
     pub(crate) method: Method,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Bytes,
 }
 
-/// What a program says to a query, as far as it may be seen.
-pub(crate) async fn answer(
+/// Forwards a query to a replica, confined to what the client may see.
+pub(crate) async fn forward(
     program: &'static ComponentKind,
     deps: &Deps,
-    asked: ProxyRequest<'_>,
+    proxied: ProxyRequest<'_>,
 ) -> Result<Response, Problem> {
     let component = program.name();
-    let ProxyRequest { path, query, method, headers, body } = asked;
+    let ProxyRequest { path, query, method, headers, body } = proxied;
     let Some(entry) = entry(program, path, &method) else {
         let detail = format!("{method} {path} is not a query");
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2034", detail));
@@ -155,27 +155,28 @@ pub(crate) async fn answer(
     let projects = deps.visible.clone();
     if projects.is_all() {
         let target = query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
-        let request = as_it_came(&target, method, &headers, body);
-        let (node, answer) =
+        let request = unchanged_request(&target, method, &headers, body);
+        let (node, response) =
             replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
-        // Alertmanager says it without a word.
-        if entry.filter == Some(ResponseFilter::Silence) && answer.status() == StatusCode::NOT_FOUND
+        // Alertmanager's 404 has no body.
+        if entry.filter == Some(ResponseFilter::Silence)
+            && response.status() == StatusCode::NOT_FOUND
         {
             return Err(Problem::missing("such silence"));
         }
-        return Ok(outward(node, answer));
+        return Ok(to_client(node, response));
     }
     let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     let form = (method == Method::POST)
         .then_some(Form { content_type: content_type.unwrap_or_default(), body: &body });
     let call = Call { entry, path, query, form };
-    let (node, answer) = scoped::ask(deps, component, &call, &projects).await?;
-    Ok(outward(
+    let (node, response) = scoped::forward(deps, component, &call, &projects).await?;
+    Ok(to_client(
         node,
         if component == ALERTMANAGER.name() {
-            answer.map(|body| with_own_links(&body))
+            response.map(|body| with_own_links(&body))
         } else {
-            answer
+            response
         },
     ))
 }
@@ -188,7 +189,12 @@ fn with_own_links(body: &Bytes) -> Bytes {
     }
 }
 
-fn as_it_came(target: &str, method: Method, headers: &HeaderMap, body: Bytes) -> Request<Bytes> {
+fn unchanged_request(
+    target: &str,
+    method: Method,
+    headers: &HeaderMap,
+    body: Bytes,
+) -> Request<Bytes> {
     let mut request = replica::get(target);
     *request.method_mut() = method;
     *request.body_mut() = body;
@@ -196,15 +202,15 @@ fn as_it_came(target: &str, method: Method, headers: &HeaderMap, body: Bytes) ->
     request
 }
 
-fn outward(node: watchkeep_model::NodeId, answer: http::Response<Bytes>) -> Response {
-    let (parts, body) = answer.into_parts();
+fn to_client(node: watchkeep_model::NodeId, response: http::Response<Bytes>) -> Response {
+    let (parts, body) = response.into_parts();
     let mut out = (parts.status, body).into_response();
     out.headers_mut().remove(header::CONTENT_TYPE);
     copy_headers(&PASS_OUT, &parts.headers, out.headers_mut());
     if let Ok(node) = node.to_string().parse() {
         out.headers_mut().insert("x-wk-replica", node);
     }
-    // The component's pages must never run as ours.
+    // The component's pages must never run with our origin.
     let sandbox = axum::http::HeaderValue::from_static("sandbox; default-src 'none'");
     out.headers_mut().insert(header::CONTENT_SECURITY_POLICY, sandbox);
     out

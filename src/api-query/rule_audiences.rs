@@ -79,7 +79,7 @@ pub(crate) fn is_within(audience: &Audience, projects: &Projects) -> bool {
     projects.holds(audience.project.as_deref().unwrap_or_default())
 }
 
-/// An alerting rule, as far as it decides who is notified.
+/// The parts of an alerting rule that decide who is notified.
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(default, deny_unknown_fields)]
 struct AudienceRequest {
@@ -128,7 +128,7 @@ async fn rule_audiences(
     let readable = if is_wide { Projects::All } else { Projects::only([project.as_str()]) };
     let expr = promql::confine(&expr, &readable).unwrap_or_default();
     let rule = AlertingRule { expr, labels, project, read_all_projects };
-    // Drafts change with every key, so they are not kept.
+    // A draft changes with every keystroke, so it gets a cache of its own.
     let (cache, state, replicas) =
         (AudienceCache::default(), deps.unconfined_state(), deps.replicas());
     let found = cache.get(&replicas, &state, vec![rule]).await;

@@ -1,4 +1,4 @@
-//! `/api/v1/rules/templates` and `/api/v1/rules/metrics`: what helps to write a rule.
+//! `/api/v1/rules/templates` and `/api/v1/rules/metrics`: templates and metric search for the rule editor.
 
 use super::proxy;
 use serde::{Deserialize, Serialize};
@@ -117,7 +117,7 @@ pub(crate) struct RuleMetrics {
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct RuleMetric {
     name: String,
-    /// `counter`, `gauge`, `histogram`, `summary`…; empty where nobody says.
+    /// `counter`, `gauge`, `histogram`, `summary`…; empty if unknown.
     #[serde(rename = "type")]
     kind: String,
     /// One sentence; may be empty.
@@ -134,7 +134,7 @@ async fn rule_metrics(
     Query(query): Query<MetricsQuery>,
 ) -> Result<axum::Json<RuleMetrics>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
-    // What everybody has is known already; what somebody's own projects have is asked for.
+    // The metadata of all projects is cached; that of a scope has to be queried.
     let all = match deps.visible.is_all() {
         true => deps.metadata.all(),
         false => Arc::new(proxy::own_metrics(&deps).await?),
@@ -159,7 +159,7 @@ async fn rule_metrics(
     Ok(axum::Json(RuleMetrics { items, total }))
 }
 
-/// The very name, then names that begin so, then names that have the first word, then the rest.
+/// An exact match first, then names that start with the first word, then names that contain it, then the rest.
 fn rank<'n>(name: &'n str, q: &str) -> (Reverse<u8>, &'n str) {
     let word = q.split_whitespace().next().unwrap_or_default();
     let points = match name {

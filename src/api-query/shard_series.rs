@@ -17,7 +17,7 @@ use watchkeep_health::{
 };
 use watchkeep_store::Store;
 
-/// What stands below `/shards`.
+/// The routes below `/shards`.
 pub fn router(replicas: Replicas, store: Store) -> Router {
     Router::new()
         .route("/{shard}/read", post(series))
@@ -42,7 +42,7 @@ async fn series(
     body: Bytes,
 ) -> Response {
     match read::answer(&replicas, &store, number, &body).await {
-        Ok(answer) => answer.map(Body::from),
+        Ok(response) => response.map(Body::from),
         Err(why) => {
             let status = match why {
                 ReadError::Missing(_) => StatusCode::NOT_FOUND,

@@ -35,7 +35,7 @@ pub(crate) struct ObservedTarget {
     /// Its scrape job.
     pub job: String,
     pub project: String,
-    /// The other system that said that it is there; none = somebody declared it.
+    /// The discovery source that reported it; none = it was declared by hand.
     pub source: Option<String>,
     /// Id of the monitor that it is.
     pub monitor: String,
@@ -57,9 +57,9 @@ pub(crate) struct ObservedTargets {
     /// Items, total, facets.
     #[serde(flatten)]
     pub page: Page<ObservedTarget>,
-    /// When Prometheus answered; none when none did.
+    /// When Prometheus responded; none when none did.
     pub as_of: Option<String>,
-    /// Id of the node whose Prometheus answered.
+    /// Id of the node whose Prometheus responded.
     pub replica: Option<String>,
 }
 
@@ -67,15 +67,15 @@ pub(crate) struct ObservedTargets {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct TargetQuery {
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
     /// Items to skip.
     offset: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur.
     q: Option<String>,
-    /// `name`, `state`, `job`, `project`, `address` or `last_scrape`; `-` turns it around.
+    /// `name`, `state`, `job`, `project`, `address` or `last_scrape`; a leading `-` reverses the order.
     sort: Option<String>,
     /// Comma-separated: `down,unknown`.
     state: Option<String>,
@@ -89,7 +89,7 @@ pub(crate) struct TargetQuery {
     owner: Option<String>,
     /// Only this environment.
     environment: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 

@@ -43,8 +43,8 @@ async fn fallback(
     let odd = !path.starts_with('/') || path.contains("//") || path.contains([';', '\\']);
     if !is_own(path) && !odd && matches!(method, Method::GET | Method::HEAD) {
         let (parts, body) = request.into_parts();
-        return match grafana::onward(&state, &parts) {
-            Some(onward) => onward,
+        return match grafana::redirect(&state, &parts) {
+            Some(redirect) => redirect,
             None => assets::page_or_file(&state, Request::from_parts(parts, body)).await,
         };
     }

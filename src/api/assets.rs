@@ -119,7 +119,7 @@ fn boot(state: &AppState, session: Option<&Session>) -> String {
         "session": session,
         "password_least": password::LEAST,
         "scrape_ms": scrape_ms,
-        "grafana": state.deps().is_ok_and(grafana::is_there),
+        "grafana": state.deps().is_ok_and(grafana::is_available),
     });
     boot.to_string().replace('<', "\\u003c")
 }

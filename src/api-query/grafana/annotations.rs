@@ -1,4 +1,5 @@
-//! Notes in graphs. For all but admins they belong to one dashboard, whose project decides who reads and writes them.
+//! Grafana's annotations. Except for admins, each must belong to one dashboard, whose project decides who may read and
+//! write it.
 
 use super::{call::Call, visibility::Visibility};
 use axum::{extract::State, response::Response};
@@ -15,8 +16,8 @@ pub(super) async fn list(State(state): State<AppState>, call: Call) -> Result<Re
         let query = call.parts.uri.query().unwrap_or_default();
         let params = params::read("the address", query.as_bytes())
             .map_err(|refused| Problem::bad_query(refused.to_string()))?;
-        let mut of = params.iter().filter(|(name, _)| name == "dashboardUID");
-        let (first, second) = (of.next(), of.next());
+        let mut dashboards = params.iter().filter(|(name, _)| name == "dashboardUID");
+        let (first, second) = (dashboards.next(), dashboards.next());
         if second.is_some() || !first.is_some_and(|(_, uid)| visible.has(uid)) {
             let detail = "annotations are shown with the dashboard that they belong to";
             return Err(Problem::forbidden(detail));
@@ -48,7 +49,7 @@ pub(super) async fn create(
     let declared = state.deps()?.unconfined_state();
     let name = uids(declared.of(Kind::Dashboard)).remove(&annotation.dashboard);
     let dashboard = name.and_then(|name| declared.get(Kind::Dashboard, name.as_str()));
-    let writable = |whose| policy::writable(&call.visitor.identity.access, Kind::Dashboard, whose);
+    let writable = |belonging| policy::writable(&call.visitor.identity.access, Kind::Dashboard, belonging);
     let may_write = match dashboard.and_then(|it| it.spec.get("project")?.as_str()) {
         Some(project) => writable(Belonging::Projects).holds(project),
         None => writable(Belonging::Shared).is_all(),
@@ -56,7 +57,7 @@ pub(super) async fn create(
     if !may_write {
         return Err(Problem::forbidden("you can annotate the dashboards that you may change"));
     }
-    // Written anew: Grafana would also take `dashboardId` or `DashboardUid`, beside what was checked.
+    // Serialised again: Grafana would also read `dashboardId` or `DashboardUid`, which were not checked.
     let body =
         serde_json::to_vec(&annotation).map_err(|error| Problem::internal(error.to_string()))?;
     call.body = body.into();

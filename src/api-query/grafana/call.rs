@@ -1,4 +1,4 @@
-//! A request of somebody who came in, and how Grafana is asked in their name.
+//! An authenticated request to Grafana, and how it is forwarded in the user's name.
 
 use super::keys;
 use axum::{
@@ -19,7 +19,7 @@ use watchkeep_web::{AppState, auth::delegation, error::Problem, extract::Raw};
 /// No account and no token can have this name.
 const SERVICE_LOGIN: &str = "(watchkeep)";
 
-/// What Grafana learns of a request besides who it is from.
+/// Request headers that are forwarded, besides those that identify the user.
 const PASS_IN: [HeaderName; 6] = [
     header::ACCEPT,
     header::ACCEPT_ENCODING,
@@ -28,7 +28,7 @@ const PASS_IN: [HeaderName; 6] = [
     header::IF_MODIFIED_SINCE,
     header::IF_NONE_MATCH,
 ];
-/// What of its answers goes back. It sets no cookies: there is nothing to sign in to.
+/// Response headers that are forwarded. `Set-Cookie` is not: Grafana has no sessions here.
 const PASS_OUT: [HeaderName; 10] = [
     header::CACHE_CONTROL,
     header::CONTENT_DISPOSITION,
@@ -42,11 +42,11 @@ const PASS_OUT: [HeaderName; 10] = [
     header::X_FRAME_OPTIONS,
 ];
 
-/// Somebody who came in; put there by the gate only.
+/// The authenticated user; put there by the gate only.
 #[derive(Clone)]
 pub(super) struct Visitor {
     pub(super) identity: Identity,
-    /// Tells Grafana who it is.
+    /// The auth proxy headers that identify the user to Grafana.
     headers: HeaderMap,
 }
 
@@ -74,13 +74,13 @@ impl Visitor {
         Ok(Self { identity, headers })
     }
 
-    /// Grafana's own settings, and sources of data that somebody adds by hand, are for admins.
+    /// Grafana's settings, and data sources that were added by hand, are for admins.
     pub(super) fn is_admin(&self) -> bool {
         self.identity.access.is_everywhere(RoleName::Admin)
     }
 }
 
-/// The one of Grafana's roles that lets somebody do what they may do here.
+/// The Grafana role that matches these rights.
 fn role(access: &Access) -> &'static str {
     if access.is_everywhere(RoleName::Admin) {
         "Admin"
@@ -91,7 +91,7 @@ fn role(access: &Access) -> &'static str {
     }
 }
 
-/// As Grafana reads the headers that say who somebody is.
+/// The encoding that Grafana expects in the auth proxy headers.
 fn quoted_printable(text: &str) -> String {
     let mut quoted = String::new();
     for byte in text.bytes() {
@@ -106,7 +106,7 @@ fn quoted_printable(text: &str) -> String {
     quoted
 }
 
-/// A whole request.
+/// A request with its whole body and its user.
 pub(super) struct Call {
     pub(super) visitor: Visitor,
     pub(super) parts: Parts,
@@ -118,7 +118,7 @@ impl FromRequest<AppState> for Call {
     async fn from_request(request: Request, state: &AppState) -> Result<Self, Problem> {
         let (mut parts, body) = request.into_parts();
         if parts.uri.path().starts_with("/api") {
-            // Some of it is read here.
+            // Some responses of the API are parsed here, so they must not be compressed.
             parts.headers.remove(header::ACCEPT_ENCODING);
         }
         let visitor = parts.extensions.get::<Visitor>().cloned();
@@ -134,7 +134,7 @@ impl Call {
     }
 
     /// A new request of the same user.
-    pub(super) fn anew(&self) -> Self {
+    pub(super) fn new_request(&self) -> Self {
         let mut parts = self.parts.clone();
         let json = HeaderValue::from_static("application/json");
         parts.headers = HeaderMap::from_iter([(header::CONTENT_TYPE, json)]);
@@ -143,7 +143,7 @@ impl Call {
 
     /// A new request of Watchkeep's own admin account. It has no cookie, and so reads no metrics.
     pub(super) fn as_service(&self, state: &AppState) -> Result<Self, Problem> {
-        let mut call = self.anew();
+        let mut call = self.new_request();
         call.visitor.headers = HeaderMap::from_iter([
             (keys::user_header(&state.deps()?.data_key)?, HeaderValue::from_static(SERVICE_LOGIN)),
             (HeaderName::from_static(ROLE_HEADER), HeaderValue::from_static("Admin")),
@@ -156,15 +156,15 @@ impl Call {
         self.parts.uri.path_and_query().map_or("/", |target| target.as_str())
     }
 
-    /// What Grafana says to it as it is.
+    /// Forwards the request unchanged.
     pub(super) async fn pass(&self, state: &AppState) -> Result<Response, Problem> {
         let method = &self.parts.method;
-        let answer = self.ask(state, method, self.target(), self.body.clone()).await?;
-        Ok(outward(answer))
+        let response = self.send(state, method, self.target(), self.body.clone()).await?;
+        Ok(to_client(response))
     }
 
-    /// What Grafana says to something else that is asked in the same name.
-    pub(super) async fn ask(
+    /// Sends another request to Grafana as the same user.
+    pub(super) async fn send(
         &self,
         state: &AppState,
         method: &Method,
@@ -178,38 +178,38 @@ impl Call {
         copy(&PASS_IN, &self.parts.headers, headers);
         headers.extend(self.visitor.headers.clone());
         let deps = state.deps()?;
-        let (_, answer) =
+        let (_, response) =
             replica::ask(&deps.replicas(), &deps.unconfined_state(), NAME, &request).await?;
-        Ok(answer)
+        Ok(response)
     }
 
-    /// What can be read there in the same name.
+    /// Sends a GET as the same user.
     pub(super) async fn read(
         &self,
         state: &AppState,
         target: &str,
     ) -> Result<http::Response<Bytes>, Problem> {
-        self.ask(state, &Method::GET, target, Bytes::new()).await
+        self.send(state, &Method::GET, target, Bytes::new()).await
     }
 }
 
-/// An answer of Grafana for whoever asked.
-pub(super) fn outward(answer: http::Response<Bytes>) -> Response {
-    let (parts, body) = answer.into_parts();
+/// Converts Grafana's response into ours.
+pub(super) fn to_client(response: http::Response<Bytes>) -> Response {
+    let (parts, body) = response.into_parts();
     let mut out = (parts.status, body).into_response();
     out.headers_mut().remove(header::CONTENT_TYPE);
     copy(&PASS_OUT, &parts.headers, out.headers_mut());
-    if let Some(to) = parts.headers.get(header::LOCATION).and_then(own_page) {
+    if let Some(to) = parts.headers.get(header::LOCATION).and_then(local_redirect) {
         out.headers_mut().insert(header::LOCATION, to);
     }
     out
 }
 
-/// Where it leads, on this port: nothing of Grafana leads anywhere else.
-fn own_page(location: &HeaderValue) -> Option<HeaderValue> {
+/// Reduces a `Location` to its path and query, so that Grafana can redirect only within this port.
+fn local_redirect(location: &HeaderValue) -> Option<HeaderValue> {
     let uri: Uri = location.to_str().ok()?.parse().ok()?;
     let target = uri.path_and_query()?.as_str();
-    // Browsers take both for the beginning of a host.
+    // Browsers read both as the start of a host name.
     let is_host = target.starts_with("//") || target.starts_with("/\\");
     HeaderValue::from_str(target).ok().filter(|_| target.starts_with('/') && !is_host)
 }
@@ -233,10 +233,10 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_leads_nowhere_else_and_sets_no_cookie() {
+    fn a_response_redirects_only_within_the_port_and_sets_no_cookie() {
         let to = |location: &str| {
-            let answer = http::Response::builder().status(302).header("location", location);
-            let out = outward(answer.header("set-cookie", "a=b").body(Bytes::new()).unwrap());
+            let response = http::Response::builder().status(302).header("location", location);
+            let out = to_client(response.header("set-cookie", "a=b").body(Bytes::new()).unwrap());
             assert!(!out.headers().contains_key(header::SET_COOKIE));
             out.headers().get(header::LOCATION).map(|to| to.to_str().unwrap().to_owned())
         };

@@ -1,4 +1,4 @@
-//! The first thing that a request to Grafana meets: who is it from, and does it come from Grafana's own pages?
+//! The entry of Grafana's port: authenticates each request, checks its origin, and normalises its path.
 
 use super::{call::Visitor, link, paths};
 use axum::{
@@ -16,8 +16,8 @@ use watchkeep_model::{language::Language, spec::RoleName};
 use watchkeep_protocol::codes;
 use watchkeep_web::{AppState, auth, context, error::Problem, language};
 
-/// What no address of Grafana has, and what it could take for another one than we do.
-const ODD: [&str; 10] = ["//", "/./", "/../", "\\", ";", "%25", "%2e", "%2f", "%5c", "%00"];
+/// Path fragments that Grafana never needs, and that it might decode differently from us.
+const AMBIGUOUS: [&str; 10] = ["//", "/./", "/../", "\\", ";", "%25", "%2e", "%2f", "%5c", "%00"];
 
 #[derive(Clone)]
 struct Gate {
@@ -25,7 +25,7 @@ struct Gate {
     paths: Router,
 }
 
-/// The service of the port.
+/// The service of Grafana's port.
 pub fn router(state: &AppState) -> Router {
     let gate = Gate { state: state.clone(), paths: paths::router(state) };
     Router::new()
@@ -37,27 +37,27 @@ pub fn router(state: &AppState) -> Router {
 async fn enter(State(gate): State<Gate>, request: Request) -> Response {
     let (mut parts, body) = request.into_parts();
     let is_page = is_page(&parts);
-    let reader = is_page.then(|| language::of_response(&parts.headers));
-    let mut answer = match admit(&gate.state, &mut parts) {
+    let page_language = is_page.then(|| language::of_response(&parts.headers));
+    let mut response = match admit(&gate.state, &mut parts) {
         Ok(()) => {
-            let Ok(answer) = gate.paths.oneshot(Request::from_parts(parts, body)).await;
-            answer
+            let Ok(response) = gate.paths.oneshot(Request::from_parts(parts, body)).await;
+            response
         }
         Err(problem) if is_page && problem.status == StatusCode::UNAUTHORIZED => {
             match link::sign_in(&gate.state, &parts) {
-                Some(there) => return Redirect::to(&there).into_response(),
+                Some(url) => return Redirect::to(&url).into_response(),
                 None => problem.into_response(),
             }
         }
         Err(problem) => problem.into_response(),
     };
-    match answer.extensions_mut().remove::<Problem>() {
-        Some(problem) => told(&problem, reader),
-        None => answer,
+    match response.extensions_mut().remove::<Problem>() {
+        Some(problem) => error_response(&problem, page_language),
+        None => response,
     }
 }
 
-/// Puts a [`Visitor`] to the request, and its path into the one form that is judged and passed on.
+/// Adds a [`Visitor`] to the request, and normalises the path, so that the path that is checked is the one forwarded.
 fn admit(state: &AppState, parts: &mut Parts) -> Result<(), Problem> {
     state.deps()?;
     let identity = auth::identify(state, parts)?;
@@ -69,17 +69,17 @@ fn admit(state: &AppState, parts: &mut Parts) -> Result<(), Problem> {
     identity.must_be_somewhere(RoleName::Viewer, "Grafana")?;
     identity.origin = Arc::new(watchkeep_web::origin::of(parts));
     let visitor = Visitor::new(state, parts, identity)?;
-    parts.uri = plain(&parts.uri)?;
+    parts.uri = normalise(&parts.uri)?;
     parts.extensions.insert(visitor);
     Ok(())
 }
 
-/// Path and query, without a slash at the end: to Grafana it is the same address.
-fn plain(uri: &Uri) -> Result<Uri, Problem> {
+/// Refuses ambiguous paths, and removes a trailing slash, which Grafana ignores.
+fn normalise(uri: &Uri) -> Result<Uri, Problem> {
     let path = uri.path();
     let lower = path.to_ascii_lowercase();
-    let is_odd = ODD.iter().any(|odd| lower.contains(odd));
-    if is_odd || !path.starts_with('/') || path.ends_with("/.") || path.ends_with("/..") {
+    let is_ambiguous = AMBIGUOUS.iter().any(|ambiguous| lower.contains(ambiguous));
+    if is_ambiguous || !path.starts_with('/') || path.ends_with("/.") || path.ends_with("/..") {
         return Err(Problem::malformed("this is not an address of Grafana"));
     }
     let path = path.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(path);
@@ -87,20 +87,20 @@ fn plain(uri: &Uri) -> Result<Uri, Problem> {
     format!("{path}{query}").parse().map_err(|_| Problem::malformed("this is not an address"))
 }
 
-/// Whether a browser wants to show what comes back.
+/// Whether a browser is loading a page, as opposed to a script calling the API.
 pub(super) fn is_page(parts: &Parts) -> bool {
     let accept = parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
     auth::is_safe(&parts.method) && accept.is_some_and(|accept| accept.contains("text/html"))
 }
 
-/// A problem as Grafana's pages show it, or as text for a reader where there is no page yet.
-fn told(problem: &Problem, reader: Option<Language>) -> Response {
+/// A problem in the JSON that Grafana's pages show, or as plain text in `page_language` for a page load.
+fn error_response(problem: &Problem, page_language: Option<Language>) -> Response {
     let (status, code) = (problem.status, problem.code);
     match &problem.log {
         Some(cause) => tracing::error!(code, %cause, "a request to Grafana failed"),
         None => tracing::debug!(code, detail = %problem.detail, "a request to Grafana was refused"),
     }
-    let Some(language) = reader else {
+    let Some(language) = page_language else {
         let message = format!("{} ({code})", problem.detail);
         let body = json!({
             "kind": "Status",
@@ -113,12 +113,12 @@ fn told(problem: &Problem, reader: Option<Language>) -> Response {
     };
     let advice = codes::page(code).map_or("", |page| page.of(language).advice);
     let text = format!("Grafana: {} ({code})\n{advice}\n", problem.detail);
-    let mut answer = (status, text).into_response();
+    let mut response = (status, text).into_response();
     if status == StatusCode::SERVICE_UNAVAILABLE {
-        // It may be on its way from one node to another.
-        answer.headers_mut().insert(header::REFRESH, HeaderValue::from_static("5"));
+        // Grafana may be moving to another node.
+        response.headers_mut().insert(header::REFRESH, HeaderValue::from_static("5"));
     }
-    answer
+    response
 }
 
 #[cfg(test)]
@@ -126,13 +126,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_has_one_form() {
-        let plain = |text: &str| plain(&text.parse().unwrap()).map(|uri| uri.to_string()).ok();
-        assert_eq!(plain("/"), Some("/".into()));
-        assert_eq!(plain("/api/folders/?a=%2F..;"), Some("/api/folders?a=%2F..;".into()));
-        assert_eq!(plain("/d/x/%E4%B8%BB"), Some("/d/x/%E4%B8%BB".into()));
-        for odd in ["/a/../b", "/a/..", "//a", "/a//", "/%2E%2e/b", "/a%2fb", "/a%252fb", "/a;b"] {
-            assert_eq!(plain(odd), None, "{odd}");
+    fn paths_are_normalised_or_refused() {
+        let normalise =
+            |text: &str| normalise(&text.parse().unwrap()).map(|uri| uri.to_string()).ok();
+        assert_eq!(normalise("/"), Some("/".into()));
+        assert_eq!(normalise("/api/folders/?a=%2F..;"), Some("/api/folders?a=%2F..;".into()));
+        assert_eq!(normalise("/d/x/%E4%B8%BB"), Some("/d/x/%E4%B8%BB".into()));
+        for ambiguous in
+            ["/a/../b", "/a/..", "//a", "/a//", "/%2E%2e/b", "/a%2fb", "/a%252fb", "/a;b"]
+        {
+            assert_eq!(normalise(ambiguous), None, "{ambiguous}");
         }
     }
 }

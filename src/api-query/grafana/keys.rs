@@ -1,4 +1,4 @@
-//! What Grafana and all nodes know and nobody else, made from the cluster's key.
+//! The secrets that the nodes share with Grafana, derived from the cluster's data key.
 
 use axum::http::HeaderName;
 use data_encoding::HEXLOWER;
@@ -7,14 +7,14 @@ use watchkeep_peer::data_key::DataKey;
 use watchkeep_render::grafana::{KEY_FILE, USER_HEADER_FILE};
 use watchkeep_web::error::Problem;
 
-/// The files that Grafana reads it from, by name, beside the folders of the components.
+/// The files from which Grafana reads them, by name. They are beside the folders of the components.
 #[must_use]
 pub fn files(key: &DataKey) -> [(&'static str, Secret<String>); 2] {
     let sealing = HEXLOWER.encode(key.derive("grafana: passwords in its database").expose());
     [(KEY_FILE, Secret::new(sealing)), (USER_HEADER_FILE, user_header_text(key))]
 }
 
-/// The header that says who somebody is: whoever knows its name is believed.
+/// The auth proxy header with the user's name. Its name is the secret: Grafana believes whoever knows it.
 pub(super) fn user_header(key: &DataKey) -> Result<HeaderName, Problem> {
     let name = HeaderName::try_from(user_header_text(key).expose().as_str());
     name.map_err(|error| Problem::internal(error.to_string()))

@@ -1,14 +1,14 @@
-//! Grafana for people, on a port of its own: nobody reaches it but through here, where it is found out who
-//! they are and what they may.
+//! The proxy in front of Grafana, on a port of its own. It is the only way to Grafana, and authenticates and
+//! authorises every request.
 //!
 //! ```text
-//! 8430 ─► gate (signed in? same origin?) ─► paths (may they?) ─┬► call ─► Grafana, as that person
-//!                                                              ├► visibility (what of a list is theirs)
-//!                                                              ├► save (a declared object first)
-//!                                                              └► user_state (stars and preferences outlive a node)
-//! Grafana ─► 8423 /query ─► query (for whom?) ─► Prometheus
+//! 8430 ─► gate (signed in? same origin?) ─► paths (allowed?) ─┬► call ─► Grafana, as that user
+//!                                                             ├► visibility (filters lists by project)
+//!                                                             ├► save (declares the dashboard first)
+//!                                                             └► user_state (stars and preferences outlive a node)
+//! Grafana ─► 8423 /query ─► query (with the user's rights) ─► Prometheus
 //! ```
-//! An origin of its own, so that nothing in a dashboard can speak to our API as whoever looks at it.
+//! It is a separate origin, so that a script in a dashboard cannot call our API with the viewer's rights.
 
 mod annotations;
 mod call;
@@ -24,7 +24,7 @@ mod visibility;
 
 pub use gate::router;
 pub use keys::files;
-pub use link::{is_there, onward};
+pub use link::{is_available, redirect};
 #[cfg(feature = "test-util")]
-pub use paths::ruled;
+pub use paths::paths_with_rules;
 pub use query::router as query_router;

@@ -1,9 +1,9 @@
-//! What of Grafana somebody may ask for, path by path. Its pages and scripts are everybody's; of its API, what
-//! is not named here is for admins. Nobody writes dashboards and folders past us.
+//! The access rules for Grafana, path by path. Its pages and scripts are open to all users. API paths that are not
+//! listed here are for admins. Nobody can write dashboards or folders without going through the store.
 
 use super::{
     annotations,
-    call::{Call, outward},
+    call::{Call, to_client},
     gate, link, prepare, save, user_state,
     visibility::{self, Visibility},
 };
@@ -20,10 +20,10 @@ use watchkeep_render::grafana::{PORTAL, SOURCE};
 use watchkeep_scope::params;
 use watchkeep_web::{AppState, error::Problem, extract};
 
-/// A dashboard has a megabyte, and its resource says some of it twice.
+/// A dashboard may have a megabyte, and its resource repeats parts of it.
 const BODY_LIMIT_BYTES: usize = 4 * 1024 * 1024;
 
-/// What is somebody's own there, as far as Grafana itself lets them.
+/// The user's own data; Grafana checks the access itself.
 const OWN: &[&str] = &[
     "/api/frontend-metrics",
     "/api/login/ping",
@@ -41,7 +41,7 @@ const OWN: &[&str] = &[
     "/ofrep/{*rest}",
 ];
 
-/// What is the same for everybody.
+/// Responses that are the same for every user.
 const COMMON: &[&str] = &[
     "/api/access-control/user/{*rest}",
     "/api/dashboards/home",
@@ -61,9 +61,9 @@ const COMMON: &[&str] = &[
     "/apis/plugins.grafana.app/{*rest}",
 ];
 
-/// Our source of data, which answers as whoever asks may see.
+/// Our data source, which confines each query to the user's scope.
 const DATA: &[&str] = &[
-    // By its number, as older versions ask: it is provisioned before anybody can add another.
+    // Older versions use its numeric id, which is 1, since it is provisioned before any other can be added.
     "/api/datasources/proxy/1/{*rest}",
     "/api/datasources/proxy/uid/prometheus/{*rest}",
     "/api/datasources/uid/prometheus/health",
@@ -80,7 +80,7 @@ const LISTS: &[&str] = &[
     "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/parents",
 ];
 
-/// Asked by the list of dashboards for its filter.
+/// The dashboard list requests these for its filter.
 const TAGS: &[&str] = &["/api/dashboards/tags"];
 
 const FOLDERS: &[&str] =
@@ -92,8 +92,8 @@ const DASHBOARDS: &[&str] = &[
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards/{uid}/{*rest}",
 ];
 
-/// What tells of all dashboards and people.
-const OF_ALL: &[&str] = &[
+/// Paths that reveal all dashboards or users.
+const UNCONFINED: &[&str] = &[
     "/api/folders/{uid}/counts",
     "/api/library-elements",
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards",
@@ -101,7 +101,7 @@ const OF_ALL: &[&str] = &[
     "/apis/iam.grafana.app/{version}/namespaces/{ns}/display",
 ];
 
-/// What is declared, and so is changed here alone.
+/// Declared objects, which must not be changed in Grafana directly.
 const DECLARED: &[&str] = &[
     "/api/dashboards/",
     "/api/folders",
@@ -109,16 +109,17 @@ const DECLARED: &[&str] = &[
     "/apis/folder.grafana.app/",
 ];
 
-/// Every path with a rule of its own for those who do not see all, and whether Grafana answers it by itself: as
-/// that person, or with what is the same for everybody.
+/// Every path with a rule for confined users, and whether its response is forwarded unfiltered (the user's own data, or
+/// the same for everybody).
 #[cfg(feature = "test-util")]
-pub fn ruled() -> impl Iterator<Item = (&'static str, bool)> {
-    let (own, ours) = ([OWN, COMMON, DATA], [LISTS, TAGS, FOLDERS, DASHBOARDS, OF_ALL]);
-    let own = own.concat().into_iter().map(|path| (path, true));
-    own.chain(ours.concat().into_iter().map(|path| (path, false)))
+pub fn paths_with_rules() -> impl Iterator<Item = (&'static str, bool)> {
+    let (forwarded, filtered) =
+        ([OWN, COMMON, DATA], [LISTS, TAGS, FOLDERS, DASHBOARDS, UNCONFINED]);
+    let forwarded = forwarded.concat().into_iter().map(|path| (path, true));
+    forwarded.chain(filtered.concat().into_iter().map(|path| (path, false)))
 }
 
-/// For somebody who came in.
+/// The routes behind the gate.
 pub(super) fn router(state: &AppState) -> Router {
     let resources = "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards";
     let mut router = Router::new()
@@ -136,39 +137,39 @@ pub(super) fn router(state: &AppState) -> Router {
         (TAGS, get(tags)),
         (FOLDERS, get(folder)),
         (DASHBOARDS, get(dashboard)),
-        (OF_ALL, get(of_all)),
+        (UNCONFINED, get(unconfined_only)),
     ] {
         for path in paths {
             router = router.route(path, handler.clone());
         }
     }
     router
-        .fallback(others)
-        .method_not_allowed_fallback(others)
+        .fallback(fallback)
+        .method_not_allowed_fallback(fallback)
         .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
         .with_state(state.clone())
 }
 
 async fn portal(State(state): State<AppState>, call: Call) -> Result<Redirect, Problem> {
-    let there = link::back(&state, &call.parts);
-    there.map(|there| Redirect::to(&there)).ok_or_else(|| Problem::missing("page of the portal"))
+    let url = link::back(&state, &call.parts);
+    url.map(|url| Redirect::to(&url)).ok_or_else(|| Problem::missing("page of the portal"))
 }
 
 async fn pass(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
     call.pass(&state).await
 }
 
-/// What is kept of it here is kept before it is answered.
+/// Copies changed stars and preferences to the store before it responds.
 async fn pass_own(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let answer = call.pass(&state).await?;
-    if answer.status().is_success() {
+    let response = call.pass(&state).await?;
+    if response.status().is_success() {
         user_state::copy(&state, &call).await?;
     }
-    Ok(answer)
+    Ok(response)
 }
 
-/// Everything that has no route.
-async fn others(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+/// The fallback for all paths without a rule.
+async fn fallback(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
     let path = call.path();
     let is_api = ["/api", "/apis"].iter().any(|api| {
         path.strip_prefix(api).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -180,14 +181,14 @@ async fn others(State(state): State<AppState>, call: Call) -> Result<Response, P
              the portal",
         ));
     }
-    // Asked of grafana.com by Grafana itself.
+    // Grafana would forward these to grafana.com.
     if path.starts_with("/api/gnet") {
         return Err(Problem::forbidden("nothing is asked of grafana.com from here"));
     }
     let is_page = is_reading && !is_api && !path.starts_with("/render");
     if is_page && gate::is_page(&call.parts) {
         prepare::for_page(&state, &call).await;
-        user_state::give_back(&state, &call).await;
+        user_state::restore(&state, &call).await;
     }
     if is_page || call.visitor.is_admin() {
         return call.pass(&state).await;
@@ -195,7 +196,7 @@ async fn others(State(state): State<AppState>, call: Call) -> Result<Response, P
     Err(Problem::forbidden(format!("{} {path} of Grafana is for admins", call.parts.method)))
 }
 
-/// What is asked of sources of data.
+/// The body of `/api/ds/query`.
 #[derive(Deserialize, Serialize)]
 struct Queries {
     queries: Vec<Value>,
@@ -205,26 +206,27 @@ struct Queries {
     to: Value,
 }
 
-/// Queries of our source, and what is calculated from them.
+/// Allows only queries of our data source, and expressions over their results.
 async fn queries(State(state): State<AppState>, mut call: Call) -> Result<Response, Problem> {
     if call.visitor.is_admin() {
         return call.pass(&state).await;
     }
-    let asked: Queries = extract::json(&call.body)?;
+    let request: Queries = extract::json(&call.body)?;
     let is_ours = |query: &Value| {
         query["datasource"]["uid"].as_str().is_some_and(|uid| [SOURCE, "__expr__"].contains(&uid))
     };
-    if !asked.queries.iter().all(is_ours) {
+    if !request.queries.iter().all(is_ours) {
         let detail = "only admins query other sources of data than Watchkeep's";
         return Err(Problem::forbidden(detail));
     }
-    // Written anew: Grafana would also take `Queries`, beside what was looked at.
-    let body = serde_json::to_vec(&asked).map_err(|error| Problem::internal(error.to_string()))?;
+    // Serialised again: Grafana would also read a field `Queries`, which was not checked.
+    let body =
+        serde_json::to_vec(&request).map_err(|error| Problem::internal(error.to_string()))?;
     call.body = body.into();
     call.pass(&state).await
 }
 
-fn seen_by(state: &AppState, call: &Call) -> Result<Visibility, Problem> {
+fn visibility_of(state: &AppState, call: &Call) -> Result<Visibility, Problem> {
     Ok(Visibility::by(&call.visitor.identity, state.deps()?))
 }
 
@@ -233,44 +235,43 @@ async fn dashboard(
     Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
-    if !seen_by(&state, &call)?.has(&path.uid) {
+    if !visibility_of(&state, &call)?.has(&path.uid) {
         return Err(Problem::missing(format!("dashboard {}", path.uid)));
     }
     call.pass(&state).await
 }
 
-/// What of a path names something.
 #[derive(Deserialize)]
 struct PathParams {
     uid: String,
 }
 
 async fn list(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&state, &call)?;
-    if matches!(seen, Visibility::All) {
+    let visible = visibility_of(&state, &call)?;
+    if matches!(visible, Visibility::All) {
         return call.pass(&state).await;
     }
-    let (query, page) = visibility::whole(call.parts.uri.query())?;
+    let (query, page) = visibility::unpaged(call.parts.uri.query())?;
     let target = format!("{}?{query}", call.path());
-    let answer = call.read(&state, &target).await?;
-    if !answer.status().is_success() {
-        return Ok(outward(answer));
+    let response = call.read(&state, &target).await?;
+    if !response.status().is_success() {
+        return Ok(to_client(response));
     }
-    Ok(Json(seen.part(extract::json(answer.body())?, page)).into_response())
+    Ok(Json(visible.filter_list(extract::json(response.body())?, page)).into_response())
 }
 
-/// Counted here for those who do not see all: Grafana would count those of every project.
+/// Counted here for confined users, since Grafana would count the tags of all projects.
 async fn tags(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&state, &call)?;
-    if matches!(seen, Visibility::All) {
+    let visible = visibility_of(&state, &call)?;
+    if matches!(visible, Visibility::All) {
         return call.pass(&state).await;
     }
-    let (query, _) = visibility::whole(Some("type=dash-db"))?;
-    let answer = call.read(&state, &format!("/api/search?{query}")).await?;
-    if !answer.status().is_success() {
-        return Ok(outward(answer));
+    let (query, _) = visibility::unpaged(Some("type=dash-db"))?;
+    let response = call.read(&state, &format!("/api/search?{query}")).await?;
+    if !response.status().is_success() {
+        return Ok(to_client(response));
     }
-    Ok(Json(seen.tags(&extract::json(answer.body())?)).into_response())
+    Ok(Json(visible.tags(&extract::json(response.body())?)).into_response())
 }
 
 async fn folder(
@@ -278,20 +279,21 @@ async fn folder(
     Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
-    let seen = seen_by(&state, &call)?;
-    // What stands above all folders.
-    if matches!(seen, Visibility::All) || path.uid == "general" {
+    let visible = visibility_of(&state, &call)?;
+    // `general` is the root folder.
+    if matches!(visible, Visibility::All) || path.uid == "general" {
         return call.pass(&state).await;
     }
-    let answer = call.read(&state, call.target()).await?;
-    let is_theirs =
-        answer.status().is_success() && seen.shows(&extract::json::<Value>(answer.body())?);
-    if is_theirs { Ok(outward(answer)) } else { Err(Problem::missing("such folder")) }
+    let response = call.read(&state, call.target()).await?;
+    let is_visible =
+        response.status().is_success() && visible.shows(&extract::json::<Value>(response.body())?);
+    if is_visible { Ok(to_client(response)) } else { Err(Problem::missing("such folder")) }
 }
 
-async fn of_all(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&state, &call)?;
-    if matches!(seen, Visibility::All) || history_of(&call).is_some_and(|uid| seen.has(&uid)) {
+async fn unconfined_only(State(state): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let visible = visibility_of(&state, &call)?;
+    if matches!(visible, Visibility::All) || history_of(&call).is_some_and(|uid| visible.has(&uid))
+    {
         return call.pass(&state).await;
     }
     Err(Problem::forbidden(format!("{} shows more than your projects", call.path())))

@@ -46,7 +46,7 @@ async fn create_folders(state: &AppState, call: &Call) -> Result<(), Problem> {
         // With a fixed uid, two pages at the same moment create one folder.
         let uid = uid::of_name(&format!("project/{project}"));
         let body = json!({"uid": uid, "title": project}).to_string();
-        service.ask(state, &Method::POST, FOLDERS, body.into()).await?;
+        service.send(state, &Method::POST, FOLDERS, body.into()).await?;
     }
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! `/query` on the loopback port: what Grafana's one source of data is. Who asks is in a cookie that the gate
-//! made and Grafana hands on, so nobody sees more there than in the portal.
+//! `/query` on the loopback port: the Prometheus API behind Grafana's data source. Grafana forwards a cookie from the
+//! gate that identifies the user, so nobody sees more in Grafana than in the portal.
 
 use crate::proxy::{self, ProxyRequest};
 use axum::{
@@ -18,10 +18,9 @@ use watchkeep_web::{
     extract::Raw,
 };
 
-/// Expressions are text.
 const BODY_LIMIT_BYTES: usize = 1024 * 1024;
 
-/// What stands below `/query`.
+/// The routes below `/query`.
 pub fn router(state: &AppState) -> Router {
     Router::new()
         .fallback(query)
@@ -30,25 +29,25 @@ pub fn router(state: &AppState) -> Router {
 }
 
 async fn query(State(state): State<AppState>, request: Request) -> Response {
-    answer(&state, request).await.unwrap_or_else(|problem| in_words_of_prometheus(&problem))
+    run(&state, request).await.unwrap_or_else(|problem| prometheus_error(&problem))
 }
 
-async fn answer(state: &AppState, request: Request) -> Result<Response, Problem> {
-    let person = auth::cookie(request.headers(), PERSON_COOKIE)
+async fn run(state: &AppState, request: Request) -> Result<Response, Problem> {
+    let cookie = auth::cookie(request.headers(), PERSON_COOKIE)
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
-    let identity = delegation::open(state, person)?;
+    let identity = delegation::open(state, cookie)?;
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
     let seen = policy::seen(Policy::Within(RoleName::Viewer), &identity.access);
     let deps = state.deps()?.clone().confined(seen);
     let (uri, method) = (request.uri().clone(), request.method().clone());
     let headers = request.headers().clone();
     let Raw(body) = Raw::from_request(request, state).await?;
-    let asked = ProxyRequest { path: uri.path(), query: uri.query(), method, headers, body };
-    proxy::answer(&PROMETHEUS, &deps, asked).await
+    let proxied = ProxyRequest { path: uri.path(), query: uri.query(), method, headers, body };
+    proxy::forward(&PROMETHEUS, &deps, proxied).await
 }
 
 /// Grafana shows `error` beside the panel.
-fn in_words_of_prometheus(problem: &Problem) -> Response {
+fn prometheus_error(problem: &Problem) -> Response {
     if let Some(cause) = &problem.log {
         tracing::error!(code = problem.code, %cause, "a query of Grafana failed");
     }

@@ -1,7 +1,7 @@
-//! Saving a dashboard in Grafana: it is a declared object before Grafana has it and anybody is told so. Of two
-//! people who save the same one at once both have their revision, as in the portal.
+//! Saving a dashboard in Grafana. It is declared in the store first, and only then forwarded to Grafana. If two users
+//! save the same one at once, both get a revision, as in the portal.
 
-use super::call::{Call, outward};
+use super::call::{Call, to_client};
 use axum::{
     extract::{Path, State},
     http::{Method, StatusCode},
@@ -25,17 +25,17 @@ use watchkeep_web::{
     extract,
 };
 
-/// Where a resource says which folder it is in, and why it was changed.
+/// The annotations of a resource that hold its folder and the reason of the change.
 const FOLDER: &str = "grafana.app/folder";
 const MESSAGE: &str = "grafana.app/message";
 
-/// What somebody saves.
+/// A dashboard that a user saves.
 struct SaveRequest {
-    /// In whatever form.
+    /// In any of Grafana's formats.
     dashboard: Value,
-    /// As Grafana knows it; empty = it is new.
+    /// Its uid in Grafana; empty = it is new.
     uid: String,
-    /// As Grafana knows it; empty = it stands above all folders, `None` = nobody says, so it stays where it is.
+    /// The folder's uid. Empty = the root folder; `None` = not given, so it stays where it is.
     folder: Option<String>,
     why: String,
 }
@@ -70,13 +70,13 @@ pub(super) async fn form(
     form.dashboard.remove("id");
     form.dashboard.insert("uid".to_owned(), uid.into());
     form.overwrite = true;
-    call.body = written(&form)?;
+    call.body = json_body(&form)?;
     call.pass(&state).await
 }
 
-/// What a path says of a resource.
+/// The parameters in a resource's path.
 #[derive(Deserialize)]
-pub(super) struct Place {
+pub(super) struct ResourcePath {
     version: String,
     #[serde(default)]
     uid: String,
@@ -96,37 +96,37 @@ struct Resource {
 
 pub(super) async fn resource(
     State(state): State<AppState>,
-    Path(place): Path<Place>,
+    Path(path): Path<ResourcePath>,
     call: Call,
 ) -> Result<Response, Problem> {
     let mut resource: Resource = extract::json(&call.body)?;
-    let noted = resource.metadata.get("annotations").and_then(Value::as_object);
-    let noted = |name: &str| noted.map(|noted| text(noted, name)).unwrap_or_default();
-    let (folder, why) = (noted(FOLDER), noted(MESSAGE));
-    let uid = if place.uid.is_empty() { text(&resource.metadata, "name") } else { place.uid };
+    let annotations = resource.metadata.get("annotations").and_then(Value::as_object);
+    let annotations = |name: &str| annotations.map(|annotations| text(annotations, name)).unwrap_or_default();
+    let (folder, why) = (annotations(FOLDER), annotations(MESSAGE));
+    let uid = if path.uid.is_empty() { text(&resource.metadata, "name") } else { path.uid };
     let dashboard = json!({
         "kind": "Dashboard",
-        "apiVersion": format!("dashboard.grafana.app/{}", place.version),
+        "apiVersion": format!("dashboard.grafana.app/{}", path.version),
         "spec": resource.spec,
     });
     let uid =
         declare(&state, &call, SaveRequest { dashboard, uid, folder: Some(folder), why }).await?;
-    // Nothing is refused any more because somebody else was quicker.
+    // The dashboard is already declared, so Grafana must not refuse it for a version conflict.
     resource
         .metadata
         .retain(|field, _| !["generateName", "resourceVersion"].contains(&field.as_str()));
     resource.metadata.insert("name".to_owned(), uid.as_str().into());
-    let (body, method) = (written(&resource)?, &call.parts.method);
-    let answer = call.ask(&state, method, call.target(), body.clone()).await?;
-    if *method == Method::POST && answer.status() == StatusCode::CONFLICT {
-        // It has read the file already.
+    let (body, method) = (json_body(&resource)?, &call.parts.method);
+    let response = call.send(&state, method, call.target(), body.clone()).await?;
+    if *method == Method::POST && response.status() == StatusCode::CONFLICT {
+        // Grafana has already provisioned it from the rendered file.
         let target = format!("{}/{uid}", call.path());
-        return Ok(outward(call.ask(&state, &Method::PUT, &target, body).await?));
+        return Ok(to_client(call.send(&state, &Method::PUT, &target, body).await?));
     }
-    Ok(outward(answer))
+    Ok(to_client(response))
 }
 
-/// Declares it in the name of whoever saves. Gives the uid that it has from then on.
+/// Declares the dashboard in the user's name, and returns its uid.
 async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
@@ -143,16 +143,16 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     grafana::take_link(&mut model);
     model.insert("uid".to_owned(), uid.as_str().into());
     let deps = state.deps()?;
-    // One that was just made on another node is no new one.
+    // Catch up, so that a dashboard just created on another node is not taken for a new one.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let whole = deps.unconfined_state();
     let known = uid::uids(whole.of(Kind::Dashboard)).remove(&uid);
     let name = known.unwrap_or_else(|| import::dashboard_name(&model, &whole));
-    let there = whole.get(Kind::Dashboard, name.as_str());
-    let labels = there.map(|it| it.labels.clone());
+    let existing = whole.get(Kind::Dashboard, name.as_str());
+    let labels = existing.map(|it| it.labels.clone());
     let project = match wanted {
         Some(project) => project.map(Value::from),
-        None => there.and_then(|it| it.spec.get("project").cloned()),
+        None => existing.and_then(|it| it.spec.get("project").cloned()),
     };
     model.extend(project.map(|project| ("project".to_owned(), project)));
     let declared = Declared {
@@ -171,7 +171,7 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     Ok(uid)
 }
 
-/// The project that a folder is for: they are called alike.
+/// The project of a folder, whose title is the project's name.
 async fn project(state: &AppState, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
     if ["", "general"].contains(&folder) {
         return Ok(None);
@@ -179,11 +179,11 @@ async fn project(state: &AppState, call: &Call, folder: &str) -> Result<Option<S
     if !uid::is_valid(folder) {
         return Err(Problem::malformed("this is not the uid of a folder"));
     }
-    let answer = call.read(state, &format!("/api/folders/{folder}")).await?;
-    if !answer.status().is_success() {
+    let response = call.read(state, &format!("/api/folders/{folder}")).await?;
+    if !response.status().is_success() {
         return Err(Problem::missing("such folder"));
     }
-    let title = text(&extract::json(answer.body())?, "title");
+    let title = text(&extract::json(response.body())?, "title");
     match state.deps()?.unconfined_state().get(Kind::Project, &title) {
         Some(_) => Ok(Some(title)),
         None => {
@@ -196,7 +196,7 @@ fn text(fields: &Fields, name: &str) -> String {
     fields.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
 }
 
-fn written(body: &impl Serialize) -> Result<bytes::Bytes, Problem> {
+fn json_body(body: &impl Serialize) -> Result<bytes::Bytes, Problem> {
     let bytes = serde_json::to_vec(body).map_err(|error| Problem::internal(error.to_string()))?;
     Ok(bytes.into())
 }

@@ -1,6 +1,5 @@
-//! What Grafana keeps of somebody: the dashboards that they starred, and what they prefer. Its database stays
-//! behind when it moves to another node. So each change is copied before it is answered, and before the next
-//! page that they open there Grafana gets back what it does not have.
+//! A user's stars and preferences in Grafana. Its database is lost when it moves to another node. So each change is
+//! copied to the store before the response is sent, and what Grafana lacks is restored before the user's next page.
 
 use super::call::Call;
 use axum::http::{self, Method};
@@ -16,22 +15,22 @@ use watchkeep_dashboard::{
 use watchkeep_model::Kind;
 use watchkeep_web::{AppState, auth, deps::Deps, error::Problem, extract};
 
-/// Of the row, behind the account.
-const PLACE: &str = "grafana";
-/// A row goes to all nodes.
-const MOST_BYTES: usize = 32 * 1024;
+/// The key in the account's data.
+const DATA_KEY: &str = "grafana";
+/// The row is replicated to all nodes, so keep it small.
+const MAX_BYTES: usize = 32 * 1024;
 
-/// Nodes of older binaries let people change things in Grafana without a copy.
+/// Below this feature level, older nodes let users change things in Grafana without copying them.
 const LEVEL: u32 = 4;
 
 const STARRED: &str = "/api/search?type=dash-db&starred=true&limit=5000";
 const STAR: &str = "/api/user/stars/dashboard/uid/";
 const PREFERENCES: &str = "/api/user/preferences";
-/// The same in the API that Grafana has since version 13, by the beginning of the path.
+/// Prefixes of the same paths in the API that Grafana has since version 13.
 const NEWER_STARS: &str = "/apis/collections.grafana.app/";
 const NEWER_STAR: &str = "/update/dashboard.grafana.app/Dashboard/";
 const NEWER_PREFERENCES: &str = "/apis/preferences.grafana.app/";
-/// Of the preferences, those that are written as they are read.
+/// The preferences that can be written back in the form in which they are read.
 const FIELDS: [&str; 8] = [
     "homeDashboardUID",
     "language",
@@ -43,97 +42,98 @@ const FIELDS: [&str; 8] = [
     "weekStart",
 ];
 
-/// What somebody has there.
+/// A user's stars and preferences.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 struct UserState {
-    /// Dashboards, as Grafana knows them.
+    /// The uids of dashboards.
     stars: BTreeSet<String>,
     preferences: Map<String, Value>,
-    /// Grafana may have more: it was copied while the cluster had older binaries. Level 4.
+    /// The copy may be incomplete, since it was made while the cluster had older binaries. Level 4.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_part: bool,
 }
 
-/// Copies what a request has just changed.
-///
-/// # Errors
-/// It could not be kept, and would be gone one day.
+/// Copies what a request has just changed. A failure is returned to the user, since the change would be lost later.
 pub(super) async fn copy(state: &AppState, call: &Call) -> Result<(), Problem> {
     let Some(changed) = StateChange::by(&call.parts.method, call.path()) else { return Ok(()) };
     let deps = state.deps()?;
     let Some(owner) = Owner::of(&deps.unconfined_state(), &call.visitor.identity) else {
         return Ok(());
     };
-    // Of two changes at the same moment the later may undo the other one: people do one thing at a time.
-    let kept = owner.read::<UserState>(&deps.store, PLACE)?.map(|kept| kept.value);
-    let own = match (kept, changed) {
-        (Some(mut own), StateChange::Star { uid, is_set }) => {
+    // Of two concurrent changes one may be lost, which is fine, since a person changes one thing at a time.
+    let stored = owner.read::<UserState>(&deps.store, DATA_KEY)?.map(|stored| stored.value);
+    let user_state = match (stored, changed) {
+        (Some(mut user_state), StateChange::Star { uid, is_set }) => {
             if is_set {
-                own.stars.insert(uid)
+                user_state.stars.insert(uid)
             } else {
-                own.stars.remove(&uid)
+                user_state.stars.remove(&uid)
             };
-            own
+            user_state
         }
-        (Some(own), StateChange::Stars) => {
-            UserState { stars: UserState::there(state, call).await?.stars, ..own }
+        (Some(user_state), StateChange::Stars) => {
+            UserState { stars: UserState::fetch(state, call).await?.stars, ..user_state }
         }
-        (Some(own), StateChange::Preferences) => {
-            UserState { preferences: UserState::there(state, call).await?.preferences, ..own }
-        }
-        (None, _) => UserState::there(state, call).await?,
+        (Some(user_state), StateChange::Preferences) => UserState {
+            preferences: UserState::fetch(state, call).await?.preferences,
+            ..user_state
+        },
+        (None, _) => UserState::fetch(state, call).await?,
     };
-    let own = if own.is_part { own.joined(&UserState::there(state, call).await?) } else { own };
-    own.keep(deps, &owner, call).await
+    let user_state = if user_state.is_part {
+        user_state.merged(&UserState::fetch(state, call).await?)
+    } else {
+        user_state
+    };
+    user_state.save(deps, &owner, call).await
 }
 
-/// Gives Grafana back what it does not have of whoever opens a page. What cannot be given back now is at the
-/// next one.
-pub(super) async fn give_back(state: &AppState, call: &Call) {
-    if let Err(problem) = given_back(state, call).await {
+/// Restores the state of the user who opens a page. After a failure, the next page tries again.
+pub(super) async fn restore(state: &AppState, call: &Call) {
+    if let Err(problem) = try_restore(state, call).await {
         let cause = problem.log.as_ref().unwrap_or(&problem.detail);
         tracing::warn!(%cause, "Grafana did not get back somebody's stars and preferences");
     }
 }
 
-async fn given_back(state: &AppState, call: &Call) -> Result<(), Problem> {
+async fn try_restore(state: &AppState, call: &Call) -> Result<(), Problem> {
     let deps = state.deps()?;
     let declared = deps.unconfined_state();
     let Some(owner) = Owner::of(&declared, &call.visitor.identity) else { return Ok(()) };
-    let there = UserState::there(state, call).await?;
-    let Some(kept) = owner.read::<UserState>(&deps.store, PLACE)? else {
-        // They have changed nothing since copies are made.
-        return match there == UserState::default() {
+    let in_grafana = UserState::fetch(state, call).await?;
+    let Some(stored) = owner.read::<UserState>(&deps.store, DATA_KEY)? else {
+        // No copy exists yet, so Grafana's state is the original.
+        return match in_grafana == UserState::default() {
             true => Ok(()),
-            false => there.keep(deps, &owner, call).await,
+            false => in_grafana.save(deps, &owner, call).await,
         };
     };
-    let mut kept = kept.value;
-    if kept.is_part || declared.meta.feature_level < LEVEL {
-        let joined = kept.clone().joined(&there);
-        if joined != kept || declared.meta.feature_level >= LEVEL {
-            joined.clone().keep(deps, &owner, call).await?;
+    let mut stored = stored.value;
+    if stored.is_part || declared.meta.feature_level < LEVEL {
+        let merged = stored.clone().merged(&in_grafana);
+        if merged != stored || declared.meta.feature_level >= LEVEL {
+            merged.clone().save(deps, &owner, call).await?;
         }
-        kept = joined;
+        stored = merged;
     }
     let known = uids(declared.of(Kind::Dashboard));
     let is_built_in = |uid: &String| built_in::all().iter().any(|it| of_built_in(it.name) == *uid);
-    kept.stars.retain(|uid| known.contains_key(uid) || is_built_in(uid));
-    let call = call.anew();
-    for uid in there.stars.symmetric_difference(&kept.stars) {
-        let method = if kept.stars.contains(uid) { Method::POST } else { Method::DELETE };
-        // Grafana may not have read its dashboard yet.
-        call.ask(state, &method, &format!("{STAR}{uid}"), Bytes::new()).await?;
+    stored.stars.retain(|uid| known.contains_key(uid) || is_built_in(uid));
+    let call = call.new_request();
+    for uid in in_grafana.stars.symmetric_difference(&stored.stars) {
+        let method = if stored.stars.contains(uid) { Method::POST } else { Method::DELETE };
+        // The status is ignored: Grafana may not have provisioned the dashboard yet.
+        call.send(state, &method, &format!("{STAR}{uid}"), Bytes::new()).await?;
     }
-    if there.preferences != kept.preferences {
-        let body = Value::Object(kept.preferences).to_string();
-        call.ask(state, &Method::PUT, PREFERENCES, body.into()).await?;
+    if in_grafana.preferences != stored.preferences {
+        let body = Value::Object(stored.preferences).to_string();
+        call.send(state, &Method::PUT, PREFERENCES, body.into()).await?;
     }
     Ok(())
 }
 
-/// What a request changes of it.
+/// What a request changes in a user's state.
 #[derive(Debug, PartialEq, Eq)]
 enum StateChange {
     Star { uid: String, is_set: bool },
@@ -160,12 +160,12 @@ impl StateChange {
 }
 
 impl UserState {
-    /// As Grafana has it now.
-    async fn there(state: &AppState, call: &Call) -> Result<Self, Problem> {
-        let call = call.anew();
+    /// Reads the current state from Grafana.
+    async fn fetch(state: &AppState, call: &Call) -> Result<Self, Problem> {
+        let call = call.new_request();
         let (starred, preferences) =
             tokio::try_join!(call.read(state, STARRED), call.read(state, PREFERENCES))?;
-        Ok(Self::read(&said(&starred)?, said(&preferences)?))
+        Ok(Self::read(&json_of(&starred)?, json_of(&preferences)?))
     }
 
     fn read(starred: &Value, preferences: Value) -> Self {
@@ -175,48 +175,48 @@ impl UserState {
             Value::Object(fields) => fields,
             _ => Map::new(),
         };
-        preferences.retain(|field, value| FIELDS.contains(&field.as_str()) && is_chosen(value));
+        preferences.retain(|field, value| FIELDS.contains(&field.as_str()) && is_set_value(value));
         Self { stars, preferences, is_part: false }
     }
 
-    /// With what Grafana has and nobody has copied. Nobody knows what was taken away there, so that comes back.
-    fn joined(mut self, there: &Self) -> Self {
-        self.stars.extend(there.stars.iter().cloned());
-        if !there.preferences.is_empty() {
-            self.preferences.clone_from(&there.preferences);
+    /// Adds what Grafana has and was never copied. Removals there are unknown, so removed stars come back.
+    fn merged(mut self, in_grafana: &Self) -> Self {
+        self.stars.extend(in_grafana.stars.iter().cloned());
+        if !in_grafana.preferences.is_empty() {
+            self.preferences.clone_from(&in_grafana.preferences);
         }
         self
     }
 
-    async fn keep(mut self, deps: &Deps, owner: &Owner, call: &Call) -> Result<(), Problem> {
+    async fn save(mut self, deps: &Deps, owner: &Owner, call: &Call) -> Result<(), Problem> {
         self.is_part = deps.unconfined_state().meta.feature_level < LEVEL;
-        if serde_json::to_vec(&self).is_ok_and(|row| row.len() > MOST_BYTES) {
+        if serde_json::to_vec(&self).is_ok_and(|row| row.len() > MAX_BYTES) {
             let detail = "there are too many starred dashboards to keep them; take some stars away";
             return Err(Problem::malformed(detail));
         }
-        let put = owner.put(PLACE, self, None);
+        let put = owner.put(DATA_KEY, self, None);
         let why = "own things in Grafana changed";
         deps.write(&call.visitor.identity.actor, why, Vec::new(), vec![put]).await?;
         Ok(())
     }
 }
 
-/// Whether a preference is more than the absence of one.
-fn is_chosen(value: &Value) -> bool {
+/// Whether a preference has a value other than an empty one.
+fn is_set_value(value: &Value) -> bool {
     match value {
         Value::Null => false,
         Value::String(text) => !text.is_empty(),
         Value::Array(items) => !items.is_empty(),
-        Value::Object(fields) => fields.values().any(is_chosen),
+        Value::Object(fields) => fields.values().any(is_set_value),
         _ => true,
     }
 }
 
-fn said(answer: &http::Response<Bytes>) -> Result<Value, Problem> {
-    if answer.status().is_success() {
-        return extract::json(answer.body());
+fn json_of(response: &http::Response<Bytes>) -> Result<Value, Problem> {
+    if response.status().is_success() {
+        return extract::json(response.body());
     }
-    Err(Problem::internal(format!("Grafana answers with status {}", answer.status())))
+    Err(Problem::internal(format!("Grafana answers with status {}", response.status())))
 }
 
 #[cfg(test)]
@@ -225,7 +225,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_change_is_known_by_its_address() {
+    fn a_change_is_recognised_by_its_path() {
         let by = |method: Method, path: &str| StateChange::by(&method, path);
         let star = |is_set| Some(StateChange::Star { uid: "web".into(), is_set });
         let newer = "/apis/collections.grafana.app/v1alpha1/namespaces/default/stars/user-u1";
@@ -243,16 +243,16 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_has_chosen_is_nothing() {
+    fn empty_preferences_are_dropped() {
         let none = json!({"theme": "", "homeDashboardId": 0, "timezone": "", "weekStart": "",
             "navbar": {"bookmarkUrls": null}, "queryHistory": {"homeTab": ""}});
         assert_eq!(UserState::read(&json!([]), none), UserState::default());
         let some = json!({"theme": "dark", "homeDashboardId": 7, "homeDashboardUID": "web"});
-        let own = UserState::read(&json!([{"uid": "web", "type": "dash-db"}]), some);
+        let user_state = UserState::read(&json!([{"uid": "web", "type": "dash-db"}]), some);
         assert_eq!(
-            Value::Object(own.preferences),
+            Value::Object(user_state.preferences),
             json!({"theme": "dark", "homeDashboardUID": "web"})
         );
-        assert!(own.stars.contains("web"));
+        assert!(user_state.stars.contains("web"));
     }
 }

@@ -1,5 +1,5 @@
-//! What of the dashboards and folders in Grafana somebody may see. Grafana knows no projects: where it tells
-//! of many, what is not theirs is taken out here, and only then cut into pages.
+//! Which of Grafana's dashboards and folders a user may see. Grafana knows no projects, so its lists are fetched whole,
+//! filtered here, and only then paged.
 
 use serde_json::{Value, json};
 use std::{
@@ -15,42 +15,41 @@ use watchkeep_model::{Kind, cluster::DeclaredState};
 use watchkeep_scope::params;
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// So many Grafana tells of at once.
-const MOST: usize = 5000;
-/// And so many where nobody says how many.
-const USUAL: usize = 1000;
+/// The largest page that Grafana returns.
+const MAX_LIMIT: usize = 5000;
+/// Grafana's page size when the request gives none.
+const DEFAULT_LIMIT: usize = 1000;
 
-/// What somebody may see.
+/// What a user may see in Grafana.
 pub(super) enum Visibility {
-    /// All there is.
     All,
-    /// What belongs to some projects.
+    /// Only what belongs to some projects.
     Part {
-        /// Dashboards, as Grafana knows them.
+        /// The uids of the visible dashboards.
         uids: BTreeSet<String>,
-        /// With the projects, by which folders are called.
+        /// The confined state. A folder is visible if a project in it has the folder's title as its name.
         state: Arc<DeclaredState>,
     },
 }
 
 impl Visibility {
     pub(super) fn by(identity: &Identity, deps: &Deps) -> Self {
-        let sight = deps.visibility(identity);
-        if sight.sees_all(Kind::Dashboard) {
+        let visibility = deps.visibility(identity);
+        if visibility.sees_all(Kind::Dashboard) {
             return Self::All;
         }
-        let (whole, state) = (deps.unconfined_state(), sight.part(Kind::Dashboard));
+        let (whole, state) = (deps.unconfined_state(), visibility.part(Kind::Dashboard));
         let declared = uids(whole.of(Kind::Dashboard));
-        let everybodys = built_in::all().iter().map(|it| of_built_in(it.name));
-        let everybodys = everybodys.filter(|uid| !declared.contains_key(uid)).collect::<Vec<_>>();
-        let theirs = declared
+        let built_in_uids = built_in::all().iter().map(|it| of_built_in(it.name));
+        let built_in_uids = built_in_uids.filter(|uid| !declared.contains_key(uid)).collect::<Vec<_>>();
+        let visible = declared
             .into_iter()
             .filter(|(_, name)| state.get(Kind::Dashboard, name.as_str()).is_some());
-        let uids = theirs.map(|(uid, _)| uid).chain(everybodys).collect();
+        let uids = visible.map(|(uid, _)| uid).chain(built_in_uids).collect();
         Self::Part { uids, state }
     }
 
-    /// Whether there is such a dashboard for them.
+    /// Whether the dashboard with this uid is visible.
     pub(super) fn has(&self, uid: &str) -> bool {
         match self {
             Self::All => true,
@@ -58,7 +57,7 @@ impl Visibility {
         }
     }
 
-    /// Whether an item of Grafana's lists, or a folder, is theirs.
+    /// Whether an item of Grafana's lists, or a folder, is visible.
     pub(super) fn shows(&self, item: &Value) -> bool {
         let Self::Part { uids, state } = self else { return true };
         let first = |fields: &[&str]| {
@@ -74,11 +73,11 @@ impl Visibility {
         }
     }
 
-    /// The tags of their dashboards among those `found`, and how many have each.
+    /// The tags of the visible dashboards in `found`, with their counts.
     pub(super) fn tags(&self, found: &Value) -> Value {
-        let theirs = found.as_array().into_iter().flatten().filter(|item| self.shows(item));
+        let visible = found.as_array().into_iter().flatten().filter(|item| self.shows(item));
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-        for tag in theirs.filter_map(|item| item["tags"].as_array()).flatten() {
+        for tag in visible.filter_map(|item| item["tags"].as_array()).flatten() {
             if let Some(tag) = tag.as_str() {
                 *counts.entry(tag).or_default() += 1;
             }
@@ -86,12 +85,12 @@ impl Visibility {
         counts.into_iter().map(|(term, count)| json!({"term": term, "count": count})).collect()
     }
 
-    /// The part of a list that is theirs, whichever of Grafana's forms it has.
-    pub(super) fn part(&self, mut answer: Value, page: Page) -> Value {
-        let list = match &mut answer {
+    /// Filters and pages a list, in any of Grafana's formats.
+    pub(super) fn filter_list(&self, mut response: Value, page: Page) -> Value {
+        let list = match &mut response {
             Value::Array(list) => Some(list),
             Value::Object(fields) => {
-                // They tell how many there are, and of what.
+                // These fields count hidden items too.
                 for field in ["facets", "metadata", "totalHits"] {
                     fields.remove(field);
                 }
@@ -104,36 +103,36 @@ impl Visibility {
         list.retain(|item| self.shows(item));
         let n_all = list.len();
         *list = std::mem::take(list).into_iter().skip(page.skip).take(page.take).collect();
-        if let Some(fields) = answer.as_object_mut().filter(|it| it.contains_key("hits")) {
+        if let Some(fields) = response.as_object_mut().filter(|it| it.contains_key("hits")) {
             fields.insert("totalHits".to_owned(), n_all.into());
         }
-        answer
+        response
     }
 }
 
-/// Which part of a list is asked for.
+/// The requested part of a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Page {
     skip: usize,
     take: usize,
 }
 
-/// The query that asks for all of a list, and which part of it was asked for.
-pub(super) fn whole(query: Option<&str>) -> Result<(String, Page), Problem> {
-    let mut asked = params::read("the address", query.unwrap_or_default().as_bytes())
+/// Rewrites a query to request the whole list, and returns the page that it asked for.
+pub(super) fn unpaged(query: Option<&str>) -> Result<(String, Page), Problem> {
+    let mut pairs = params::read("the address", query.unwrap_or_default().as_bytes())
         .map_err(|refused| Problem::bad_query(refused.to_string()))?;
     let number = |name: &str| {
-        let found = asked.iter().find(|(asked, _)| asked == name)?;
+        let found = pairs.iter().find(|(key, _)| key == name)?;
         found.1.parse::<usize>().ok().filter(|number| *number > 0)
     };
-    let take = number("limit").unwrap_or(USUAL).min(MOST);
+    let take = number("limit").unwrap_or(DEFAULT_LIMIT).min(MAX_LIMIT);
     let before = |page: usize| page.saturating_sub(1).saturating_mul(take);
     let skip = number("offset").or_else(|| number("page").map(before)).unwrap_or_default();
-    asked.retain(|(name, _)| !["limit", "offset", "page", "continue"].contains(&name.as_str()));
-    asked.push(("limit".to_owned(), MOST.to_string()));
-    let asked: Vec<(&str, String)> =
-        asked.iter().map(|(name, value)| (name.as_str(), value.clone())).collect();
-    Ok((params::write(&asked), Page { skip, take }))
+    pairs.retain(|(name, _)| !["limit", "offset", "page", "continue"].contains(&name.as_str()));
+    pairs.push(("limit".to_owned(), MAX_LIMIT.to_string()));
+    let pairs: Vec<(&str, String)> =
+        pairs.iter().map(|(name, value)| (name.as_str(), value.clone())).collect();
+    Ok((params::write(&pairs), Page { skip, take }))
 }
 
 #[cfg(test)]
@@ -151,7 +150,7 @@ mod tests {
     const ALL: Page = Page { skip: 0, take: 9 };
 
     #[test]
-    fn lists_have_what_belongs_to_ones_projects() {
+    fn lists_hold_only_items_of_the_users_projects() {
         let search = json!([
             {"type": "dash-folder", "uid": "f1", "title": "shop"},
             {"type": "dash-folder", "uid": "f2", "title": "bank"},
@@ -159,8 +158,8 @@ mod tests {
             {"type": "dash-db", "uid": "vault", "title": "shop"},
             {"type": "library", "uid": "web", "title": "shop"},
         ]);
-        let seen = shop().part(search.clone(), ALL);
-        assert_eq!(seen, json!([search[0], search[2]]));
+        let filtered = shop().filter_list(search.clone(), ALL);
+        assert_eq!(filtered, json!([search[0], search[2]]));
         let hits = json!({
             "totalHits": 3,
             "facets": {"tags": ["secret"]},
@@ -170,23 +169,23 @@ mod tests {
                 {"resource": "folders", "name": "f1", "title": "shop"},
             ],
         });
-        let seen = shop().part(hits.clone(), Page { skip: 1, take: 1 });
-        assert_eq!(seen, json!({"totalHits": 2, "hits": [hits["hits"][2]]}));
+        let filtered = shop().filter_list(hits.clone(), Page { skip: 1, take: 1 });
+        assert_eq!(filtered, json!({"totalHits": 2, "hits": [hits["hits"][2]]}));
         let folders = json!({"items": [{"metadata": {"name": "f2"}, "spec": {"title": "bank"}}]});
-        assert_eq!(shop().part(folders, ALL), json!({"items": []}));
-        assert_eq!(shop().part(json!("anything else"), ALL), Value::Null);
+        assert_eq!(shop().filter_list(folders, ALL), json!({"items": []}));
+        assert_eq!(shop().filter_list(json!("anything else"), ALL), Value::Null);
     }
 
     #[test]
-    fn pages_are_cut_of_what_is_left() {
-        let of = |query: &str| whole(Some(query)).unwrap();
+    fn pages_are_cut_after_filtering() {
+        let of = |query: &str| unpaged(Some(query)).unwrap();
         let (query, page) = of("query=a%26b&limit=50&page=3");
         assert_eq!(
             (query.as_str(), page),
             ("query=a%26b&limit=5000", Page { skip: 100, take: 50 })
         );
         assert_eq!(of("offset=20&limit=10").1, Page { skip: 20, take: 10 });
-        assert_eq!(whole(None).unwrap().1, Page { skip: 0, take: USUAL });
-        assert!(whole(Some("a=1;limit=2")).is_err());
+        assert_eq!(unpaged(None).unwrap().1, Page { skip: 0, take: DEFAULT_LIMIT });
+        assert!(unpaged(Some("a=1;limit=2")).is_err());
     }
 }

@@ -105,7 +105,7 @@ struct MonitorOutage {
     /// RFC 3339; none if it was still down at the end of the period.
     to: Option<String>,
     down_seconds: u64,
-    /// Title of a monitor in front of it that was down at the same time.
+    /// Title of a monitor that it depends on, and that was down at the same time.
     parent: Option<String>,
 }
 

@@ -38,11 +38,11 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 struct MonitorQuery {
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
     /// Items to skip.
     offset: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur in the title, the name, the address or the labels.
     q: Option<String>,
@@ -67,7 +67,7 @@ struct MonitorQuery {
     owner: Option<String>,
     /// Only this environment.
     environment: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 

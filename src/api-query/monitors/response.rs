@@ -50,7 +50,7 @@ pub(super) struct Monitor {
     id: String,
     /// Thresholds, maintenances and dependencies may select it by this; not unique.
     name: String,
-    /// What people call it; not unique, and free to change.
+    /// The display name; not unique, and may change.
     title: String,
     /// What is scraped or probed; for an exporter, the host that runs it.
     address: String,
@@ -61,7 +61,7 @@ pub(super) struct Monitor {
     /// `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`.
     #[serde(rename = "type")]
     kind: &'static str,
-    /// The pack that knows things like it.
+    /// The pack for this kind of monitor.
     pack: Option<String>,
     /// Its name among the services of that pack, if the pack declared it.
     service: Option<String>,
@@ -95,7 +95,7 @@ pub(super) struct Monitor {
     maintenance: Option<MonitorMaintenance>,
     /// What keeps its alerts, or some of them, from being notified now.
     held_back: Vec<HeldBackBy>,
-    /// The monitor in front of it that is down, while this one is not up either.
+    /// The monitor that it depends on and that is down, while this one is not up either.
     behind: Option<MonitorParent>,
     /// How many monitors are behind it in that way.
     n_behind: usize,

@@ -11,7 +11,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(monitor_titles))
 }
 
-/// What people call the sources of series.
+/// The display names of the sources of series.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorTitles {
     /// By the label `instance`. Those that are called by their address, or have several titles, are left out.

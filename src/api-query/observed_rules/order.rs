@@ -1,11 +1,11 @@
-//! Which rules are asked for, in which order, and how many there are of each.
+//! Filters, sorts and counts the list of rules.
 
 use super::{ObservedRule, RuleQuery};
 use std::collections::BTreeMap;
 use watchkeep_api_alerts::alerts;
 use watchkeep_web::error::Problem;
 
-/// A filter that is a facet, too.
+/// A filter that is also a facet.
 struct Filter {
     name: &'static str,
     of: fn(&ObservedRule) -> &str,
@@ -29,12 +29,12 @@ impl Filter {
     }
 }
 
-/// Whether a rule is asked for.
+/// Whether a rule passes all filters.
 pub(super) fn holds(rule: &ObservedRule, query: &RuleQuery) -> bool {
     FILTERS.iter().all(|filter| filter.holds(rule, query))
 }
 
-/// By facet and value; each facet as if it were not filtered by itself.
+/// The counts by facet and value. Each facet ignores its own filter.
 pub(super) fn facets(
     all: &[ObservedRule],
     query: &RuleQuery,
@@ -56,7 +56,7 @@ pub(super) fn facets(
     facets
 }
 
-/// From worst on.
+/// The worst state has the lowest rank.
 fn rank(state: &str) -> u64 {
     match state {
         "firing" => 0,
@@ -67,10 +67,7 @@ fn rank(state: &str) -> u64 {
     }
 }
 
-/// Worst first unless said otherwise.
-///
-/// # Errors
-/// 400 for a field that cannot be sorted by.
+/// Sorts by `sort`; by default the worst first.
 pub(super) fn sort(items: &mut [ObservedRule], sort: Option<&str>) -> Result<(), Problem> {
     let text = sort.filter(|text| !text.is_empty()).unwrap_or("state");
     let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));

@@ -1,9 +1,8 @@
 //! `/api/v1/overview`: every project with its state and why, and the sums of departments.
 //!
-//! Asks nobody what the lists beside it have not asked already: targets, rules and alerts come from
-//! their shared answers, at most a second old; notifications and firings of past days are counted
-//! at most every ten seconds. What is declared is read once for each state, everything is counted
-//! once for each set of answers, and a request only picks what it may see.
+//! It sends no queries of its own: targets, rules and alerts come from the caches of their lists, at most a second old.
+//! Notifications and firings of past days are counted at most every ten seconds. The declared objects are read once for
+//! each state, the counts are computed once for each set of inputs, and a request only picks what its client may see.
 
 mod response;
 mod view;
@@ -43,14 +42,14 @@ use watchkeep_web::{
     routes,
 };
 
-/// Notifications of so long are counted…
-const TOLD_MS: u64 = 86_400_000;
-/// …at most so often.
-const TOLD_FRESH: Duration = Duration::from_secs(10);
-/// Alerts whose past is looked up one by one.
-const LOOKED_UP: u32 = 200;
-/// Alerts nobody was told of that are named.
-const UNTOLD: usize = 20;
+/// The period over which notifications are counted.
+const NOTIFIED_PERIOD_MS: u64 = 86_400_000;
+/// They are counted again at most this often.
+const HISTORY_MAX_AGE: Duration = Duration::from_secs(10);
+/// The most alerts whose episodes are looked up individually.
+const MAX_LOOKUPS: u32 = 200;
+/// The most unnotified alerts that are listed.
+const MAX_UNNOTIFIED: usize = 20;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(overview))
@@ -60,16 +59,16 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct OverviewQuery {
-    /// Projects a page, 1 to 1000.
+    /// Projects per page, 1 to 1000.
     limit: Option<String>,
     /// Projects to skip.
     offset: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur in names and titles.
     q: Option<String>,
     /// `state` (worst first, the default), `project`, `department`, `owner`, `targets` (most of
-    /// them down first), `alerts`, `rules` or `fired`; `-` turns it around.
+    /// them down first), `alerts`, `rules` or `fired`; a leading `-` reverses the order.
     sort: Option<String>,
     /// Comma-separated: `critical,warning`.
     state: Option<String>,
@@ -81,7 +80,7 @@ pub(crate) struct OverviewQuery {
     owner: Option<String>,
     /// Only this environment.
     environment: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 
@@ -96,14 +95,14 @@ impl OverviewQuery {
     }
 }
 
-/// Notifications of a day, firings of a week.
+/// The notifications of the last day, and the firings of the last week.
 #[derive(Debug, Default)]
 struct History {
     tally: Tally,
     daily: BTreeMap<String, Vec<u64>>,
 }
 
-/// What everything is counted from.
+/// The inputs of a snapshot.
 #[derive(Clone)]
 struct Inputs {
     state: Arc<DeclaredState>,
@@ -115,7 +114,7 @@ struct Inputs {
 }
 
 impl Inputs {
-    fn are(&self, other: &Self) -> bool {
+    fn is_same(&self, other: &Self) -> bool {
         let same_alerts = match (&self.alerts, &other.alerts) {
             (Some(one), Some(other)) => Arc::ptr_eq(one, other),
             (None, None) => true,
@@ -131,7 +130,7 @@ impl Inputs {
     }
 }
 
-/// Counted once for everybody.
+/// The counts of all projects, shared by all clients.
 struct Snapshot {
     inputs: Inputs,
     declared: Arc<DeclaredProjects>,
@@ -139,14 +138,14 @@ struct Snapshot {
     elsewhere: counts::AlertCounts,
 }
 
-/// The last count.
+/// The latest snapshot.
 #[derive(Default)]
 pub(crate) struct Cache {
     past: TimedCache<History>,
     last: Mutex<Option<Arc<Snapshot>>>,
 }
 
-/// Every project in sight with its state and why, and the sums of departments.
+/// Every visible project with its state and the reasons, and the sums of departments.
 #[utoipa::path(get, path = "/api/v1/overview", tag = "observed", params(OverviewQuery),
     responses((status = 200, description = "One item per project", body = Overview)))]
 async fn overview(
@@ -157,19 +156,19 @@ async fn overview(
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let counted = Box::pin(counted(&state, &deps, strong)).await?;
-    answer(&counted, &deps, &query, window).map(axum::Json)
+    let snapshot = Box::pin(current_snapshot(&state, &deps, strong)).await?;
+    build(&snapshot, &deps, &query, window).map(axum::Json)
 }
 
-fn answer(
-    counted: &Snapshot,
+fn build(
+    snapshot: &Snapshot,
     deps: &Deps,
     query: &OverviewQuery,
     window: (usize, usize),
 ) -> Result<Overview, Problem> {
-    let Snapshot { inputs, declared, counts, elsewhere } = counted;
-    let (scope, whole) = (query.scope(), deps.visible.is_all());
-    let answered = Responders {
+    let Snapshot { inputs, declared, counts, elsewhere } = snapshot;
+    let (scope, is_unconfined) = (query.scope(), deps.visible.is_all());
+    let responded = Responders {
         prometheus: inputs.monitors.scrapes.as_of.is_some(),
         alertmanager: inputs.alerts.is_some(),
     };
@@ -179,11 +178,11 @@ fn answer(
         .collect::<Vec<_>>();
     let all: Vec<ProjectHealth> = visible
         .iter()
-        .map(|(project, counts)| view::health(project, counts, answered, whole))
+        .map(|(project, counts)| view::health(project, counts, responded, is_unconfined))
         .collect();
-    let mut untold: Vec<&count::UnnotifiedAlert> =
+    let mut unnotified: Vec<&count::UnnotifiedAlert> =
         visible.iter().flat_map(|(_, counts)| &counts.untold).collect();
-    untold.sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
+    unnotified.sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
     let departments = view::departments(declared, &all);
     let mut items: Vec<ProjectHealth> =
         all.into_iter().filter(|it| view::has_words(it, query.q.as_deref())).collect();
@@ -196,34 +195,34 @@ fn answer(
     Ok(Overview {
         page,
         departments,
-        n_untold: untold.len(),
-        untold: untold.into_iter().take(UNTOLD).cloned().map(Untold::from).collect(),
-        elsewhere: if whole && scope.is_everything() {
+        n_untold: unnotified.len(),
+        untold: unnotified.into_iter().take(MAX_UNNOTIFIED).cloned().map(Untold::from).collect(),
+        elsewhere: if is_unconfined && scope.is_everything() {
             (*elsewhere).into()
         } else {
             AlertCounts::default()
         },
         as_of: inputs.monitors.scrapes.as_of.map(|at| at.to_string()),
-        alertmanager: answered.alertmanager,
+        alertmanager: responded.alertmanager,
         missing: missing.map(ToString::to_string).collect(),
         notified_since: inputs.past.tally.since.to_string(),
-        lacking: whole
+        lacking: is_unconfined
             .then(|| lacking(&inputs.state, &deps.secret_value))
             .flatten()
             .map(Lacking::as_str),
     })
 }
 
-/// Everything counted, from the newest answers.
-async fn counted(state: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
+/// The snapshot for the latest inputs; computed again only if they have changed.
+async fn current_snapshot(state: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
     let cache = &state.cache::<Cache>();
     let (monitors, rules, alerts, past) = tokio::join!(
         monitors::observe(state, deps),
         observed_rules::observe(state, deps),
         alerts::everywhere(state, deps, strong),
-        cache.past.get_for(TOLD_FRESH, past(deps)),
+        cache.past.get_for(HISTORY_MAX_AGE, past(deps)),
     );
-    // Taken last: what is declared is never older than what is seen of it.
+    // Taken last, so that the declared state is never older than the observations.
     let declared = deps.unconfined_state();
     // A cluster without Alertmanager still has targets.
     let inputs = Inputs {
@@ -234,18 +233,18 @@ async fn counted(state: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snap
         past: past?,
     };
     let last = cache.last.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    if let Some(last) = last.as_ref().filter(|last| last.inputs.are(&inputs)) {
+    if let Some(last) = last.as_ref().filter(|last| last.inputs.is_same(&inputs)) {
         return Ok(Arc::clone(last));
     }
     let known = last.filter(|last| Arc::ptr_eq(&last.inputs.state, &inputs.state));
     let known = known.map(|last| Arc::clone(&last.declared));
     let notify = Arc::clone(&deps.notify);
     let counting = tokio::task::spawn_blocking(move || count_all(inputs, known, &*notify));
-    let mut counted = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
-    discount_routed_rules(state, deps, &mut counted).await;
-    let counted = Arc::new(counted);
-    *cache.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Arc::clone(&counted));
-    Ok(counted)
+    let mut snapshot = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
+    discount_routed_rules(state, deps, &mut snapshot).await;
+    let snapshot = Arc::new(snapshot);
+    *cache.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Arc::clone(&snapshot));
+    Ok(snapshot)
 }
 
 /// A route may match on a label of a rule's series. Only the rules that seem to notify nobody are queried.
@@ -278,17 +277,17 @@ fn count_all(
         daily: &inputs.past.daily,
         now: now(),
     };
-    let left = Cell::new(LOOKED_UP);
-    let told_before = |alert: Fingerprint| {
+    let left = Cell::new(MAX_LOOKUPS);
+    let notified_before = |alert: Fingerprint| {
         left.set(left.get().saturating_sub(1));
-        left.get() > 0 && was_told(notify, alert)
+        left.get() > 0 && was_notified(notify, alert)
     };
-    let (counts, elsewhere) = count::count(&declared, seen, &told_before);
+    let (counts, elsewhere) = count::count(&declared, seen, &notified_before);
     Snapshot { inputs, declared, counts, elsewhere }
 }
 
-/// Whether somebody was told of the firing that is under way.
-fn was_told(notify: &dyn Notify, alert: Fingerprint) -> bool {
+/// Whether anybody was notified of the alert's current firing.
+fn was_notified(notify: &dyn Notify, alert: Fingerprint) -> bool {
     let episodes = notify.episodes(alert).unwrap_or_else(|error| {
         tracing::warn!(error, "episodes of an alert could not be read");
         Vec::new()
@@ -300,7 +299,7 @@ async fn past(deps: &Deps) -> Result<History, Problem> {
     let (notify, log) = (Arc::clone(&deps.notify), AlertLog::new(deps.store.clone()));
     let read = move || -> Result<History, Problem> {
         let now = now();
-        let tally = notify.tally(UnixMs(now.0.saturating_sub(TOLD_MS)));
+        let tally = notify.tally(UnixMs(now.0.saturating_sub(NOTIFIED_PERIOD_MS)));
         Ok(History { tally: tally.map_err(Problem::internal)?, daily: log.fired_daily(now, DAYS)? })
     };
     let read = tokio::task::spawn_blocking(read).await;

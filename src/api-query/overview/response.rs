@@ -1,4 +1,4 @@
-//! What the overview says: the shapes of its answer.
+//! The response types of the overview.
 
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use watchkeep_health::{
 use watchkeep_notify::receipt::tally;
 use watchkeep_web::list::Page;
 
-/// How everything in sight is doing.
+/// The state of all visible projects.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Overview {
     /// Projects, total, facets.
@@ -17,22 +17,22 @@ pub(crate) struct Overview {
     pub(super) page: Page<ProjectHealth>,
     /// Sums over the projects in scope, the worst first; of those without a department last.
     pub(super) departments: Vec<DepartmentHealth>,
-    /// Critical alerts in scope that nobody was told of, the oldest first; at most 20.
+    /// Critical alerts in scope that nobody was notified of, the oldest first; at most 20.
     pub(super) untold: Vec<Untold>,
     /// How many of those there are.
     pub(super) n_untold: usize,
-    /// Alerts of no declared project, for people who may see everything and ask for all of it.
+    /// Alerts of no declared project; only for an unconfined client without a filter.
     pub(super) elsewhere: AlertCounts,
-    /// When Prometheus answered; none when none did.
+    /// When Prometheus responded; none when none did.
     pub(super) as_of: Option<String>,
-    /// Some Alertmanager answered: without, nobody knows what fires.
+    /// At least one Alertmanager responded. Otherwise it is unknown which alerts fire.
     pub(super) alertmanager: bool,
-    /// Ids of nodes whose Alertmanager did not answer.
+    /// Ids of nodes whose Alertmanager did not respond.
     pub(super) missing: Vec<String>,
     /// From when on notifications are counted: a day ago, or later where there are too many.
     pub(super) notified_since: String,
-    /// Why people may not hear that alerts no longer reach them: `no_channel` (each is some project's),
-    /// `one_channel`, `dns` (every channel needs it). None where they do, and for people with a scope.
+    /// Why a warning that alerts no longer arrive might not reach anybody: `no_channel` (all channels belong to projects),
+    /// `one_channel`, `dns` (every channel needs DNS). None if nothing is lacking, and for confined clients.
     pub(super) lacking: Option<&'static str>,
 }
 
@@ -40,12 +40,12 @@ pub(crate) struct Overview {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ProjectHealth {
     pub(super) project: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     pub(super) title: String,
     pub(super) department: Option<Named>,
     /// A contact.
     pub(super) owner: Option<Named>,
-    /// Who looks after it.
+    /// The responsible team.
     pub(super) team: Option<Named>,
     pub(super) environment: Option<String>,
     #[schema(value_type = String)]
@@ -56,11 +56,11 @@ pub(crate) struct ProjectHealth {
     pub(super) alerts: AlertCounts,
     /// RFC 3339: since when the oldest critical alert fires.
     pub(super) critical_since: Option<String>,
-    /// The oldest critical alert that nobody was told of.
+    /// The oldest critical alert that nobody was notified of.
     pub(super) untold: Option<Untold>,
     pub(super) silences: SilenceCounts,
     pub(super) rules: RuleCounts,
-    /// Of the time from `notified_since` on.
+    /// Since `notified_since`.
     pub(super) notifications: NotificationCounts,
     /// How often its rules began to fire on each of the last 7 days (UTC), today last.
     pub(super) fired: Vec<u64>,
@@ -91,9 +91,9 @@ pub(crate) enum StateReason {
     MonitorsDegraded,
     /// Rules cannot be evaluated.
     RulesFailing,
-    /// No Prometheus says how targets and rules are.
+    /// No Prometheus reports the state of targets and rules.
     NoPrometheus,
-    /// No Alertmanager says what fires.
+    /// No Alertmanager reports which alerts fire.
     NoAlertmanager,
     /// Targets have not been scraped yet.
     TargetsUnknown,
@@ -101,11 +101,11 @@ pub(crate) enum StateReason {
     NothingWatched,
 }
 
-/// Something with a title.
+/// A name with its title.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
 pub(crate) struct Named {
     pub(super) name: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     pub(super) title: String,
 }
 
@@ -123,7 +123,7 @@ pub(crate) struct DepartmentHealth {
     pub(super) projects: BTreeMap<String, usize>,
     pub(super) targets: TargetCounts,
     pub(super) alerts: AlertCounts,
-    /// The oldest critical alert that nobody was told of.
+    /// The oldest critical alert that nobody was notified of.
     pub(super) untold: Option<Untold>,
     pub(super) silences: SilenceCounts,
     pub(super) rules: RuleCounts,
@@ -132,7 +132,7 @@ pub(crate) struct DepartmentHealth {
     pub(super) fired: Vec<u64>,
 }
 
-/// A critical alert that fires, is neither silenced nor inhibited, and that nobody was told of.
+/// A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Untold {
     /// Alertmanager's.
@@ -142,7 +142,7 @@ pub(crate) struct Untold {
     pub(super) project: String,
     /// RFC 3339: since when it fires.
     pub(super) since: String,
-    /// `failed`: it was tried in vain; `nobody`: there is no notification about it.
+    /// `failed`: the delivery failed; `nobody`: no notification was queued.
     pub(super) how: &'static str,
 }
 
@@ -159,7 +159,7 @@ pub(crate) struct TargetCounts {
     #[schema(required = false)]
     pub(super) maintenance: usize,
     pub(super) down: usize,
-    /// Not scraped yet, or nobody says.
+    /// Not scraped yet, or no Prometheus responds.
     pub(super) unknown: usize,
 }
 
@@ -168,15 +168,15 @@ const fn is_zero(count: &usize) -> bool {
     *count == 0
 }
 
-/// Alerts: firing ones by severity, and those that tell nobody.
+/// Firing alerts by severity, and those that notify nobody.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, utoipa::ToSchema)]
 pub(crate) struct AlertCounts {
     pub(super) critical: usize,
     pub(super) warning: usize,
     pub(super) info: usize,
-    /// Of a severity that nobody agreed on, or of none.
+    /// With another severity, or none.
     pub(super) other: usize,
-    /// Not for long enough yet.
+    /// Their `for` duration has not passed yet.
     pub(super) pending: usize,
     /// Held back by a silence or an inhibition.
     pub(super) silenced: usize,
@@ -196,7 +196,7 @@ pub(crate) struct RuleCounts {
     pub(super) total: usize,
     /// Their last evaluation failed.
     pub(super) failing: usize,
-    /// Kept, but not run.
+    /// Stored, but not evaluated.
     pub(super) disabled: usize,
     /// Alerting rules with alerts that would notify nobody.
     pub(super) untold: usize,
@@ -207,7 +207,7 @@ pub(crate) struct RuleCounts {
 pub(crate) struct NotificationCounts {
     pub(super) delivered: u64,
     pub(super) failed: u64,
-    /// Still on their way.
+    /// Still queued.
     pub(super) pending: u64,
 }
 
@@ -229,8 +229,8 @@ impl From<Finding> for Why {
     }
 }
 
-/// What is counted, as it is shown, field by field.
-macro_rules! shown {
+/// Converts internal counts into response types, field by field.
+macro_rules! convert {
     ($($counted:ty => $shown:ident { $($field:ident),* },)*) => {$(
         impl From<$counted> for $shown {
             fn from(counted: $counted) -> Self {
@@ -240,7 +240,7 @@ macro_rules! shown {
     )*};
 }
 
-shown! {
+convert! {
     declared::TitledName => Named { name, title },
     count::UnnotifiedAlert => Untold { fingerprint, name, project, since, how },
     counts::TargetCounts => TargetCounts { up, degraded, maintenance, down, unknown },
@@ -250,8 +250,8 @@ shown! {
     tally::Sums => NotificationCounts { delivered, failed, pending },
 }
 
-/// Sums of counts.
-macro_rules! adds {
+/// Implements `+=`, field by field.
+macro_rules! add_assign {
     ($($counts:ident { $($field:ident),* },)*) => {$(
         impl std::ops::AddAssign for $counts {
             fn add_assign(&mut self, other: Self) {
@@ -261,7 +261,7 @@ macro_rules! adds {
     )*};
 }
 
-adds! {
+add_assign! {
     TargetCounts { up, degraded, maintenance, down, unknown },
     AlertCounts { critical, warning, info, other, pending, silenced },
     SilenceCounts { active, ending },

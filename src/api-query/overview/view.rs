@@ -1,4 +1,4 @@
-//! Which projects are asked for, in which order, and the sums over them. Pure.
+//! Filters, sorts and sums the projects of the overview. Pure.
 
 use super::response::{
     AlertCounts, DepartmentHealth, Named, NotificationCounts, ProjectHealth, RuleCounts,
@@ -15,21 +15,21 @@ use watchkeep_health::{
 };
 use watchkeep_web::{error::Problem, list};
 
-/// Who answered.
+/// Which components responded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Responders {
     pub(super) prometheus: bool,
     pub(super) alertmanager: bool,
 }
 
-/// A project as it is shown; `whole`: to somebody who may see everything.
+/// A project's item in the response.
 pub(super) fn health(
     project: &Project,
     counts: &Counts,
     Responders { prometheus, alertmanager }: Responders,
-    whole: bool,
+    is_unconfined: bool,
 ) -> ProjectHealth {
-    let silences = if whole { counts.silences } else { counts.own_silences };
+    let silences = if is_unconfined { counts.silences } else { counts.own_silences };
     let (targets, alerts, rules) = (counts.targets, counts.alerts, counts.rules);
     let (state, findings) =
         judge(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
@@ -77,16 +77,13 @@ pub(super) fn by_state<'p>(
     states
 }
 
-/// Worst first unless said otherwise.
-///
-/// # Errors
-/// 400 for a field that cannot be sorted by.
+/// Sorts by `sort`; by default the worst first.
 pub(super) fn sort(items: &mut [ProjectHealth], sort: Option<&str>) -> Result<(), Problem> {
     let text = sort.filter(|text| !text.is_empty()).unwrap_or("state");
     let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));
     let order: fn(&ProjectHealth, &ProjectHealth) -> Ordering = match field {
         "state" => |a, b| worst(a).cmp(&worst(b)),
-        "project" => |a, b| shown(a).cmp(shown(b)),
+        "project" => |a, b| display_name(a).cmp(display_name(b)),
         "department" => |a, b| a.department.cmp(&b.department),
         "owner" => |a, b| a.owner.cmp(&b.owner),
         "targets" => |a, b| b.targets.down.cmp(&a.targets.down),
@@ -101,12 +98,14 @@ pub(super) fn sort(items: &mut [ProjectHealth], sort: Option<&str>) -> Result<()
     items.sort_by(|a, b| {
         let found = order(a, b);
         let found = if reverse { found.reverse() } else { found };
-        found.then_with(|| shown(a).cmp(shown(b))).then_with(|| a.project.cmp(&b.project))
+        found
+            .then_with(|| display_name(a).cmp(display_name(b)))
+            .then_with(|| a.project.cmp(&b.project))
     });
     Ok(())
 }
 
-fn shown(project: &ProjectHealth) -> &str {
+fn display_name(project: &ProjectHealth) -> &str {
     if project.title.is_empty() { &project.project } else { &project.title }
 }
 
@@ -130,8 +129,8 @@ pub(super) fn departments(
     for project in projects {
         let name = project.department.as_ref().map(|department| department.name.as_str());
         match sums.entry(name) {
-            Entry::Vacant(place) => place.insert(begin(declared, project)).add(project),
-            Entry::Occupied(mut place) => place.get_mut().add(project),
+            Entry::Vacant(entry) => entry.insert(empty_department(declared, project)).add(project),
+            Entry::Occupied(mut entry) => entry.get_mut().add(project),
         }
     }
     let mut sums: Vec<_> = sums.into_values().collect();
@@ -142,7 +141,7 @@ pub(super) fn departments(
     sums
 }
 
-fn begin(declared: &DeclaredProjects, project: &ProjectHealth) -> DepartmentHealth {
+fn empty_department(declared: &DeclaredProjects, project: &ProjectHealth) -> DepartmentHealth {
     let department = project.department.clone();
     DepartmentHealth {
         owner: department

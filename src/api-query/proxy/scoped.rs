@@ -1,4 +1,4 @@
-//! A call of somebody who may see some projects only.
+//! Proxies the request of a confined client.
 
 use axum::http::{Method, Request, Response, StatusCode, header};
 use bytes::Bytes;
@@ -12,24 +12,24 @@ use watchkeep_scope::{
 };
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// Asks what is left of the call within the scope, and cuts the answer down to it.
-pub(super) async fn ask(
+/// Confines the call, sends it to a replica, and filters the response.
+pub(super) async fn forward(
     deps: &Deps,
     component: &str,
     call: &Call<'_>,
     projects: &Projects,
 ) -> Result<(NodeId, Response<Bytes>), Problem> {
     let confined = request::confine(call, projects).map_err(refused)?;
-    let request = of(&confined)?;
-    let (node, answer) =
+    let request = build_request(&confined)?;
+    let (node, response) =
         replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
     let state = deps.state();
-    let is_seen = |name: &str| state.get(Kind::TimeInterval, name).is_some();
-    Ok((node, cut(answer, &confined, projects, &is_seen)?))
+    let is_visible = |name: &str| state.get(Kind::TimeInterval, name).is_some();
+    Ok((node, filter_response(response, &confined, projects, &is_visible)?))
 }
 
-/// The request for what is left of a call within its scope.
-fn of(confined: &ConfinedCall) -> Result<Request<Bytes>, Problem> {
+/// The HTTP request for a confined call.
+fn build_request(confined: &ConfinedCall) -> Result<Request<Bytes>, Problem> {
     let request = Request::builder().uri(&confined.target);
     let built = match &confined.form {
         None => request.method(Method::GET).body(Bytes::new()),
@@ -38,28 +38,28 @@ fn of(confined: &ConfinedCall) -> Result<Request<Bytes>, Problem> {
             .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(Bytes::from(form.clone())),
     };
-    built.map_err(|why| Problem::internal(format!("a confined request is none: {why}")))
+    built.map_err(|error| Problem::internal(format!("a confined request is none: {error}")))
 }
 
-/// What of an answer is in scope; an error is the component's own words about the request.
-fn cut(
-    answer: Response<Bytes>,
+/// Filters a successful response. An error response is only about the request, and is passed on.
+fn filter_response(
+    response: Response<Bytes>,
     confined: &ConfinedCall,
     projects: &Projects,
-    is_seen: &dyn Fn(&str) -> bool,
+    is_visible: &dyn Fn(&str) -> bool,
 ) -> Result<Response<Bytes>, Problem> {
     let hidden = || Problem::missing("such silence");
-    match answer.status() {
-        // A silence that is not there and one that is not shown are the same.
+    match response.status() {
+        // A hidden silence must look the same as a missing one.
         StatusCode::NOT_FOUND if confined.filter == ResponseFilter::Silence => return Err(hidden()),
-        status if !status.is_success() => return Ok(answer),
+        status if !status.is_success() => return Ok(response),
         _ => {}
     }
-    let (parts, body) = answer.into_parts();
-    match responses::filter(confined.filter, &body, &confined.bounds, projects, is_seen) {
-        Ok(Some(shown)) => Ok(Response::from_parts(parts, shown.into())),
+    let (parts, body) = response.into_parts();
+    match responses::filter(confined.filter, &body, &confined.bounds, projects, is_visible) {
+        Ok(Some(filtered)) => Ok(Response::from_parts(parts, filtered.into())),
         Ok(None) => Err(hidden()),
-        Err(why) => Err(Problem::internal(format!("{}: {why}", confined.target))),
+        Err(error) => Err(Problem::internal(format!("{}: {error}", confined.target))),
     }
 }
 
@@ -84,34 +84,37 @@ mod tests {
         request::confine(&call, &Projects::only(["a"])).unwrap()
     }
 
-    fn answer(status: u16, body: &'static str) -> Response<Bytes> {
+    fn response(status: u16, body: &'static str) -> Response<Bytes> {
         Response::builder().status(status).body(Bytes::from_static(body.as_bytes())).unwrap()
     }
 
     #[test]
     fn nothing_a_client_sent_is_in_the_headers() {
-        let request = of(&confined("/api/v1/query", "query=up")).unwrap();
+        let request = build_request(&confined("/api/v1/query", "query=up")).unwrap();
         let names: Vec<_> = request.headers().keys().map(|name| name.as_str()).collect();
         assert_eq!((request.method(), names), (&Method::POST, vec!["content-type"]));
-        let request = of(&confined("/federate", "match[]=up")).unwrap();
+        let request = build_request(&confined("/federate", "match[]=up")).unwrap();
         assert_eq!((request.method(), request.headers().len()), (&Method::GET, 0));
         assert_eq!(request.uri(), "/federate?match%5B%5D=up%7Bproject%3D~%22a%22%7D");
     }
 
     #[test]
-    fn an_answer_is_cut_down_or_not_shown() {
+    fn a_response_is_filtered_or_withheld() {
         let alerts = confined("/api/v1/alerts", "");
         let projects = Projects::only(["a"]);
         let body = r#"{"status":"success","data":{"alerts":[{"labels":{"project":"b"}}]}}"#;
-        let shown = cut(answer(200, body), &alerts, &projects, &|_| false).unwrap().into_body();
-        assert_eq!(shown, r#"{"status":"success","data":{"alerts":[]}}"#);
-        let problem = cut(answer(200, "<html>"), &alerts, &projects, &|_| false).unwrap_err();
+        let filtered = filter_response(response(200, body), &alerts, &projects, &|_| false)
+            .unwrap()
+            .into_body();
+        assert_eq!(filtered, r#"{"status":"success","data":{"alerts":[]}}"#);
+        let problem =
+            filter_response(response(200, "<html>"), &alerts, &projects, &|_| false).unwrap_err();
         assert_eq!(problem.status, StatusCode::INTERNAL_SERVER_ERROR);
         assert!(!problem.detail.contains("html"));
     }
 
     #[test]
-    fn refusals_say_whose_fault_they_are() {
+    fn each_refusal_has_its_status() {
         let status = |refusal| refused(refusal).status.as_u16();
         assert_eq!(status(Refusal::Unscoped("/x".into())), 403);
         assert_eq!(status(Refusal::NotAForm("text/plain".into())), 415);

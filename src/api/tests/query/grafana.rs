@@ -231,7 +231,7 @@ async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
         [("authorization", format!("Bearer {}", tenants.developer)), ("cookie", session)]
     {
         let tenant = People::new(site, header, value);
-        for (template, is_passed) in grafana::ruled() {
+        for (template, is_passed) in grafana::paths_with_rules() {
             let path = template
                 .replace("{uid}", &theirs)
                 .replace("{version}", "v1")
