@@ -28,7 +28,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct AlertChange {
     /// Its place in the history.
     id: String,
-    /// RFC 3339: the evaluation that brought it.
+    /// RFC 3339: the evaluation that caused it.
     at: String,
     /// As in Alertmanager.
     fingerprint: String,
@@ -94,12 +94,12 @@ pub(crate) struct HistoryQuery {
     state: Option<String>,
     /// Words that must all occur in group or labels.
     q: Option<String>,
-    /// Items a page, 1 to 1000; default 50.
+    /// Items per page, 1 to 1000; default 50.
     #[param(value_type = Option<u32>)]
     limit: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     before: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 
@@ -112,7 +112,7 @@ async fn alert_history(
     Query(query): Query<HistoryQuery>,
 ) -> Result<axum::Json<AlertHistory>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
-    let before: Option<EntryId> = given("before", query.before.as_deref(), str::parse)?;
+    let before: Option<EntryId> = parse_optional("before", query.before.as_deref(), str::parse)?;
     let filter = Filter { projects: deps.visible.names(), ..filter(query)? };
     let monitors = Monitors::current(&deps, &headers).await?;
     let mut page = off_runtime(move || page(&deps.store, &filter, before, limit)).await??;
@@ -133,10 +133,10 @@ fn page(
     let item = |entry: Entry| -> Result<AlertChange, StoreError> {
         let it = &entry.transition;
         let firing = firings.get(&(it.fingerprint, it.at)).filter(|_| it.to == State::Resolved);
-        let Some((firing, is_whole)) = firing else { return Ok(entry.into()) };
+        let Some((firing, has_start)) = firing else { return Ok(entry.into()) };
         let actions = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
         Ok(AlertChange {
-            started: is_whole.then(|| firing.from.to_string()),
+            started: has_start.then(|| firing.from.to_string()),
             handled_by: taken_by(&actions.unwrap_or_default(), firing),
             ..entry.into()
         })
@@ -144,7 +144,7 @@ fn page(
     Ok(AlertHistory { items: entries.into_iter().map(item).collect::<Result<_, _>>()?, next })
 }
 
-/// By alert and end: the firings that the entries end, and whether their start is still known.
+/// The firings that the entries end, by fingerprint and end time, each with whether its start is still known.
 type EndedFirings = BTreeMap<(Fingerprint, UnixMs), (Firing, bool)>;
 
 fn ended_firings(log: &AlertLog, entries: &[Entry]) -> Result<EndedFirings, StoreError> {
@@ -154,8 +154,8 @@ fn ended_firings(log: &AlertLog, entries: &[Entry]) -> Result<EndedFirings, Stor
         (UnixMs(first.0.saturating_sub(1)), ends.map(|it| &it.labels).collect::<BTreeSet<_>>());
     let firings = log.firings(since, |labels| alerts.contains(labels))?.into_iter();
     let ended = firings.filter_map(|it| {
-        let is_whole = it.from != since;
-        Some(((it.fingerprint, it.to?), (it, is_whole)))
+        let has_start = it.from != since;
+        Some(((it.fingerprint, it.to?), (it, has_start)))
     });
     Ok(ended.collect())
 }
@@ -176,11 +176,11 @@ fn filter(query: HistoryQuery) -> Result<Filter, Problem> {
     let states = query.state.as_deref().unwrap_or_default();
     let states = states.split(',').filter(|text| !text.is_empty());
     Ok(Filter {
-        from: given("from", query.from.as_deref(), UnixMs::parse)?,
-        to: given("to", query.to.as_deref(), UnixMs::parse)?,
-        fingerprint: given("fingerprint", query.fingerprint.as_deref(), str::parse)?,
+        from: parse_optional("from", query.from.as_deref(), UnixMs::parse)?,
+        to: parse_optional("to", query.to.as_deref(), UnixMs::parse)?,
+        fingerprint: parse_optional("fingerprint", query.fingerprint.as_deref(), str::parse)?,
         states: states
-            .map(|text| given("state", Some(text), state))
+            .map(|text| parse_optional("state", Some(text), state))
             .filter_map(Result::transpose)
             .collect::<Result<_, _>>()?,
         group: query.group,
@@ -197,7 +197,7 @@ fn filter(query: HistoryQuery) -> Result<Filter, Problem> {
     })
 }
 
-fn given<T, E>(
+fn parse_optional<T, E>(
     name: &str,
     text: Option<&str>,
     read: impl Fn(&str) -> Result<T, E>,

@@ -1,4 +1,4 @@
-//! `/api/v1/alerts`: what all reachable Alertmanagers hold, merged, with what became of it.
+//! `/api/v1/alerts`: the alerts of all reachable Alertmanagers, merged, with their notifications and handling.
 
 mod filter;
 pub(crate) mod monitor;
@@ -43,8 +43,8 @@ use watchkeep_web::{
     single_flight::{SingleFlight, Staleness},
 };
 
-/// Receipts of a single alert.
-const RECEIPTS: usize = 50;
+/// The most receipts that are returned with a single alert.
+const MAX_RECEIPTS: usize = 50;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -59,8 +59,8 @@ pub struct Alert {
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
-    /// `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
-    /// for a single one that is over, `inactive` where it was but pending.
+    /// `firing`, `silenced`, `inhibited`, or `pending` (known only to Prometheus). A single alert may also be `resolved`,
+    /// or `inactive` if it was only pending.
     pub state: String,
     /// The label `severity`; may be empty.
     pub severity: String,
@@ -77,13 +77,13 @@ pub struct Alert {
     pub starts_at: String,
     /// RFC 3339.
     pub updated_at: String,
-    /// Where the rule can be looked at, as Prometheus wrote it.
+    /// The link to the rule's expression, as Prometheus wrote it.
     pub generator_url: String,
     /// Names of the receivers it is routed to.
     pub receivers: Vec<String>,
-    /// Ids of silences that hold it back.
+    /// Ids of the silences that match it.
     pub silenced_by: Vec<String>,
-    /// Fingerprints of alerts that hold it back.
+    /// Fingerprints of the alerts that inhibit it.
     pub inhibited_by: Vec<String>,
     /// It stays open because its target has no data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -94,10 +94,10 @@ pub struct Alert {
     /// The maintenance that silences it, if one does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<AlertMaintenance>,
-    /// Who has it; none = nobody.
+    /// Who has acknowledged it; none = nobody.
     #[serde(default)]
     pub acknowledged: Option<Acknowledged>,
-    /// What became of its notifications, newest first; only for a single alert.
+    /// The receipts of its notifications, newest first; only for a single alert.
     pub receipts: Vec<Receipt>,
     /// What happened to it, oldest first; only for a single alert.
     #[serde(default)]
@@ -169,9 +169,9 @@ pub struct Alerts {
     /// Items, total, facets.
     #[serde(flatten)]
     pub page: Page<Alert>,
-    /// Ids of nodes whose Alertmanager did not answer.
+    /// Ids of nodes whose Alertmanager did not respond.
     pub missing: Vec<String>,
-    /// How many alerts lie outside the asked scope.
+    /// How many visible alerts lie outside the requested scope.
     pub outside: usize,
 }
 
@@ -179,15 +179,15 @@ pub struct Alerts {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct AlertQuery {
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
     /// Items to skip.
     offset: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
     /// Words that must all occur.
     q: Option<String>,
-    /// `need` (the default), `severity`, `name`, `project` or `starts_at`; `-` turns it around.
+    /// `need` (the default), `severity`, `name`, `project` or `starts_at`; a leading `-` reverses the order.
     sort: Option<String>,
     /// Comma-separated: `firing,pending`.
     state: Option<String>,
@@ -203,11 +203,11 @@ pub(crate) struct AlertQuery {
     owner: Option<String>,
     /// Only this environment.
     environment: Option<String>,
-    /// `strong`: as of no earlier than this request.
+    /// `strong`: the response reflects all writes that were completed before the request.
     consistency: Option<String>,
 }
 
-/// Alerts: what needs a person first, the most severe of it at the top.
+/// Alerts. By default those that need attention come first, the most severe at the top.
 #[utoipa::path(get, path = "/api/v1/alerts", tag = "alerts", params(AlertQuery),
     responses((status = 200, description = "Merged over all reachable Alertmanagers", body = Alerts)))]
 async fn alerts(
@@ -219,7 +219,7 @@ async fn alerts(
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let everything = everywhere(&state, &deps, strong).await?;
+    let everything = all_alerts(&state, &deps, strong).await?;
     let (all, missing) = &*everything;
     let scope = Scope {
         department: query.department.clone(),
@@ -227,26 +227,26 @@ async fn alerts(
         owner: query.owner.clone(),
         environment: query.environment.clone(),
     };
-    let seen = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
+    let is_visible = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
     let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
-        all.iter().filter(seen).partition(|alert| scope.holds(&alert.labels));
+        all.iter().filter(is_visible).partition(|alert| scope.holds(&alert.labels));
     let outside = outside.len();
-    let hands = handling::hands(&deps, &inside)?;
-    let chosen = AlertFilter::new(&query, &hands)?;
+    let assignees = handling::assignees(&deps, &inside)?;
+    let filter = AlertFilter::new(&query, &assignees)?;
     let monitors = Monitors::current(&deps, &headers).await?;
     let found: Vec<&KnownAlert> =
-        inside.into_iter().filter(|alert| chosen.has_words(alert, &monitors)).collect();
-    let facets = chosen.facets(&found);
+        inside.into_iter().filter(|alert| filter.has_words(alert, &monitors)).collect();
+    let facets = filter.facets(&found);
     let mut items: Vec<&KnownAlert> =
-        found.into_iter().filter(|alert| chosen.takes(alert)).collect();
+        found.into_iter().filter(|alert| filter.matches(alert)).collect();
     sort(&mut items, query.sort.as_deref())?;
     if is_by_need(query.sort.as_deref()) {
-        chosen.nobodys_first(&mut items);
+        filter.unacknowledged_first(&mut items);
     }
     let declared = deps.unconfined_state();
     let open = LazyCell::new(|| OpenWindows::at(&declared, now()));
     let shown = |alert: &KnownAlert| {
-        let acknowledged = hands.get(&alert.fingerprint).cloned();
+        let acknowledged = assignees.get(&alert.fingerprint).cloned();
         let maintenance = AlertMaintenance::of(alert, &open, &deps);
         Alert { maintenance, acknowledged, ..Alert::new(alert.clone(), &monitors) }
     };
@@ -256,7 +256,7 @@ async fn alerts(
     Ok(axum::Json(Alerts { page, missing, outside }))
 }
 
-/// One alert with its receipts and its timeline; also one that is over, while it is remembered.
+/// One alert with its receipts and its timeline. A resolved alert is found as long as its history is kept.
 #[utoipa::path(get, path = "/api/v1/alerts/{fingerprint}", tag = "alerts",
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     responses((status = 200, description = "The alert", body = Alert)))]
@@ -271,19 +271,19 @@ async fn alert(
     let monitors = Monitors::current(&deps, &headers).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
-        deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;
+        deps.notify.receipts(&filter, None, MAX_RECEIPTS).map_err(Problem::internal)?.receipts;
     let silences = DeclaredSilence::all(&deps.state());
-    let (acknowledged, done) = handling::of(&deps, wanted, &alert)?;
-    let known = timeline::TimelineSources {
+    let (acknowledged, actions) = handling::of(&deps, wanted, &alert)?;
+    let sources = timeline::TimelineSources {
         labels: &alert.labels,
         episodes: &episodes,
         receipts: &receipts,
         states: &states,
         silences: &silences,
-        done: &done,
+        done: &actions,
     };
-    let timeline = timeline(&known, now()).into_iter().map(TimelineEntry::from).collect();
-    let receipts = receipts.iter().map(|it| Receipt::seen(it, &deps.visible)).collect();
+    let timeline = timeline(&sources, now()).into_iter().map(TimelineEntry::from).collect();
+    let receipts = receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
     let declared = deps.unconfined_state();
     let maintenance =
         AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&declared, now())), &deps);
@@ -306,14 +306,14 @@ fn with_threshold(alert: &KnownAlert, state: &DeclaredState) -> String {
     changed.map_or_else(|| alert.generator_url.clone(), |(link, _)| link)
 }
 
-/// What is known of an alert.
+/// An alert with its episodes and its history of states.
 pub(super) struct AlertSources {
     pub(super) alert: KnownAlert,
     episodes: Vec<Episode>,
     states: Vec<Transition>,
 }
 
-/// Reads a fingerprint; what is none is that of no alert.
+/// Parses a fingerprint. An invalid one is a 404, since no alert can have it.
 pub(super) fn parse(fingerprint: &str) -> Result<Fingerprint, Problem> {
     fingerprint.parse().map_err(|_| missing(fingerprint))
 }
@@ -322,37 +322,37 @@ fn missing(fingerprint: impl std::fmt::Display) -> Problem {
     Problem::missing(format!("alert {fingerprint}"))
 }
 
-/// An alert as it is now, or as it was; 404 also where it may not be seen.
+/// The current alert, else its last known state; 404 also if the client may not see it.
 pub(super) async fn find(
     state: &AppState,
     deps: &Deps,
     wanted: Fingerprint,
 ) -> Result<AlertSources, Problem> {
-    let gathered = everywhere(state, deps, false).await;
+    let gathered = all_alerts(state, deps, false).await;
     let episodes = deps.notify.episodes(wanted).map_err(Problem::internal)?;
     let log = AlertLog::new(deps.store.clone());
     let states = tokio::task::spawn_blocking(move || past_alert::states(&log, wanted)).await;
     let states = states.map_err(|error| Problem::internal(error.to_string()))??;
-    let memory = past_alert::alert(&episodes, &states);
+    let past = past_alert::alert(&episodes, &states);
     let text = wanted.to_string();
     let found = match gathered {
         Ok(all) => all.0.iter().find(|alert| alert.fingerprint == text).cloned(),
-        Err(problem) if memory.is_none() => return Err(problem),
+        Err(problem) if past.is_none() => return Err(problem),
         Err(_) => None,
     };
-    let found = found.or(memory).filter(|alert| deps.visible.holds_labels(&alert.labels));
+    let found = found.or(past).filter(|alert| deps.visible.holds_labels(&alert.labels));
     let alert = found.ok_or_else(|| missing(wanted))?;
     Ok(AlertSources { alert, episodes, states })
 }
 
-/// All alerts, and the nodes whose Alertmanager did not answer.
+/// All alerts, and the nodes whose Alertmanager did not respond.
 pub type AllAlerts = (Vec<KnownAlert>, Vec<NodeId>);
 
-/// The last look at everything.
+/// The latest result of `all_alerts`.
 pub(crate) type Cache = SingleFlight<AllAlerts>;
 
-/// What the Alertmanagers hold, corrected by the table of firings, and what is pending in Prometheus.
-pub async fn everywhere(
+/// The alerts of all Alertmanagers, corrected by the table of firings, plus those pending in Prometheus.
+pub async fn all_alerts(
     state: &AppState,
     deps: &Deps,
     strong: bool,
@@ -362,24 +362,24 @@ pub async fn everywhere(
     let staleness =
         if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &declared) };
     let query = async move {
-        let (gathered, waiting) =
+        let (gathered, pending_alerts) =
             tokio::join!(gather(&replicas), pending::pending(&replicas, &declared));
         let (mut alerts, missing) = gathered?;
         let correct =
             move || firings::correct(&mut alerts, &store, &declared, now()).map(|()| alerts);
         let mut alerts = off_runtime(correct).await??;
-        pending::add(&mut alerts, waiting);
+        pending::add(&mut alerts, pending_alerts);
         Ok((alerts, missing))
     };
     state.cache::<Cache>().get(staleness, query).await
 }
 
-/// The usual severities from worst on; others after them.
+/// Orders the usual severities from the worst on; others come after them.
 pub fn rank(severity: &str) -> usize {
     ["critical", "error", "warning", "info"].iter().position(|s| *s == severity).unwrap_or(4)
 }
 
-/// What waits for a person, before what tells nobody: pending, silenced, held back.
+/// Orders firing alerts before pending ones, and those before silenced and inhibited ones.
 fn need(alert: &KnownAlert) -> usize {
     ["firing", "pending"].iter().position(|state| *state == alert.state).unwrap_or(2)
 }

@@ -60,9 +60,9 @@ async fn observed_dependencies(
     Query(query): Query<DependencyQuery>,
 ) -> Result<axum::Json<DependencyStates>, Problem> {
     let list = move || {
-        let (whole, seen) = (deps.unconfined_state(), deps.state());
+        let (whole, confined) = (deps.unconfined_state(), deps.state());
         let (all, wanted) = (monitor::all(&whole), query.monitor.as_deref());
-        let item = |object: &Resource| match seen.get(Kind::Dependency, object.name.as_str()) {
+        let item = |object: &Resource| match confined.get(Kind::Dependency, object.name.as_str()) {
             Some(_) => describe(object, &all, wanted),
             None => redacted(object, &all, wanted, &deps),
         };

@@ -1,5 +1,5 @@
-//! `POST /api/v1/alerts/FINGERPRINT/…`: taking an alert, giving it to somebody, saying something about
-//! it, giving it back. Whoever may silence an alert may do so.
+//! `POST /api/v1/alerts/FINGERPRINT/…`: acknowledge, assign, comment on and release an alert. Whoever may silence an
+//! alert may do these.
 
 use super::alerts;
 use axum::{extract::State, http::StatusCode};
@@ -35,12 +35,12 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(may_silence, routes!(release_alert))
 }
 
-/// Who has an alert.
+/// Who has acknowledged an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Acknowledged {
-    /// An account, `token/NAME`, `contact/NAME`, `channel/NAME`, or the address that was told.
+    /// An account, `token/NAME`, `contact/NAME`, `channel/NAME`, or the address that was notified.
     pub by: String,
-    /// For people.
+    /// The display name.
     pub name: String,
     /// Since when, RFC 3339.
     pub since: String,
@@ -52,24 +52,24 @@ impl From<Holder> for Acknowledged {
     }
 }
 
-/// What has become of it.
+/// Who holds the alert after the action.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct AlertHolder {
-    /// Who has it now; none = nobody.
+    /// None = nobody.
     acknowledged: Option<Acknowledged>,
 }
 
-/// Takes an alert.
+/// Acknowledges an alert.
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct AcknowledgeAlert {
-    /// Also from somebody who has it; without it that is a conflict.
+    /// Take it over if somebody else has acknowledged it; otherwise that is a conflict.
     take_over: bool,
     /// At most 2,000 characters.
     comment: String,
 }
 
-/// Gives an alert to somebody.
+/// Assigns an alert to somebody.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AssignAlert {
@@ -80,7 +80,7 @@ pub(crate) struct AssignAlert {
     comment: String,
 }
 
-/// Says something about an alert.
+/// Comments on an alert.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct CommentAlert {
@@ -88,7 +88,7 @@ pub(crate) struct CommentAlert {
     text: String,
 }
 
-/// Gives an alert back.
+/// Withdraws the acknowledgement of an alert.
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct ReleaseAlert {
@@ -96,7 +96,7 @@ pub(crate) struct ReleaseAlert {
     comment: String,
 }
 
-/// Take an alert: it is not repeated to anybody while you have it; its end is told as always.
+/// Acknowledge an alert. Its notifications are not repeated while you hold it; its resolution is notified as usual.
 #[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/acknowledge", tag = "alerts",
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     request_body = AcknowledgeAlert,
@@ -108,11 +108,11 @@ async fn acknowledge_alert(
     Path(fingerprint): Path<String>,
     Json(form): Json<AcknowledgeAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    let wish = ActionRequest::Take { over: form.take_over };
-    act(&state, deps, &identity, &fingerprint, wish, form.comment).await
+    let request = ActionRequest::Take { over: form.take_over };
+    act(&state, deps, &identity, &fingerprint, request, form.comment).await
 }
 
-/// Give an alert to an account or a contact, whoever has it.
+/// Assign an alert to an account or a contact, even if somebody else holds it.
 #[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/assign", tag = "alerts",
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     request_body = AssignAlert,
@@ -124,11 +124,11 @@ async fn assign_alert(
     Path(fingerprint): Path<String>,
     Json(form): Json<AssignAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    let wish = ActionRequest::Give(given_to(&deps, &identity, &form.to)?);
-    act(&state, deps, &identity, &fingerprint, wish, form.comment).await
+    let request = ActionRequest::Give(assignee(&deps, &identity, &form.to)?);
+    act(&state, deps, &identity, &fingerprint, request, form.comment).await
 }
 
-/// Say something about an alert, also about one that is over.
+/// Comment on an alert, which may also be resolved.
 #[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/comment", tag = "alerts",
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     request_body = CommentAlert,
@@ -147,7 +147,7 @@ async fn comment_alert(
     act(&state, deps, &identity, &fingerprint, ActionRequest::Comment, form.text).await
 }
 
-/// Give an alert back: it is nobody's, and is repeated again.
+/// Release an alert: nobody holds it, and its notifications are repeated again.
 #[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/release", tag = "alerts",
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     request_body = ReleaseAlert,
@@ -167,7 +167,7 @@ async fn act(
     deps: Deps,
     identity: &Identity,
     fingerprint: &str,
-    wish: ActionRequest,
+    request: ActionRequest,
     text: String,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
     if text.chars().count() > TEXT_MAX {
@@ -175,27 +175,27 @@ async fn act(
         return Err(Problem::invalid(vec![ProblemItem::new("comment", "WK-1005", message)]));
     }
     let wanted = alerts::parse(fingerprint)?;
-    // What may be seen and not be taken is refused, not missing.
+    // An alert that the client may see but not acknowledge gives 403, not 404.
     let deps = deps.confined(identity.access.visible());
     let alert = alerts::find(state, &deps, wanted).await?.alert;
-    if !may_take(identity, &alert.labels) {
+    if !may_acknowledge(identity, &alert.labels) {
         let detail = "acknowledging an alert needs the permission to silence it";
         return Err(Problem::forbidden(detail));
     }
     let is_over = matches!(alert.state.as_str(), "resolved" | "inactive");
-    if is_over && wish != ActionRequest::Comment {
+    if is_over && request != ActionRequest::Comment {
         let detail = format!("{} is no longer firing", alert.name);
         return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));
     }
     let by = person(&deps.unconfined_state(), &identity.actor);
-    let act = Act { by, at: now(), wish, text };
+    let act = Act { by, at: now(), wish: request, text };
     let note = identity.note(verb(&act.wish));
     let holder = put(&deps, wanted, started(&alert), &act, note).await?;
     Ok(axum::Json(AlertHolder { acknowledged: holder.map(Acknowledged::from) }))
 }
 
-const fn verb(wish: &ActionRequest) -> Verb {
-    match wish {
+const fn verb(request: &ActionRequest) -> Verb {
+    match request {
         ActionRequest::Take { .. } => Verb::AlertAcknowledge,
         ActionRequest::Give(_) => Verb::AlertAssign,
         ActionRequest::Comment => Verb::AlertComment,
@@ -203,16 +203,16 @@ const fn verb(wish: &ActionRequest) -> Verb {
     }
 }
 
-/// Whether somebody may silence an alert with these labels, and so take it.
-fn may_take(identity: &Identity, labels: &Labels) -> bool {
-    let writable = |whose| policy::writable(&identity.access, Kind::Silence, whose);
+/// Whether the client may silence an alert with these labels, and so acknowledge it.
+fn may_acknowledge(identity: &Identity, labels: &Labels) -> bool {
+    let writable = |belonging| policy::writable(&identity.access, Kind::Silence, belonging);
     let is_owned = labels.get("project").is_some_and(|project| !project.is_empty());
     is_owned && writable(Belonging::Projects).holds_labels(labels)
         || writable(Belonging::Shared).is_all()
 }
 
-/// Somebody whom an alert can be given to. Of an account nothing is told but that there is one.
-fn given_to(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Problem> {
+/// Resolves the name of an assignee. Of an account, only its existence is revealed.
+fn assignee(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Problem> {
     let name = name.strip_prefix("contact/").unwrap_or(name);
     if deps.visibility(identity).part(Kind::Contact).get(Kind::Contact, name).is_some() {
         return Ok(contact(&deps.unconfined_state(), name));
@@ -226,8 +226,8 @@ fn given_to(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Prob
     Err(Problem::invalid(vec![ProblemItem::new("to", "WK-1010", message)]))
 }
 
-/// Who has which of these alerts, by fingerprint.
-pub(super) fn hands(
+/// Who has acknowledged each of these alerts, by fingerprint.
+pub(super) fn assignees(
     deps: &Deps,
     alerts: &[&KnownAlert],
 ) -> Result<HashMap<String, Acknowledged>, Problem> {
@@ -239,13 +239,13 @@ pub(super) fn hands(
     Ok(holders.map(|(fingerprint, holder)| (fingerprint.to_string(), holder.into())).collect())
 }
 
-/// Who has an alert, and what people did about it.
+/// Who holds an alert, and the actions taken on it.
 pub(super) fn of(
     deps: &Deps,
     fingerprint: Fingerprint,
     alert: &KnownAlert,
 ) -> Result<(Option<Acknowledged>, Vec<ActionRecord>), Problem> {
     let holder = handling::holder(&deps.store, fingerprint, started(alert))?;
-    let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
+    let done = handling::read(&deps.store, fingerprint)?.map(|(_, handling)| handling.done);
     Ok((holder.map(Acknowledged::from), done.unwrap_or_default()))
 }

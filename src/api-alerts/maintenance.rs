@@ -1,6 +1,6 @@
-//! Maintenances: where each stands, what one would cover, and ending a window early.
+//! Maintenances: their states, a preview of what one would cover, and ending a window early.
 
-use super::silences::{self, HeldBy};
+use super::silences::{self, SilencesByNode};
 use axum::{extract::Request, http::StatusCode};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -29,7 +29,7 @@ use watchkeep_web::{
     routes,
 };
 
-/// Deployment scripts leave many.
+/// Deployment scripts leave many finished maintenances behind.
 const MAX_FINISHED: usize = 50;
 const PREVIEW_WINDOWS: usize = 3;
 
@@ -45,7 +45,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct NamedMonitor {
     id: String,
     name: String,
-    /// What people call it.
+    /// The display name.
     title: String,
 }
 
@@ -94,7 +94,7 @@ pub(crate) struct MaintenanceQuery {
     finished: Option<String>,
 }
 
-/// Maintenances and where they stand.
+/// Maintenances and their states.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct MaintenanceStates {
     /// Open ones first, then by their next start, then finished ones.
@@ -142,25 +142,25 @@ async fn observed_maintenances(
     Query(query): Query<MaintenanceQuery>,
 ) -> Result<axum::Json<MaintenanceStates>, Problem> {
     let has_any = deps.unconfined_state().of(Kind::Maintenance).next().is_some();
-    let held = if has_any { silences::ask_all(&deps).await } else { HeldBy::new() };
+    let remote = if has_any { silences::fetch_all(&deps).await } else { SilencesByNode::new() };
     let list = move || {
-        let (whole, seen, now) = (deps.unconfined_state(), deps.state(), now());
+        let (whole, confined, now) = (deps.unconfined_state(), deps.state(), now());
         let graph = Graph::of(&whole);
-        let is_seen = |it: &DeclaredMaintenance<'_>| {
-            seen.get(Kind::Maintenance, it.object.name.as_str()).is_some()
+        let is_visible = |it: &DeclaredMaintenance<'_>| {
+            confined.get(Kind::Maintenance, it.object.name.as_str()).is_some()
         };
         let item = |(maintenance, window): (DeclaredMaintenance<'_>, Option<Window>)| {
             let covered = visible(&deps, maintenance.covered(&graph));
             if query.monitor.as_ref().is_some_and(|id| covered.iter().all(|it| it.id != *id)) {
                 return None;
             }
-            let described = || describe(&maintenance, window, &graph, &held, now);
-            if is_seen(&maintenance) {
+            let described = || describe(&maintenance, window, &graph, &remote, now);
+            if is_visible(&maintenance) {
                 return Some(described());
             }
             (!covered.is_empty()).then(|| described().redacted(covered))
         };
-        listed(&whole, &query, is_seen, now).into_iter().filter_map(item).collect::<Vec<_>>()
+        listed(&whole, &query, is_visible, now).into_iter().filter_map(item).collect::<Vec<_>>()
     };
     let items = tokio::task::spawn_blocking(list).await;
     let items = items.map_err(|error| Problem::internal(error.to_string()))?;
@@ -184,15 +184,16 @@ impl MaintenanceState {
     }
 }
 
-/// Each with its open or next window. One that the caller may not see is found neither by name nor once finished.
+/// The maintenances to list, each with its open or next window. Those that the caller may not see are found neither
+/// by name nor once they are finished.
 fn listed<'s>(
     state: &'s DeclaredState,
     query: &MaintenanceQuery,
-    is_seen: impl Fn(&DeclaredMaintenance<'_>) -> bool,
+    is_visible: impl Fn(&DeclaredMaintenance<'_>) -> bool,
     now: UnixMs,
 ) -> Vec<(DeclaredMaintenance<'s>, Option<Window>)> {
     let named = DeclaredMaintenance::all(state).filter(|it| {
-        query.name.as_deref().is_none_or(|name| name == it.object.name.as_str() && is_seen(it))
+        query.name.as_deref().is_none_or(|name| name == it.object.name.as_str() && is_visible(it))
     });
     let (mut listed, mut finished): (Vec<_>, Vec<_>) = named
         .map(|it| {
@@ -202,7 +203,7 @@ fn listed<'s>(
         .partition(|(_, window)| window.is_some());
     listed.sort_by_key(|(_, window)| *window);
     if query.finished.as_deref() == Some("true") {
-        finished.retain(|(it, _)| is_seen(it));
+        finished.retain(|(it, _)| is_visible(it));
         finished.sort_by_key(|(it, _)| std::cmp::Reverse(it.object.updated));
         listed.extend(finished.into_iter().take(MAX_FINISHED));
     }
@@ -213,7 +214,7 @@ fn describe(
     maintenance: &DeclaredMaintenance<'_>,
     window: Option<Window>,
     graph: &Graph,
-    held: &HeldBy,
+    remote: &SilencesByNode,
     now: UnixMs,
 ) -> MaintenanceState {
     let (spec, all) = (&maintenance.spec, graph.monitors());
@@ -222,7 +223,7 @@ fn describe(
     let is_posted = |window: Window| {
         let covered = maintenance.covered(graph);
         let wanted = watchkeep_silence::maintenance::of_windows(maintenance, &covered, &[window]);
-        !wanted.is_empty() && wanted.iter().all(|it| silences::missing(it, held, now).is_empty())
+        !wanted.is_empty() && wanted.iter().all(|it| silences::missing(it, remote, now).is_empty())
     };
     MaintenanceState {
         name: maintenance.object.name.to_string(),
@@ -244,12 +245,12 @@ fn describe(
         behind: graph.coverage(project, names).behind.len(),
         unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),
         outside_scope: false,
-        in_effect: !held.is_empty() && open.is_some_and(is_posted),
+        in_effect: !remote.is_empty() && open.is_some_and(is_posted),
         by: maintenance.object.by.clone(),
     }
 }
 
-/// A maintenance that is being written.
+/// A maintenance that is not saved yet.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MaintenanceDraft {
@@ -292,8 +293,8 @@ async fn preview_maintenance(
     let may_cross =
         policy::writable(&identity.access, Kind::Maintenance, Belonging::Shared).is_all();
     // An operator's maintenance of a machine also covers other projects' probes of it.
-    let meant = if may_cross { all.covered(None, names) } else { all.select(None, names) };
-    let project = spec.project.as_deref().or_else(|| sole_project(&meant));
+    let selected = if may_cross { all.covered(None, names) } else { all.select(None, names) };
+    let project = spec.project.as_deref().or_else(|| sole_project(&selected));
     let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
     let graph = Graph::of(&deps.unconfined_state());
     let Coverage { named, behind } = graph.coverage(project, names);

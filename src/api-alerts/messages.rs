@@ -1,5 +1,5 @@
-//! `POST /api/v1/messages`: any program may tell a receiver something. It takes what sending a test to
-//! the receiver takes. `/preview` says what a receiver's template makes of an alert.
+//! `POST /api/v1/messages`: a program sends a message to a receiver. It needs the same rights as a test message.
+//! `/preview` renders a receiver's template for an alert.
 
 use axum::http::{HeaderMap, StatusCode, Uri};
 use serde::{Deserialize, Serialize};
@@ -38,7 +38,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(may_write, routes!(push_message)).add(may_write, routes!(preview_message))
 }
 
-/// What a receiver is to be told.
+/// A message for a receiver.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewMessage {
@@ -66,29 +66,29 @@ pub(crate) enum MessageSeverity {
     Info,
 }
 
-/// Where a message leads.
+/// A link in a message.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MessageLink {
     /// `https://…` or `http://…`
     url: String,
-    /// What people call it.
+    /// The link's text.
     #[serde(default)]
     title: String,
 }
 
-/// A message that is on its way.
+/// A queued message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct PushedMessage {
-    /// `GET /api/v1/receipts?fingerprint=ID` tells what became of it.
+    /// `GET /api/v1/receipts?fingerprint=ID` shows its delivery.
     pub(crate) id: String,
-    /// It was taken before under its key, and is not told again.
+    /// It was already accepted with the same idempotency key, and is not sent again.
     pub(crate) repeated: bool,
 }
 
-/// Tell a receiver something, over all of its channels.
+/// Send a message to a receiver, over all of its channels.
 ///
-/// It is queued durably. With `Idempotency-Key` it may be sent again for a week, and is told once.
+/// It is queued durably. With `Idempotency-Key` the request can be repeated for a week, and the message is sent once.
 #[utoipa::path(post, path = "/api/v1/messages", tag = "alerts", request_body = NewMessage,
     params(("Idempotency-Key" = Option<String>, Header, description = "The same for the same message")),
     responses((status = 202, description = "It is on its way", body = PushedMessage)))]
@@ -100,8 +100,8 @@ async fn push_message(
 ) -> Result<(StatusCode, axum::Json<PushedMessage>), Problem> {
     let key = change::header_text(&headers, "idempotency-key")?.map(str::to_owned);
     let receiver = Key { kind: Kind::Receiver, name: parse_name(Kind::Receiver, &form.receiver)? };
-    let seen = deps.visibility(&identity).part(Kind::Receiver);
-    if seen.get(Kind::Receiver, receiver.name.as_str()).is_none() {
+    let visible = deps.visibility(&identity).part(Kind::Receiver);
+    if visible.get(Kind::Receiver, receiver.name.as_str()).is_none() {
         return Err(Problem::missing(format!("receiver `{}`", form.receiver)));
     }
     may_touch(&deps.unconfined_state(), &receiver, &identity)?;
@@ -123,8 +123,8 @@ async fn push_message(
         key,
     };
     let pushed = deps.notify.push(push).await.map_err(refused)?;
-    let answer = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };
-    Ok((StatusCode::ACCEPTED, axum::Json(answer)))
+    let response = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };
+    Ok((StatusCode::ACCEPTED, axum::Json(response)))
 }
 
 /// A template that is not saved yet, and an alert to try it on.
@@ -133,7 +133,7 @@ async fn push_message(
 pub(crate) struct TemplateDraft {
     /// As in `spec.template` of a receiver.
     template: String,
-    /// Without it, one that is made up.
+    /// Defaults to a sample alert.
     #[serde(default)]
     alert: SampleAlert,
 }
@@ -144,7 +144,7 @@ pub(crate) struct TemplateDraft {
 pub(crate) struct SampleAlert {
     labels: BTreeMap<String, String>,
     annotations: BTreeMap<String, String>,
-    /// It is over.
+    /// Whether it is resolved.
     resolved: bool,
     /// RFC 3339.
     since: String,
@@ -164,12 +164,12 @@ impl Default for SampleAlert {
     }
 }
 
-/// What a template makes of an alert.
+/// A template rendered for an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct TemplatePreview {
-    /// What messages say; empty where the usual text is sent.
+    /// The rendered text; empty if the default text would be sent.
     text: String,
-    /// Why that is.
+    /// Why the template failed.
     error: Option<TemplateFault>,
 }
 
@@ -192,7 +192,7 @@ async fn preview_message(
     let TemplateDraft { template, alert } = draft;
     let SampleAlert { labels, annotations, resolved, since } = alert;
     let status = if resolved { "resolved" } else { "firing" };
-    // As clocks of the site show it, like messages.
+    // In the site's time zone, as in messages.
     let since = match UnixMs::parse(&since) {
         Ok(at) => wall_clock::written(at, zone(&deps.unconfined_state()).as_ref()),
         Err(_) => since,
@@ -210,39 +210,39 @@ async fn preview_message(
 
 fn check(form: &NewMessage) -> Vec<ProblemItem> {
     let mut errors = Vec::new();
-    let mut bad = |path: String, message: &str| {
+    let mut add_error = |path: String, message: &str| {
         errors.push(ProblemItem::new(path, "WK-1005", message));
     };
     if form.title.trim().is_empty() || form.title.chars().count() > TITLE_MAX {
-        bad("title".into(), "must have 1 to 200 characters");
+        add_error("title".into(), "must have 1 to 200 characters");
     }
     if form.text.chars().count() > TEXT_MAX {
-        bad("text".into(), "must have at most 10,000 characters");
+        add_error("text".into(), "must have at most 10,000 characters");
     }
     if form.links.len() > LINKS_MAX {
-        bad("links".into(), "must be at most 10");
+        add_error("links".into(), "must be at most 10");
     }
     for (position, link) in form.links.iter().enumerate() {
         let uri = link.url.parse::<Uri>().ok().filter(|uri| uri.host().is_some());
         let is_web = uri.is_some_and(|uri| matches!(uri.scheme_str(), Some("https" | "http")));
         if !is_web || link.url.len() > LINK_MAX {
-            bad(format!("links/{position}/url"), "must be an address as https://wiki.example/page");
+            add_error(format!("links/{position}/url"), "must be an address as https://wiki.example/page");
         }
         if link.title.chars().count() > TITLE_MAX {
-            bad(format!("links/{position}/title"), "must have at most 200 characters");
+            add_error(format!("links/{position}/title"), "must have at most 200 characters");
         }
     }
     errors
 }
 
 pub(crate) fn refused(error: PushError) -> Problem {
-    let said = error.to_string();
+    let detail = error.to_string();
     match error {
         PushError::Missing(name) => Problem::missing(format!("receiver `{name}`")),
         PushError::Nobody(_) => {
-            Problem::invalid(vec![ProblemItem::new("receiver", "WK-1010", said)])
+            Problem::invalid(vec![ProblemItem::new("receiver", "WK-1010", detail)])
         }
-        PushError::Reused => Problem::new(StatusCode::CONFLICT, "WK-5003", said),
-        _ => Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", said).retry(2),
+        PushError::Reused => Problem::new(StatusCode::CONFLICT, "WK-5003", detail),
+        _ => Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", detail).retry(2),
     }
 }

@@ -20,8 +20,8 @@ use watchkeep_web::{
 };
 
 /// A week.
-const DAYS: usize = 7;
-const MOST_DAYS: usize = 92;
+const DEFAULT_DAYS: usize = 7;
+const MAX_DAYS: usize = 92;
 /// How far ahead gaps are listed.
 const GAPS_AHEAD_MS: u64 = 28 * 86_400_000;
 
@@ -35,9 +35,9 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct OnCallQuery {
     /// At this time, RFC 3339; none = now.
     at: Option<String>,
-    /// The first day that is listed, such as `2026-01-05`; none = the one in which that time lies.
+    /// The first day that is listed, such as `2026-01-05`; defaults to the day of `at`.
     first: Option<String>,
-    /// So many days are listed, up to 92; default 7.
+    /// The number of days to list, up to 92; default 7.
     #[param(value_type = Option<u32>, maximum = 92)]
     days: Option<String>,
 }
@@ -45,35 +45,35 @@ pub(crate) struct OnCallQuery {
 impl OnCallQuery {
     fn days(&self) -> Result<usize, Problem> {
         let Some(text) = self.days.as_deref().filter(|text| !text.is_empty()) else {
-            return Ok(DAYS);
+            return Ok(DEFAULT_DAYS);
         };
-        let days = text.parse::<usize>().ok().filter(|days| *days <= MOST_DAYS);
-        days.ok_or_else(|| Problem::bad_query(format!("`days` must be 0 to {MOST_DAYS}")))
+        let days = text.parse::<usize>().ok().filter(|days| *days <= MAX_DAYS);
+        days.ok_or_else(|| Problem::bad_query(format!("`days` must be 0 to {MAX_DAYS}")))
     }
 }
 
 /// Who is on call.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallList {
-    /// The time that was asked about, RFC 3339.
+    /// The requested time, RFC 3339.
     at: String,
     /// One for each rotation, by name.
     items: Vec<OnCallRotation>,
 }
 
-/// People who take turns.
+/// A rotation.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallRotation {
     name: String,
-    /// For people; its name where it has none.
+    /// The display name; defaults to `name`.
     title: String,
-    /// Whose it is; empty = it is shared.
+    /// The owning project; empty = shared.
     project: String,
     /// Who is on call.
     now: OnCallTurn,
     /// Who takes over; none = nobody within a year.
     next: Option<OnCallTurn>,
-    /// Whoever is on call has no channel that works: others are notified, if anybody.
+    /// The contact on call has no working channel, so others are notified, if there are any.
     unreachable: bool,
     /// Times in the next four weeks in which nobody is on call, or only a contact who is away.
     gaps: Vec<TimeWindow>,
@@ -81,12 +81,12 @@ pub(crate) struct OnCallRotation {
     days: Vec<OnCallDay>,
 }
 
-/// Somebody on call without a break.
+/// An unbroken shift of one contact.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallTurn {
     /// Name of the contact; empty = nobody, on a day that is not staffed.
     contact: String,
-    /// For people; the name where it has none.
+    /// The contact's display name; defaults to its name.
     title: String,
     /// When the next one takes over, RFC 3339; none = not within a year.
     until: Option<String>,
@@ -95,7 +95,7 @@ pub(crate) struct OnCallTurn {
 /// One day of a rotation, from one handover to the next.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallDay {
-    /// As the rotation's clocks show it at the handover: `2026-01-05`.
+    /// The date of the handover in the rotation's time zone: `2026-01-05`.
     date: String,
     /// When it begins, RFC 3339.
     from: String,
@@ -103,9 +103,9 @@ pub(crate) struct OnCallDay {
     until: String,
     /// Name of the contact who is on call at the handover; empty = nobody.
     contact: String,
-    /// For people; the name where it has none.
+    /// The contact's display name; defaults to its name.
     title: String,
-    /// Whose turn it would be, for people; none = theirs.
+    /// The display name of the contact who is being replaced; none = no swap.
     instead_of: Option<String>,
     /// Who is on call from the handover on, one after the other; more than one with swaps by the hour.
     shifts: Vec<OnCallTurn>,
@@ -158,7 +158,7 @@ async fn on_call_list(
 fn turn(state: &DeclaredState, turn: &OnCallShift<'_>) -> OnCallTurn {
     OnCallTurn {
         contact: turn.contact.to_owned(),
-        title: called(state, turn.contact),
+        title: contact_title(state, turn.contact),
         until: turn.until.map(|until| until.to_string()),
     }
 }
@@ -172,13 +172,13 @@ fn day(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> O
         from: day.from.to_string(),
         until: day.until.to_string(),
         contact: day.contact.to_owned(),
-        title: called(state, day.contact),
-        instead_of: is_replaced.then(|| called(state, day.regular)),
+        title: contact_title(state, day.contact),
+        instead_of: is_replaced.then(|| contact_title(state, day.regular)),
         shifts: shifts.map(|shift| turn(state, &shift)).collect(),
     }
 }
 
-fn called(state: &DeclaredState, contact: &str) -> String {
+fn contact_title(state: &DeclaredState, contact: &str) -> String {
     let declared = state.get(Kind::Contact, contact).and_then(|it| it.spec_as::<Contact>().ok());
     let title = declared.map(|declared| declared.title).filter(|title| !title.is_empty());
     title.unwrap_or_else(|| contact.to_owned())

@@ -55,16 +55,16 @@ pub(crate) struct ReceiptsQuery {
     owner: Option<String>,
     /// Only of alerts of this environment.
     environment: Option<String>,
-    /// `next` of the page before: only older ones.
+    /// `next` of the previous page: only older ones.
     before: Option<String>,
     /// The same as `before`.
     cursor: Option<String>,
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
 }
 
 impl ReceiptsQuery {
-    /// What is asked for, and where to begin.
+    /// The filter, and the position at which the page starts.
     fn read(&self) -> Result<(Filter, Option<DeliveryId>), Problem> {
         let before = self.before.as_ref().or(self.cursor.as_ref());
         let scope = Scope {
@@ -104,7 +104,7 @@ pub(crate) struct Receipts {
     next: Option<String>,
 }
 
-/// What became of one notification over one channel to one recipient.
+/// The outcome of one notification, over one channel to one recipient.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Receipt {
     /// Also in the header `webhook-id`, after `msg_`, and in a mail's Message-ID.
@@ -113,10 +113,10 @@ pub struct Receipt {
     pub at: String,
     /// When it ended; none while pending.
     pub ended: Option<String>,
-    /// Whom: the name of a receiver, `rotation/NAME` for whoever is on call, or `contact/NAME` for the owner
-    /// of what it is about; empty when one channel was tried.
+    /// The name of a receiver, `rotation/NAME` for the contact on call, or `contact/NAME` for the owner of the alert's
+    /// subject; empty for the test of a single channel.
     pub receiver: String,
-    /// Over what; empty when the receiver has no channel.
+    /// Name of the channel; empty when the receiver has no channel.
     pub channel: String,
     /// Type of the channel.
     #[serde(rename = "type")]
@@ -127,27 +127,27 @@ pub struct Receipt {
     pub about: String,
     /// `pending`, `delivered`, `accepted` (the other side queued it), `failed` or `merged`.
     pub state: String,
-    /// Why, where `state` does not say it.
+    /// Further explanation of `state`.
     pub reason: String,
-    /// The receipt of the message that said it.
+    /// The receipt of the message that this one was merged into.
     pub merged_into: Option<String>,
     /// The latest attempts, oldest first.
     pub attempts: Vec<ReceiptAttempt>,
-    /// All attempts.
+    /// The number of all attempts.
     pub n_attempts: u32,
-    /// What was told, as far as there is room.
+    /// The alerts in the message, up to a limit.
     pub alerts: Vec<ReceiptAlert>,
-    /// Alerts not named here.
+    /// The number of alerts that are not listed here.
     pub more: u64,
-    /// Somebody tried the channel; no alert was told.
+    /// It was a test message.
     pub test: bool,
     /// Delivered by a node without quorum.
     pub local: bool,
-    /// Who it is for, where a channel reaches them in person.
+    /// The contact, if the channel reaches a person directly.
     pub person: Option<ReceiptPerson>,
 }
 
-/// Somebody who is told in person.
+/// A contact who is notified directly.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ReceiptPerson {
     /// Name of the contact.
@@ -156,11 +156,11 @@ pub struct ReceiptPerson {
     pub rotation: String,
     /// End of the quiet hours for which it waits, or has waited, RFC 3339.
     pub quiet_until: Option<String>,
-    /// Others who take turns with them and are not told.
+    /// Other members of the rotation, who were not notified.
     pub not_told: Vec<ReceiptNotTold>,
 }
 
-/// Somebody who is not told.
+/// A contact who was not notified.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ReceiptNotTold {
     /// Name of the contact.
@@ -180,13 +180,12 @@ pub struct ReceiptAttempt {
     pub took_ms: u64,
     /// `delivered`, `accepted`, `retry`, `limited`, `rejected`, `unknown`, or `sending`.
     pub outcome: String,
-    /// The other side's answer in words.
+    /// The service's response, as text.
     pub answer: String,
-    /// What that comes down to, where it was not taken: `gone`, `credentials`, `keyword`, `too_many`, …
-    /// Empty where there is no word for it.
+    /// The class of a failure: `gone`, `credentials`, `keyword`, `too_many`, … Empty if it has none.
     #[serde(default)]
     pub cause: String,
-    /// The part of the answer that is the other side's own: a code and its words.
+    /// The service's own code and text within `answer`.
     #[serde(default)]
     pub said: String,
     /// Id of the node that sent.
@@ -211,10 +210,9 @@ pub struct ReceiptAlert {
 }
 
 impl Receipt {
-    /// As it is shown to somebody who may see these projects: of alerts of others it does not even
-    /// say how many there were.
-    pub fn seen(receipt: &receipt::Receipt, seen: &Projects) -> Self {
-        let alerts = receipt.alerts.iter().filter(|alert| seen.holds_labels(&alert.labels));
+    /// The receipt as a client with these projects sees it. Alerts of other projects are not even counted.
+    pub fn confined(receipt: &receipt::Receipt, visible: &Projects) -> Self {
+        let alerts = receipt.alerts.iter().filter(|alert| visible.holds_labels(&alert.labels));
         Self {
             id: receipt.id.to_string(),
             at: receipt.created.to_string(),
@@ -223,14 +221,14 @@ impl Receipt {
             channel: receipt.channel.clone(),
             kind: receipt.kind.clone(),
             to: receipt.to.clone(),
-            about: word(&receipt.about),
-            state: word(&receipt.state),
+            about: variant_name(&receipt.about),
+            state: variant_name(&receipt.state),
             reason: receipt.reason.clone(),
             merged_into: receipt.merged_into.map(|id| id.to_string()),
             attempts: receipt.attempts.iter().map(ReceiptAttempt::from).collect(),
             n_attempts: receipt.n_attempts,
             alerts: alerts.map(ReceiptAlert::from).collect(),
-            more: if seen.is_all() { receipt.more } else { 0 },
+            more: if visible.is_all() { receipt.more } else { 0 },
             test: receipt.test,
             local: receipt.local,
             person: receipt.person.as_deref().map(ReceiptPerson::from),
@@ -240,7 +238,7 @@ impl Receipt {
 
 impl From<&InPerson> for ReceiptPerson {
     fn from(person: &InPerson) -> Self {
-        let not_told = |it: &NotNotified| ReceiptNotTold {
+        let not_notified = |it: &NotNotified| ReceiptNotTold {
             contact: it.contact.clone(),
             why: it.why.as_str().to_owned(),
         };
@@ -248,7 +246,7 @@ impl From<&InPerson> for ReceiptPerson {
             contact: person.contact.clone(),
             rotation: person.rotation.clone(),
             quiet_until: person.quiet_until.map(|at| at.to_string()),
-            not_told: person.not_told.iter().map(not_told).collect(),
+            not_told: person.not_told.iter().map(not_notified).collect(),
         }
     }
 }
@@ -275,7 +273,7 @@ impl From<&Named> for ReceiptAlert {
         Self {
             fingerprint: alert.fingerprint.to_string(),
             name: label("alertname"),
-            status: word(&alert.status),
+            status: variant_name(&alert.status),
             project: label("project"),
             severity: label("severity"),
             labels: alert.labels.clone(),
@@ -283,8 +281,8 @@ impl From<&Named> for ReceiptAlert {
     }
 }
 
-/// An enum of plain names as JSON writes it.
-fn word(value: &impl Serialize) -> String {
+/// The serialised name of a unit variant.
+fn variant_name(value: &impl Serialize) -> String {
     let value = serde_json::to_value(value).unwrap_or_default();
     value.as_str().unwrap_or_default().to_owned()
 }
@@ -300,12 +298,12 @@ async fn receipts(
     let (mut filter, before) = query.read()?;
     filter.projects = deps.visible.names();
     let page = deps.notify.receipts(&filter, before, limit).map_err(Problem::internal)?;
-    let items = page.receipts.iter().map(|it| Receipt::seen(it, &deps.visible)).collect();
+    let items = page.receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
     Ok(axum::Json(Receipts { items, next: page.next.map(|id| id.to_string()) }))
 }
 
-/// Alertmanager's webhook (version 4) for a receiver, at most 64 MiB, also with
-/// `Content-Encoding: gzip`. Never answered with 429.
+/// Alertmanager's webhook (version 4) for a receiver, at most 64 MiB, also with `Content-Encoding: gzip`. Never
+/// responds with 429.
 #[utoipa::path(post, path = "/api/v1/notify/{receiver}", tag = "alerts",
     params(("receiver" = String, Path, description = "Name of the receiver")),
     request_body(content = serde_json::Value, content_type = "application/json"),
@@ -324,22 +322,22 @@ async fn accept(
         encoding: encoding.map(|text| String::from_utf8_lossy(text.as_bytes()).into_owned()),
         body: body.into_data_stream().map_err(Into::into).boxed(),
     };
-    let answer = deps.notify.accept(inbound).await;
-    match StatusCode::from_u16(answer.status) {
-        Ok(status) if status.is_success() => Ok((status, answer.text).into_response()),
+    let response = deps.notify.accept(inbound).await;
+    match StatusCode::from_u16(response.status) {
+        Ok(status) if status.is_success() => Ok((status, response.text).into_response()),
         Ok(StatusCode::BAD_REQUEST) => {
-            Err(Problem::new(StatusCode::BAD_REQUEST, "WK-2040", answer.text))
+            Err(Problem::new(StatusCode::BAD_REQUEST, "WK-2040", response.text))
         }
         Ok(status @ StatusCode::PAYLOAD_TOO_LARGE) => {
-            Err(Problem::new(status, "WK-2004", answer.text))
+            Err(Problem::new(status, "WK-2004", response.text))
         }
         Ok(status @ StatusCode::UNSUPPORTED_MEDIA_TYPE) => {
-            Err(Problem::new(status, "WK-2003", answer.text))
+            Err(Problem::new(status, "WK-2003", response.text))
         }
-        Ok(StatusCode::NOT_FOUND) => Err(Problem::missing(answer.text)),
+        Ok(StatusCode::NOT_FOUND) => Err(Problem::missing(response.text)),
         _ => {
             let status = StatusCode::SERVICE_UNAVAILABLE;
-            Err(Problem::new(status, "WK-2030", answer.text).retry(2))
+            Err(Problem::new(status, "WK-2030", response.text).retry(2))
         }
     }
 }

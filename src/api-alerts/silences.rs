@@ -1,4 +1,4 @@
-//! Silences: what one would hide, where each stands, ending one now.
+//! Silences: a preview of what one would hide, their states, and expiring one.
 
 use super::alerts::{self, Alert, monitor::Monitors};
 use axum::http::HeaderMap;
@@ -32,10 +32,10 @@ use watchkeep_web::{
     routes,
 };
 
-/// An Alertmanager that takes longer counts as silent.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// An Alertmanager that takes longer counts as not responding.
+const TIMEOUT: Duration = Duration::from_secs(3);
 /// Alerts shown in a preview.
-const SHOWN: usize = 20;
+const MAX_PREVIEW_ALERTS: usize = 20;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     let writer = Policy::Write(Kind::Silence);
@@ -45,7 +45,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(writer, routes!(expire_silence))
 }
 
-/// Matchers of a silence that is being written.
+/// The matchers of a silence that is not saved yet.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Matchers {
@@ -73,8 +73,8 @@ pub(crate) struct Preview {
     total: usize,
     /// The first of them, most severe first.
     alerts: Vec<Alert>,
-    /// How many of them are critical and of another project than the one it is meant for: the
-    /// one its matchers name, else the one most of them belong to.
+    /// How many of them are critical and belong to another project than the silence's. That is the project that its
+    /// matchers name, else the one with most of these alerts.
     critical_elsewhere: usize,
 }
 
@@ -99,18 +99,20 @@ async fn preview_silence(
         .filter(|alert| declared::all_hold(&prepared, &alert.labels))
         .collect();
     alerts::sort(&mut hidden, None)?;
-    let home = home(&form.matchers, &hidden);
-    let elsewhere =
-        |alert: &&KnownAlert| alert.severity == "critical" && Some(&alert.project) != home.as_ref();
+    let main_project = main_project(&form.matchers, &hidden);
+    let elsewhere = |alert: &&KnownAlert| {
+        alert.severity == "critical" && Some(&alert.project) != main_project.as_ref()
+    };
     let critical_elsewhere = hidden.iter().filter(elsewhere).count();
     let total = hidden.len();
     let monitors = Monitors::current(&deps, &headers).await?;
-    let alerts = hidden.into_iter().take(SHOWN).map(|it| Alert::new(it, &monitors)).collect();
+    let alerts =
+        hidden.into_iter().take(MAX_PREVIEW_ALERTS).map(|it| Alert::new(it, &monitors)).collect();
     Ok(axum::Json(Preview { total, alerts, critical_elsewhere }))
 }
 
 /// The project a silence is meant for.
-fn home(matchers: &[SilenceMatcher], hidden: &[KnownAlert]) -> Option<String> {
+fn main_project(matchers: &[SilenceMatcher], hidden: &[KnownAlert]) -> Option<String> {
     let named = matchers.iter().find(|m| m.name == "project" && m.is_equal && !m.is_regex);
     if let Some(named) = named {
         return Some(named.value.clone());
@@ -122,7 +124,7 @@ fn home(matchers: &[SilenceMatcher], hidden: &[KnownAlert]) -> Option<String> {
     counts.into_iter().max_by_key(|(_, n)| *n).map(|(project, _)| project.to_owned())
 }
 
-/// All declared silences and how they stand.
+/// All declared silences and their states.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Silences {
     /// Active ones first, then those that begin later, then ended ones; the next to end first,
@@ -151,9 +153,9 @@ pub(crate) struct SilenceState {
     by: String,
     /// Alerts it hides now.
     hides: usize,
-    /// Names of nodes whose Alertmanager answers and does not have it as declared.
+    /// Names of the nodes whose Alertmanager responds but does not have it as declared.
     missing_on: Vec<String>,
-    /// Why it does not hold as it should; none = it does.
+    /// Why it is not in effect; none = it is.
     error: Option<String>,
 }
 
@@ -162,7 +164,7 @@ pub(crate) struct SilenceState {
     responses((status = 200, description = "Declared silences", body = Silences)))]
 async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Silences>, Problem> {
     let replicas = deps.replicas();
-    let (held, firing) = tokio::join!(ask_all(&deps), gather(&replicas));
+    let (remote, firing) = tokio::join!(fetch_all(&deps), gather(&replicas));
     let firing = firing.map(|(alerts, _)| alerts).unwrap_or_default();
     let state = deps.state();
     let now = now();
@@ -177,62 +179,68 @@ async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Si
     let items: Vec<SilenceState> = all
         .into_iter()
         .map(|silence| {
-            let missing = missing(&silence, &held, now).iter().map(name).collect();
-            observed(silence, &held, missing, &firing, now)
+            let missing = missing(&silence, &remote, now).iter().map(name).collect();
+            observed(silence, &remote, missing, &firing, now)
         })
         .collect();
     let active = items.iter().filter(|item| item.state == Phase::Active.as_str()).count();
     Ok(axum::Json(Silences { items, active }))
 }
 
-pub(super) type HeldBy = BTreeMap<NodeId, Vec<RemoteSilence>>;
+pub(super) type SilencesByNode = BTreeMap<NodeId, Vec<RemoteSilence>>;
 
-/// The silences of every Alertmanager that answers.
-pub async fn ask_all(deps: &Deps) -> HeldBy {
-    let asked =
+/// The silences of every Alertmanager that responds.
+pub async fn fetch_all(deps: &Deps) -> SilencesByNode {
+    let requests =
         replica::candidates(&deps.replicas(), "alertmanager").into_iter().map(|node| async move {
             let call = deps.cluster.forward(node, "alertmanager", replica::get(PATH));
-            let answer = tokio::time::timeout(PATIENCE, call).await.ok()?.ok()?;
-            if !answer.status().is_success() {
+            let response = tokio::time::timeout(TIMEOUT, call).await.ok()?.ok()?;
+            if !response.status().is_success() {
                 return None;
             }
-            let held = serde_json::from_slice(answer.body())
+            let remote = serde_json::from_slice(response.body())
                 .inspect_err(|error| tracing::warn!(%node, %error, "silences could not be read"))
                 .ok()?;
-            Some((node, held))
+            Some((node, remote))
         });
-    futures_util::future::join_all(asked).await.into_iter().flatten().collect()
+    futures_util::future::join_all(requests).await.into_iter().flatten().collect()
 }
 
-/// Nodes that answered and do not have it.
-pub(super) fn missing(silence: &DeclaredSilence, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
+/// The nodes whose Alertmanager responded and does not have this silence.
+pub(super) fn missing(
+    silence: &DeclaredSilence,
+    remote: &SilencesByNode,
+    now: UnixMs,
+) -> Vec<NodeId> {
     if silence.phase(now) == Phase::Expired {
         return Vec::new();
     }
-    let has = |held: &&RemoteSilence| {
-        held.is_alive() && held.object() == Some(silence.name.as_str()) && held.says(silence, now)
+    let has = |remote: &&RemoteSilence| {
+        remote.is_alive()
+            && remote.object() == Some(silence.name.as_str())
+            && remote.says(silence, now)
     };
-    let without = held.iter().filter(|(_, all)| !all.iter().any(|held| has(&held)));
+    let without = remote.iter().filter(|(_, all)| !all.iter().any(|remote| has(&remote)));
     without.map(|(node, _)| *node).collect()
 }
 
 fn observed(
     silence: DeclaredSilence,
-    held: &HeldBy,
+    remote: &SilencesByNode,
     missing_on: Vec<String>,
     firing: &[KnownAlert],
     now: UnixMs,
 ) -> SilenceState {
     let phase = silence.phase(now);
-    let ours = |held: &&RemoteSilence| held.object() == Some(silence.name.as_str());
+    let is_ours = |remote: &&RemoteSilence| remote.object() == Some(silence.name.as_str());
     let ids: BTreeSet<&str> =
-        held.values().flatten().filter(ours).map(|held| held.id.as_str()).collect();
+        remote.values().flatten().filter(is_ours).map(|remote| remote.id.as_str()).collect();
     let hidden = |alert: &&KnownAlert| alert.silenced_by.iter().any(|id| ids.contains(id.as_str()));
     let error = if phase == Phase::Expired {
         None
-    } else if held.is_empty() {
+    } else if remote.is_empty() {
         Some("no Alertmanager is responding".to_owned())
-    } else if missing_on.len() == held.len() {
+    } else if missing_on.len() == remote.len() {
         Some("no Alertmanager has it yet".to_owned())
     } else {
         None
@@ -251,7 +259,7 @@ fn observed(
     }
 }
 
-/// End a silence now. The object stays, for those who ask what was silenced.
+/// End a silence now. The object stays, as a record of what was silenced.
 #[utoipa::path(post, path = "/api/v1/silences/{name}/expire", tag = "silences",
     params(("name" = String, Path, description = "Name of the silence")),
     responses((status = 204, description = "Ended")))]
@@ -266,7 +274,7 @@ async fn expire_silence(
     expire(&deps, &author, &name).await
 }
 
-/// Declares that it ends now; one that has ended stays as it is.
+/// Sets the silence's end to now, unless it has already ended.
 pub async fn expire(deps: &Deps, author: &Author, name: &str) -> Result<StatusCode, Problem> {
     let name = watchkeep_web::extract::parse_name(Kind::Silence, name)?;
     let state = deps.state();

@@ -1,4 +1,4 @@
-//! `POST /api/v1/receivers/NAME/test`, `POST /api/v1/channels/NAME/test`: does it reach anybody?
+//! `POST /api/v1/receivers/NAME/test` and `POST /api/v1/channels/NAME/test`: send a test message.
 
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -21,32 +21,32 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Write(Kind::Channel), routes!(test_channel))
 }
 
-/// How a test went.
+/// The results of a test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct ChannelTest {
     /// One for each channel and recipient.
     results: Vec<Answered>,
 }
 
-/// How one channel, or one recipient of it, answered.
+/// The result for one channel, or one recipient of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = TestResult)]
 struct Answered {
     /// Name of the channel.
     channel: String,
-    /// Type of it.
+    /// Type of the channel.
     #[serde(rename = "type")]
     kind: String,
     /// The recipient; empty for channels that have none.
     to: String,
-    /// The other side took it.
+    /// The service accepted the message.
     ok: bool,
-    /// Its answer, or what kept us from one.
+    /// Its response, or why there was none.
     answer: String,
-    /// What that comes down to, where it was not taken, as in receipts.
+    /// The class of a failure, as in receipts.
     #[serde(default)]
     cause: String,
-    /// The part of the answer that is the other side's own.
+    /// The service's own code and text within `answer`.
     #[serde(default)]
     said: String,
     /// Milliseconds.
@@ -55,25 +55,24 @@ struct Answered {
 
 impl From<TestResult> for Answered {
     fn from(result: TestResult) -> Self {
-        let TestResult { channel, kind, to, ok, answer, cause, said, took_ms } = result;
+        let TestResult { channel, kind, to, ok, answer: response, cause, said, took_ms } = result;
         let cause = cause.map_or_else(String::new, Cause::as_text);
-        Self { channel, kind, to, ok, answer, cause, said, took_ms }
+        Self { channel, kind, to, ok, answer: response, cause, said, took_ms }
     }
 }
 
 impl Answered {
-    /// Who may use a shared channel without seeing it is told whether it works, and not where it
-    /// leads.
-    fn shown(self, is_seen: bool) -> Self {
-        if is_seen {
+    /// A client that may use a shared channel without seeing it learns only whether it works, not where it leads.
+    fn confined(self, is_visible: bool) -> Self {
+        if is_visible {
             return self;
         }
-        let [to, answer, cause, said] = Default::default();
-        Self { to, answer, cause, said, ..self }
+        let [to, response, cause, said] = Default::default();
+        Self { to, answer: response, cause, said, ..self }
     }
 }
 
-/// Send a test over all channels of a receiver, with each one's answer. Leaves receipts.
+/// Send a test over all channels of a receiver, and return each one's response. Leaves receipts.
 #[utoipa::path(post, path = "/api/v1/receivers/{name}/test", tag = "alerts",
     params(("name" = String, Path, description = "Name of the receiver")),
     responses((status = 200, description = "How each channel answered", body = ChannelTest)))]
@@ -82,10 +81,10 @@ async fn test_receiver(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
-    tested(&deps, &identity, TestAttempt::Receiver(name)).await
+    send_test(&deps, &identity, TestAttempt::Receiver(name)).await
 }
 
-/// Send a test over one channel, with the other side's answer. Leaves a receipt.
+/// Send a test over one channel, and return the service's response. Leaves a receipt.
 #[utoipa::path(post, path = "/api/v1/channels/{name}/test", tag = "alerts",
     params(("name" = String, Path, description = "Name of the channel")),
     responses((status = 200, description = "How it answered", body = ChannelTest)))]
@@ -94,34 +93,34 @@ async fn test_channel(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
-    tested(&deps, &identity, TestAttempt::Channel(name)).await
+    send_test(&deps, &identity, TestAttempt::Channel(name)).await
 }
 
-async fn tested(
+async fn send_test(
     deps: &Deps,
     identity: &Identity,
-    tried: TestAttempt,
+    attempt: TestAttempt,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
-    let (kind, name) = match &tried {
+    let (kind, name) = match &attempt {
         TestAttempt::Receiver(name) => (Kind::Receiver, name),
         TestAttempt::Channel(name) => (Kind::Channel, name),
     };
     let key = Key { kind, name: parse_name(kind, name)? };
-    let sight = deps.visibility(identity);
-    if sight.part(kind).get(kind, key.name.as_str()).is_none() {
+    let visibility = deps.visibility(identity);
+    if visibility.part(kind).get(kind, key.name.as_str()).is_none() {
         return Err(Problem::missing(format!("{kind} `{name}`")));
     }
     may_touch(&deps.unconfined_state(), &key, identity)?;
-    let results = deps.notify.test(tried, &identity.actor).await.map_err(|error| match error {
+    let results = deps.notify.test(attempt, &identity.actor).await.map_err(|error| match error {
         TestError::Missing(what) => Problem::missing(what),
         other => {
             Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", other.to_string()).retry(2)
         }
     })?;
-    let channels = sight.part(Kind::Channel);
-    let shown = |result: TestResult| {
-        let is_seen = channels.get(Kind::Channel, &result.channel).is_some();
-        Answered::from(result).shown(is_seen)
+    let channels = visibility.part(Kind::Channel);
+    let confined = |result: TestResult| {
+        let is_visible = channels.get(Kind::Channel, &result.channel).is_some();
+        Answered::from(result).confined(is_visible)
     };
-    Ok(axum::Json(ChannelTest { results: results.into_iter().map(shown).collect() }))
+    Ok(axum::Json(ChannelTest { results: results.into_iter().map(confined).collect() }))
 }

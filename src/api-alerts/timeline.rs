@@ -1,4 +1,4 @@
-//! The life of one alert as it is shown.
+//! The timeline of an alert, as the API shows it.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_channel::cause::Cause;
@@ -12,32 +12,32 @@ pub struct TimelineEntry {
     /// `resolved`; `inactive` where it was pending and cleared before it fired. What people did:
     /// `acknowledged`, `assigned`, `commented`, `released`.
     pub what: String,
-    /// Who did it, where people did.
+    /// The person who acted, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
-    /// Who was to be told.
+    /// The receiver that was to be notified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub receiver: Option<String>,
-    /// Over what.
+    /// The channel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub channel: Option<String>,
-    /// To whom, where a channel has several: an address. Who was given the alert.
+    /// The address, where a channel has several; for `assigned`, the assignee.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub to: String,
     /// Which attempt this was, from 1; only of `sent`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<u32>,
-    /// What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-    /// (another message said it). Of `resolved`: `recovered`, `replaced`, `removed` or `changed`.
+    /// Of `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (into another message). Of `resolved`:
+    /// `recovered`, `replaced`, `removed` or `changed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<String>,
-    /// What else there is to say: the answer to an attempt, the reason of a failure, the value with
-    /// which it was pending or fired, a comment. May be empty.
+    /// Details: the response to an attempt, the reason of a failure, the value with which it was pending or fired, or a
+    /// comment. May be empty.
     pub text: String,
-    /// What an answer comes down to, where it was not taken, as in receipts.
+    /// The class of a failure, as in receipts.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub cause: String,
-    /// The part of an answer that is the other side's own.
+    /// The service's own code and text within the response.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub said: String,
 }
@@ -56,9 +56,9 @@ impl From<Entry<'_>> for TimelineEntry {
             text: entry.text,
             cause: entry
                 .answer
-                .and_then(|answer| answer.cause)
+                .and_then(|response| response.cause)
                 .map_or_else(String::new, Cause::as_text),
-            said: entry.answer.map_or_else(String::new, |answer| answer.detail.clone()),
+            said: entry.answer.map_or_else(String::new, |response| response.detail.clone()),
         }
     }
 }

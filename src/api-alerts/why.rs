@@ -1,4 +1,4 @@
-//! `/api/v1/alerts/why`: why somebody was notified of an alert at some time, or nobody.
+//! `/api/v1/alerts/why`: explains why an alert was or was not notified at some time.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
@@ -22,10 +22,10 @@ use watchkeep_web::{
     routes,
 };
 
-/// Changes of alert states that are looked at; with more, older ones are not known.
-const HISTORY: usize = 5_000;
-/// Receipts of one alert.
-const RECEIPTS: usize = 100;
+/// The most state changes that are read; older ones count as unknown.
+const MAX_TRANSITIONS: usize = 5_000;
+/// The most receipts that are read for one alert.
+const MAX_RECEIPTS: usize = 100;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(alert_why))
@@ -35,8 +35,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct WhyQuestion {
-    /// Labels of the alert: as many as are needed to tell it from others. Of several the one that
-    /// was firing is meant.
+    /// Enough of the alert's labels to tell it from others. If several match, the one that was firing is meant.
     #[serde(default)]
     labels: Labels,
     /// RFC 3339; none = now.
@@ -44,10 +43,10 @@ pub(crate) struct WhyQuestion {
     at: Option<String>,
 }
 
-/// The way of an alert, stage by stage.
+/// The path of an alert, stage by stage.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WhyAnswer {
-    /// The instant that was asked about, RFC 3339.
+    /// The requested instant, RFC 3339.
     at: String,
     /// The alert that is meant, with all that is known of its labels.
     labels: Labels,
@@ -55,7 +54,7 @@ pub(crate) struct WhyAnswer {
     fingerprint: Option<String>,
     /// Whether anybody was notified; none = that is no longer known.
     notified: Option<bool>,
-    /// In the order in which an alert comes by.
+    /// In the order in which an alert passes them.
     steps: Vec<WhyStep>,
 }
 
@@ -74,14 +73,14 @@ pub(crate) struct WhyStep {
     at: Option<String>,
     /// Whom or what it is about; may be empty. `?` is something that you may not see.
     name: String,
-    /// What else there is to say; may be empty.
+    /// Details; may be empty.
     more: String,
     /// English.
     words: String,
 }
 
-/// Why somebody was notified of an alert at some time, or nobody, from what is kept: the history of
-/// alert states, silences, routes and receipts.
+/// Why an alert was or was not notified at some time, from the stored history of alert states, silences, routes and
+/// receipts.
 #[utoipa::path(post, path = "/api/v1/alerts/why", tag = "alerts", request_body = WhyQuestion,
     responses((status = 200, description = "One explanation, in order", body = WhyAnswer)))]
 async fn alert_why(
@@ -98,34 +97,34 @@ async fn alert_why(
             .map_err(|_| Problem::malformed("`at` must be an instant like 2026-01-31T15:00:00Z"))?,
     };
     let reading = deps.clone();
-    let answered =
-        tokio::task::spawn_blocking(move || answer(&reading, question.labels, at, now)).await;
-    answered.map_err(|error| Problem::internal(error.to_string()))?.map(axum::Json)
+    let result =
+        tokio::task::spawn_blocking(move || explain(&reading, question.labels, at, now)).await;
+    result.map_err(|error| Problem::internal(error.to_string()))?.map(axum::Json)
 }
 
-/// Reads the whole of what is kept: blocking.
-fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<WhyAnswer, Problem> {
-    // Who is notified is decided by all routes, also by those that may not be seen.
+/// Reads all stored evidence. Blocking.
+fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<WhyAnswer, Problem> {
+    // All routes decide who is notified, including those that the client may not see.
     let (state, visible) = (deps.unconfined_state(), deps.state());
     if !deps.visible.is_all() {
-        // Those of another project lead to who is notified of that.
+        // Another project's dimensions would reveal who is notified there.
         given.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
     }
     let log = AlertLog::new(deps.store.clone());
     let table = log.active()?;
     let (mut history, since) = history(deps, at, now)?;
-    // What has fired for long is older than the page of the history.
+    // An alert that has fired for long began before this page of the history.
     history.extend(
         table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
     );
-    let meant = why::meant(&history, &given);
+    let matched = why::meant(&history, &given);
     // Without a time, the question is about its last firing.
-    if let Some(end) = meant.filter(|it| at == now && it.to == State::Resolved) {
-        return answer(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
+    if let Some(end) = matched.filter(|it| at == now && it.to == State::Resolved) {
+        return explain(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
     }
-    let meant = meant.map(|transition| transition.labels.clone());
-    let is_known = meant.is_some();
-    let labels = meant.unwrap_or_else(|| {
+    let matched = matched.map(|transition| transition.labels.clone());
+    let is_known = matched.is_some();
+    let labels = matched.unwrap_or_else(|| {
         let mut labels = given;
         let project = labels.get("project").cloned().unwrap_or_default();
         for (name, value) in state.project_labels(&project) {
@@ -150,10 +149,10 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
     // Only alerts from outside are missing from the history.
     let ended = ends.min().or_else(|| of_episodes().filter(|_| !is_known));
     let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
-    let receipts = deps.notify.receipts(&filter, before, RECEIPTS);
+    let receipts = deps.notify.receipts(&filter, before, MAX_RECEIPTS);
     let receipts = receipts.map_err(Problem::internal)?.receipts;
-    let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
-    let known = Evidence {
+    let actions = handling::read(&deps.store, fingerprint)?.map(|(_, handling)| handling.done);
+    let evidence = Evidence {
         labels: &labels,
         at,
         now,
@@ -166,9 +165,9 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
         has_alertmanager: !replica::candidates(&deps.replicas(), "alertmanager").is_empty(),
         episodes: &episodes,
         receipts: &receipts,
-        done: &done.unwrap_or_default(),
+        done: &actions.unwrap_or_default(),
     };
-    let why = why::why(&known).map_err(|error| Problem::internal(error.to_string()))?;
+    let why = why::why(&evidence).map_err(|error| Problem::internal(error.to_string()))?;
     let is_known = is_known || !episodes.is_empty();
     Ok(WhyAnswer {
         at: at.to_string(),
@@ -184,13 +183,13 @@ fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, Uni
     let to = Some(UnixMs(at.0.saturating_add(1)));
     let filter = Filter { to, projects: deps.visible.names(), ..Filter::default() };
     let log = AlertLog::new(deps.store.clone());
-    let (mut entries, more) = log.page(&filter, None, HISTORY)?;
+    let (mut entries, more) = log.page(&filter, None, MAX_TRANSITIONS)?;
     let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.unconfined_state().meta.formed);
     let oldest = entries.last().filter(|_| more).map(|entry| entry.transition.at);
     let since = oldest.unwrap_or_default().max(kept);
     if !deps.visible.is_all() {
         // An alert of another project may have held this one back. It is not named.
-        entries.extend(log.page(&Filter { projects: None, ..filter }, None, HISTORY)?.0);
+        entries.extend(log.page(&Filter { projects: None, ..filter }, None, MAX_TRANSITIONS)?.0);
     }
     Ok((entries.into_iter().map(|entry| entry.transition).collect(), since))
 }

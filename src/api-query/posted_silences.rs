@@ -150,8 +150,9 @@ fn new_name() -> Result<Name, Problem> {
 /// The object behind an id of Alertmanager's, or the object of that name.
 async fn name_of(deps: &Deps, id: &str) -> Result<Name, Problem> {
     let missing = || Problem::missing(format!("silence {id}"));
-    let remote = silences::ask_all(deps).await;
-    let found = remote.values().flatten().find(|remote| remote.id == id).and_then(RemoteSilence::object);
+    let remote = silences::fetch_all(deps).await;
+    let found =
+        remote.values().flatten().find(|remote| remote.id == id).and_then(RemoteSilence::object);
     let name: Name = found.unwrap_or(id).parse().map_err(|_| missing())?;
     deps.state().get(Kind::Silence, name.as_str()).map(|_| name).ok_or_else(missing)
 }
@@ -160,8 +161,9 @@ async fn name_of(deps: &Deps, id: &str) -> Result<Name, Problem> {
 async fn wait_for_id(deps: &Deps, name: &Name) -> String {
     let deadline = Instant::now() + ARRIVAL_TIMEOUT;
     loop {
-        let is_ours = |remote: &&RemoteSilence| remote.is_alive() && remote.object() == Some(name.as_str());
-        let remote = silences::ask_all(deps).await;
+        let is_ours =
+            |remote: &&RemoteSilence| remote.is_alive() && remote.object() == Some(name.as_str());
+        let remote = silences::fetch_all(deps).await;
         if let Some(remote) = remote.values().flatten().find(is_ours) {
             return remote.id.clone();
         }

@@ -1,10 +1,9 @@
-//! `/callback/CHANNEL`: taking an alert where its message stands, by a button in the chat or a key during a call. The
-//! service says so to this address, signed in its own way (`notify::channel::callback`), and also whom a message did
-//! not reach.
+//! `/callback/CHANNEL`: chat and telephone services call this when a user acknowledges an alert with a button or a
+//! key, and when a message could not be delivered. Each service signs its calls in its own way (`channel::callback`).
 
 use super::{
-    LinkedAlert, NoAlert, failed, look, look_at,
-    words::{theirs, words},
+    LinkedAlert, NoAlert, read_error, resolve_link, linked_alert,
+    words::{held_by_other, words},
 };
 use axum::{
     Extension,
@@ -36,15 +35,15 @@ use watchkeep_web::{
     routes,
 };
 
-/// A service may speak of a message before its receipt is written here: it is looked for so often.
-const LOOKS: u32 = 8;
-const BETWEEN: Duration = Duration::from_millis(500);
+/// A service may report on a message before its receipt is written, so the receipt is looked up this often.
+const MAX_LOOKUPS: u32 = 8;
+const LOOKUP_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Link, routes!(call_back, check_callback))
 }
 
-/// Where chats and telephone services say that somebody acknowledges an alert there.
+/// The callback with which chat and telephone services report that a user acknowledged an alert.
 #[utoipa::path(post, path = "/callback/{channel}", tag = "alerts",
     params(("channel" = String, Path, description = "Name of the channel")),
     request_body(description = "As the service sends it", content(
@@ -60,31 +59,31 @@ async fn call_back(
     Raw(body): Raw,
 ) -> Result<Response, Problem> {
     let state = deps.unconfined_state();
-    let (channel, secret) = listening(&deps, &state, &name)?;
+    let (channel, secret) = callback_channel(&deps, &state, &name)?;
     let query = uri.query().map_or_else(String::new, |query| format!("?{query}"));
     let portal = portal(&state, deps.node).unwrap_or_default();
     let url = format!("{portal}/callback/{name}{query}");
     let call = CallbackRequest { url: &url, headers: &headers, body: &body, now: now() };
-    let taken = match callback::parse_callback(&channel, secret.expose(), &call).map_err(unheard)? {
+    let acknowledgement = match callback::parse_callback(&channel, secret.expose(), &call).map_err(callback_problem)? {
         CallbackEvent::Other => return Ok(StatusCode::OK.into_response()),
-        CallbackEvent::RespondOnly(answer) => return Ok(answered(answer)),
-        CallbackEvent::Undelivered { tracking_id: number, reason: why, response: answer } => {
-            lose(&deps, &name, &number, &why).await?;
-            return Ok(answered(answer));
+        CallbackEvent::RespondOnly(response) => return Ok(callback_response(response)),
+        CallbackEvent::Undelivered { tracking_id, reason, response } => {
+            requeue(&deps, &name, &tracking_id, &reason).await?;
+            return Ok(callback_response(response));
         }
-        CallbackEvent::Acknowledged(taken) => taken,
+        CallbackEvent::Acknowledged(acknowledgement) => acknowledgement,
     };
-    let came = take(&deps, &origin, &name, &channel, &taken).await;
-    let (answer, later) = taken.reply.respond(&said(came, callback::language(&channel)));
+    let outcome = acknowledge(&deps, &origin, &name, &channel, &acknowledgement).await;
+    let (response, later) = acknowledgement.reply.respond(&reply_text(outcome, callback::language(&channel)));
     if let Some((url, body)) = later
         && !send_response(&state, &deps.lookup, &url, body).await
     {
         tracing::info!(channel = name, "whoever acknowledged an alert could not be answered");
     }
-    Ok(answered(answer))
+    Ok(callback_response(response))
 }
 
-/// Where WeCom asks whether this is the right address.
+/// The request with which WeCom verifies the callback's address.
 #[utoipa::path(get, path = "/callback/{channel}", tag = "alerts",
     params(("channel" = String, Path, description = "Name of the channel")),
     responses((status = 200, description = "What the service wants to hear", body = String,
@@ -99,8 +98,8 @@ async fn check_callback(
     call_back(deps, origin, name, uri, headers, Raw(Bytes::new())).await
 }
 
-/// A channel that is called back, and by what it knows its service.
-fn listening(
+/// A channel that accepts callbacks, and the secret that verifies them.
+fn callback_channel(
     deps: &Deps,
     state: &DeclaredState,
     name: &str,
@@ -116,20 +115,20 @@ fn listening(
     Ok((channel, value))
 }
 
-fn unheard(why: CallbackError) -> Problem {
+fn callback_problem(why: CallbackError) -> Problem {
     match why {
         CallbackError::BadSignature => Problem::sign_in(why.to_string()),
         _ => Problem::malformed(why.to_string()),
     }
 }
 
-fn answered(CallbackResponse { kind, body }: CallbackResponse) -> Response {
+fn callback_response(CallbackResponse { kind, body }: CallbackResponse) -> Response {
     ([(header::CONTENT_TYPE, kind)], body).into_response()
 }
 
-/// Has another way follow for a message that nobody got.
-async fn lose(deps: &Deps, channel: &str, number: &str, why: &str) -> Result<(), Problem> {
-    for _ in 0..LOOKS {
+/// Requeues a message that was not delivered, so that the next destination is tried.
+async fn requeue(deps: &Deps, channel: &str, number: &str, why: &str) -> Result<(), Problem> {
+    for _ in 0..MAX_LOOKUPS {
         if let Some((conditions, changes)) = put_back(&deps.store, channel, number, why)? {
             match deps.write("notify", "a message did not arrive", conditions, changes).await {
                 Ok(_) => return Ok(()),
@@ -137,68 +136,68 @@ async fn lose(deps: &Deps, channel: &str, number: &str, why: &str) -> Result<(),
                 Err(error) => return Err(error.into()),
             }
         }
-        tokio::time::sleep(BETWEEN).await;
+        tokio::time::sleep(LOOKUP_INTERVAL).await;
     }
     tracing::warn!(channel, number, why, "a message did not arrive that is not known");
     Ok(())
 }
 
-/// Who has the alert now, and whether that is whoever has asked.
-async fn take(
+/// Acknowledges the alert. Returns who holds it now, and whether that is the user who pressed the button.
+async fn acknowledge(
     deps: &Deps,
     origin: &Origin,
     name: &str,
     channel: &spec::Channel,
-    taken: &Acknowledgement,
+    acknowledgement: &Acknowledgement,
 ) -> Result<(Person, bool), NoAlert> {
-    let LinkedAlert { episode, told, .. } = match &taken.alert {
-        AlertRef::Ticket(text) => look(deps, text)?,
-        // Whoever may speak for a service speaks for what that was told, and for nothing else.
+    let LinkedAlert { episode, recipient, .. } = match &acknowledgement.alert {
+        AlertRef::Ticket(text) => resolve_link(deps, text)?,
+        // A service's signature is valid only for alerts that were sent over its channel.
         AlertRef::Item(item) => {
             let filter = Filter {
                 fingerprint: Some(item.fingerprint),
                 channel: Some(name.to_owned()),
                 ..Filter::default()
             };
-            let page = deps.notify.receipts(&filter, None, 1).map_err(failed)?;
-            look_at(deps, *item, page.receipts.first().ok_or(NoAlert::Unknown)?)?
+            let page = deps.notify.receipts(&filter, None, 1).map_err(read_error)?;
+            linked_alert(deps, *item, page.receipts.first().ok_or(NoAlert::Unknown)?)?
         }
     };
-    let by = taken.by.as_ref().map_or(told, |(id, called)| {
-        let (id, called) = (cut(id), cut(called));
-        let called = if called.is_empty() { id.clone() } else { called };
-        Person { id: format!("{}/{id}", channel.kind().as_str()), name: called }
+    let by = acknowledgement.by.as_ref().map_or(recipient, |(id, display_name)| {
+        let (id, display_name) = (cut(id), cut(display_name));
+        let display_name = if display_name.is_empty() { id.clone() } else { display_name };
+        Person { id: format!("{}/{id}", channel.kind().as_str()), name: display_name }
     });
-    let wish = ActionRequest::Take { over: false };
-    let act = Act { by: by.clone(), at: now(), wish, text: String::new() };
+    let request = ActionRequest::Take { over: false };
+    let act = Act { by: by.clone(), at: now(), wish: request, text: String::new() };
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());
     let (fingerprint, began) = (episode.alert.fingerprint, began(&episode.span));
-    let has = match watchkeep_web::alert_action::put(deps, fingerprint, began, &act, note).await {
-        Ok(has) => has,
-        // Somebody was faster.
+    let held_by = match watchkeep_web::alert_action::put(deps, fingerprint, began, &act, note).await {
+        Ok(held_by) => held_by,
+        // Somebody else acknowledged it first.
         Err(problem) if problem.code == "WK-5001" => {
-            holder(&deps.store, fingerprint, began).map_err(|error| failed(error.to_string()))?
+            holder(&deps.store, fingerprint, began).map_err(|error| read_error(error.to_string()))?
         }
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken in a chat");
-            return Err(NoAlert::NotNow);
+            return Err(NoAlert::Unavailable);
         }
     };
-    let has = has.ok_or(NoAlert::NotNow)?.person;
-    let is_theirs = has.id == by.id;
-    Ok((has, is_theirs))
+    let held_by = held_by.ok_or(NoAlert::Unavailable)?.person;
+    let is_caller = held_by.id == by.id;
+    Ok((held_by, is_caller))
 }
 
-/// For whoever has pressed the button.
-fn said(came: Result<(Person, bool), NoAlert>, language: Language) -> String {
+/// The reply to the user who pressed the button.
+fn reply_text(outcome: Result<(Person, bool), NoAlert>, language: Language) -> String {
     let words = words(language);
-    match came {
+    match outcome {
         Ok((_, true)) => words.yours.to_owned(),
-        Ok((person, false)) => theirs(language, &person.name),
-        Err(NoAlert::Over) => words.over.to_owned(),
+        Ok((person, false)) => held_by_other(language, &person.name),
+        Err(NoAlert::Resolved) => words.over.to_owned(),
         Err(NoAlert::Unknown) => words.unknown.to_owned(),
-        Err(NoAlert::NotNow) => format!("{} {}", words.not_now, words.not_now_more),
+        Err(NoAlert::Unavailable) => format!("{} {}", words.not_now, words.not_now_more),
     }
 }

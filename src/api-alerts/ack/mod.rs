@@ -1,9 +1,9 @@
-//! `/ack`: the page behind the link in a message. Whoever was told takes the alert there, or silences it,
-//! without signing in.
+//! `/ack`: the page behind the link in a message. The recipient can acknowledge or silence the alert there, without
+//! signing in.
 //!
-//! Opening it changes nothing: chat programs open links to show what they lead to. Only the button
-//! does. A link shows its own alert and no other, and nothing more once that is over. Its signature is
-//! in the query, which no log, problem or audit record of ours names.
+//! A GET changes nothing, since chat programs fetch links for previews; only the buttons do. A link shows only its own
+//! alert, and nothing once that is resolved. Its signature is in the query string, which appears in no log, problem or
+//! audit record.
 
 mod callback;
 mod page;
@@ -50,22 +50,22 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct AckQuery {
-    /// What the message holds.
+    /// The signed ticket from the message.
     t: String,
-    /// Also from whoever has it.
+    /// Take the alert over from whoever has acknowledged it.
     over: Option<String>,
-    /// Silence it in place of taking it: for `1h`, `4h`, or until `tomorrow`.
+    /// Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`.
     silence: Option<String>,
 }
 
-/// The alert of a link, and for whom the link was made.
+/// The alert of a link, the link's recipient, and who holds the alert.
 struct LinkedAlert {
     episode: Episode,
-    told: Person,
+    recipient: Person,
     holder: Option<Holder>,
 }
 
-/// Asks whether to take the alert of a message. Changes nothing.
+/// Shows the alert of a message, with buttons to acknowledge or silence it. Changes nothing.
 #[utoipa::path(get, path = "/ack", tag = "alerts", params(AckQuery),
     responses(
         (status = 200, description = "The question", body = String, content_type = "text/html"),
@@ -79,18 +79,18 @@ async fn ack_page(
 ) -> Response {
     let language = language::of(None, language::of_site(&deps), &headers);
     let product = &state.settings().brand.name;
-    match look(&deps, &query.t) {
-        Ok(looked) => {
-            let labels = &looked.episode.alert.labels;
+    match resolve_link(&deps, &query.t) {
+        Ok(linked) => {
+            let labels = &linked.episode.alert.labels;
             let silenced = silence::until(&deps.unconfined_state(), labels, now(), language);
-            let shown = AlertView { silenced, ..shown(&state, &looked, &query.t) };
-            shown.answer(language, product)
+            let view = AlertView { silenced, ..alert_view(&state, &linked, &query.t) };
+            view.to_response(language, product)
         }
-        Err(nothing) => nothing.answer(language, product),
+        Err(no_alert) => no_alert.to_response(language, product),
     }
 }
 
-/// Takes the alert of a message for whoever was told, or silences it for a while.
+/// Acknowledges the alert of a message in the name of its recipient, or silences it for a while.
 #[utoipa::path(post, path = "/ack", tag = "alerts", params(AckQuery),
     responses(
         (status = 303, description = "Back to the page, which says who has it"),
@@ -104,20 +104,20 @@ async fn ack(
     headers: HeaderMap,
 ) -> Response {
     let language = language::of(None, language::of_site(&deps), &headers);
-    let done = match &query.silence {
+    let result = match &query.silence {
         Some(length) => silence::put(&deps, &origin, &query.t, length, language).await,
-        None => take(&deps, &origin, &query).await,
+        None => acknowledge(&deps, &origin, &query).await,
     };
-    match done {
+    match result {
         Ok(()) => Redirect::to(&format!("?t={}", query.t)).into_response(),
-        Err(nothing) => nothing.answer(language, &state.settings().brand.name),
+        Err(no_alert) => no_alert.to_response(language, &state.settings().brand.name),
     }
 }
 
-async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), NoAlert> {
-    let LinkedAlert { episode, told, .. } = look(deps, &query.t)?;
-    let wish = ActionRequest::Take { over: query.over.is_some() };
-    let act = Act { by: told, at: now(), wish, text: String::new() };
+async fn acknowledge(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), NoAlert> {
+    let LinkedAlert { episode, recipient, .. } = resolve_link(deps, &query.t)?;
+    let request = ActionRequest::Take { over: query.over.is_some() };
+    let act = Act { by: recipient, at: now(), wish: request, text: String::new() };
     let mut note = origin.note(&act.by.id, Verb::AlertAcknowledge);
     note.via = Some("link".to_owned());
     let fingerprint = episode.alert.fingerprint;
@@ -125,41 +125,42 @@ async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), NoAl
         .await
     {
         Ok(_) => Ok(()),
-        // The page says who was faster.
+        // Somebody else was first; the page shows who.
         Err(problem) if problem.code == "WK-5001" => Ok(()),
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken by its link");
-            Err(NoAlert::NotNow)
+            Err(NoAlert::Unavailable)
         }
     }
 }
 
-fn failed(error: String) -> NoAlert {
+fn read_error(error: String) -> NoAlert {
     tracing::error!(error, "the alert of a link cannot be read");
-    NoAlert::NotNow
+    NoAlert::Unavailable
 }
 
-/// What a link leads to, while its alert fires.
-fn look(deps: &Deps, text: &str) -> Result<LinkedAlert, NoAlert> {
+/// Verifies a link and returns its alert, if that still fires.
+fn resolve_link(deps: &Deps, text: &str) -> Result<LinkedAlert, NoAlert> {
     let ticket = Signer::new(deps.data_key.derive(PURPOSE)).read(text).ok_or(NoAlert::Unknown)?;
-    let receipt = deps.notify.receipt(ticket.message).map_err(failed)?.ok_or(NoAlert::Over)?;
-    look_at(deps, ticket.item, &receipt)
+    let receipt =
+        deps.notify.receipt(ticket.message).map_err(read_error)?.ok_or(NoAlert::Resolved)?;
+    linked_alert(deps, ticket.item, &receipt)
 }
 
-/// An alert that fires, of which `receipt` is.
-fn look_at(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAlert, NoAlert> {
+/// The alert `item` of the message with this receipt, if it still fires.
+fn linked_alert(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAlert, NoAlert> {
     let fingerprint = item.fingerprint;
-    let episodes = deps.notify.episodes(fingerprint).map_err(failed)?;
-    let is_meant = |episode: &Episode| episode.item() == item && is_open(episode);
-    let episode = episodes.into_iter().next().filter(is_meant).ok_or(NoAlert::Over)?;
+    let episodes = deps.notify.episodes(fingerprint).map_err(read_error)?;
+    let is_current = |episode: &Episode| episode.item() == item && is_open(episode);
+    let episode = episodes.into_iter().next().filter(is_current).ok_or(NoAlert::Resolved)?;
     let holder = holder(&deps.store, fingerprint, began(&episode.span));
-    let holder = holder.map_err(|error| failed(error.to_string()))?;
-    Ok(LinkedAlert { told: told(&deps.unconfined_state(), receipt), episode, holder })
+    let holder = holder.map_err(|error| read_error(error.to_string()))?;
+    Ok(LinkedAlert { recipient: recipient(&deps.unconfined_state(), receipt), episode, holder })
 }
 
-/// Whom a message went to: the contact with that address, the address, or all who read a channel.
-fn told(state: &DeclaredState, receipt: &Receipt) -> Person {
+/// The recipient of a message: the contact with its address, else the address itself, else the channel.
+fn recipient(state: &DeclaredState, receipt: &Receipt) -> Person {
     if let Some(person) = &receipt.person {
         return watchkeep_web::alert_action::contact(state, &person.contact);
     }
@@ -181,8 +182,8 @@ fn told(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
 }
 
-fn shown(state: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
-    let LinkedAlert { episode, told, holder } = looked;
+fn alert_view(state: &AppState, linked: &LinkedAlert, link: &str) -> AlertView {
+    let LinkedAlert { episode, recipient, holder } = linked;
     let alert = &episode.alert;
     let holder = holder.as_ref();
     AlertView {
@@ -193,15 +194,15 @@ fn shown(state: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
         summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
         since: episode.span.starts_at,
         now: now(),
-        told: told.name.clone(),
+        recipient: recipient.name.clone(),
         holder: holder.map(|holder| holder.person.name.clone()),
-        is_theirs: holder.is_some_and(|holder| holder.person.id == told.id),
+        held_by_recipient: holder.is_some_and(|holder| holder.person.id == recipient.id),
         silenced: None,
         portal: format!("{}alerts/{}", state.settings().base_path, alert.fingerprint),
     }
 }
 
-/// For how long, in the largest unit that says it.
+/// How long the alert has fired, in a suitable unit.
 fn lasted(since: UnixMs, now: UnixMs, language: Language) -> String {
     let minutes = now.since(since) / 60_000;
     match minutes {

@@ -1,9 +1,9 @@
-//! The page as HTML: without a script, for phones first, in the colours that the phone is set to.
+//! The page's HTML: no script, mobile first, light or dark as the device is set.
 
 use super::{
     lasted,
     silence::Length,
-    words::{Words, for_whom, silenced, theirs, words},
+    words::{Words, for_whom, held_by_other, silenced, words},
 };
 use axum::{
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header},
@@ -31,20 +31,20 @@ button:focus-visible,a:focus-visible{outline:3px solid #74c0fc;outline-offset:2p
 section{background:#242424;border-color:#495057}.quiet{color:#adb5bd}a{color:#74c0fc}\
 fieldset button{color:#74c0fc;border-color:#74c0fc}}";
 
-/// Why there is no alert to see.
+/// Why the page shows no alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum NoAlert {
-    /// Its alert does not fire any more.
-    Over,
-    /// Not a link of ours.
+    /// The alert no longer fires.
+    Resolved,
+    /// The link's signature is not valid.
     Unknown,
-    /// Without a quorum, for instance.
-    NotNow,
+    /// A temporary failure, such as a missing quorum.
+    Unavailable,
 }
 
 /// The alert of the link.
 pub(super) struct AlertView {
-    /// What the link holds.
+    /// The link's ticket.
     pub(super) link: String,
     pub(super) name: String,
     pub(super) severity: String,
@@ -52,33 +52,35 @@ pub(super) struct AlertView {
     pub(super) summary: String,
     pub(super) since: UnixMs,
     pub(super) now: UnixMs,
-    /// Who got the message.
-    pub(super) told: String,
-    /// Who has it.
+    /// The recipient of the message.
+    pub(super) recipient: String,
+    /// Who has acknowledged it.
     pub(super) holder: Option<String>,
-    /// Whoever got the message has it.
-    pub(super) is_theirs: bool,
+    /// The holder is the recipient.
+    pub(super) held_by_recipient: bool,
     /// Until when it is silenced.
     pub(super) silenced: Option<String>,
-    /// Path of its page.
+    /// Path of the alert's page in the portal.
     pub(super) portal: String,
 }
 
 impl NoAlert {
-    pub(super) fn answer(self, language: Language, product: &str) -> Response {
+    pub(super) fn to_response(self, language: Language, product: &str) -> Response {
         let words = words(language);
         let (status, title, more) = match self {
-            Self::Over => (StatusCode::GONE, words.over, words.over_more),
+            Self::Resolved => (StatusCode::GONE, words.over, words.over_more),
             Self::Unknown => (StatusCode::NOT_FOUND, words.unknown, words.unknown_more),
-            Self::NotNow => (StatusCode::SERVICE_UNAVAILABLE, words.not_now, words.not_now_more),
+            Self::Unavailable => {
+                (StatusCode::SERVICE_UNAVAILABLE, words.not_now, words.not_now_more)
+            }
         };
-        page(status, title, &said(more), language, product)
+        page(status, title, &muted_paragraph(more), language, product)
     }
 }
 
 impl AlertView {
-    pub(super) fn answer(&self, language: Language, product: &str) -> Response {
-        page(StatusCode::OK, &self.name, &question(self, language), language, product)
+    pub(super) fn to_response(&self, language: Language, product: &str) -> Response {
+        page(StatusCode::OK, &self.name, &alert_body(self, language), language, product)
     }
 }
 
@@ -101,45 +103,45 @@ fn page(
     (status, headers(&nonce), Html(text)).into_response()
 }
 
-fn said(text: &str) -> String {
+fn muted_paragraph(text: &str) -> String {
     format!("<p class=\"quiet\">{}</p>", escape(text))
 }
 
-fn question(shown: &AlertView, language: Language) -> String {
+fn alert_body(view: &AlertView, language: Language) -> String {
     let words: &Words = words(language);
-    let lasted = lasted(shown.since, shown.now, language);
-    let facts = [shown.severity.as_str(), shown.place.as_str(), lasted.as_str()];
+    let lasted = lasted(view.since, view.now, language);
+    let facts = [view.severity.as_str(), view.place.as_str(), lasted.as_str()];
     let facts: Vec<&str> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
-    let mut body = said(&facts.join(" · "));
-    if !shown.summary.is_empty() {
-        body.push_str(&format!("<p>{}</p>", escape(&shown.summary)));
+    let mut body = muted_paragraph(&facts.join(" · "));
+    if !view.summary.is_empty() {
+        body.push_str(&format!("<p>{}</p>", escape(&view.summary)));
     }
-    let (who, button) = match &shown.holder {
-        _ if shown.is_theirs => (words.yours.to_owned(), None),
-        Some(name) => (theirs(language, name), Some((words.take_over, "&amp;over=1"))),
+    let (who, button) = match &view.holder {
+        _ if view.held_by_recipient => (words.yours.to_owned(), None),
+        Some(name) => (held_by_other(language, name), Some((words.take_over, "&amp;over=1"))),
         None => (words.nobody.to_owned(), Some((words.take, ""))),
     };
     body.push_str(&format!("<p role=\"status\"><strong>{}</strong></p>", escape(&who)));
-    let link = escape(&shown.link);
+    let link = escape(&view.link);
     if let Some((label, over)) = &button {
         body.push_str(&format!(
             "<form method=\"post\" action=\"?t={link}{over}\"><button>{label}</button></form>"
         ));
     }
-    match &shown.silenced {
-        Some(until) => body.push_str(&said(&silenced(language, until))),
-        None => body.push_str(&lengths(&link, words)),
+    match &view.silenced {
+        Some(until) => body.push_str(&muted_paragraph(&silenced(language, until))),
+        None => body.push_str(&silence_buttons(&link, words)),
     }
-    if button.is_some() || shown.silenced.is_none() {
-        body.push_str(&said(&for_whom(language, &shown.told)));
+    if button.is_some() || view.silenced.is_none() {
+        body.push_str(&muted_paragraph(&for_whom(language, &view.recipient)));
     }
-    let portal = escape(&shown.portal);
+    let portal = escape(&view.portal);
     body.push_str(&format!("<p><a href=\"{portal}\">{}</a></p>", words.portal));
     body
 }
 
-/// A button for each time that it can be silenced for.
-fn lengths(link: &str, words: &Words) -> String {
+/// A button for each duration of a silence.
+fn silence_buttons(link: &str, words: &Words) -> String {
     let button = |length: Length| {
         let label = match length {
             Length::Hour => words.hour,
@@ -154,7 +156,7 @@ fn lengths(link: &str, words: &Words) -> String {
     format!("<form method=\"post\"><fieldset><legend>{legend}</legend>{buttons}</fieldset></form>")
 }
 
-/// No script, no frame around it, nothing from elsewhere, and no other site learns the address.
+/// Forbids scripts, framing and external resources, and keeps the URL from other sites.
 fn headers(nonce: &str) -> HeaderMap {
     let policy = format!(
         "default-src 'none'; style-src 'nonce-{nonce}'; form-action 'self'; base-uri 'none'; \

@@ -1,8 +1,8 @@
-//! `/ack?…&silence=4h`: holds back the alert of a link for a while, in the name of whoever was told. It is an
-//! ordinary silence that matches all labels of this one alert.
+//! `/ack?…&silence=4h`: silences the alert of a link for a while, in the name of its recipient. It is an ordinary
+//! silence that matches all labels of this one alert.
 
 use super::{
-    LinkedAlert, NoAlert, failed, look,
+    LinkedAlert, NoAlert, read_error, resolve_link,
     words::{silenced, silenced_by},
 };
 use jiff::{
@@ -32,10 +32,10 @@ use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const HOUR_MS: u64 = 3_600_000;
-/// When people are back, as in the portal.
+/// The hour at which "until tomorrow" ends, as in the portal.
 const MORNING: i8 = 9;
 
-/// For how long, as the page offers it.
+/// The durations that the page offers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Length {
     Hour,
@@ -46,7 +46,7 @@ pub(super) enum Length {
 impl Length {
     pub(super) const ALL: [Self; 3] = [Self::Hour, Self::FourHours, Self::Tomorrow];
 
-    /// As in the address.
+    /// Its value in the query string.
     pub(super) const fn as_str(self) -> &'static str {
         match self {
             Self::Hour => "1h",
@@ -78,26 +78,26 @@ pub(super) async fn put(
 ) -> Result<(), NoAlert> {
     let length = Length::ALL.into_iter().find(|it| it.as_str() == length);
     let length = length.ok_or(NoAlert::Unknown)?;
-    let LinkedAlert { episode, told, .. } = look(deps, link)?;
+    let LinkedAlert { episode, recipient, .. } = resolve_link(deps, link)?;
     let (state, now) = (deps.unconfined_state(), now());
     let labels = &episode.alert.labels;
     if ends(&state, labels, now).is_some() {
         return Ok(());
     }
-    let zone = place(&state, language);
+    let zone = display_zone(&state, language);
     let end = length.end(now, &zone);
     let silence = spec::Silence {
         matchers: labels.iter().map(matcher).collect(),
         starts_at: now.to_string(),
         ends_at: end.to_string(),
-        comment: silenced_by(language, &told.name),
+        comment: silenced_by(language, &recipient.name),
     };
-    let mut note = origin.note(&told.id, Verb::Change);
+    let mut note = origin.note(&recipient.id, Verb::Change);
     note.via = Some("link".to_owned());
     let request = Request {
         puts: vec![declared(&silence, now)?],
         rows: vec![(&note).into()],
-        actor: told.id.clone(),
+        actor: recipient.id.clone(),
         why: silence.comment.clone(),
         request: unguessable::id128(),
         at: now,
@@ -109,17 +109,17 @@ pub(super) async fn put(
         Ok(outcome) => {
             let errors = outcome.plan.errors;
             tracing::warn!(%fingerprint, ?errors, "alert not silenced by its link");
-            return Err(NoAlert::NotNow);
+            return Err(NoAlert::Unavailable);
         }
         Err(error) => {
             let cause = ErrorChain(&error);
             tracing::warn!(%fingerprint, %cause, "alert not silenced by its link");
-            return Err(NoAlert::NotNow);
+            return Err(NoAlert::Unavailable);
         }
     }
-    // Others who were told see it as what was last said of the alert.
+    // The other recipients see it as the latest comment on the alert.
     let text = silenced(language, &format_time(end, language, Some(&zone)));
-    let act = Act { by: told, at: now, wish: ActionRequest::Comment, text };
+    let act = Act { by: recipient, at: now, wish: ActionRequest::Comment, text };
     let mut note = origin.note(&act.by.id, Verb::AlertComment);
     note.via = Some("link".to_owned());
     if let Err(problem) =
@@ -134,21 +134,21 @@ fn matcher((name, value): (&String, &String)) -> SilenceMatcher {
     SilenceMatcher { name: name.clone(), value: value.clone(), is_regex: false, is_equal: true }
 }
 
-/// Under a name that nobody has, which says when it was made.
+/// Declares the silence under a unique name that contains the time.
 fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, NoAlert> {
     let digits: String = now.to_string().chars().filter(char::is_ascii_digit).take(12).collect();
     let (day, minute) = digits.split_at(8);
     let name = format!("s-{day}-{minute}-{:06x}", unguessable::id128() & 0xff_ffff);
     let declared = Declared {
         kind: Kind::Silence,
-        name: name.parse().map_err(|_| failed(format!("`{name}` is not a valid name")))?,
+        name: name.parse().map_err(|_| read_error(format!("`{name}` is not a valid name")))?,
         labels: Labels::new(),
-        spec: serde_json::to_value(silence).map_err(|error| failed(error.to_string()))?,
+        spec: serde_json::to_value(silence).map_err(|error| read_error(error.to_string()))?,
     };
     Ok(Put { expect: Expect::Absent, ..Put::new(declared) })
 }
 
-/// When the last silence ends that holds an alert back now; `None` = there is none.
+/// The end of the last active silence that matches the labels; `None` if there is none.
 fn ends(state: &DeclaredState, labels: &Labels, now: UnixMs) -> Option<UnixMs> {
     let holds = |silence: &DeclaredSilence| {
         silence.phase(now) == Phase::Active
@@ -157,7 +157,7 @@ fn ends(state: &DeclaredState, labels: &Labels, now: UnixMs) -> Option<UnixMs> {
     DeclaredSilence::all(state).into_iter().filter(holds).map(|silence| silence.ends).max()
 }
 
-/// The same for people.
+/// The same, formatted for the page.
 pub(super) fn until(
     state: &DeclaredState,
     labels: &Labels,
@@ -165,11 +165,11 @@ pub(super) fn until(
     language: Language,
 ) -> Option<String> {
     let end = ends(state, labels, now)?;
-    Some(format_time(end, language, Some(&place(state, language))))
+    Some(format_time(end, language, Some(&display_zone(state, language))))
 }
 
-/// Where the site is; without a word of it, where most are who read the language.
-fn place(state: &DeclaredState, language: Language) -> TimeZone {
+/// The site's time zone. If none is set, that of most readers of the language.
+fn display_zone(state: &DeclaredState, language: Language) -> TimeZone {
     zone(state).unwrap_or(match language {
         Language::En => TimeZone::UTC,
         Language::Zh => TimeZone::fixed(Offset::constant(8)),
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tomorrow_is_the_next_morning_where_the_site_is() {
+    fn tomorrow_is_the_next_morning_in_the_sites_zone() {
         // 23:30 in Shanghai, and the afternoon in UTC.
         let now = UnixMs::parse("2026-03-01T15:30:00Z").unwrap();
         let end = |zone| Length::Tomorrow.end(now, &wall_clock::zone(zone).unwrap()).to_string();

@@ -1,8 +1,8 @@
-//! What the page behind a link says, in each language.
+//! The texts of the acknowledgement page, in each language.
 
 use watchkeep_model::language::Language;
 
-/// Everything that is the same for all alerts.
+/// The texts without parameters.
 pub(super) struct Words {
     pub(super) take: &'static str,
     pub(super) take_over: &'static str,
@@ -60,15 +60,14 @@ pub(super) const fn words(language: Language) -> &'static Words {
     }
 }
 
-/// Who else has it.
-pub(super) fn theirs(language: Language, name: &str) -> String {
+/// Somebody else holds the alert.
+pub(super) fn held_by_other(language: Language, name: &str) -> String {
     match language {
         Language::En => format!("{name} is handling this alert."),
         Language::Zh => format!("{name} 正在处理。"),
     }
 }
 
-/// Until when nobody is notified of it.
 pub(super) fn silenced(language: Language, until: &str) -> String {
     match language {
         Language::En => format!("Silenced until {until}."),
@@ -76,7 +75,7 @@ pub(super) fn silenced(language: Language, until: &str) -> String {
     }
 }
 
-/// Why there is a silence.
+/// The comment of a silence made from a link.
 pub(super) fn silenced_by(language: Language, name: &str) -> String {
     match language {
         Language::En => format!("Silenced from a message by {name}"),
@@ -84,7 +83,7 @@ pub(super) fn silenced_by(language: Language, name: &str) -> String {
     }
 }
 
-/// In whose name the button acts.
+/// Says in whose name the buttons act.
 pub(super) fn for_whom(language: Language, name: &str) -> String {
     match language {
         Language::En => format!("On behalf of {name}, who received the message."),

@@ -1,29 +1,29 @@
-//! Which alerts a list shows, and how many there would be otherwise.
+//! The filters and facets of the alert list.
 
 use super::{Acknowledged, AlertQuery, monitor::Monitors};
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_web::{error::Problem, list};
 
-/// Who has what, by fingerprint.
+/// Who has acknowledged each alert, by fingerprint.
 pub(super) type Assignees = HashMap<String, Acknowledged>;
 
-/// What a query asks for.
+/// The filters of a query.
 pub(super) struct AlertFilter<'a> {
     query: &'a AlertQuery,
-    hands: &'a Assignees,
+    assignees: &'a Assignees,
     acknowledged: Option<bool>,
 }
 
 impl<'a> AlertFilter<'a> {
-    pub(super) fn new(query: &'a AlertQuery, hands: &'a Assignees) -> Result<Self, Problem> {
+    pub(super) fn new(query: &'a AlertQuery, assignees: &'a Assignees) -> Result<Self, Problem> {
         let acknowledged = match query.acknowledged.as_deref() {
             None | Some("") => None,
             Some("true") => Some(true),
             Some("false") => Some(false),
             Some(_) => return Err(Problem::bad_query("`acknowledged` must be true or false")),
         };
-        Ok(Self { query, hands, acknowledged })
+        Ok(Self { query, assignees, acknowledged })
     }
 
     pub(super) fn has_words(&self, alert: &KnownAlert, monitors: &Monitors) -> bool {
@@ -40,26 +40,26 @@ impl<'a> AlertFilter<'a> {
         one_of(self.query.severity.as_deref(), &alert.severity)
     }
 
-    fn in_hands(&self, alert: &KnownAlert) -> bool {
+    fn in_acknowledged(&self, alert: &KnownAlert) -> bool {
         self.acknowledged.is_none_or(|wanted| Some(wanted) == self.acknowledgement(alert))
     }
 
     /// An alert that is pending, silenced or inhibited notifies nobody, so it is not waiting to be acknowledged.
     fn acknowledgement(&self, alert: &KnownAlert) -> Option<bool> {
-        let is_held = self.is_held(alert);
-        (is_held || alert.state == "firing").then_some(is_held)
+        let is_acknowledged = self.is_acknowledged(alert);
+        (is_acknowledged || alert.state == "firing").then_some(is_acknowledged)
     }
 
-    fn is_held(&self, alert: &KnownAlert) -> bool {
-        self.hands.contains_key(&alert.fingerprint)
+    fn is_acknowledged(&self, alert: &KnownAlert) -> bool {
+        self.assignees.contains_key(&alert.fingerprint)
     }
 
-    /// Whether all but the words fits.
-    pub(super) fn takes(&self, alert: &KnownAlert) -> bool {
-        self.in_state(alert) && self.in_severity(alert) && self.in_hands(alert)
+    /// Whether the alert passes all filters except the word search.
+    pub(super) fn matches(&self, alert: &KnownAlert) -> bool {
+        self.in_state(alert) && self.in_severity(alert) && self.in_acknowledged(alert)
     }
 
-    /// Of each value so many would be shown, whatever else of its kind is chosen.
+    /// The counts by facet and value. Each facet ignores its own filter.
     pub(super) fn facets(
         &self,
         found: &[&KnownAlert],
@@ -69,15 +69,15 @@ impl<'a> AlertFilter<'a> {
             *facets.entry(facet.into()).or_default().entry(value.into()).or_default() += 1;
         };
         for alert in found {
-            let fits = (self.in_state(alert), self.in_severity(alert), self.in_hands(alert));
+            let fits = (self.in_state(alert), self.in_severity(alert), self.in_acknowledged(alert));
             if let (_, true, true) = fits {
                 count("state", &alert.state);
             }
             if let (true, _, true) = fits {
                 count("severity", &alert.severity);
             }
-            if let ((true, true, _), Some(is_held)) = (fits, self.acknowledgement(alert)) {
-                count("acknowledged", if is_held { "true" } else { "false" });
+            if let ((true, true, _), Some(is_acknowledged)) = (fits, self.acknowledgement(alert)) {
+                count("acknowledged", if is_acknowledged { "true" } else { "false" });
             }
             if let (true, true, true) = fits {
                 count("project", &alert.project);
@@ -86,9 +86,9 @@ impl<'a> AlertFilter<'a> {
         facets
     }
 
-    /// What nobody has before what somebody looks after, the order being the same otherwise.
-    pub(super) fn nobodys_first(&self, items: &mut [&KnownAlert]) {
-        items.sort_by_key(|alert| (super::need(alert), self.is_held(alert)));
+    /// A stable sort that puts unacknowledged alerts before acknowledged ones.
+    pub(super) fn unacknowledged_first(&self, items: &mut [&KnownAlert]) {
+        items.sort_by_key(|alert| (super::need(alert), self.is_acknowledged(alert)));
     }
 }
 

@@ -17,7 +17,7 @@ pub struct AlertMonitor {
     pub id: String,
     /// Objects may select it by this.
     pub name: String,
-    /// What people call it.
+    /// The display name.
     #[serde(default)]
     pub title: String,
 }

@@ -1,4 +1,4 @@
-//! Alerts in order.
+//! The order of the alert list.
 
 use super::*;
 
@@ -14,7 +14,7 @@ fn the_worst_comes_first() {
     let order: Vec<&str> = items.iter().map(|alert| alert.severity.as_str()).collect();
     assert_eq!(order, ["critical", "warning", "info", "other"]);
     assert!(sort(&mut items, Some("colour")).is_err());
-    // A silenced critical one needs nobody: what fires comes before it.
+    // A silenced critical alert needs no attention, so firing ones come before it.
     items[0].state = "silenced".into();
     items[1].state = "pending".into();
     sort(&mut items, None).unwrap();

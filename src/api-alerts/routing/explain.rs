@@ -1,4 +1,4 @@
-//! Who would be told: for any label set, at any time, also with changes that are not saved.
+//! Who would be notified of an alert with given labels, at any time, optionally with unsaved changes.
 
 use super::{
     part::{From, Part},
@@ -20,7 +20,7 @@ use watchkeep_web::{
     extract::{Json, ScopedDeps},
 };
 
-/// One alert, one instant, and what should be thought to be different.
+/// An alert, an instant, and changes to assume.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Question {
@@ -31,52 +31,52 @@ pub(crate) struct Question {
     /// RFC 3339; none = now.
     #[serde(default)]
     at: Option<String>,
-    /// Objects as `apply` takes them in JSON, thought to be written.
+    /// Objects in the JSON format of `apply`, which are assumed to be written.
     #[serde(default)]
     changes: Vec<Value>,
 }
 
-/// Who would be told.
+/// Who would be notified.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Explained {
-    /// The instant that was asked about, RFC 3339.
+    /// The requested instant, RFC 3339.
     at: String,
-    /// The labels that were asked about, the project's included.
+    /// The alert's labels, including the project's.
     labels: Labels,
-    /// Every branch that takes the alert; at least one.
+    /// Every route that matches the alert; at least one.
     told: Vec<ToldWay>,
-    /// Inhibitions that hold it back while their source fires.
+    /// Inhibitions that suppress it while their source fires.
     inhibitions: Vec<HeldBack>,
-    /// Names of silences that hold it back at that instant.
+    /// Names of the silences that match it at that instant.
     silences: Vec<String>,
-    /// Nobody would be told at that instant: no receiver, muted, outside hours or silenced.
+    /// Nobody would be notified at that instant: no receiver, muted, outside hours or silenced.
     nobody: bool,
-    /// All ways in English.
+    /// All matching routes, in English.
     words: String,
 }
 
-/// One way from the root to a receiver.
+/// One path from the root of the route tree to a receiver.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ToldWay {
-    /// Its steps; the root only if nothing else takes the alert.
+    /// Its branches; the root only if nothing else matches the alert.
     path: Vec<Part>,
     /// English: `policy Night shift → line Critical → receiver on-call`.
     words: String,
     /// The object that decides; none for the default receiver.
     from: Option<From>,
-    /// Who is told; none = nobody.
+    /// Who is notified; none = nobody.
     receiver: Option<String>,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     receiver_title: String,
     /// Where the notification goes.
     channels: Vec<ReachedChannel>,
-    /// Who is behind it, as far as declared.
+    /// The contacts behind the receiver, as far as they are declared.
     people: Vec<Person>,
-    /// Who is on call at that instant and told in person; none = it names no rotation.
+    /// Who is on call at that instant; none = the receiver names no rotation.
     on_call: Option<OnCall>,
-    /// Who is told after it, one after the other, while nobody takes the alert.
+    /// The escalation steps, as long as nobody acknowledges the alert.
     steps: Vec<ToldStep>,
-    /// Labels that make a group.
+    /// The labels by which alerts are grouped.
     group_by: Vec<String>,
     /// Alertmanager duration.
     group_wait: String,
@@ -86,110 +86,110 @@ pub(crate) struct ToldWay {
     repeat_interval: String,
     /// Time intervals that mute it at that instant.
     muted_by: Vec<String>,
-    /// Time intervals within one of which it would tell, if that instant lies outside of them.
+    /// The route's active time intervals, if that instant lies outside all of them.
     outside: Vec<String>,
-    /// It would tell at that instant, silences and inhibitions aside.
+    /// It would notify at that instant, apart from silences and inhibitions.
     active: bool,
 }
 
-/// Who is told next of an alert that nobody takes.
+/// An escalation step for an alert that nobody acknowledges.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ToldStep {
-    /// So long after whoever was told before: `10m`.
+    /// The delay after the previous notification: `10m`.
     after: String,
     /// Name of the receiver, or `rotation/NAME` for whoever is on call.
     receiver: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     receiver_title: String,
-    /// Who is behind it, as far as declared.
+    /// The contacts behind the receiver, as far as they are declared.
     people: Vec<Person>,
     /// Who is on call at that instant; none = it names no rotation.
     on_call: Option<OnCall>,
 }
 
-/// What can hold an alert back.
+/// An inhibition that can suppress the alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct HeldBack {
     /// Name of the inhibition.
     name: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     title: String,
-    /// When it does, in English.
+    /// Its condition, in English.
     words: String,
 }
 
-/// Who would be told of an alert with these labels. Writes nothing.
+/// Who would be notified of an alert with these labels. Writes nothing.
 #[utoipa::path(post, path = "/api/v1/routes/explain", tag = "alerts", request_body = Question,
     responses((status = 200, description = "All ways it takes", body = Explained)))]
 pub(super) async fn routes_explain(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
-    Json(question): Json<Question>,
+    Json(request_body): Json<Question>,
 ) -> Result<axum::Json<Explained>, Problem> {
-    if !deps.visible.holds_labels(&question.labels) {
+    if !deps.visible.holds_labels(&request_body.labels) {
         return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
     }
-    let at = match question.at.as_deref() {
+    let at = match request_body.at.as_deref() {
         None => now(),
         Some(text) => UnixMs::parse(text)
             .map_err(|_| Problem::malformed("`at` must be an instant like 2026-01-31T15:00:00Z"))?,
     };
-    // Who is told is decided by all routes, also by those that may not be seen.
+    // All routes decide who is notified, including those that the client may not see.
     let mut state = deps.unconfined_state();
-    if !question.changes.is_empty() {
-        let (mut request, errors) = apply::read_json(Value::Array(question.changes));
+    if !request_body.changes.is_empty() {
+        let (mut request, errors) = apply::read_json(Value::Array(request_body.changes));
         request.at = at;
-        // What may not be written is not tried out either: it would tell of what it refers to.
+        // A change that the client may not write is not simulated either: it could reveal the objects that it refers to.
         deps.authorizer(&identity).authorize(&mut request)?;
         state = Arc::new(candidate(&deps, request, errors).await?);
     }
     if deps.visible.is_all() {
-        return answer(&state, question.labels, at).map(axum::Json);
+        return explain(&state, request_body.labels, at).map(axum::Json);
     }
-    // A project has the dimensions that it has: those of another lead to who is told of that.
-    let mut labels = question.labels;
+    // Force the project's own dimensions: another project's would reveal who is notified there.
+    let mut labels = request_body.labels;
     let project = labels.get("project").cloned().unwrap_or_default();
     labels.retain(|name, _| !DIMENSIONS.contains(&name.as_str()));
     labels.extend(state.project_labels(&project));
-    let answer = answer(&state, labels, at)?;
-    Ok(axum::Json(answer.confined(&deps.state())))
+    let explained = explain(&state, labels, at)?;
+    Ok(axum::Json(explained.confined(&deps.state())))
 }
 
 impl Explained {
-    /// Who is told, without the names of what leads there and is not to be seen.
+    /// Removes the names of the objects that the client may not see.
     fn confined(mut self, visible: &DeclaredState) -> Self {
-        let seen = |kind, name: &str| visible.get(kind, name).is_some();
-        self.inhibitions.retain(|it| seen(Kind::Inhibition, &it.name));
-        self.silences.retain(|name| seen(Kind::Silence, name));
-        for told in &mut self.told {
-            let steps = told.path.len();
-            told.path.retain(|part| part.is_visible(visible));
-            if told.path.len() < steps {
-                told.words.clone_from(&told.receiver_title);
-                told.from = None;
+        let is_visible = |kind, name: &str| visible.get(kind, name).is_some();
+        self.inhibitions.retain(|it| is_visible(Kind::Inhibition, &it.name));
+        self.silences.retain(|name| is_visible(Kind::Silence, name));
+        for route in &mut self.told {
+            let steps = route.path.len();
+            route.path.retain(|part| part.is_visible(visible));
+            if route.path.len() < steps {
+                route.words.clone_from(&route.receiver_title);
+                route.from = None;
             }
-            told.muted_by.retain(|name| seen(Kind::TimeInterval, name));
-            told.outside.retain(|name| seen(Kind::TimeInterval, name));
-            if told.receiver.as_deref().is_none_or(|name| !seen(Kind::Receiver, name)) {
-                told.people.clear();
-                told.channels.clear();
-                told.on_call = None;
+            route.muted_by.retain(|name| is_visible(Kind::TimeInterval, name));
+            route.outside.retain(|name| is_visible(Kind::TimeInterval, name));
+            if route.receiver.as_deref().is_none_or(|name| !is_visible(Kind::Receiver, name)) {
+                route.people.clear();
+                route.channels.clear();
+                route.on_call = None;
             }
-            let is_seen = |step: &ToldStep| match step.receiver.split_once('/') {
-                Some((_, rotation)) => seen(Kind::Rotation, rotation),
-                None => seen(Kind::Receiver, &step.receiver),
+            let is_step_visible = |step: &ToldStep| match step.receiver.split_once('/') {
+                Some((_, rotation)) => is_visible(Kind::Rotation, rotation),
+                None => is_visible(Kind::Receiver, &step.receiver),
             };
-            for step in told.steps.iter_mut().filter(|step| !is_seen(step)) {
+            for step in route.steps.iter_mut().filter(|step| !is_step_visible(step)) {
                 step.people.clear();
                 step.on_call = None;
             }
         }
-        self.words = self.told.iter().map(|told| &*told.words).collect::<Vec<_>>().join("; ");
+        self.words = self.told.iter().map(|route| &*route.words).collect::<Vec<_>>().join("; ");
         self
     }
 }
 
-/// The state in which the changes have happened.
+/// The state with the changes applied.
 async fn candidate(
     deps: &Deps,
     request: Request,
@@ -203,7 +203,7 @@ async fn candidate(
     if plan.errors.is_empty() { Ok(plan.candidate) } else { Err(change::refused(&plan.errors)) }
 }
 
-fn answer(state: &DeclaredState, mut labels: Labels, at: UnixMs) -> Result<Explained, Problem> {
+fn explain(state: &DeclaredState, mut labels: Labels, at: UnixMs) -> Result<Explained, Problem> {
     if let Some(project) = labels.get("project").cloned() {
         for (name, value) in state.project_labels(&project) {
             labels.entry(name).or_insert(value);
@@ -229,7 +229,7 @@ fn explained(
     Explained {
         at: at.to_string(),
         labels,
-        told: explanation.routes.iter().map(|told| way(state, told, at)).collect(),
+        told: explanation.routes.iter().map(|route| matched_route(state, route, at)).collect(),
         inhibitions: explanation.inhibitions.iter().map(held_back).collect(),
         silences: explanation.silences.iter().map(ToString::to_string).collect(),
         nobody: explanation.nobody(),
@@ -237,19 +237,19 @@ fn explained(
     }
 }
 
-fn way(state: &DeclaredState, told: &MatchedRoute<'_>, at: UnixMs) -> ToldWay {
-    let branch = told.branch();
+fn matched_route(state: &DeclaredState, route: &MatchedRoute<'_>, at: UnixMs) -> ToldWay {
+    let branch = route.branch();
     let reach = Reach::of(state, branch.receiver.as_deref().unwrap_or_default(), at);
     let step = |step: &spec::PolicyStep| {
         let Reach { title, people, on_call, .. } = Reach::of_step(state, step.names(), at);
         let (after, receiver) = (step.after.clone(), step.addressee());
         ToldStep { after, receiver, receiver_title: title, people, on_call }
     };
-    let timing = told.timing.clone();
-    let below_root = if told.path.len() > 1 { &told.path[1..] } else { &told.path };
+    let timing = route.timing.clone();
+    let below_root = if route.path.len() > 1 { &route.path[1..] } else { &route.path };
     ToldWay {
         path: below_root.iter().map(|branch| Part::of(branch)).collect(),
-        words: told.words(),
+        words: route.words(),
         from: From::of(branch),
         receiver: branch.receiver.clone(),
         receiver_title: reach.title,
@@ -261,8 +261,8 @@ fn way(state: &DeclaredState, told: &MatchedRoute<'_>, at: UnixMs) -> ToldWay {
         group_wait: timing.group_wait.unwrap_or_default(),
         group_interval: timing.group_interval.unwrap_or_default(),
         repeat_interval: timing.repeat_interval.unwrap_or_default(),
-        muted_by: told.muted_by.clone(),
-        outside: told.outside.clone(),
-        active: told.active(),
+        muted_by: route.muted_by.clone(),
+        outside: route.outside.clone(),
+        active: route.active(),
     }
 }

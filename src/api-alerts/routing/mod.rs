@@ -1,4 +1,4 @@
-//! `/api/v1/routes/tree` and `/api/v1/routes/explain`: who is told of what, and why.
+//! `/api/v1/routes/tree` and `/api/v1/routes/explain`: who is notified of which alerts, and why.
 
 mod explain;
 mod part;

@@ -1,4 +1,4 @@
-//! One step of a way through the tree, in words and in parts that can be said otherwise.
+//! One branch of the route tree, as English text and as fields that the portal can translate.
 
 use serde::Serialize;
 use watchkeep_model::{
@@ -8,7 +8,7 @@ use watchkeep_model::{
 };
 use watchkeep_render::routing::{Branch, Source};
 
-/// What a branch comes from.
+/// The source of a branch.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Part {
     /// `policy`, `line`, `route`, `team` or `default`.
@@ -17,13 +17,13 @@ pub(crate) struct Part {
     kind: Option<String>,
     /// Name of that object; empty for `default`.
     name: String,
-    /// For people: its title or, without one, its name; of a line what it takes.
+    /// The object's title or name; for a line, what it matches.
     title: String,
-    /// Of a line its place in the policy, from 0.
+    /// For a line: its position in the policy, from 0.
     line: Option<usize>,
-    /// Of a team the project it is told of.
+    /// For a team: the project whose alerts it gets.
     project: Option<String>,
-    /// What an alert must be like; all of them hold.
+    /// All of them must match.
     matchers: Vec<MatcherPart>,
     /// English.
     words: String,
@@ -38,7 +38,7 @@ pub(crate) struct MatcherPart {
     op: &'static str,
     /// Value or pattern.
     value: String,
-    /// The values of a pattern that is a list of them and nothing more.
+    /// The alternatives, if the pattern is a plain list of values.
     #[serde(skip_serializing_if = "Option::is_none")]
     any_of: Option<Vec<String>>,
 }
@@ -58,7 +58,7 @@ impl From {
 }
 
 impl Part {
-    /// Whether the object that declares it can be seen; what nobody declares can.
+    /// Whether the client may see the declaring object; true if there is none.
     pub(super) fn is_visible(&self, visible: &DeclaredState) -> bool {
         let kind = self.kind.as_deref().and_then(|kind| kind.parse().ok());
         kind.is_none_or(|kind| visible.get(kind, &self.name).is_some())

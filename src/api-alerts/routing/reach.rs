@@ -1,4 +1,4 @@
-//! Where a receiver's notifications go: its channels with masked addresses, and the people behind.
+//! Where a receiver's notifications go: its channels with masked addresses, and the contacts behind them.
 
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -19,36 +19,36 @@ pub(crate) struct ReachedChannel {
     /// `webhook`, `mail`, …
     #[serde(rename = "type")]
     type_: &'static str,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     title: String,
-    /// Addresses with their telling parts left out: `l***@example.org`, `https://host/…`.
+    /// Masked addresses: `l***@example.org`, `https://host/…`.
     to: Vec<String>,
 }
 
-/// Somebody who is reached.
+/// A contact who is notified.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
 pub(crate) struct Person {
     /// Name of the contact.
     name: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     title: String,
 }
 
-/// Whoever is on call.
+/// The contact on call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCall {
     /// Name of the rotation.
     rotation: String,
     /// Name of the contact.
     name: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     title: String,
     /// When the next one takes over, RFC 3339; none = not within a year, or they stand in for somebody who
     /// cannot be reached.
     until: Option<String>,
 }
 
-/// Who is behind a receiver.
+/// The channels and contacts of a receiver.
 #[derive(Default)]
 pub(super) struct Reach {
     pub(super) title: String,
@@ -59,7 +59,7 @@ pub(super) struct Reach {
 }
 
 impl Reach {
-    /// Behind a step of a policy: a receiver, or whoever is on call at `at`.
+    /// For a step of a policy: a receiver, or the contact on call at `at`.
     pub(super) fn of_step(state: &DeclaredState, (kind, name): (Kind, &str), at: UnixMs) -> Self {
         if kind != Kind::Rotation {
             return Self::of(state, name, at);
@@ -71,10 +71,12 @@ impl Reach {
         reach
     }
 
-    /// Adds whoever would be told because they are on call.
+    /// Adds the contact who would be notified for the rotation.
     fn add_on_call(&mut self, state: &DeclaredState, rotation: &str, at: UnixMs) {
-        let Some(way) = on_call::way(state, rotation, at) else { return };
-        let Some(person) = way.on_call().and_then(|name| person(state, name)) else { return };
+        let Some(destination) = on_call::way(state, rotation, at) else { return };
+        let Some(person) = destination.on_call().and_then(|name| person(state, name)) else {
+            return;
+        };
         let read = on_call::read(state, rotation);
         let turn = read.as_ref().map(|read| read.turn(at));
         let turn = turn.filter(|turn| turn.contact == person.name);
@@ -87,7 +89,7 @@ impl Reach {
         if !self.people.contains(&person) {
             self.people.push(person);
         }
-        self.channels.extend(reached_by(state, way));
+        self.channels.extend(reached_by(state, destination));
     }
 
     pub(super) fn of(state: &DeclaredState, receiver: &str, at: UnixMs) -> Self {
@@ -105,8 +107,8 @@ impl Reach {
             let Some(channel) = declared.and_then(|it| it.spec_as::<Channel>().ok()) else {
                 continue;
             };
-            if let Some(told) = channel.people() {
-                people.extend(told.contacts.iter().filter_map(|name| person(state, name)));
+            if let Some(recipients) = channel.people() {
+                people.extend(recipients.contacts.iter().filter_map(|name| person(state, name)));
             }
             reach.channels.push(reached(state, name, &channel));
         }
@@ -128,11 +130,11 @@ fn person(state: &DeclaredState, name: &str) -> Option<Person> {
     Some(Person { name: name.to_owned(), title: contact.title })
 }
 
-/// The channel of one person, with their address alone.
-fn reached_by(state: &DeclaredState, way: Destination) -> Option<ReachedChannel> {
-    let channel: Channel = state.get(Kind::Channel, &way.channel)?.spec_as().ok()?;
-    let to = if way.to.is_empty() { Vec::new() } else { vec![masked(&way.to)] };
-    let reached = reached(state, way.channel, &channel);
+/// The channel of one contact, with only that contact's address.
+fn reached_by(state: &DeclaredState, destination: Destination) -> Option<ReachedChannel> {
+    let channel: Channel = state.get(Kind::Channel, &destination.channel)?.spec_as().ok()?;
+    let to = if destination.to.is_empty() { Vec::new() } else { vec![masked(&destination.to)] };
+    let reached = reached(state, destination.channel, &channel);
     Some(if to.is_empty() { reached } else { ReachedChannel { to, ..reached } })
 }
 
@@ -143,7 +145,7 @@ fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedCha
         (_, Endpoint::Server(host, port) | Endpoint::Silent(host, port)) => {
             vec![format!("{host}:{port}")]
         }
-        // Where a secret address leads is not told.
+        // An address that is a secret is not shown.
         _ => Vec::new(),
     };
     let (type_, title) = (channel.kind().as_str(), channel.common().title.to_owned());
@@ -158,7 +160,7 @@ fn masked_recipients(state: &DeclaredState, people: &People<'_>) -> Vec<String> 
     people.to.iter().cloned().chain(of_contacts).map(|to| masked(&to)).collect()
 }
 
-/// A path often holds the secret of a chat robot: scheme and host alone.
+/// Keeps only scheme and host, since the path often holds the secret of a chat bot.
 fn masked_url(url: &str) -> String {
     let Some((scheme, rest)) = url.split_once("://") else { return "…".to_owned() };
     let host = rest.split(['/', '?', '#']).next().unwrap_or_default();
@@ -166,7 +168,7 @@ fn masked_url(url: &str) -> String {
     format!("{scheme}://{host}/…")
 }
 
-/// A mail address by its domain, a number or an id by its first characters.
+/// Keeps the domain of a mail address, and the first characters of a number or id.
 fn masked(to: &str) -> String {
     let first = |text: &str, n| text.chars().take(n).collect::<String>();
     match to.rsplit_once('@') {
@@ -180,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_told_without_their_telling_parts() {
+    fn addresses_are_masked() {
         assert_eq!(masked("li.na@shop.example"), "l***@shop.example");
         assert_eq!(masked("+8613800000000"), "+86***");
         assert_eq!(

@@ -1,40 +1,40 @@
-//! The tree as it stands.
+//! The current route tree.
 
 use super::part::{From, Part};
 use serde::Serialize;
 use watchkeep_render::routing::{self, Branch, Timing};
 use watchkeep_web::{error::Problem, extract::ScopedDeps};
 
-/// One branch of the route tree. Of an alert, the first child that takes it (and those after it
-/// while `continue`) is told; the branch itself only if no child takes it.
+/// One branch of the route tree. An alert goes to the first child that matches it, and to later ones while `continue`
+/// is set. The branch itself notifies only if no child matches.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RouteNode {
-    /// What it comes from.
+    /// Its source.
     part: Part,
-    /// Who is told; none = nobody.
+    /// Who is notified; none = nobody.
     receiver: Option<String>,
-    /// What an alert must be like, in English.
+    /// Its matchers, in English.
     words: String,
     /// As written to Alertmanager.
     matchers: Vec<String>,
     /// The object that declares it; none for the default receiver.
     from: Option<From>,
-    /// Labels that make a group, inherited ones too.
+    /// The labels by which alerts are grouped; may be inherited.
     group_by: Vec<String>,
-    /// Alertmanager duration, inherited too.
+    /// Alertmanager duration; may be inherited.
     group_wait: String,
-    /// Alertmanager duration, inherited too.
+    /// Alertmanager duration; may be inherited.
     group_interval: String,
-    /// Alertmanager duration, inherited too.
+    /// Alertmanager duration; may be inherited.
     repeat_interval: String,
     /// Goes on to the next branch after a match.
     #[serde(rename = "continue")]
     continue_: bool,
-    /// Time intervals within which it does not tell.
+    /// Time intervals during which it is muted.
     mute_time_intervals: Vec<String>,
-    /// Time intervals within which alone it tells; empty = always.
+    /// Time intervals during which it notifies; empty = always.
     active_time_intervals: Vec<String>,
-    /// Asked in this order, before the branch itself.
+    /// Tried in this order, before the branch itself.
     #[schema(no_recursion)]
     children: Vec<Self>,
 }
@@ -50,8 +50,8 @@ pub(super) async fn routes_tree(
     Ok(axum::Json(node(&tree, &Timing::default())))
 }
 
-fn node(branch: &Branch, above: &Timing) -> RouteNode {
-    let timing = branch.timing.or(above);
+fn node(branch: &Branch, inherited: &Timing) -> RouteNode {
+    let timing = branch.timing.or(inherited);
     RouteNode {
         part: Part::of(branch),
         receiver: branch.receiver.clone(),

@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_admission::rules::confinement::reads_other_projects;
-use watchkeep_api_alerts::alerts::everywhere;
+use watchkeep_api_alerts::alerts::all_alerts;
 use watchkeep_health::unrouted;
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, observed::Fault};
 use watchkeep_web::{
@@ -31,7 +31,7 @@ async fn unrouted_alerts(state: &AppState, deps: &Deps) -> Vec<Fault> {
     let (state, deps) = (state.clone(), deps.clone());
     // A task of its own outlasts the time-out, and leaves a slow response for the next request.
     let task = tokio::spawn(async move {
-        let alerts = everywhere(&state, &deps, false).await.ok()?;
+        let alerts = all_alerts(&state, &deps, false).await.ok()?;
         Some(unrouted::faults(&deps.unconfined_state(), &alerts.0))
     });
     let faults = tokio::time::timeout(ALERTS_TIMEOUT, task).await;

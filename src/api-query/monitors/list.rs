@@ -84,7 +84,7 @@ async fn list_monitors(
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
-        tokio::join!(observe(&state, &deps), alerts::everywhere(&state, &deps, strong));
+        tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
     let (observation, alerts) = (observation?, alerts.ok());
     let scope = Scope {
         department: query.department.clone(),
@@ -114,7 +114,7 @@ async fn get_monitor(
     Path(id): Path<String>,
 ) -> Result<Json<Monitor>, Problem> {
     let (observation, alerts) =
-        tokio::join!(observe(&state, &deps), alerts::everywhere(&state, &deps, false));
+        tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, false));
     let (observation, alerts) = (observation?, alerts.ok());
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
     let mut statuses = visible(&deps, &Scope::default(), observation.statuses(alerts, now()));

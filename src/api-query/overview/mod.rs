@@ -214,12 +214,16 @@ fn build(
 }
 
 /// The snapshot for the latest inputs; computed again only if they have changed.
-async fn current_snapshot(state: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
+async fn current_snapshot(
+    state: &AppState,
+    deps: &Deps,
+    strong: bool,
+) -> Result<Arc<Snapshot>, Problem> {
     let cache = &state.cache::<Cache>();
     let (monitors, rules, alerts, past) = tokio::join!(
         monitors::observe(state, deps),
         observed_rules::observe(state, deps),
-        alerts::everywhere(state, deps, strong),
+        alerts::all_alerts(state, deps, strong),
         cache.past.get_for(HISTORY_MAX_AGE, past(deps)),
     );
     // Taken last, so that the declared state is never older than the observations.
