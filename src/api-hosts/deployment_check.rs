@@ -1,4 +1,4 @@
-//! Whether hosts could run an exporter, before one of them is told to.
+//! Checks whether hosts can run an exporter, before it is deployed to any of them.
 
 use serde::{Deserialize, Serialize};
 use std::{
@@ -15,40 +15,40 @@ use watchkeep_observe::prometheus::{self, QueryRequest};
 use watchkeep_store::command::Space;
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// For Prometheus to say which hosts it reaches.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// For the query that finds the hosts that are down.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One host of it.
+/// One host of a deployment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DeploymentHost {
     pub(super) host: String,
-    /// What runs there, as its agent says.
+    /// Its operating system, as its agent reports it.
     pub(super) os: String,
     pub(super) arch: String,
-    /// In which wave it gets it, from 1; none = it is left out.
+    /// Its wave, from 1; none = it is left out.
     pub(super) wave: Option<usize>,
-    /// What keeps it from running there.
+    /// Why the exporter cannot run there.
     pub(super) obstacles: Vec<DeploymentObstacle>,
 }
 
-/// Something that is in the way.
+/// A reason why an exporter cannot run on a host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DeploymentObstacle {
     /// `silent`, `down`, `machine`, `port` or `disk`.
     pub(super) what: String,
-    /// What it is about: `9104 (nginx)`; may be empty.
+    /// The subject: `9104 (nginx)`; may be empty.
     pub(super) about: String,
-    /// For people.
+    /// In English.
     pub(super) message: String,
 }
 
-/// Each host with what keeps it from running the exporter.
-pub(super) async fn checked(
+/// Each host with the reasons why it cannot run the exporter.
+pub(super) async fn check_hosts(
     deps: &Deps,
     (name, spec): (&str, &Exporter),
     chosen: &[Resource],
 ) -> Result<Vec<DeploymentHost>, Problem> {
-    let down = down(deps).await;
+    let down = down_hosts(deps).await;
     let programs = programs::exporters(&deps.store)?.into_iter();
     let versions = programs.filter(|it| it.name == spec.program).flat_map(|it| it.versions);
     let machines: Vec<String> = versions.flat_map(|(_, machines)| machines).collect();
@@ -56,8 +56,8 @@ pub(super) async fn checked(
     let check = |host: &Resource| -> Result<DeploymentHost, Problem> {
         let agent = host.spec_as::<Host>().map(|it| it.agent).unwrap_or_default();
         let row = deps.store.row(Space::Host, agent.as_bytes())?;
-        let kept: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
-        let report = kept.map(|kept| kept.report).unwrap_or_default();
+        let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+        let report = stored.map(|stored| stored.report).unwrap_or_default();
         let obstacle = |it: &Obstacle| DeploymentObstacle {
             what: it.word().to_owned(),
             about: it.about(),
@@ -85,12 +85,12 @@ struct Series {
     metric: BTreeMap<String, String>,
 }
 
-/// Hosts that Prometheus does not reach. None where it cannot be asked: that is no fault of theirs.
-async fn down(deps: &Deps) -> BTreeSet<String> {
+/// The hosts that Prometheus cannot reach. Empty if Prometheus does not respond, which is not the hosts' fault.
+async fn down_hosts(deps: &Deps) -> BTreeSet<String> {
     let query = format!("up{{job=\"{HOST_EXPORTER}\"}} == 0");
-    let question = QueryRequest::post("/api/v1/query", &[("query", &query)]);
-    let answer = prometheus::first::<Vector>(&deps.replicas(), &question, PATIENCE).await;
-    let series = answer.ok().and_then(|(_, answer)| answer.data).map(|data| data.result);
+    let request = QueryRequest::post("/api/v1/query", &[("query", &query)]);
+    let response = prometheus::first::<Vector>(&deps.replicas(), &request, QUERY_TIMEOUT).await;
+    let series = response.ok().and_then(|(_, response)| response.data).map(|data| data.result);
     let series = series.unwrap_or_default().into_iter();
     series.filter_map(|mut series| series.metric.remove("instance")).collect()
 }

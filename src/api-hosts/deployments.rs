@@ -1,7 +1,7 @@
-//! `/api/v1/exporters/{name}/deployment`: more hosts for an exporter, checked one by one and then wave by
-//! wave. The leader goes on with it: see `agent::service`.
+//! `/api/v1/exporters/{name}/deployment`: deploys an exporter to more hosts. Each host is checked first, and then the
+//! exporter is rolled out in waves. The leader starts the later waves: see `agent::service`.
 
-use super::deployment_check::{DeploymentHost, checked};
+use super::deployment_check::{DeploymentHost, check_hosts};
 use axum::{
     extract::{FromRequest as _, State},
     http::StatusCode,
@@ -36,8 +36,8 @@ use watchkeep_web::{
     routes,
 };
 
-/// More than there ever are.
-const ROWS: usize = 10_000;
+/// An upper bound that is never reached.
+const MAX_ROWS: usize = 10_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -45,25 +45,25 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Write(Kind::Exporter), routes!(steer))
 }
 
-/// More hosts for an exporter.
+/// A request to deploy an exporter to more hosts.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DeploymentWish {
     /// By name.
     #[serde(default)]
     hosts: Vec<String>,
-    /// By label, those that are there now: `role="db"`. All hold together.
+    /// By label, among the hosts that exist now: `role="db"`. All must match.
     #[serde(default)]
     matchers: Vec<String>,
-    /// Percent of the hosts that get it first; one host at least.
+    /// Percent of the hosts in the first wave; at least one host.
     #[serde(default = "canary")]
     #[schema(minimum = 0, maximum = 100)]
     canary: u8,
-    /// Percent of the hosts that get it in each further wave.
+    /// Percent of the hosts in each further wave.
     #[serde(default = "wave")]
     #[schema(minimum = 0, maximum = 100)]
     wave: u8,
-    /// It stops once it does not run on more hosts than these.
+    /// The deployment stops if the exporter fails on more hosts than this.
     #[serde(default)]
     tolerated: usize,
     /// Leave out the hosts that cannot run it, instead of refusing all.
@@ -90,11 +90,11 @@ pub(crate) struct DeploymentQuery {
 /// What a deployment does, or would do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DeploymentPlan {
-    /// Those that do not have it yet, by name.
+    /// The hosts that do not run the exporter yet, by name.
     hosts: Vec<DeploymentHost>,
 }
 
-/// Put an exporter on more hosts: first on a few, then wave by wave, and no further once too many fail.
+/// Deploy an exporter to more hosts: first to a few, then wave by wave. It stops if too many fail.
 #[utoipa::path(post, path = "/api/v1/exporters/{name}/deployment", tag = "hosts",
     params(("name" = String, Path, description = "Name of the exporter"), DeploymentQuery),
     request_body = DeploymentWish,
@@ -111,36 +111,36 @@ async fn deploy(
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let request = axum::extract::Request::from_parts(parts, body);
-    let Json(wish) = Json::<DeploymentWish>::from_request(request, &state).await?;
+    let Json(form) = Json::<DeploymentWish>::from_request(request, &state).await?;
     let (exporter, spec) = exporter(&deps, &name)?;
-    let chosen = chosen(&deps, &spec, &wish)?;
-    let mut hosts = checked(&deps, (&name, &spec), &chosen).await?;
-    let fits = chosen.iter().zip(&hosts).filter(|(_, it)| it.obstacles.is_empty());
-    let fits: Vec<Name> = fits.map(|(host, _)| host.name.clone()).collect();
-    let (first, wave) = (share(fits.len(), wish.canary), share(fits.len(), wish.wave));
+    let selected = select_hosts(&deps, &spec, &form)?;
+    let mut hosts = check_hosts(&deps, (&name, &spec), &selected).await?;
+    let eligible = selected.iter().zip(&hosts).filter(|(_, it)| it.obstacles.is_empty());
+    let eligible: Vec<Name> = eligible.map(|(host, _)| host.name.clone()).collect();
+    let (first, wave) = (share(eligible.len(), form.canary), share(eligible.len(), form.wave));
     let ready = hosts.iter_mut().filter(|it| it.obstacles.is_empty());
     for (position, host) in ready.enumerate() {
         host.wave = Some(position.checked_sub(first).map_or(1, |after| 2 + after / wave));
     }
-    // All of it is judged now, in the author's name: nobody is asked again later.
-    let all = change::dry_run(&deps, &author, on(&author, &exporter, &fits)).await?;
+    // Authorise and validate the whole deployment now: later waves run without the author.
+    let all = change::dry_run(&deps, &author, add_hosts(&author, &exporter, &eligible)).await?;
     if !all.plan.errors.is_empty() {
         return Err(change::refused(&all.plan.errors));
     }
     if dry_run {
         return Ok(axum::Json(DeploymentPlan { hosts }));
     }
-    refuse_obstacles(&hosts, &wish)?;
+    refuse_obstacles(&hosts, &form)?;
     if row(&deps, &name)?.is_some_and(|(_, it)| it.phase == Phase::Going) {
         let detail = format!("exporter/{name} is being deployed already: stop that first");
         return Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail));
     }
-    let mut request = on(&author, &exporter, fits.get(..first).unwrap_or_default());
+    let mut request = add_hosts(&author, &exporter, eligible.get(..first).unwrap_or_default());
     let deployment = Deployment {
-        hosts: fits,
+        hosts: eligible,
         reached: first,
         wave,
-        tolerated: wish.tolerated,
+        tolerated: form.tolerated,
         phase: Phase::Going,
         since: now(),
         by: author.identity.actor.clone(),
@@ -159,12 +159,16 @@ fn exporter(deps: &Deps, name: &str) -> Result<(Resource, Exporter), Problem> {
     Ok((exporter, spec))
 }
 
-/// The hosts that are wanted and do not have it.
-fn chosen(deps: &Deps, spec: &Exporter, wish: &DeploymentWish) -> Result<Vec<Resource>, Problem> {
+/// The selected hosts that do not run the exporter yet.
+fn select_hosts(
+    deps: &Deps,
+    spec: &Exporter,
+    form: &DeploymentWish,
+) -> Result<Vec<Resource>, Problem> {
     let state = deps.unconfined_state();
-    let unknown = wish.hosts.iter().enumerate();
+    let unknown = form.hosts.iter().enumerate();
     let unknown = unknown.filter(|(_, name)| state.get(Kind::Host, name).is_none());
-    let mut wrong: Vec<ProblemItem> = unknown
+    let mut errors: Vec<ProblemItem> = unknown
         .map(|(at, name)| {
             let shown: String = name.chars().take(80).collect();
             ProblemItem::new(
@@ -174,21 +178,21 @@ fn chosen(deps: &Deps, spec: &Exporter, wish: &DeploymentWish) -> Result<Vec<Res
             )
         })
         .collect();
-    wrong.extend(wish.matchers.iter().enumerate().filter_map(|(at, text)| {
+    errors.extend(form.matchers.iter().enumerate().filter_map(|(at, text)| {
         let error = Matcher::parse(text).err()?;
         Some(ProblemItem::new(format!("matchers/{at}"), "WK-1021", error.to_string()))
     }));
-    if !wrong.is_empty() {
-        return Err(Problem::invalid(wrong));
+    if !errors.is_empty() {
+        return Err(Problem::invalid(errors));
     }
     let wanted =
-        Exporter { hosts: wish.hosts.clone(), matchers: wish.matchers.clone(), ..spec.clone() };
-    let (wanted, there) = (Choice::of(&wanted), Choice::of(spec));
-    let hosts = state.of(Kind::Host).filter(|host| wanted.takes(host) && !there.takes(host));
+        Exporter { hosts: form.hosts.clone(), matchers: form.matchers.clone(), ..spec.clone() };
+    let (wanted, current) = (Choice::of(&wanted), Choice::of(spec));
+    let hosts = state.of(Kind::Host).filter(|host| wanted.takes(host) && !current.takes(host));
     Ok(hosts.cloned().collect())
 }
 
-fn refuse_obstacles(hosts: &[DeploymentHost], wish: &DeploymentWish) -> Result<(), Problem> {
+fn refuse_obstacles(hosts: &[DeploymentHost], form: &DeploymentWish) -> Result<(), Problem> {
     if !hosts.iter().any(|host| host.wave.is_some()) {
         let message = "no host is left that could run it and does not yet";
         return Err(Problem::invalid(vec![ProblemItem::new("hosts", "WK-1005", message)]));
@@ -197,12 +201,12 @@ fn refuse_obstacles(hosts: &[DeploymentHost], wish: &DeploymentWish) -> Result<(
         let obstacle = host.obstacles.first()?;
         Some(ProblemItem::new(format!("hosts/{}", host.host), "WK-1005", &obstacle.message))
     };
-    let wrong: Vec<ProblemItem> = hosts.iter().filter_map(item).collect();
-    if wrong.is_empty() || wish.leave_out { Ok(()) } else { Err(Problem::invalid(wrong)) }
+    let errors: Vec<ProblemItem> = hosts.iter().filter_map(item).collect();
+    if errors.is_empty() || form.leave_out { Ok(()) } else { Err(Problem::invalid(errors)) }
 }
 
-/// The exporter on these hosts, too, if nobody changes it meanwhile.
-fn on(author: &Author, exporter: &Resource, hosts: &[Name]) -> Request {
+/// The request that adds these hosts to the exporter, provided that it is not changed meanwhile.
+fn add_hosts(author: &Author, exporter: &Resource, hosts: &[Name]) -> Request {
     let Resource { kind, name, labels, spec, revision, .. } = exporter.clone();
     let declared = Declared { kind, name, labels, spec: with_hosts(&spec, hosts) };
     let put = Put { expect: Expect::Revision(revision), ..Put::new(declared) };
@@ -210,24 +214,23 @@ fn on(author: &Author, exporter: &Resource, hosts: &[Name]) -> Request {
     Request { puts: vec![put], ..author.request(&why) }
 }
 
-/// How an exporter comes to more hosts.
+/// The progress of a deployment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ObservedDeployment {
-    /// How far it is.
     phase: Phase,
-    /// So many hosts have been told to run it.
+    /// The number of hosts that the waves have reached.
     reached: usize,
-    /// All that are to run it.
+    /// The number of all its hosts.
     total: usize,
     /// When the last wave began, or it was stopped or resumed; RFC 3339.
     since: String,
-    /// Who wanted it.
+    /// Who started it.
     by: String,
 }
 
-/// All that there are, by exporter.
+/// All deployments, by exporter.
 pub(super) fn all(deps: &Deps) -> Result<BTreeMap<String, ObservedDeployment>, StoreError> {
-    let rows = deps.store.rows(Space::Deployment, b"", ROWS)?.into_iter();
+    let rows = deps.store.rows(Space::Deployment, b"", MAX_ROWS)?.into_iter();
     let deployment = |key: &[u8], row: &[u8]| {
         let it: Deployment = serde_json::from_slice(row).ok()?;
         let (total, since) = (it.hosts.len(), it.since.to_string());
@@ -252,7 +255,7 @@ fn put(exporter: &str, deployment: &Deployment) -> Result<Change, Problem> {
     Ok(Change::PutRow(Space::Deployment, exporter.to_owned().into(), row.into()))
 }
 
-/// Stop a deployment, go on with it, or undo it.
+/// Stop, resume or undo a deployment.
 #[utoipa::path(post, path = "/api/v1/exporters/{name}/deployment/{action}", tag = "hosts",
     params(("name" = String, Path, description = "Name of the exporter"),
         ("action" = String, Path, description = "`stop`, `resume`, or `undo`: takes it from the hosts again")),
@@ -265,7 +268,7 @@ async fn steer(
 ) -> Result<StatusCode, Problem> {
     let (parts, _) = request.into_parts();
     let author = Author::of(identity, &parts)?;
-    // It may have gone on with another node.
+    // Catch up: the leader may have started another wave.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let (exporter, _) = exporter(&deps, &name)?;
     let missing = || Problem::missing(format!("deployment of exporter/{name}"));
@@ -274,7 +277,7 @@ async fn steer(
         "stop" => Phase::Stopped,
         "resume" => Phase::Going,
         "undo" => {
-            change::submit(&deps, &author, undone(&author, &exporter, &deployment)).await?;
+            change::submit(&deps, &author, undo_request(&author, &exporter, &deployment)).await?;
             return Ok(StatusCode::NO_CONTENT);
         }
         _ => return Err(Problem::missing("such action; there are stop, resume and undo")),
@@ -284,17 +287,17 @@ async fn steer(
         return Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail));
     }
     let next = Deployment { phase, since: now(), ..deployment };
-    let same = Precondition::Row(Space::Deployment, name.clone().into(), Some(revision));
+    let unchanged = Precondition::Row(Space::Deployment, name.clone().into(), Some(revision));
     let note = author.identity.note(Verb::Change).about(exporter.key().to_string());
     let changes = vec![put(&name, &next)?, (&note).into()];
     let why = format!("deployment: {action}");
-    deps.write(&author.identity.actor, &why, vec![same], changes).await?;
+    deps.write(&author.identity.actor, &why, vec![unchanged], changes).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Takes an exporter from all hosts that it was deployed to, also from those that it has yet to reach: a wave
-/// may have come in between.
-fn undone(author: &Author, exporter: &Resource, deployment: &Deployment) -> Request {
+/// Removes the exporter from all hosts of the deployment, including those not reached yet, since a wave may start
+/// meanwhile.
+fn undo_request(author: &Author, exporter: &Resource, deployment: &Deployment) -> Request {
     let mut request = author.request("deployment undone");
     let Resource { kind, name, labels, spec, revision, .. } = exporter.clone();
     let (key, expect) = (exporter.key(), Expect::Revision(revision));

@@ -1,4 +1,4 @@
-//! Exporters on hosts: which programs there are for them, and how they do.
+//! Exporters on hosts: the available programs, and the state of the running ones.
 
 use super::{deployments::ObservedDeployment, version_rollouts::ObservedRenewal};
 use schemars::JsonSchema;
@@ -16,27 +16,26 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Viewer), routes!(exporter_programs))
 }
 
-/// How an exporter does on one host.
+/// The state of an exporter on one host.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ObservedExporter {
-    /// How it does.
     state: ExporterState,
-    /// Of its program; empty while there is none.
+    /// The version of its program; empty while there is none.
     version: String,
     /// Since when it is in this state; RFC 3339.
     since: String,
-    /// When it was first scraped; RFC 3339. Nothing = not yet, as far as its agent says.
+    /// When it was first scraped, as its agent reports; RFC 3339. None = not yet.
     first_scrape: Option<String>,
     /// Where it listens, on the host's loopback.
     port: Option<u16>,
-    /// What went wrong last, for operators: it may repeat the log.
+    /// The last error. Only for operators, since it may quote the log.
     error: Option<String>,
-    /// The end of its log, for operators, the oldest line first. Only in answers about hosts.
+    /// The end of its log, the oldest line first. Only for operators, and only in responses about hosts.
     log: Vec<String>,
 }
 
 impl ObservedExporter {
-    /// As somebody sees it who reads logs, or does not.
+    /// Includes the error and the log only if the client `reads_logs`.
     pub fn new(report: ExporterReport, reads_logs: bool) -> Self {
         Self {
             state: report.state,
@@ -50,20 +49,20 @@ impl ObservedExporter {
     }
 }
 
-/// An exporter, wherever it is to run.
+/// The state of an exporter on all of its hosts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct OnHosts {
-    /// By the host's name; `null` = that host has not said anything of it yet.
+    /// By host name; `null` = that host has not reported on it yet.
     pub hosts: BTreeMap<String, Option<ObservedExporter>>,
-    /// How it does on nodes, by their names, if it is to run there.
+    /// Its state on the nodes, by node name, if it runs there.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub nodes: BTreeMap<String, Option<ObservedExporter>>,
     /// Hosts that are named and have not enrolled.
     pub missing: Vec<String>,
-    /// How it comes to more hosts.
+    /// Its deployment to more hosts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deployment: Option<ObservedDeployment>,
-    /// How a newer version of its program comes to hosts, or why the last one did not.
+    /// The rollout of a newer version of its program, or why the last one failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub renewal: Option<ObservedRenewal>,
 }
@@ -77,7 +76,7 @@ pub(crate) struct ExporterProgram {
     title: String,
     /// The newest first.
     versions: Vec<ProgramVersion>,
-    /// The port that is known for it.
+    /// Its usual port.
     port: Option<u16>,
     /// Flags that are often given, with examples.
     parameters: BTreeMap<String, String>,
@@ -87,10 +86,10 @@ pub(crate) struct ExporterProgram {
     secrets: Vec<String>,
 }
 
-/// One version of it.
+/// One version of a program.
 #[derive(Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ProgramVersion {
-    /// As its origin spells it.
+    /// As its makers write it.
     version: String,
     /// For which machines: `amd64`, `arm64`, `any`.
     machines: Vec<String>,

@@ -1,14 +1,14 @@
-//! What runs on hosts and nothing monitors yet, as the API shows it.
+//! Services that run on hosts and are not monitored yet, as the API shows them.
 
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use watchkeep_pack::{DetectedService, Product};
 
-/// A program that a host says runs there, and how it would be monitored.
+/// A program that a host has detected, and how it would be monitored.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 pub(super) struct FoundService {
-    /// By which pack.
+    /// The pack that would monitor it.
     pack: String,
     /// What it is, as `MariaDB`; only where the host's package manager has installed it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -18,7 +18,7 @@ pub(super) struct FoundService {
     version: Option<String>,
     /// Where it listens.
     port: u16,
-    /// Fields of the pack's form that are known by that.
+    /// The values of the pack's form that are already known.
     values: BTreeMap<String, String>,
 }
 

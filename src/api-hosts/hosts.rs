@@ -1,5 +1,5 @@
-//! What hosts say of themselves, beside what is declared of them: `observed` in the answers of
-//! `/api/v1/hosts` and `/api/v1/exporters`.
+//! The reports of hosts, joined with their declarations: the field `observed` in the responses of `/api/v1/hosts` and
+//! `/api/v1/exporters`.
 
 use super::{
     deployments::{self, ObservedDeployment},
@@ -31,13 +31,13 @@ use watchkeep_web::{
     error::Problem,
 };
 
-/// More than there ever are.
-const ROWS: usize = 100_000;
+/// An upper bound that is never reached.
+const MAX_ROWS: usize = 100_000;
 
-/// How a host is, in the words of its agent.
+/// A host as its agent reports it.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 pub struct ObservedHost {
-    /// When it said so; RFC 3339. A host on which nothing changes says so once an hour.
+    /// The time of the report; RFC 3339. A host on which nothing changes reports once an hour.
     at: String,
     /// Version of the agent.
     version: String,
@@ -47,25 +47,23 @@ pub struct ObservedHost {
     kernel: String,
     /// `x86_64`
     arch: String,
-    /// How many.
     processors: u32,
-    /// All of it.
     memory_bytes: u64,
     /// Local file systems.
     disks: Vec<Disk>,
-    /// At which it can be reached, the likeliest first.
+    /// Its addresses, the most likely to be reachable first.
     addresses: Vec<String>,
     /// How far its clock is ahead of the cluster's; negative = behind.
     clock_ahead_ms: Option<i64>,
-    /// The exporters that were declared for it and that it knows of, by name.
+    /// The declared exporters that it has reported on, by name.
     exporters: BTreeMap<String, ObservedExporter>,
-    /// What runs there and could be monitored, but is not.
+    /// Services that run there and could be monitored, but are not.
     found: Vec<FoundService>,
-    /// What somebody should look at, the worst first.
+    /// Problems that need attention, the worst first.
     wrong: Vec<Wrong>,
 }
 
-/// What is seen of an object.
+/// The observed state of an object.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 pub(super) enum Observation {
@@ -73,7 +71,7 @@ pub(super) enum Observation {
     Exporter(Box<OnHosts>),
 }
 
-/// An object with what is seen of it.
+/// An object with its observed state.
 #[derive(Debug, Serialize)]
 pub struct ObservedObject<'a> {
     #[serde(flatten)]
@@ -82,25 +80,24 @@ pub struct ObservedObject<'a> {
     observed: Option<Observation>,
 }
 
-/// What all hosts have said, by the id of their agent.
+/// The latest reports of all hosts, by agent id.
 #[derive(Debug, Default)]
 pub(crate) struct Reports {
     /// The index as of which they were read.
     index: u64,
-    kept: BTreeMap<String, StoredHost>,
+    stored: BTreeMap<String, StoredHost>,
     /// Machine id → names of the hosts that have it.
     machines: BTreeMap<String, Vec<String>>,
 }
 
-/// The last look at them.
 pub(crate) type Cache = TimedCache<Reports>;
 
-/// Whether more is seen of objects of this kind than is declared.
+/// Whether objects of this kind have an observed state.
 pub const fn is_observed(kind: Kind) -> bool {
     matches!(kind, Kind::Host | Kind::Exporter)
 }
 
-/// What somebody sees of hosts, and of what runs there.
+/// The observed state of hosts and exporters, as one client sees it.
 pub struct HostView {
     reports: Arc<Reports>,
     state: Arc<DeclaredState>,
@@ -108,16 +105,16 @@ pub struct HostView {
     deployments: BTreeMap<String, ObservedDeployment>,
     /// By program.
     renewals: BTreeMap<String, ObservedRenewal>,
-    /// Whether they read logs.
+    /// Whether the client may read logs.
     reads_logs: bool,
-    /// What was found and cannot be monitored, by host.
+    /// Why a detected service could not be monitored, by host.
     refused: BTreeMap<String, String>,
 }
 
 impl HostView {
-    /// With everything that clients have been told of by now.
+    /// Reflects every change that has been announced to clients.
     pub async fn of(state: &AppState, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
-        let reports = Reports::now(&state.cache::<Cache>(), deps).await?;
+        let reports = Reports::current(&state.cache::<Cache>(), deps).await?;
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
         let declared = deps.unconfined_state();
         let monitored = Coverage::of(declared.clone(), OfferedPacks::read(&deps.store)?.packs);
@@ -127,7 +124,7 @@ impl HostView {
         Ok(Self { reports, state: declared, monitored, deployments, renewals, reads_logs, refused })
     }
 
-    /// A declared host or exporter with what was said last of it.
+    /// A declared host or exporter with its latest report.
     pub fn with<'a>(&self, object: &'a Resource) -> ObservedObject<'a> {
         let observed = match object.kind {
             Kind::Exporter => object
@@ -137,15 +134,16 @@ impl HostView {
             _ => self
                 .reports
                 .of(object)
-                .map(|kept| Observation::Host(Box::new(self.host(object, kept)))),
+                .map(|stored| Observation::Host(Box::new(self.host(object, stored)))),
         };
         ObservedObject { object, observed }
     }
 
-    fn host(&self, object: &Resource, kept: &StoredHost) -> ObservedHost {
-        let (name, report) = (object.name.as_str(), kept.report.clone());
-        let same = self.reports.machines.get(&report.machine).into_iter().flatten();
-        let same: Vec<&str> = same.map(String::as_str).filter(|other| *other != name).collect();
+    fn host(&self, object: &Resource, stored: &StoredHost) -> ObservedHost {
+        let (name, report) = (object.name.as_str(), stored.report.clone());
+        let duplicates = self.reports.machines.get(&report.machine).into_iter().flatten();
+        let duplicates: Vec<&str> =
+            duplicates.map(String::as_str).filter(|other| *other != name).collect();
         let found = self.monitored.missing(object, &report.listening);
         let refused = self.refused.get(&object.key().to_string()).map(|why| Wrong {
             what: HostFault::Service,
@@ -157,7 +155,7 @@ impl HostView {
         let exporters =
             exporters.map(|(name, it)| (name, ObservedExporter::new(it, self.reads_logs)));
         ObservedHost {
-            at: kept.at.to_string(),
+            at: stored.at.to_string(),
             version: report.version,
             os: report.os,
             kernel: report.kernel,
@@ -169,29 +167,29 @@ impl HostView {
             clock_ahead_ms: report.clock_ahead_ms,
             exporters: exporters.collect(),
             found: found.into_iter().map(FoundService::from).collect(),
-            wrong: wrong(kept, &same).into_iter().chain(refused).collect(),
+            wrong: wrong(stored, &duplicates).into_iter().chain(refused).collect(),
         }
     }
 
     fn on_hosts(&self, object: &Resource, spec: &Exporter) -> OnHosts {
         let choice = Choice::of(spec);
         let hosts = self.state.of(Kind::Host).filter(|host| choice.takes(host));
-        let does = |kept: &StoredHost| {
-            let said = kept.report.exporters.get(object.name.as_str())?.clone();
-            let report = ExporterReport { log: Vec::new(), ..said };
+        let exporter_state = |stored: &StoredHost| {
+            let reported = stored.report.exporters.get(object.name.as_str())?.clone();
+            let report = ExporterReport { log: Vec::new(), ..reported };
             Some(ObservedExporter::new(report, self.reads_logs))
         };
-        let said = |host: &Resource| self.reports.of(host).and_then(does);
+        let on_host = |host: &Resource| self.reports.of(host).and_then(exporter_state);
         let placement = Placement::of(&self.state);
         let nodes = self.state.members.values();
         let nodes = nodes.filter(|it| spec.central && placement.has(it.id, Shard::FIRST));
         let on_node = |node: &Member| {
-            let kept = self.reports.kept.get(&node_row(node.id));
-            (node.name.clone(), kept.and_then(does))
+            let stored = self.reports.stored.get(&node_row(node.id));
+            (node.name.clone(), stored.and_then(exporter_state))
         };
         let is_missing = |name: &&String| self.state.get(Kind::Host, name).is_none();
         OnHosts {
-            hosts: hosts.map(|host| (host.name.to_string(), said(host))).collect(),
+            hosts: hosts.map(|host| (host.name.to_string(), on_host(host))).collect(),
             nodes: nodes.map(on_node).collect(),
             missing: spec.hosts.iter().filter(is_missing).cloned().collect(),
             deployment: self.deployments.get(object.name.as_str()).cloned(),
@@ -200,7 +198,7 @@ impl HostView {
     }
 }
 
-/// Why what was found on hosts is not monitored, by `host/NAME`.
+/// Why detected services are not monitored, by `host/NAME`.
 fn refused(store: &Store) -> Result<BTreeMap<String, String>, StoreError> {
     let (faults, _) = kept_fault::all(store)?;
     let faults = faults.into_iter().filter(|fault| fault.code == REFUSED);
@@ -208,8 +206,8 @@ fn refused(store: &Store) -> Result<BTreeMap<String, String>, StoreError> {
 }
 
 impl Reports {
-    /// The last ones read, as long as no host has said more.
-    async fn now(last: &Cache, deps: &Deps) -> Result<Arc<Self>, Problem> {
+    /// The cached reports, unless a host has changed or reported since.
+    async fn current(last: &Cache, deps: &Deps) -> Result<Arc<Self>, Problem> {
         let reading = deps.clone();
         let read =
             async { off_runtime(move || Self::read(&reading)).await?.map_err(Problem::from) };
@@ -219,15 +217,15 @@ impl Reports {
 
     fn read(deps: &Deps) -> Result<Self, StoreError> {
         let index = deps.store.state().index;
-        let rows = deps.store.rows(Space::Host, b"", ROWS)?.into_iter();
+        let rows = deps.store.rows(Space::Host, b"", MAX_ROWS)?.into_iter();
         let parse = |key: &[u8], row: &[u8]| {
             Some((str::from_utf8(key).ok()?.to_owned(), serde_json::from_slice(row).ok()?))
         };
-        let kept: BTreeMap<String, StoredHost> =
+        let stored: BTreeMap<String, StoredHost> =
             rows.filter_map(|(key, _, row)| parse(&key, &row)).collect();
-        let mut found = Self { index, kept, machines: BTreeMap::new() };
+        let mut found = Self { index, stored, machines: BTreeMap::new() };
         for host in deps.unconfined_state().of(Kind::Host) {
-            let machine = found.of(host).map(|kept| kept.report.machine.clone());
+            let machine = found.of(host).map(|stored| stored.report.machine.clone());
             if let Some(machine) = machine.filter(|machine| !machine.is_empty()) {
                 found.machines.entry(machine).or_default().push(host.name.to_string());
             }
@@ -235,9 +233,9 @@ impl Reports {
         Ok(found)
     }
 
-    /// What a declared host has said.
+    /// The latest report of a declared host.
     pub(super) fn of(&self, host: &Resource) -> Option<&StoredHost> {
-        self.kept.get(&host.spec_as::<Host>().ok()?.agent)
+        self.stored.get(&host.spec_as::<Host>().ok()?.agent)
     }
 }
 
@@ -248,14 +246,14 @@ mod tests {
     use watchkeep_web::testing::site::bare_site;
 
     #[tokio::test]
-    async fn reports_are_read_anew_when_one_has_changed_and_not_after_other_writes() {
+    async fn reports_are_read_again_only_when_one_has_changed() {
         let site = bare_site().await;
         let deps = site.state.deps().unwrap();
         let last = Cache::default();
         let after = async |space: Space| {
             let put = Change::PutRow(space, "x".into(), "{}".into());
             deps.write("test", "", Vec::new(), vec![put]).await.unwrap();
-            Reports::now(&last, deps).await.unwrap()
+            Reports::current(&last, deps).await.unwrap()
         };
         let first = after(Space::Host).await;
         assert!(Arc::ptr_eq(&first, &after(Space::Lease).await));

@@ -38,7 +38,7 @@ async fn http_sd(
     Path(job): Path<String>,
 ) -> Result<axum::Json<Vec<TargetGroup>>, Problem> {
     let state = deps.state();
-    // To somebody with a scope a job without targets of theirs has none.
+    // For a confined client, a job that is missing looks like one without targets in its scope.
     if deps.visible.is_all() && state.get(Kind::ScrapeJob, &job).is_none() {
         return Err(Problem::missing(format!("{}/{job}", Kind::ScrapeJob)));
     }

@@ -1,8 +1,7 @@
-//! How a machine becomes a host: the line to run there, the script that it runs, and the program.
+//! Installing the agent on a machine: the command line to run there, the script that it downloads, and the binary.
 //!
-//! The line comes from the portal and names the node by the key of its certificate, so that it needs no
-//! authority that the machine trusts. Script and program are for everybody, since they hold nothing that
-//! is secret: whoever enrols shows a token.
+//! The line comes from the portal and pins the public key of the node's certificate, so the machine needs to trust no
+//! CA. The script and the binary are public, since they hold no secret: enrolling needs a token.
 
 use axum::{
     Extension,
@@ -31,8 +30,8 @@ use watchkeep_web::{
     routes,
 };
 
-/// How long an answer waits for what a new node does in its first moments.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a request waits for a new node to register itself as a member.
+const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 const SCRIPT: &str = include_str!("../../conf/install-agent.sh");
 const SCRIPT_PATH: &str = "install";
@@ -45,7 +44,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Open, routes!(install_program))
 }
 
-/// How to make machines hosts.
+/// How to install the agent on a machine.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct HostInstaller {
     /// To be run on each machine. It asks for a token of role `host`, or takes its file with
@@ -53,7 +52,7 @@ pub(crate) struct HostInstaller {
     line: String,
     /// Where agents reach the nodes, as `--server` takes them.
     servers: Vec<String>,
-    /// By which key curl knows the node that answers: `sha256//…`; none where it speaks no TLS.
+    /// The responding node's public key, for curl: `sha256//…`; none without TLS.
     pin: Option<String>,
     /// For PowerShell on a Windows machine, which gets `windows_exporter` instead of an agent. It asks for an API token.
     windows_line: String,
@@ -69,7 +68,7 @@ async fn host_installer(
     let me = state.members.get(&deps.node).cloned();
     let (state, me) = match me {
         Some(me) => (state, me),
-        None => announced(&deps).await?,
+        None => wait_for_membership(&deps).await?,
     };
     let (servers, pin) = (servers(&state), deps.installer.pin());
     let line = line(&me.url, pin.as_deref(), &servers);
@@ -78,11 +77,11 @@ async fn host_installer(
     Ok(axum::Json(HostInstaller { line, servers, pin, windows_line }))
 }
 
-/// The portal answers before a new node has told the cluster where it is: moments later it has.
-async fn announced(deps: &Deps) -> Result<(Arc<DeclaredState>, Member), Problem> {
+/// Waits until this node is a member. A new node serves the portal a moment before it has registered itself.
+async fn wait_for_membership(deps: &Deps) -> Result<(Arc<DeclaredState>, Member), Problem> {
     let mut changes = deps.store.changes();
-    let is_there = |_: &u64| deps.unconfined_state().members.contains_key(&deps.node);
-    let in_time = timeout(PATIENCE, changes.wait_for(is_there)).await.is_ok();
+    let is_member = |_: &u64| deps.unconfined_state().members.contains_key(&deps.node);
+    let in_time = timeout(JOIN_TIMEOUT, changes.wait_for(is_member)).await.is_ok();
     let state = deps.unconfined_state();
     let me = state.members.get(&deps.node).filter(|_| in_time).cloned();
     let me = me.ok_or_else(|| Problem::no_replica("this node is still joining the cluster"))?;
@@ -90,8 +89,8 @@ async fn announced(deps: &Deps) -> Result<(Arc<DeclaredState>, Member), Problem>
 }
 
 fn servers(state: &DeclaredState) -> Vec<String> {
-    let usual = Ports::default().peer;
-    let server = |member: &Member| match member.ports.peer == usual {
+    let default_port = Ports::default().peer;
+    let server = |member: &Member| match member.ports.peer == default_port {
         true => member.address.to_string(),
         false => SocketAddr::new(member.address, member.ports.peer).to_string(),
     };
@@ -99,9 +98,9 @@ fn servers(state: &DeclaredState) -> Vec<String> {
 }
 
 fn line(url: &str, pin: Option<&str>, servers: &[String]) -> String {
-    let known_by = pin.map(|pin| format!("k --pinnedpubkey '{pin}'")).unwrap_or_default();
+    let pin_flags = pin.map(|pin| format!("k --pinnedpubkey '{pin}'")).unwrap_or_default();
     let (url, servers) = (url.trim_end_matches('/'), servers.join(","));
-    format!("curl -gfsS{known_by} {url}/{SCRIPT_PATH} | sudo sh -s -- --server {servers}")
+    format!("curl -gfsS{pin_flags} {url}/{SCRIPT_PATH} | sudo sh -s -- --server {servers}")
 }
 
 /// The script that makes a machine a host; the portal shows the line that runs it.
@@ -115,7 +114,7 @@ async fn install_script(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let scheme = scheme.map(|Extension(scheme)| scheme);
-    let url = own_url(&state, scheme, &uri, &headers).filter(|url| is_plain(url));
+    let url = own_url(&state, scheme, &uri, &headers).filter(|url| is_shell_safe(url));
     let url = url.ok_or_else(|| Problem::malformed("the request names no host"))?;
     let program = deps.installer.program().await.map_err(unreadable)?;
     let text = script(&format!("{url}{PROGRAM_PATH}"), deps.installer.pin().as_deref(), &program);
@@ -134,8 +133,8 @@ fn script(url: &str, pin: Option<&str>, program: &Program) -> String {
         .replace("@ARCH@", program.arch)
 }
 
-/// Nothing that a shell could take for something else: whoever asks has written it.
-fn is_plain(url: &str) -> bool {
+/// Whether the URL is safe in a shell script. It comes from the client's Host header.
+fn is_shell_safe(url: &str) -> bool {
     url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._:/[]".contains(&byte))
 }
 
@@ -163,7 +162,7 @@ mod tests {
     use watchkeep_model::fixture;
 
     #[test]
-    fn the_line_knows_the_node_by_its_key_and_names_all_nodes() {
+    fn the_line_pins_the_nodes_key_and_names_all_nodes() {
         let mut state = fixture::cluster(3);
         let third = state.members.values_mut().last().unwrap();
         third.ports.peer = 9421;
@@ -182,9 +181,11 @@ mod tests {
 
     #[test]
     fn no_host_header_reaches_a_shell_as_anything_but_an_address() {
-        assert!(is_plain("https://mon-1.lan:8420/") && is_plain("http://[fd00::1]:8420/x/"));
+        assert!(
+            is_shell_safe("https://mon-1.lan:8420/") && is_shell_safe("http://[fd00::1]:8420/x/")
+        );
         for bad in ["http://a'b/", "http://a;b/", "http://$(x)/", "http://a b/", "http://a\nb/"] {
-            assert!(!is_plain(bad), "{bad}");
+            assert!(!is_shell_safe(bad), "{bad}");
         }
     }
 }

@@ -53,7 +53,7 @@ struct ServiceForm {
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 struct ServiceChange {
-    /// What people call it.
+    /// The display name.
     #[serde(default)]
     title: Option<String>,
     #[serde(default)]

@@ -1,4 +1,4 @@
-//! `GET /api/v1/packs`: what can be monitored by filling in one form, and what is.
+//! `GET /api/v1/packs`: the packs with their forms, and the services that each one monitors.
 
 use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
@@ -49,11 +49,11 @@ pub(crate) struct PackLine {
     /// The type of its monitors: `machine`, `website`, …
     #[serde(rename = "type")]
     monitor_type: &'static str,
-    /// What one learns of it.
+    /// What its metrics show.
     about: String,
     /// The form.
     fields: Vec<PackField>,
-    /// The program that hosts run for it; none where what is monitored answers by itself.
+    /// The exporter that hosts run for it; none if the monitored system serves metrics itself.
     program: Option<String>,
     /// No bundle of the cluster has that program yet.
     program_missing: bool,
@@ -61,44 +61,44 @@ pub(crate) struct PackLine {
     single: bool,
     /// A service must be given a name.
     needs_name: bool,
-    /// The dashboard that comes with the product; none where one is declared with the first service.
+    /// Its built-in dashboard; none if a dashboard is declared with the first service.
     dashboard: Option<String>,
-    /// What to prepare, and what one gets: Markdown.
+    /// Its manual, in Markdown: what to prepare, and what it provides.
     manual: String,
-    /// What is monitored by it, as far as it may be seen.
+    /// Its services that the client may see.
     services: Vec<PackService>,
 }
 
-/// One thing to fill in.
+/// A field of a pack's form.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct PackField {
-    /// As it is sent.
+    /// Its key in `values` or `secrets`.
     name: String,
     /// `text`, `secret`, `list`, `words`, `hosts`, `project`, `lines`, `headers` or `flag`.
     #[serde(rename = "type")]
     kind: String,
-    /// For people.
+    /// The display name.
     title: String,
-    /// More than the title says; may be empty.
+    /// Further explanation; may be empty.
     help: String,
-    /// All that it takes; empty = anything.
+    /// The allowed values; empty = any.
     choices: Vec<String>,
-    /// What most take; may be empty.
+    /// The default value; may be empty.
     default: String,
     /// It may stay empty.
     optional: bool,
-    /// Few need it: a form folds it away.
+    /// Rarely needed, so the form hides it at first.
     advanced: bool,
 }
 
-/// One thing that is monitored.
+/// A service that a pack monitors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct PackService {
     /// Unique in its pack.
     name: String,
-    /// What people call it; empty if it was given no name.
+    /// The display name; may be empty.
     title: String,
-    /// What was declared for it alone: `exporter/mysqld-db-1`.
+    /// The objects that were declared only for this service: `exporter/mysqld-db-1`.
     objects: Vec<String>,
 }
 
@@ -112,7 +112,7 @@ async fn list_packs(
     Query(query): Query<PackQuery>,
 ) -> Result<axum::Json<Vec<PackLine>>, Problem> {
     let language = preferences::language(&deps, &identity, &headers, query.language);
-    let there: BTreeSet<String> =
+    let available: BTreeSet<String> =
         programs::exporters(&deps.store)?.into_iter().map(|program| program.name).collect();
     let state = deps.state();
     let services = services(&state);
@@ -131,7 +131,7 @@ async fn list_packs(
         };
         PackLine {
             services: services.map(service).collect(),
-            program_missing: pack.program().is_some_and(|program| !there.contains(program)),
+            program_missing: pack.program().is_some_and(|program| !available.contains(program)),
             update: offered.update(pack.name.as_str()).map(|(version, _)| version.to_owned()),
             ..PackLine::new(pack, language)
         }
@@ -141,12 +141,12 @@ async fn list_packs(
 
 impl PackLine {
     fn new(pack: &Pack, language: Language) -> Self {
-        let say = |text: &Text| text.of(language).to_owned();
+        let localise = |text: &Text| text.of(language).to_owned();
         let field = |field: &Field| PackField {
             name: field.name.clone(),
             kind: field.kind.as_str().to_owned(),
-            title: say(&field.title),
-            help: field.help.as_ref().map(say).unwrap_or_default(),
+            title: localise(&field.title),
+            help: field.help.as_ref().map(localise).unwrap_or_default(),
             default: field.default.clone(),
             choices: field.choices.clone(),
             optional: field.optional || field.or.is_some(),
@@ -156,16 +156,16 @@ impl PackLine {
             name: pack.name.to_string(),
             version: Some(pack.version.clone()).filter(|it| !it.is_empty()),
             update: None,
-            title: say(&pack.title),
+            title: localise(&pack.title),
             monitor_type: pack.monitor.monitor_type.as_str(),
-            about: say(&pack.about),
+            about: localise(&pack.about),
             fields: pack.fields.iter().map(field).collect(),
             program: pack.program().map(str::to_owned),
             program_missing: false,
             single: pack.is_single(),
             needs_name: pack.needs_name(),
             dashboard: pack.dashboard.clone(),
-            manual: say(&pack.manual),
+            manual: localise(&pack.manual),
             services: Vec::new(),
         }
     }

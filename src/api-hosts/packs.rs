@@ -1,5 +1,5 @@
-//! `/api/v1/packs/{pack}/services`: monitors something, and stops that. A service of a pack is the objects that
-//! were declared together for one thing; they are removed together, too.
+//! `/api/v1/packs/{pack}/services`: adds and removes a service. A service is the set of objects that a pack declares for
+//! one monitored thing; they are created together and removed together.
 
 use super::{
     default_project,
@@ -56,21 +56,21 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct MonitorQuery {
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     pub(super) dry_run: Option<String>,
     /// `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's.
     #[param(value_type = Option<String>)]
     pub(super) language: Option<Language>,
 }
 
-/// A form that is filled in. Never printed.
+/// A filled-in form. Never printed.
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Monitored {
     /// Its id; else that is derived from the title, or from the pack and the place.
     #[serde(default)]
     name: Option<String>,
-    /// What people call it, in any script.
+    /// The display name, in any script.
     #[serde(default)]
     title: String,
     /// What was filled in, by field: a text, or a list of texts.
@@ -82,12 +82,12 @@ pub(crate) struct Monitored {
     secrets: BTreeMap<String, String>,
 }
 
-/// What monitoring something does, or would do.
+/// The result of adding or changing a service, or of its dry run.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct MonitorOutcome {
     /// Its id.
     service: String,
-    /// The objects and what notices them.
+    /// The changed objects and the affected components.
     #[serde(flatten)]
     applied: Applied,
 }
@@ -120,7 +120,7 @@ async fn monitor(
     }
     let new_project = default_project::fill(&deps, pack, &mut form.values, language);
     let (service, mut declaration) = declared(&deps.unconfined_state(), pack, form, language)?;
-    // With the label, it goes with the last service, like all that they share.
+    // With the pack's label, the definition is removed with the last service, like all shared objects.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();
     declaration.shared.extend(definition.map(|it| Declared { labels, ..it }));
@@ -181,9 +181,9 @@ pub(super) fn find<'p>(offered: &'p OfferedPacks, name: &str) -> Result<&'p Pack
 /// An object of a new service must be new. The exception are a pack's alerts with their defaults, which the leader adds
 /// by itself at any moment: the form replaces them.
 fn own_put(state: &DeclaredState, pack: &Pack, declared: Declared) -> Put {
-    let is_it = |it: &Declared| it.kind == declared.kind && it.name == declared.name;
+    let is_same = |it: &Declared| it.kind == declared.kind && it.name == declared.name;
     let defaults = [Language::En, Language::Zh].into_iter().filter_map(|it| pack.alerts(it).ok());
-    let defaults: Vec<Declared> = defaults.flatten().filter(is_it).collect();
+    let defaults: Vec<Declared> = defaults.flatten().filter(is_same).collect();
     let is_default = |stored: &Resource| {
         defaults
             .iter()
@@ -214,11 +214,11 @@ fn refuse_second_copy(state: &DeclaredState, pack: &Pack, service: &Name) -> Res
     Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail))
 }
 
-pub(super) fn invalid_fields(wrong: Vec<pack::FieldError>) -> Problem {
+pub(super) fn invalid_fields(errors: Vec<pack::FieldError>) -> Problem {
     let item = |it: pack::FieldError| {
         ProblemItem::new(format!("values/{}", it.field), "WK-1005", it.message)
     };
-    Problem::invalid(wrong.into_iter().map(item).collect())
+    Problem::invalid(errors.into_iter().map(item).collect())
 }
 
 /// The id of a form's service, and its objects.
@@ -279,8 +279,8 @@ pub(super) fn secret_rows(
 ) -> Result<Vec<Change>, Problem> {
     let mut rows = Vec::new();
     for (name, value) in values {
-        let is_it = |it: &&Declared| it.kind == Kind::Secret && it.name == *name;
-        let Some(secret) = own.iter().find(is_it) else { continue };
+        let is_same = |it: &&Declared| it.kind == Kind::Secret && it.name == *name;
+        let Some(secret) = own.iter().find(is_same) else { continue };
         let created =
             deps.unconfined_state().get(Kind::Secret, name.as_str()).map_or(at, |it| it.created);
         let row = deps.notify.first_secret(secret, created, value, &identity.actor);
@@ -297,8 +297,8 @@ pub(super) fn secret_rows(
     Ok(rows)
 }
 
-/// What all services of a pack share. What is there stays as people have made it; named all the same by
-/// those who may change it, so that it does not go in the same moment.
+/// The puts for the objects that all services of a pack share. An existing one keeps its content. It is put again
+/// unchanged if the client may, so that a concurrent removal of the last service cannot delete it.
 fn shared(
     state: &DeclaredState,
     pack: &Pack,
@@ -308,14 +308,14 @@ fn shared(
     let mut puts = Vec::new();
     for declared in shared {
         let key = Key { kind: declared.kind, name: declared.name.clone() };
-        let Some(there) = state.get(key.kind, key.name.as_str()) else {
+        let Some(existing) = state.get(key.kind, key.name.as_str()) else {
             // The leader may add the same alerts at this moment.
             let is_alerts = matches!(key.kind, Kind::RuleGroup | Kind::Inhibition);
             let expect = if is_alerts { Expect::Any } else { Expect::Absent };
             puts.push(Put { expect, ..Put::new(declared) });
             continue;
         };
-        if there.labels.get(PACK).map(String::as_str) != Some(pack.name.as_str()) {
+        if existing.labels.get(PACK).map(String::as_str) != Some(pack.name.as_str()) {
             let detail = format!(
                 "{key} is there already and is not the pack's: delete it or, to use it as it is, give it \
                  the label {PACK}={}",
@@ -324,7 +324,7 @@ fn shared(
             return Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail));
         }
         if may_touch(state, &key, identity).is_ok() {
-            let Resource { kind, name, labels, spec, revision, .. } = there.clone();
+            let Resource { kind, name, labels, spec, revision, .. } = existing.clone();
             let same = Declared { kind, name, labels, spec: (*spec).clone() };
             puts.push(Put { expect: Expect::Revision(revision), ..Put::new(same) });
         }
@@ -336,12 +336,11 @@ fn shared(
 #[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct StopQuery {
-    /// `true`: says what would go, removes nothing.
+    /// `true`: reports what would be removed, and removes nothing.
     dry_run: Option<String>,
 }
 
-/// Stop monitoring something: all that was declared for it goes, and with the last monitor of a pack what they
-/// shared.
+/// Stop monitoring a service. Its objects are removed, and with the last monitor of a pack also the shared ones.
 #[utoipa::path(delete, path = "/api/v1/packs/{pack}/services/{service}", tag = "packs",
     params(("pack" = String, Path, description = "Name of the pack"),
         ("service" = String, Path, description = "What it is called"), StopQuery),
@@ -357,31 +356,31 @@ async fn stop_monitoring(
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let (parts, _) = request.into_parts();
     let author = Author::of(identity, &parts)?;
-    // Whoever has just declared it may have done so on another node.
+    // The service may just have been declared through another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let offered = OfferedPacks::read(&deps.store)?;
     let pack = find(&offered, &pack)?;
-    let seen = services(&deps.state());
-    let own = seen.get(pack.name.as_str()).and_then(|services| services.get(&service));
+    let visible = services(&deps.state());
+    let own = visible.get(pack.name.as_str()).and_then(|services| services.get(&service));
     let Some(own) = own else {
         let shown: String = service.chars().take(80).collect();
         return Err(Problem::missing(format!("service `{shown}` of {}", pack.name)));
     };
     let state = deps.unconfined_state();
-    let mut going: BTreeSet<Key> = own.iter().cloned().collect();
+    let mut removed: BTreeSet<Key> = own.iter().cloned().collect();
     let of_pack = services(&state).remove(pack.name.as_str()).unwrap_or_default();
-    let is_last = !has_other_monitors(&state, &offered.packs, pack, &going);
+    let is_last = !has_other_monitors(&state, &offered.packs, pack, &removed);
     if of_pack.len() == 1 && (is_last || pack.is_single()) {
-        let left = unused(&state, pack, &going);
-        going.extend(
+        let left = unused(&state, pack, &removed);
+        removed.extend(
             left.into_iter().filter(|key| may_touch(&state, key, &author.identity).is_ok()),
         );
     }
-    let takes_rules = going.iter().any(|key| key.kind == Kind::RuleGroup);
-    let deletes = going.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
+    let removes_rules = removed.iter().any(|key| key.kind == Kind::RuleGroup);
+    let deletes = removed.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
     let why = format!("no longer monitors {service}");
     let mut request = Request { deletes, ..author.request(&why) };
-    request.rows.extend((is_last && takes_rules).then(|| Record::remove(pack)));
+    request.rows.extend((is_last && removes_rules).then(|| Record::remove(pack)));
     if dry_run {
         let outcome = change::dry_run(&deps, &author, request).await?;
         let applied = apply::applied(&deps, true, None, outcome).await?;
@@ -396,26 +395,26 @@ async fn stop_monitoring(
     })
 }
 
-/// Whether the pack has monitors beside `going`, however they were declared.
+/// Whether the pack has monitors other than `removed`, however they were declared.
 fn has_other_monitors(
     state: &DeclaredState,
     packs: &Packs,
     pack: &Pack,
-    going: &BTreeSet<Key>,
+    removed: &BTreeSet<Key>,
 ) -> bool {
     let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
-    let staying = objects.filter(|object| !going.contains(&object.key()));
+    let staying = objects.filter(|object| !removed.contains(&object.key()));
     packs.in_use(staying.map(|it| (it.kind, &*it.spec))).contains_key(pack.name.as_str())
 }
 
-/// What the services of a pack shared and nobody refers to once `going` are gone.
-fn unused(state: &DeclaredState, pack: &Pack, going: &BTreeSet<Key>) -> BTreeSet<Key> {
+/// The pack's shared objects that nothing refers to once `removed` are gone.
+fn unused(state: &DeclaredState, pack: &Pack, removed: &BTreeSet<Key>) -> BTreeSet<Key> {
     let of_pack = |object: &&Resource| {
         object.labels.get(PACK).is_some_and(|it| it == pack.name.as_str())
             && !object.labels.contains_key(SERVICE)
     };
     let mut left: BTreeSet<Key> = objects(state).filter(of_pack).map(Resource::key).collect();
-    let stays = objects(state).filter(|object| !going.contains(&object.key()));
+    let stays = objects(state).filter(|object| !removed.contains(&object.key()));
     let used: BTreeSet<Key> = stays
         .filter(|object| !left.contains(&object.key()))
         .flat_map(|object| references(object.kind, &object.spec))

@@ -1,5 +1,5 @@
-//! `/api/v1/observed/sources`: how asking other systems for targets goes.
-//! `POST /api/v1/sources/NAME/pull`: ask now, also if much would go.
+//! `/api/v1/observed/sources`: the state of each discovery source.
+//! `POST /api/v1/sources/NAME/pull`: pulls one now, optionally even if that removes many targets.
 
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -23,15 +23,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum SourceState {
-    /// Targets are what it says.
+    /// The targets match its list.
     Current,
-    /// It was not asked yet.
+    /// It has not been pulled yet.
     Unknown,
-    /// A part of its list was not taken.
+    /// A part of its list was refused.
     Partial,
-    /// Nothing was changed, because too much would go.
+    /// Nothing was changed, because too many targets would be removed.
     Held,
-    /// It gave no list.
+    /// Its list could not be read.
     Failed,
 }
 
@@ -40,13 +40,13 @@ pub(crate) enum SourceState {
 pub(crate) struct ObservedSource {
     /// Name of the `source`.
     name: String,
-    /// How it goes.
+    /// The result of the last pull.
     state: SourceState,
-    /// When it was asked last, RFC 3339.
+    /// When it was last pulled, RFC 3339.
     at: Option<String>,
     /// When targets last changed because of it, RFC 3339.
     changed_at: Option<String>,
-    /// Targets that it speaks of.
+    /// Targets in its list.
     found: usize,
     /// Targets that the last change made.
     added: usize,
@@ -54,11 +54,10 @@ pub(crate) struct ObservedSource {
     changed: usize,
     /// Targets that the last change removed.
     removed: usize,
-    /// Fields that people have changed and that stay.
+    /// Fields that users have changed, and that are kept.
     stays: usize,
-    /// So many targets would go; none where nothing is held.
+    /// How many targets the held list would remove; none if no list is held.
     would_remove: Option<usize>,
-    /// What is wrong.
     errors: Vec<String>,
     /// How its list was understood, where that had to be guessed.
     notes: Vec<String>,
@@ -92,7 +91,7 @@ impl ObservedSource {
     }
 }
 
-/// Sources, and how asking them goes.
+/// Sources, and the results of their last pulls.
 #[utoipa::path(get, path = "/api/v1/observed/sources", tag = "sources",
     responses((status = 200, description = "By name", body = Vec<ObservedSource>)))]
 async fn observed_sources(
@@ -110,12 +109,12 @@ async fn observed_sources(
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PullQuery {
-    /// `true`: take over its list, however many targets go.
+    /// `true`: apply its list, however many targets that removes.
     #[serde(default)]
     let_pass: Option<String>,
 }
 
-/// Have the leader ask a source now.
+/// Have the leader pull a source now.
 #[utoipa::path(post, path = "/api/v1/sources/{name}/pull", tag = "sources",
     params(("name" = String, Path, description = "Name of the source"), PullQuery),
     responses((status = 202, description = "It is asked within seconds")))]
@@ -129,9 +128,9 @@ async fn pull_source(
     if deps.state().get(Kind::Source, &name).is_none() {
         return Err(Problem::missing(format!("{}/{name}", Kind::Source)));
     }
-    let ask = PullRequest { by: identity.actor.clone(), let_pass };
-    let ask = ask.put(&name).map_err(|error| Problem::internal(error.to_string()))?;
+    let request = PullRequest { by: identity.actor.clone(), let_pass };
+    let request = request.put(&name).map_err(|error| Problem::internal(error.to_string()))?;
     let why = if let_pass { "a list may pass" } else { "a source is to be asked" };
-    deps.write(&identity.actor, why, Vec::new(), vec![ask]).await?;
+    deps.write(&identity.actor, why, Vec::new(), vec![request]).await?;
     Ok(StatusCode::ACCEPTED)
 }

@@ -1,6 +1,6 @@
-//! `PUT /api/v1/hosts?source=…`, and the same for targets, rule groups and dashboards: what another system, or
-//! the centre of this cluster, keeps, said anew as a whole from time to time. The same list changes nothing; what people changed stays; a list that would take
-//! too much away takes nothing.
+//! `PUT /api/v1/hosts?source=…`, and the same for targets, rule groups and dashboards: another system, or the centre of
+//! this cluster, sends its whole list from time to time. Sending the same list again changes nothing, changes by users
+//! are kept, and a list that would remove too many objects is held and changes nothing.
 
 use axum::{
     extract::{FromRequest as _, State},
@@ -15,7 +15,7 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{
     Put,
-    authorize::plain_jobs as brought_jobs,
+    authorize::plain_jobs,
     kept_fault::{self, KeptFault},
     sync::{Changes, SourceObject, SyncRecord, changes, may_remove},
 };
@@ -41,14 +41,14 @@ use watchkeep_web::{
     routes,
 };
 
-/// Before what is kept of lists that speak of some projects alone: a list of everything may be called like one of
-/// them. Begins no name.
-const OF_PROJECTS: &str = "projects:";
-/// What is kept of a list is written in parts, each of which is in time.
-const AT_ONCE: usize = 5_000;
+/// The key prefix for the records of a confined client's list, since an unconfined list may have the same name. No
+/// name can start with it.
+const CONFINED_PREFIX: &str = "projects:";
+/// The records of a list are written in chunks of this size, so that each write meets its deadline.
+const ROWS_PER_WRITE: usize = 5_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
-    // Whoever says what all there is sees all there is.
+    // Sending the complete list of a kind needs the right to see all of its objects.
     let policy = Policy::Role(RoleName::Operator);
     router
         .add_large(policy, BATCH_LIMIT_BYTES, routes!(sync_hosts))
@@ -61,21 +61,20 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SyncQuery {
-    /// Who says it: a name like `cmdb`. Each source has its own list.
+    /// The sender's name, such as `cmdb`. Each source has its own list.
     source: String,
-    /// `true`: what the source said before and does not say now goes.
+    /// `true`: removes the objects that the source listed before and no longer lists.
     #[serde(default)]
     prune: Option<String>,
-    /// Percent of its objects that may go at once, 20 unless said otherwise. More than that, and nothing at
-    /// all is written.
+    /// The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written.
     #[serde(default)]
     max_removed: Option<u8>,
-    /// `true`: says what would happen, writes nothing.
+    /// `true`: reports what would happen, and writes nothing.
     #[serde(default)]
     dry_run: Option<String>,
 }
 
-/// All that a source keeps of a kind.
+/// A source's complete list of one kind.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SaidList {
@@ -83,13 +82,12 @@ pub(crate) struct SaidList {
     items: Vec<SaidObject>,
 }
 
-/// An object as a source says it. What it leaves out it says nothing of.
+/// An object in a source's list. Fields that it omits are left alone.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SaidObject {
     /// Unique in its kind.
     name: String,
-    /// Labels.
     #[serde(default)]
     labels: Labels,
     /// Fields of its spec.
@@ -98,47 +96,47 @@ pub(crate) struct SaidObject {
     spec: Map<String, Value>,
 }
 
-/// What became of a list.
+/// The result of a list.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct Synced {
-    /// What changed. Nothing where the list is what is declared.
+    /// The changes; none if the list matches what is declared.
     #[serde(flatten)]
     applied: Applied,
-    /// Fields that people have changed and that stay so: `host/db-1/labels/environment`; and rule groups and
-    /// dashboards that are not the source's: `rule-group/disks`.
+    /// Fields that users have changed and that are kept (`host/db-1/labels/environment`), and rule groups and dashboards
+    /// that do not belong to the source (`rule-group/disks`).
     stays: Vec<String>,
-    /// Hosts whose agents have not enrolled: what is said of them counts once they have and it is said again.
+    /// Listed hosts that have not enrolled. Their entries apply when the list is sent again after that.
     missing: Vec<String>,
 }
 
-/// Takes over the labels and titles of hosts from another system. Their agents make them; what is left out
-/// loses what the system said of it, and stays a host.
+/// Takes over the labels and titles of hosts from another system. Hosts are created only by their agents. A host that
+/// is no longer listed loses the source's values, and is not deleted.
 #[utoipa::path(put, path = "/api/v1/hosts", tag = "sources", params(SyncQuery),
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_hosts(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Host, state, opened, identity, query, request).await
+    sync(Kind::Host, state, deps, identity, query, request).await
 }
 
-/// Takes over targets from another system. Scrape jobs that are missing are made. Whoever is confined to some
-/// projects says what those have.
+/// Takes over targets from another system, and creates missing scrape jobs. The list of a confined client covers only
+/// its projects.
 #[utoipa::path(put, path = "/api/v1/targets", tag = "sources", params(SyncQuery),
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_targets(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Target, state, opened, identity, query, request).await
+    sync(Kind::Target, state, deps, identity, query, request).await
 }
 
 /// Takes over rule groups from another system, or from the centre of this cluster. Those that somebody has
@@ -148,12 +146,12 @@ async fn sync_targets(
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_rule_groups(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::RuleGroup, state, opened, identity, query, request).await
+    sync(Kind::RuleGroup, state, deps, identity, query, request).await
 }
 
 /// Takes over dashboards from another system, or from the centre of this cluster. Those that somebody has
@@ -163,12 +161,12 @@ async fn sync_rule_groups(
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_dashboards(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Synced>, Problem> {
-    sync(Kind::Dashboard, state, opened, identity, query, request).await
+    sync(Kind::Dashboard, state, deps, identity, query, request).await
 }
 
 async fn sync(
@@ -188,18 +186,18 @@ async fn sync(
     let author = Author::of(identity, &parts)?;
     let request = axum::extract::Request::from_parts(parts, body);
     let Large(list) = Large::<SaidList>::from_request(request, &state).await?;
-    // Its last list may have gone to another node.
+    // The source's last list may have been sent to another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let own = policy::writable(&author.identity.access, kind, Belonging::Projects);
     let compare = {
         let (deps, source) = (deps.clone(), source.clone());
-        move || Compared::new(&deps, (&source, kind), &own, list, prune)
+        move || Comparison::new(&deps, (&source, kind), &own, list, prune)
     };
-    let Compared { whose, all, changes, mut rows, jobs } = off_runtime(compare).await??;
-    let about = format!("{} of {source}{whose}", kind.plural());
-    let most = query.max_removed.unwrap_or(Source::MAX_REMOVED);
-    if !may_remove(changes.left_out, all, most) {
-        return Err(held(&deps, &author, &about, (changes.left_out, all), dry_run).await?);
+    let Comparison { scope_suffix, total, changes, mut rows, jobs } = off_runtime(compare).await??;
+    let about = format!("{} of {source}{scope_suffix}", kind.plural());
+    let max_removed = query.max_removed.unwrap_or(Source::MAX_REMOVED);
+    if !may_remove(changes.left_out, total, max_removed) {
+        return Err(hold_list(&deps, &author, &about, (changes.left_out, total), dry_run).await?);
     }
     let is_held = |fault: &KeptFault| fault.code == HELD && fault.object == about;
     if kept_fault::all(&deps.store)?.0.iter().any(is_held) {
@@ -216,8 +214,8 @@ async fn sync(
     };
     if !dry_run && outcome.written.is_none() && !rows.is_empty() {
         let why = format!("as {source} says");
-        for some in rows.chunks(AT_ONCE) {
-            deps.write(&author.identity.actor, &why, Vec::new(), some.to_vec()).await?;
+        for chunk in rows.chunks(ROWS_PER_WRITE) {
+            deps.write(&author.identity.actor, &why, Vec::new(), chunk.to_vec()).await?;
         }
     }
     let index = outcome.written.as_ref().map(|written| written.index.to_string());
@@ -228,20 +226,20 @@ async fn sync(
     }))
 }
 
-/// A list beside what is known and declared. Takes seconds where it has a hundred thousand objects.
-struct Compared {
-    /// Tells the list from those of others.
-    whose: String,
-    /// Objects of the source until now.
-    all: usize,
+/// A list compared with the source's previous one and the declared state. Takes seconds for a hundred thousand objects.
+struct Comparison {
+    /// The client's projects, which tell the list from others of the same name; empty for an unconfined client.
+    scope_suffix: String,
+    /// The number of objects that the source had until now.
+    total: usize,
     changes: Changes,
-    /// What is to be known from now on.
+    /// The changes to the source's records.
     rows: Vec<Change>,
     /// Scrape jobs that its targets need.
     jobs: Vec<Put>,
 }
 
-impl Compared {
+impl Comparison {
     /// Blocking.
     fn new(
         deps: &Deps,
@@ -253,22 +251,22 @@ impl Compared {
         let list = read(kind, list.items)?;
         let prefix = match own.is_all() {
             true => rows::prefix(source, kind),
-            false => format!("{OF_PROJECTS}{}", rows::prefix(source, kind)),
+            false => format!("{CONFINED_PREFIX}{}", rows::prefix(source, kind)),
         };
         let mut known = rows::known(&deps.store, &prefix)?;
         let state = deps.unconfined_state();
-        let whose = keep_to(own, kind, &state, &mut known, &list)?;
+        let scope_suffix = confine(own, kind, &state, &mut known, &list)?;
         let changes = changes(kind, &state, &known, &list, prune);
         let rows = rows::learnt(&prefix, &changes.known);
         let rows = rows.map_err(|error| Problem::internal(error.to_string()))?;
-        let jobs = brought_jobs::missing(&state, &changes.puts);
-        Ok(Self { whose, all: known.len() - changes.gone, changes, rows, jobs })
+        let jobs = plain_jobs::missing(&state, &changes.puts);
+        Ok(Self { scope_suffix, total: known.len() - changes.gone, changes, rows, jobs })
     }
 }
 
-/// Leaves to others what is theirs: several projects may call their lists alike. Gives what tells the list from
-/// theirs.
-fn keep_to(
+/// Confines the comparison to the client's projects, since several projects may give their lists the same name.
+/// Returns the suffix that tells this list from theirs.
+fn confine(
     own: &Projects,
     kind: Kind,
     state: &DeclaredState,
@@ -281,8 +279,8 @@ fn keep_to(
     };
     known.retain(|_, it| is_own(it.said.spec.get("project")));
     let is_taken = |name: &&Name| {
-        let there = state.get(kind, name.as_str());
-        there.is_some_and(|there| !is_own(there.spec.get("project")))
+        let existing = state.get(kind, name.as_str());
+        existing.is_some_and(|existing| !is_own(existing.spec.get("project")))
     };
     let refused = list.keys().filter(is_taken).map(|name| {
         let message = format!("another project has a {kind} of this name: choose another one");
@@ -296,12 +294,12 @@ fn keep_to(
     Ok(format!(" ({})", names.join(", ")))
 }
 
-/// The list by name. What only agents say of hosts is refused: it would be taken for somebody's change.
+/// Indexes the list by name. Host fields that only agents set are refused: they would look like a user's change.
 fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, SourceObject>, Problem> {
-    let (mut read, mut wrong) = (BTreeMap::new(), Vec::new());
+    let (mut read, mut errors) = (BTreeMap::new(), Vec::new());
     for (at, SaidObject { name, labels, spec }) in list.into_iter().enumerate() {
         let mut refuse = |field: &str, code: &str, message: String| {
-            wrong.push(ProblemItem::new(format!("items/{at}/{field}"), code, message));
+            errors.push(ProblemItem::new(format!("items/{at}/{field}"), code, message));
         };
         let name: Name = match name.parse() {
             Ok(name) => name,
@@ -310,8 +308,8 @@ fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, SourceObject
                 continue;
             }
         };
-        let not_its = spec.keys().find(|field| kind == Kind::Host && *field != "title");
-        if let Some(field) = not_its {
+        let agent_field = spec.keys().find(|field| kind == Kind::Host && *field != "title");
+        if let Some(field) = agent_field {
             let message = "is said by the host's agent; leave it out".to_owned();
             refuse(&format!("spec/{field}"), "WK-1005", message);
         }
@@ -320,19 +318,19 @@ fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, SourceObject
         }
         read.insert(name, SourceObject { labels, spec });
     }
-    if wrong.is_empty() { Ok(read) } else { Err(Problem::invalid(wrong)) }
+    if errors.is_empty() { Ok(read) } else { Err(Problem::invalid(errors)) }
 }
 
-/// Says so, also to those who look at the cluster: whoever sent the list may be a program.
-async fn held(
+/// The problem for a held list. It is also stored as a fault of the cluster, since the sender may be a program.
+async fn hold_list(
     deps: &Deps,
     author: &Author,
     about: &str,
-    (gone, all): (usize, usize),
+    (gone, total): (usize, usize),
     dry_run: bool,
 ) -> Result<Problem, Problem> {
     let message = format!(
-        "the new list of {about} leaves out {gone} of {all}, so nothing was changed. If that is right, send it \
+        "the new list of {about} leaves out {gone} of {total}, so nothing was changed. If that is right, send it \
          again with `max_removed=100`"
     );
     if !dry_run {

@@ -1,7 +1,7 @@
-//! `/api/v1/exporters/{name}/renewal`: a newer version of an exporter's program on its way to the hosts that run it.
-//! The leader goes on with it: see `agent::service`.
+//! `/api/v1/exporters/{name}/renewal`: the rollout of a newer version of an exporter's program to the hosts that run
+//! it. The leader starts the waves: see `agent::service`.
 
-use super::{hosts::Reports, versions::no_way};
+use super::{hosts::Reports, versions::version_problem};
 use axum::http::StatusCode;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -30,58 +30,57 @@ use watchkeep_web::{
     routes,
 };
 
-/// More than there ever are.
-const ROWS: usize = 10_000;
+/// An upper bound that is never reached.
+const MAX_ROWS: usize = 10_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Operator), routes!(steer_renewal))
 }
 
-/// A newer version of an exporter's program, for all hosts that run the program.
+/// The rollout of a newer version of an exporter's program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ObservedRenewal {
-    /// The newer one.
+    /// The new version.
     version: String,
-    /// What hosts run until it has reached them.
+    /// The version that hosts run until the rollout reaches them.
     before: String,
-    /// How far it is.
     phase: RenewalPhase,
-    /// When the last wave began, or it was stopped, resumed or taken back; RFC 3339.
+    /// When the last wave began, or the rollout was stopped, resumed or rolled back; RFC 3339.
     since: String,
-    /// Where it is; none once it was taken back.
+    /// Its progress; none after a rollback.
     waves: Option<Waves>,
-    /// Hosts on which it does not work, with what they say: for operators.
+    /// The hosts on which it fails, with their errors. Only for operators.
     failed: BTreeMap<String, String>,
 }
 
-/// How far a newer version is.
+/// The phase of a rollout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 enum RenewalPhase {
-    /// It goes on by itself.
+    /// It is in progress.
     Going,
     /// Somebody has stopped it.
     Stopped,
-    /// It did not work: all hosts run the version before again.
+    /// It failed, and all hosts run the previous version again.
     TakenBack,
 }
 
-/// Where a newer version is on its way.
+/// The progress of a rollout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 struct Waves {
-    /// The one that it is in, from 1 on.
+    /// The current wave, from 1.
     wave: usize,
-    /// How many there are.
+    /// The number of waves.
     waves: usize,
-    /// So many hosts run it.
+    /// The number of hosts that run the new version.
     running: usize,
-    /// So many have been told to.
+    /// The number of hosts that the waves have reached.
     reached: usize,
-    /// All that are to run it.
+    /// The number of all its hosts.
     total: usize,
 }
 
-/// All that there are, by program.
+/// All rollouts, by program.
 pub(super) fn all(
     deps: &Deps,
     reports: &Reports,
@@ -89,14 +88,14 @@ pub(super) fn all(
 ) -> Result<BTreeMap<String, ObservedRenewal>, StoreError> {
     let state = deps.unconfined_state();
     let mut found = BTreeMap::new();
-    for (key, _, row) in deps.store.rows(Space::Renewal, b"", ROWS)? {
+    for (key, _, row) in deps.store.rows(Space::Renewal, b"", MAX_ROWS)? {
         let Ok(program) = str::from_utf8(&key) else { continue };
         let Ok(renewal) = serde_json::from_slice::<VersionRollout>(&row) else { continue };
-        let Some(mut seen) = observed(&state, reports, program, renewal) else { continue };
+        let Some(mut rollout) = observed(&state, reports, program, renewal) else { continue };
         if !reads_logs {
-            seen.failed.clear();
+            rollout.failed.clear();
         }
-        found.insert(program.to_owned(), seen);
+        found.insert(program.to_owned(), rollout);
     }
     Ok(found)
 }
@@ -115,19 +114,20 @@ fn observed(
     };
     let (wave, waves) = next.wave();
     let Next { version, way: Deployment { hosts, reached, phase, since, .. } } = next;
-    let made = state.of(Kind::Exporter).filter(|it| it.spec["program"] == program);
-    let made: Vec<&str> = made.map(|it| it.name.as_str()).collect();
+    let exporters = state.of(Kind::Exporter).filter(|it| it.spec["program"] == program);
+    let exporters: Vec<&str> = exporters.map(|it| it.name.as_str()).collect();
     let (mut running, mut failed) = (0, BTreeMap::new());
     for name in hosts.iter().take(reached) {
-        let kept = state.get(Kind::Host, name.as_str()).and_then(|host| reports.of(host));
-        let said = |exporter: &&str| kept?.report.exporters.get(*exporter);
-        let said: Vec<&ExporterReport> = made.iter().filter_map(said).collect();
-        match outcome_of(&said, &version) {
+        let stored = state.get(Kind::Host, name.as_str()).and_then(|host| reports.of(host));
+        let report_of = |exporter: &&str| stored?.report.exporters.get(*exporter);
+        let exporter_reports: Vec<&ExporterReport> =
+            exporters.iter().filter_map(report_of).collect();
+        match outcome_of(&exporter_reports, &version) {
             Outcome::Runs => running += 1,
             Outcome::Comes => {}
             Outcome::Fails => {
-                let words = said.iter().find_map(|one| one.error.clone());
-                failed.insert(name.to_string(), words.unwrap_or_default());
+                let error = exporter_reports.iter().find_map(|one| one.error.clone());
+                failed.insert(name.to_string(), error.unwrap_or_default());
             }
         }
     }
@@ -139,7 +139,7 @@ fn observed(
     Some(ObservedRenewal { version, before, phase, since: since.to_string(), waves, failed })
 }
 
-/// Stop a newer version on its way to hosts, go on with it, or take it back from all of them.
+/// Stop, resume or undo the rollout of a newer version.
 #[utoipa::path(post, path = "/api/v1/exporters/{name}/renewal/{action}", tag = "hosts",
     params(("name" = String, Path, description = "Name of an exporter that is made of the program"),
         ("action" = String, Path,
@@ -150,7 +150,7 @@ async fn steer_renewal(
     identity: Identity,
     Path((name, action)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
-    // It may have gone on with another node.
+    // Catch up: the leader may have started another wave.
     deps.store.barrier(WRITE_DEADLINE).await?;
     let shown: String = name.chars().take(80).collect();
     let state = deps.unconfined_state();
@@ -173,7 +173,7 @@ async fn steer_renewal(
         }
         "undo" => {
             let goal = Goal::Version(renewal.steady.clone());
-            let (_, left) = versions::plan_change(&deps.store, &program, &goal).map_err(no_way)?;
+            let (_, left) = versions::plan_change(&deps.store, &program, &goal).map_err(version_problem)?;
             let why = format!("{program} {} instead of {}", renewal.steady, next.version);
             (VersionRollout::settled(renewal.steady), left, why, Verb::BundleBack)
         }
@@ -183,7 +183,7 @@ async fn steer_renewal(
     changes.push(Change::PutRow(Space::Renewal, program.clone().into(), row.into()));
     let note = identity.note(verb).about(format!("component/{program}"));
     changes.push((&Note { why: why.clone(), ..note }).into());
-    let same = Precondition::Row(Space::Renewal, program.clone().into(), Some(revision));
-    deps.write(&identity.actor, &why, vec![same], changes).await?;
+    let unchanged = Precondition::Row(Space::Renewal, program.clone().into(), Some(revision));
+    deps.write(&identity.actor, &why, vec![unchanged], changes).await?;
     Ok(StatusCode::NO_CONTENT)
 }

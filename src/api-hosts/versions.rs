@@ -1,5 +1,5 @@
-//! `/api/v1/bundles/back`: which version of a component runs, where it is not to be the newest. A
-//! row for each version that was left; the nodes follow it, one replica at a time.
+//! `/api/v1/bundles/back`: runs an older version of a component. A row marks each version that was abandoned; the nodes
+//! follow it, one replica at a time.
 
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -22,16 +22,16 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Operator), routes!(back))
 }
 
-/// Which component is to run in another version.
+/// A request to run another version of a component.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GoBack {
     /// `prometheus`, `alertmanager`, …
     component: String,
-    /// The version to run; none = the one before the one that is wanted now.
+    /// The version to run; defaults to the one before the current one.
     #[serde(default)]
     version: Option<String>,
-    /// Run the newest version again instead, whatever was left.
+    /// Run the newest version again instead.
     #[serde(default)]
     undo: bool,
 }
@@ -43,14 +43,14 @@ pub(crate) struct WaysBack {
     items: Vec<WentBack>,
 }
 
-/// The way from one version of a component to another.
+/// A change of a component's version.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct WentBack {
     /// The component.
     component: String,
-    /// The version that it leaves.
+    /// The current version.
     from: String,
-    /// The version that it goes to.
+    /// The target version.
     to: String,
 }
 
@@ -63,35 +63,34 @@ async fn ways_back(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<WaysBack>,
     Ok(axum::Json(WaysBack { items: items.collect() }))
 }
 
-/// Run an older version of a component on all nodes, one replica at a time. What newer bundles
-/// bring later is taken as before.
+/// Run an older version of a component on all nodes, one replica at a time. Versions that later bundles bring are
+/// adopted as usual.
 #[utoipa::path(post, path = "/api/v1/bundles/back", tag = "cluster", request_body = GoBack,
     responses((status = 200, description = "It is wanted now; `GET /api/v1/status` shows what runs",
         body = WentBack)))]
 async fn back(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
-    Json(wish): Json<GoBack>,
+    Json(request): Json<GoBack>,
 ) -> Result<axum::Json<WentBack>, Problem> {
-    let goal = match (wish.undo, wish.version) {
+    let goal = match (request.undo, request.version) {
         (true, _) => Goal::Newest,
         (false, Some(version)) => Goal::Version(version),
         (false, None) => Goal::Before,
     };
     let (way, mut changes) =
-        versions::plan_change(&deps.store, &wish.component, &goal).map_err(no_way)?;
-    let went = WentBack { component: wish.component, from: way.from, to: way.to };
+        versions::plan_change(&deps.store, &request.component, &goal).map_err(version_problem)?;
+    let switch = WentBack { component: request.component, from: way.from, to: way.to };
     if !changes.is_empty() {
-        let why = format!("{} {} instead of {}", went.component, went.to, went.from);
-        let note = identity.note(Verb::BundleBack).about(format!("component/{}", went.component));
+        let why = format!("{} {} instead of {}", switch.component, switch.to, switch.from);
+        let note = identity.note(Verb::BundleBack).about(format!("component/{}", switch.component));
         changes.push((&Note { why: why.clone(), ..note }).into());
         deps.write(&identity.actor, &why, Vec::new(), changes).await?;
     }
-    Ok(axum::Json(went))
+    Ok(axum::Json(switch))
 }
 
-/// Why a component cannot run another version.
-pub(super) fn no_way(error: VersionError) -> Problem {
+pub(super) fn version_problem(error: VersionError) -> Problem {
     match error {
         VersionError::Store(error) => error.into(),
         VersionError::Back(error) => Problem::missing(error),

@@ -1,4 +1,4 @@
-//! `/v1/agent`: what a client asks of the agent that it talks to, and the checks that services report.
+//! `/v1/agent`: the agent's own data and services, and the reports of TTL checks.
 
 use super::{
     catalog::AgentService,
@@ -29,7 +29,7 @@ use watchkeep_web::{
     routes,
 };
 
-/// Begins the id of a check that was given none.
+/// The prefix of a check's default id.
 const SERVICE: &str = "service:";
 /// Characters of a report's output that are stored.
 const OUTPUT_MAX: usize = 500;
@@ -46,7 +46,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(writer, routes!(agent_check_update))
 }
 
-/// Who answers.
+/// The responding node.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "PascalCase")]
 struct AgentSelf {
@@ -61,13 +61,13 @@ struct AgentConfig {
     datacenter: String,
     /// Name of the node.
     node_name: String,
-    /// Always: each node answers for the whole cluster.
+    /// Always true: each node responds for the whole cluster.
     server: bool,
     /// Version of Watchkeep.
     version: String,
 }
 
-/// The node that answers, as an agent of Consul.
+/// The responding node, as a Consul agent.
 #[utoipa::path(get, path = "/v1/agent/self", tag = "consul",
     responses((status = 200, description = "Who it is", body = AgentSelf)))]
 async fn agent_self(ScopedDeps(deps): ScopedDeps) -> axum::Json<AgentSelf> {
@@ -115,58 +115,57 @@ async fn agent_service(
     found.map(|it| axum::Json(AgentService::from(&it))).ok_or_else(unknown)
 }
 
-/// Report that a check passes, for as long as its time to live lasts.
+/// Report that a check passes. The report is valid for the check's TTL.
 #[utoipa::path(put, path = "/v1/agent/check/pass/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check: `service:ID` where it was given none"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_pass(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&state, opened, &identity, &id, Status::Passing, &note(query.as_deref())).await
+    report(&state, deps, &identity, &id, Status::Passing, &note(query.as_deref())).await
 }
 
-/// Report that somebody should look at a service.
+/// Report a warning for a check.
 #[utoipa::path(put, path = "/v1/agent/check/warn/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_warn(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&state, opened, &identity, &id, Status::Warning, &note(query.as_deref())).await
+    report(&state, deps, &identity, &id, Status::Warning, &note(query.as_deref())).await
 }
 
-/// Report that a service fails.
+/// Report that a check fails.
 #[utoipa::path(put, path = "/v1/agent/check/fail/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_fail(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&state, opened, &identity, &id, Status::Critical, &note(query.as_deref())).await
+    report(&state, deps, &identity, &id, Status::Critical, &note(query.as_deref())).await
 }
 
 /// A report of a check. Field names are read in any case.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 struct CheckUpdate {
-    /// How the service is.
     #[schema(rename = "Status")]
     status: Status,
-    /// The same in words.
+    /// A description of the status.
     #[schema(rename = "Output")]
     output: Option<String>,
 }
@@ -178,13 +177,13 @@ struct CheckUpdate {
     responses((status = 200, description = "It counts")))]
 async fn agent_check_update(
     state: State<AppState>,
-    opened: ScopedDeps,
+    deps: ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     Raw(body): Raw,
 ) -> Result<StatusCode, Problem> {
     let CheckUpdate { status, output } = decode(&body)?;
-    report(&state, opened, &identity, &id, status, &output.unwrap_or_default()).await
+    report(&state, deps, &identity, &id, status, &output.unwrap_or_default()).await
 }
 
 async fn report(
@@ -210,7 +209,7 @@ async fn report(
     let (target, mut check) = found.ok_or_else(unknown)?;
     let output: String = output.chars().filter(|c| !c.is_control()).take(OUTPUT_MAX).collect();
     let now = now();
-    if check.says_the_same(status, &output, now) {
+    if check.is_redundant(status, &output, now) {
         return Ok(StatusCode::OK);
     }
     (check.status, check.output, check.at) = (status, output, now);
@@ -219,7 +218,7 @@ async fn report(
     Ok(StatusCode::OK)
 }
 
-/// A check of the projects of whoever reports it, with the name of its target.
+/// Finds a check in the client's projects, and returns it with the name of its target.
 fn find(
     state: &AppState,
     deps: &Deps,
@@ -235,20 +234,20 @@ fn find(
     {
         return Ok(Some((target, check)));
     }
-    let found = look_for(deps, &declared, &own, id)?;
+    let found = search(deps, &declared, &own, id)?;
     if let Some((target, _)) = &found {
         hints.set(&identity.actor, id, target);
     }
     Ok(found)
 }
 
-fn look_for(
+fn search(
     deps: &Deps,
     state: &DeclaredState,
     own: &Projects,
     id: &str,
 ) -> Result<Option<(String, Check)>, Problem> {
-    // Most checks are called after their service: so not all are read.
+    // Most checks are named after their service, which avoids reading all of them.
     let service = id.strip_prefix(SERVICE).unwrap_or(id);
     for target in registered(state, service, own) {
         if let Some(check) = checks::one(deps, target.name.as_str(), id)? {

@@ -1,4 +1,4 @@
-//! Blocking queries: an answer that waits until it is another one.
+//! Consul's blocking queries: the response is delayed until its content changes.
 //!
 //! The index is that of the last change of what is declared, or of the last report that the response is made of;
 //! for health, that of the scrapes is added. A client with a lower index gets its response at once. Otherwise the
@@ -24,14 +24,14 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Event, command::Space};
 use watchkeep_web::{auth::stream_auth::StreamAuth, deps::Deps, error::Problem};
 
-/// As of which an answer is true.
+/// The index that a response reflects.
 pub(super) const INDEX: HeaderName = HeaderName::from_static("x-consul-index");
 const LEADER: HeaderName = HeaderName::from_static("x-consul-knownleader");
 const CONTACT: HeaderName = HeaderName::from_static("x-consul-lastcontact");
-/// Services report again and again: what comes within this time is looked at once.
-const GATHER: Duration = Duration::from_secs(2);
+/// Services report all the time, so the reports within this time are handled together.
+const DEBOUNCE: Duration = Duration::from_secs(2);
 
-/// What an answer is made of.
+/// What a response depends on.
 pub(super) enum Source<'a> {
     /// Declared objects.
     Declared,
@@ -39,92 +39,97 @@ pub(super) enum Source<'a> {
     Health(&'a str, Option<ScrapeWatch>),
 }
 
-/// An answer as of now.
+/// A response's body at one moment.
 pub(super) struct Snapshot<T> {
     pub(super) body: T,
-    /// Then it may be another one although nothing has changed: checks grow old.
+    /// When the body may change without any event, because a TTL expires.
     pub(super) until: Option<UnixMs>,
-    /// Of the last report that it is made of.
+    /// The index of the last report that it reflects.
     pub(super) index: u64,
-    /// Of the scrapes that it is made of.
+    /// The index of the scrapes that it reflects.
     pub(super) scrape_index: u64,
 }
 
 impl<T> Snapshot<T> {
-    /// One that only a change can make another one.
+    /// A body that does not expire.
     pub(super) const fn of(body: T) -> Self {
         Self { body, until: None, index: 0, scrape_index: 0 }
     }
 }
 
-/// Answers with what `make` gives, once that is wanted and to whom it was when the wait began.
-pub(super) async fn answer<T: Serialize + PartialEq>(
+/// Responds with the result of `make`. If the client already has that index, waits for a change first, and then checks
+/// that the client's rights are still the same.
+pub(super) async fn respond<T: Serialize + PartialEq>(
     deps: &Deps,
-    asked: &ConsulQuery,
+    query: &ConsulQuery,
     source: Source<'_>,
-    mut lasting: StreamAuth,
+    mut auth: StreamAuth,
     make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
 ) -> Result<Response, Problem> {
-    let until = Instant::now() + asked.patience();
+    let deadline = Instant::now() + query.timeout();
     let (changes, since) = (deps.store.changes(), deps.unconfined_state().index);
-    let make = || as_of(deps, &make);
-    let mut made = make()?;
-    if asked.index >= Some(made.index) {
+    let make = || snapshot_with_index(deps, &make);
+    let mut snapshot = make()?;
+    if query.index >= Some(snapshot.index) {
         let (reports, scrapes) = match source {
             Source::Declared => (None, None),
             Source::Health(service, scrapes) => {
                 (Some(Reports { events: deps.store.subscribe(since), service, deps }), scrapes)
             }
         };
-        made = other(made, ChangeSources { changes, reports, scrapes }, until, make).await?;
-        if !lasting.is_valid() {
+        snapshot =
+            wait_for_change(snapshot, ChangeSources { changes, reports, scrapes }, deadline, make)
+                .await?;
+        if !auth.is_valid() {
             return Err(Problem::sign_in(
                 "the token counts no more, or has other rights: ask anew",
             ));
         }
     }
-    let headers = [(INDEX, made.index.to_string()), (LEADER, "true".into()), (CONTACT, "0".into())];
-    Ok((headers, axum::Json(made.body)).into_response())
+    let headers =
+        [(INDEX, snapshot.index.to_string()), (LEADER, "true".into()), (CONTACT, "0".into())];
+    Ok((headers, axum::Json(snapshot.body)).into_response())
 }
 
-/// An answer with its index, which is read first: what changes meanwhile is news to whoever gets it. Never zero,
-/// which would mean "do not wait".
-fn as_of<T>(
+/// Makes a snapshot with its index. The index is read first, so that the client does not miss a concurrent change. It
+/// is never zero, which would mean "do not wait".
+fn snapshot_with_index<T>(
     deps: &Deps,
     make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
 ) -> Result<Snapshot<T>, Problem> {
     let declared = *deps.store.changes().borrow();
-    let made = make(deps)?;
-    Ok(Snapshot { index: made.index.max(declared).max(1) + made.scrape_index, ..made })
+    let snapshot = make(deps)?;
+    Ok(Snapshot { index: snapshot.index.max(declared).max(1) + snapshot.scrape_index, ..snapshot })
 }
 
-/// The first answer that is not the one that was made; the same as of then where there was none until then.
-async fn other<T: PartialEq>(
-    mut made: Snapshot<T>,
-    mut news: ChangeSources<'_>,
-    until: Instant,
+/// The first snapshot whose body differs; at the deadline, the latest one.
+async fn wait_for_change<T: PartialEq>(
+    mut snapshot: Snapshot<T>,
+    mut sources: ChangeSources<'_>,
+    deadline: Instant,
     make: impl Fn() -> Result<Snapshot<T>, Problem>,
 ) -> Result<Snapshot<T>, Problem> {
     loop {
-        let left = until.saturating_duration_since(Instant::now());
+        let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
-            return Ok(made);
+            return Ok(snapshot);
         }
-        let same = made.until.map_or(left, |at| Duration::from_millis(at.since(now()).max(1)));
-        let is_news = timeout(left.min(same), news.next()).await.is_ok();
-        if !is_news && left <= same {
-            return Ok(made);
+        let expires_in =
+            snapshot.until.map_or(left, |at| Duration::from_millis(at.since(now()).max(1)));
+        let has_event = timeout(left.min(expires_in), sources.next()).await.is_ok();
+        if !has_event && left <= expires_in {
+            return Ok(snapshot);
         }
         let next = make()?;
-        let is_other = next.body != made.body;
-        made = next;
-        if is_other {
-            return Ok(made);
+        let has_changed = next.body != snapshot.body;
+        snapshot = next;
+        if has_changed {
+            return Ok(snapshot);
         }
     }
 }
 
-/// What may make an answer another one.
+/// The events that may change a response.
 struct ChangeSources<'a> {
     changes: watch::Receiver<u64>,
     reports: Option<Reports<'a>>,
@@ -162,7 +167,7 @@ struct Reports<'a> {
 }
 
 impl Reports<'_> {
-    /// Returns some time after one.
+    /// Returns `DEBOUNCE` after a report.
     async fn next(&mut self) {
         loop {
             match self.events.recv().await {
@@ -173,7 +178,7 @@ impl Reports<'_> {
                 None => pending().await,
             }
         }
-        sleep(GATHER).await;
+        sleep(DEBOUNCE).await;
         while self.events.try_recv().is_ok() {}
     }
 }
@@ -196,8 +201,8 @@ mod tests {
     use watchkeep_model::{Kind, fixture};
 
     #[tokio::test]
-    async fn without_a_change_an_answer_is_made_again_only_when_it_has_grown_old() {
-        let made = async |lasts_ms: Option<u64>, patience: Duration| {
+    async fn without_a_change_a_response_is_rebuilt_only_when_it_expires() {
+        let count_makes = async |lasts_ms: Option<u64>, wait: Duration| {
             let n_made = AtomicU32::new(0);
             let lasts = || lasts_ms.map(|ms| UnixMs(now().0 + ms));
             let make = || {
@@ -206,18 +211,18 @@ mod tests {
             };
             let first = Snapshot { until: lasts(), ..Snapshot::of(0) };
             let (_changes, changes) = watch::channel(1);
-            let news = ChangeSources { changes, reports: None, scrapes: None };
-            let until = Instant::now() + patience;
-            other(first, news, until, make).await.unwrap();
+            let sources = ChangeSources { changes, reports: None, scrapes: None };
+            let deadline = Instant::now() + wait;
+            wait_for_change(first, sources, deadline, make).await.unwrap();
             n_made.into_inner()
         };
-        assert_eq!(made(None, Duration::from_millis(100)).await, 0);
-        // The first that is made is as the one before it.
-        assert_eq!(made(Some(10), PATIENCE).await, 2);
+        assert_eq!(count_makes(None, Duration::from_millis(100)).await, 0);
+        // The first new body equals the initial one.
+        assert_eq!(count_makes(Some(10), PATIENCE).await, 2);
     }
 
     #[test]
-    fn only_reports_of_its_own_service_wake_an_answer() {
+    fn only_reports_of_its_own_service_wake_a_query() {
         let mut state = fixture::empty();
         for (name, job) in [("a", "web"), ("b", "db")] {
             let spec = json!({"job": job, "project": "shop", "targets": ["10.0.0.5:80"]});

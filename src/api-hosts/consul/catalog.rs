@@ -1,7 +1,7 @@
-//! `/v1/catalog`: which services there are, and where.
+//! `/v1/catalog`: the services, their instances and their hosts.
 
 use super::{
-    blocking::{Snapshot, Source, answer},
+    blocking::{Snapshot, Source, respond},
     query::ConsulQuery,
     services::{Instance, instances},
 };
@@ -34,7 +34,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 struct CatalogService {
     /// The host.
     node: String,
-    /// Where it is.
+    /// The host's address.
     address: String,
     /// Name of the cluster.
     datacenter: String,
@@ -43,13 +43,13 @@ struct CatalogService {
     service_id: String,
     /// Name of the scrape job.
     service_name: String,
-    /// Where the instance is.
+    /// The instance's address.
     service_address: String,
     service_port: u16,
     service_tags: Vec<String>,
     /// Labels of its series.
     service_meta: Labels,
-    /// Of its last change.
+    /// The index of its last change.
     modify_index: u64,
 }
 
@@ -57,9 +57,9 @@ struct CatalogService {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct HealthNode {
-    /// What it is called.
+    /// Its name.
     node: String,
-    /// Where it is.
+    /// Its address.
     address: String,
     /// Name of the cluster.
     datacenter: String,
@@ -84,9 +84,9 @@ pub(super) struct AgentService {
     /// Labels of its series.
     meta: Labels,
     port: u16,
-    /// Where it is.
+    /// The instance's address.
     address: String,
-    /// Of its last change.
+    /// The index of its last change.
     modify_index: u64,
 }
 
@@ -104,18 +104,18 @@ impl From<&Instance> for AgentService {
     }
 }
 
-/// Names of all services, each with the tags that its instances have. Waits for a change where `index` is that
-/// of the last answer.
+/// Names of all services, each with the tags of its instances. Waits for a change if `index` is that of the last
+/// response.
 #[utoipa::path(get, path = "/v1/catalog/services", tag = "consul",
     params(("index" = Option<String>, Query, description = "`X-Consul-Index` of the last answer"),
         ("wait" = Option<String>, Query, description = "For how long a change is waited for: `5m`")),
     responses((status = 200, description = "By name", body = BTreeMap<String, Vec<String>>)))]
 async fn catalog_services(
     ScopedDeps(deps): ScopedDeps,
-    asked: ConsulQuery,
-    lasting: StreamAuth,
+    query: ConsulQuery,
+    auth: StreamAuth,
 ) -> Result<Response, Problem> {
-    answer(&deps, &asked, Source::Declared, lasting, |deps| {
+    respond(&deps, &query, Source::Declared, auth, |deps| {
         let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for instance in instances(&deps.state(), None, &BTreeMap::new()) {
             services.entry(instance.service).or_default().extend(instance.tags);
@@ -136,13 +136,13 @@ async fn catalog_services(
 async fn catalog_service(
     ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
-    asked: ConsulQuery,
-    lasting: StreamAuth,
+    query: ConsulQuery,
+    auth: StreamAuth,
 ) -> Result<Response, Problem> {
-    answer(&deps, &asked, Source::Declared, lasting, |deps| {
+    respond(&deps, &query, Source::Declared, auth, |deps| {
         let state = deps.state();
         let all = instances(&state, Some(&name), &BTreeMap::new()).into_iter();
-        let wanted = all.filter(|it| it.has_tags(&asked.tags));
+        let wanted = all.filter(|it| it.has_tags(&query.tags));
         let entry = |it: Instance| CatalogService {
             node: it.host.clone(),
             address: it.host.clone(),
@@ -170,7 +170,7 @@ async fn catalog_nodes(
     query: ConsulQuery,
     auth: StreamAuth,
 ) -> Result<Response, Problem> {
-    answer(&deps, &query, Source::Declared, auth, |deps| {
+    respond(&deps, &query, Source::Declared, auth, |deps| {
         let state = deps.state();
         let all = instances(&state, None, &BTreeMap::new());
         let hosts: BTreeSet<&str> = all.iter().map(|it| it.host.as_str()).collect();

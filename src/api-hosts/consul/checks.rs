@@ -1,4 +1,4 @@
-//! Checks that services report themselves: they pass for as long as their time to live lasts.
+//! TTL checks: a service reports its own status, and a report is valid until the TTL expires.
 //!
 //! Checks that a Consul would run (HTTP, TCP) are not run here: Prometheus scrapes the service.
 
@@ -10,78 +10,78 @@ use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// Where their rows begin.
-const ROWS: &str = "check/";
-/// More than there ever are.
-const MOST: usize = 100_000;
-/// Most targets have one.
-const STRIDE: usize = 4;
+/// The prefix of their row keys.
+const KEY_PREFIX: &str = "check/";
+/// An upper bound that is never reached.
+const MAX_ROWS: usize = 100_000;
+/// Rows per read for one target; most targets have one check.
+const ROWS_PER_READ: usize = 4;
 
-/// How a service does, best first.
+/// The status of a check, best first.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, utoipa::ToSchema,
 )]
 #[serde(rename_all = "lowercase")]
 #[schema(as = CheckStatus)]
 pub(super) enum Status {
-    /// It does what it should. Level 4.
+    /// The service works. Level 4.
     Passing,
-    /// Somebody should look. Level 4.
+    /// The service needs attention. Level 4.
     Warning,
-    /// It does not, or has said nothing for too long. Level 4.
+    /// The service fails, or its TTL has expired. Level 4.
     Critical,
 }
 
-/// A check as it was reported last.
+/// A check with its latest report.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Check {
-    /// For people. Level 4.
+    /// The display name. Level 4.
     pub(super) name: String,
-    /// For how long a report counts, in milliseconds. Level 4.
+    /// How long a report is valid, in milliseconds. Level 4.
     pub(super) ttl_ms: u64,
-    /// What was reported. Level 4.
+    /// The reported status. Level 4.
     pub(super) status: Status,
-    /// The same in words. Level 4.
+    /// The reported text. Level 4.
     pub(super) output: String,
-    /// When. Level 4.
+    /// The time of the report. Level 4.
     pub(super) at: UnixMs,
 }
 
 impl Check {
-    /// How it is once its time may have run out.
+    /// The status at `now`: critical once the TTL has expired.
     pub(super) fn status_at(&self, now: UnixMs) -> Status {
         let is_old = now.0.saturating_sub(self.at.0) > self.ttl_ms;
         if is_old { Status::Critical } else { self.status }
     }
 
-    /// When its time will have run out; `None` = it has.
+    /// When the TTL expires; `None` if it already has.
     pub(super) fn ends(&self, now: UnixMs) -> Option<UnixMs> {
         let end = UnixMs(self.at.0.saturating_add(self.ttl_ms).saturating_add(1));
         (end > now).then_some(end)
     }
 
-    /// Whether a report says what is known already, well before the time runs out: not worth a write.
-    pub(super) fn says_the_same(&self, status: Status, output: &str, now: UnixMs) -> bool {
+    /// Whether a report repeats the stored one in the first third of its TTL, and so is not worth a write.
+    pub(super) fn is_redundant(&self, status: Status, output: &str, now: UnixMs) -> bool {
         let is_fresh = now.0.saturating_sub(self.at.0) < self.ttl_ms / 3;
         is_fresh && self.status == status && self.output == output
     }
 }
 
-/// Those of one target, by their own ids.
+/// The checks of one target, by id.
 pub(super) type Checks = BTreeMap<String, Check>;
 
 /// All checks by the name of their target.
 pub(super) fn all(deps: &Deps) -> Result<BTreeMap<String, Checks>, Problem> {
     let mut all: BTreeMap<String, Checks> = BTreeMap::new();
-    for (key, _, row) in deps.store.rows(Space::Discovery, ROWS.as_bytes(), MOST)? {
-        if let (Some((target, id)), Ok(check)) = (parts(&key), serde_json::from_slice(&row)) {
+    for (key, _, row) in deps.store.rows(Space::Discovery, KEY_PREFIX.as_bytes(), MAX_ROWS)? {
+        if let (Some((target, id)), Ok(check)) = (split_key(&key), serde_json::from_slice(&row)) {
             all.entry(target.to_owned()).or_default().insert(id.to_owned(), check);
         }
     }
     Ok(all)
 }
 
-/// Those of one service by the name of their target, and the index of their last change: no others are read.
+/// The checks of one service by target name, and the index of their last change. Reads no other checks.
 pub(super) fn of_service(
     deps: &Deps,
     service: &str,
@@ -98,26 +98,26 @@ pub(super) fn of_service(
     Ok((all, index))
 }
 
-/// Those of one target, and the index of their last change.
+/// The checks of one target, and the index of their last change.
 pub(super) fn of_target(deps: &Deps, target: &str) -> Result<(Checks, u64), Problem> {
     let (mut checks, mut index) = (Checks::new(), 0);
     let mut start = key(target, "").to_vec();
     loop {
-        let rows = deps.store.rows(Space::Discovery, &start, STRIDE)?;
+        let rows = deps.store.rows(Space::Discovery, &start, ROWS_PER_READ)?;
         let n_rows = rows.len();
         let own = rows
             .into_iter()
-            .take_while(|(key, ..)| parts(key).is_some_and(|(other, _)| other == target));
+            .take_while(|(key, ..)| split_key(key).is_some_and(|(other, _)| other == target));
         let mut n_own = 0;
         for (key, revision, row) in own {
             n_own += 1;
             index = index.max(revision.0);
-            if let (Some((_, id)), Ok(check)) = (parts(&key), serde_json::from_slice(&row)) {
+            if let (Some((_, id)), Ok(check)) = (split_key(&key), serde_json::from_slice(&row)) {
                 checks.insert(id.to_owned(), check);
             }
             start = [&key[..], &[0]].concat();
         }
-        if n_own < n_rows || n_rows < STRIDE {
+        if n_own < n_rows || n_rows < ROWS_PER_READ {
             return Ok((checks, index));
         }
     }
@@ -125,28 +125,28 @@ pub(super) fn of_target(deps: &Deps, target: &str) -> Result<(Checks, u64), Prob
 
 /// Whether a row is a check of a target of `service`.
 pub(super) fn is_of_service(key: &[u8], service: &str, state: &DeclaredState) -> bool {
-    let target = parts(key).and_then(|(target, _)| state.get(Kind::Target, target));
+    let target = split_key(key).and_then(|(target, _)| state.get(Kind::Target, target));
     target.is_some_and(|target| is_in_service(target, service))
 }
 
-/// The target and the id of a check, of its row's key.
-fn parts(key: &[u8]) -> Option<(&str, &str)> {
-    str::from_utf8(key).ok()?.strip_prefix(ROWS)?.split_once('/')
+/// Splits a row's key into the target and the check's id.
+fn split_key(key: &[u8]) -> Option<(&str, &str)> {
+    str::from_utf8(key).ok()?.strip_prefix(KEY_PREFIX)?.split_once('/')
 }
 
-/// One of a target.
+/// One check of a target.
 pub(super) fn one(deps: &Deps, target: &str, id: &str) -> Result<Option<Check>, Problem> {
     let row = deps.store.row(Space::Discovery, &key(target, id))?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }
 
-/// The change that keeps one.
+/// The change that stores a check.
 pub(super) fn put(target: &str, id: &str, check: &Check) -> Result<Change, Problem> {
     let row = serde_json::to_vec(check).map_err(|error| Problem::internal(error.to_string()))?;
     Ok(Change::PutRow(Space::Discovery, key(target, id), row.into()))
 }
 
-/// The changes by which a target has the checks `wanted` in place of `known`.
+/// The changes that replace a target's checks `known` by `wanted`.
 pub(super) fn changes(
     target: &str,
     known: &Checks,
@@ -162,9 +162,9 @@ pub(super) fn changes(
     Ok(changes)
 }
 
-/// The changes that tidy up after targets that went without being deregistered. Blocking: reads all checks.
-pub(super) fn left_behind(deps: &Deps) -> Result<Vec<Change>, Problem> {
-    // In this order: a target comes no later than its checks.
+/// Deletes the checks of targets that were removed without being deregistered. Blocking: reads all checks.
+pub(super) fn delete_orphans(deps: &Deps) -> Result<Vec<Change>, Problem> {
+    // Read the checks first: a target is never written later than its checks, so none is taken for an orphan.
     let (all, state) = (all(deps)?, deps.unconfined_state());
     let gone = all.iter().filter(|(target, _)| state.get(Kind::Target, target).is_none());
     let rows = gone.flat_map(|(target, checks)| checks.keys().map(move |id| key(target, id)));
@@ -172,5 +172,5 @@ pub(super) fn left_behind(deps: &Deps) -> Result<Vec<Change>, Problem> {
 }
 
 fn key(target: &str, id: &str) -> Bytes {
-    format!("{ROWS}{target}/{id}").into()
+    format!("{KEY_PREFIX}{target}/{id}").into()
 }

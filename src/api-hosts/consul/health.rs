@@ -2,7 +2,7 @@
 //! that follows its scrape.
 
 use super::{
-    blocking::{Snapshot, Source, answer},
+    blocking::{Snapshot, Source, respond},
     catalog::{AgentService, HealthNode},
     checks::{self, Check, Status},
     query::ConsulQuery,
@@ -49,16 +49,16 @@ struct HealthCheck {
     node: String,
     #[serde(rename = "CheckID")]
     check_id: String,
-    /// For people.
+    /// The display name.
     name: String,
-    /// How it is now.
+    /// Its current status.
     status: Status,
-    /// The same in words.
+    /// A description of the status.
     output: String,
-    /// Of which instance.
+    /// Id of the instance.
     #[serde(rename = "ServiceID")]
     service_id: String,
-    /// Of which service.
+    /// Name of the service.
     service_name: String,
 }
 
@@ -85,7 +85,7 @@ async fn health_service(
     }
     let source = Source::Health(&name, needs_scrapes.then(|| ScrapeWatch::new(&state)));
     let make = |deps: &Deps| health(deps, &name, &query, &scrapes::latest(&state), now());
-    answer(&deps, &query, source, auth, make).await
+    respond(&deps, &query, source, auth, make).await
 }
 
 /// The checks of all registered services. Other targets are left out: scripts deregister what is critical here.

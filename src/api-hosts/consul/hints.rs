@@ -1,15 +1,15 @@
-//! Where reported checks were found last. Services report every few seconds, and a check that is not called after
-//! its service would be looked for among all of them each time.
+//! Remembers the target in which each reported check was last found. Services report every few seconds, and a check
+//! that is not named after its service would otherwise need a scan of all checks each time.
 
 use std::{
     collections::HashMap,
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// More than there ever are; then it begins anew.
-const MOST: usize = 100_000;
+/// The map is cleared when it reaches this size.
+const CAPACITY: usize = 100_000;
 
-/// Targets by who reports a check, and its id. A hint: whoever takes it looks whether the check is there.
+/// Target names by actor and check id. Only a hint: the caller verifies that the check is there.
 #[derive(Default)]
 pub(crate) struct Hints(Mutex<HashMap<(String, String), String>>);
 
@@ -20,7 +20,7 @@ impl Hints {
 
     pub(super) fn set(&self, actor: &str, id: &str, target: &str) {
         let mut all = self.all();
-        if all.len() >= MOST {
+        if all.len() >= CAPACITY {
             all.clear();
         }
         all.insert((actor.to_owned(), id.to_owned()), target.to_owned());

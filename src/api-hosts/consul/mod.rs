@@ -1,5 +1,5 @@
-//! The part of Consul's HTTP API that scripts and discoveries use, on `/v1`: what is registered there becomes
-//! `target` objects, and the catalogue has all targets that whoever asks may see.
+//! The part of Consul's HTTP API that scripts and service discovery use, on `/v1`. A registered service becomes a
+//! `target` object, and the catalogue lists all targets that the client may see.
 //!
 //! ```text
 //! register ─► target ─► services, instances ─► catalog ─► blocking ─► response
@@ -8,8 +8,8 @@
 //!        scrapes ────────────────┘
 //! ```
 //!
-//! Names of parameters and fields are Consul's own, and so are the forms of its errors: plain text, and 403 for
-//! everybody who may not. Unknown parameters are ignored, as in Consul, except those that select (`query`).
+//! Parameters, fields and errors have Consul's names and formats: errors are plain text, and every failure of
+//! authentication is a 403. Unknown parameters are ignored, as in Consul, except those that select (`query`).
 
 mod agent;
 mod blocking;

@@ -6,19 +6,19 @@ use std::time::Duration;
 use watchkeep_model::duration::parse_duration;
 use watchkeep_web::{AppState, error::Problem};
 
-/// Longest wait for a change, as Consul has it.
+/// The longest wait for a change, as in Consul.
 const WAIT_MAX: Duration = Duration::from_mins(10);
-/// Wait where nothing is said.
-const WAIT: Duration = Duration::from_mins(5);
+/// The wait if the client gives none.
+const DEFAULT_WAIT: Duration = Duration::from_mins(5);
 
-/// What a question says besides its path.
+/// The query parameters of a request.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ConsulQuery {
-    /// Index of the last answer: wait for another one.
+    /// The index of the client's last response; makes it a blocking query.
     pub(super) index: Option<u64>,
-    /// For how long.
+    /// How long to wait for a change.
     pub(super) wait: Option<Duration>,
-    /// All of them.
+    /// An instance must have all of these tags.
     pub(super) tags: Vec<String>,
     /// Only instances of which no check fails.
     pub(super) passing: bool,
@@ -28,23 +28,23 @@ impl FromRequestParts<AppState> for ConsulQuery {
     type Rejection = Problem;
     async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
-        let pairs = pairs.map_err(|refused| Problem::bad_query(refused.body_text()))?;
+        let pairs = pairs.map_err(|rejection| Problem::bad_query(rejection.body_text()))?;
         Self::of(&pairs.0)
     }
 }
 
 impl ConsulQuery {
     pub(super) fn of(pairs: &[(String, String)]) -> Result<Self, Problem> {
-        let mut asked = Self::default();
+        let mut query = Self::default();
         for (name, value) in pairs {
             match name.as_str() {
                 "index" if !value.is_empty() => {
                     let index = value.parse().map_err(|_| Problem::bad_query("Invalid index"))?;
-                    asked.index = Some(index).filter(|index| *index > 0);
+                    query.index = Some(index).filter(|index| *index > 0);
                 }
-                "wait" if !value.is_empty() => asked.wait = Some(wait(value)?),
-                "tag" => asked.tags.push(value.clone()),
-                "passing" => asked.passing = !matches!(value.as_str(), "0" | "false"),
+                "wait" if !value.is_empty() => query.wait = Some(wait(value)?),
+                "tag" => query.tags.push(value.clone()),
+                "passing" => query.passing = !matches!(value.as_str(), "0" | "false"),
                 "filter" if !value.is_empty() => {
                     let detail = "Failed to create boolean expression evaluator: `filter` is not supported \
                                   here; use `tag`";
@@ -57,12 +57,12 @@ impl ConsulQuery {
                 _ => {}
             }
         }
-        Ok(asked)
+        Ok(query)
     }
 
-    /// For how long an answer may take.
-    pub(super) fn patience(&self) -> Duration {
-        self.wait.unwrap_or(WAIT).min(WAIT_MAX)
+    /// How long a blocking query waits.
+    pub(super) fn timeout(&self) -> Duration {
+        self.wait.unwrap_or(DEFAULT_WAIT).min(WAIT_MAX)
     }
 }
 

@@ -1,7 +1,7 @@
-//! `/v1/agent/service/register` and `deregister`: a service is a `target`, in the project of whoever registers it.
+//! `/v1/agent/service/register` and `deregister`: a service is a `target` in the client's project.
 //!
-//! Its name is the scrape job; where there is none of that name, one is made with it. Its metadata are labels,
-//! `project` among them says which project where the token is good for several.
+//! The service's name is the scrape job, which is created if it does not exist. Its metadata become labels; `project`
+//! among them selects the project if the token is valid for several.
 
 use super::{
     checks::{self, Check, Checks, Status},
@@ -18,7 +18,7 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Belonging},
 };
-use watchkeep_admission::{Delete, Expect, Put, Request, authorize::plain_jobs as brought_jobs};
+use watchkeep_admission::{Delete, Expect, Put, Request, authorize::plain_jobs};
 use watchkeep_base::clock::now;
 use watchkeep_discovery::fitting;
 use watchkeep_model::duration::parse_duration;
@@ -37,12 +37,12 @@ use watchkeep_web::{
     routes,
 };
 
-/// How often a service is registered anew because others register the same.
-const ATTEMPTS: usize = 5;
-/// Checks of one service: each is a row, and whoever sends thousands would hide those of others.
+/// Attempts at a registration that conflicts with concurrent ones.
+const MAX_ATTEMPTS: usize = 5;
+/// The most checks of one service. Each is a row, and thousands would crowd out those of other services.
 const CHECKS_MAX: usize = 100;
-/// A check whose time to live cannot be read.
-const TTL: Duration = Duration::from_secs(30);
+/// The TTL of a check whose own cannot be parsed.
+const FALLBACK_TTL: Duration = Duration::from_secs(30);
 
 pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     let writer = Policy::Write(Kind::Target);
@@ -53,16 +53,16 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, utoipa::ToSchema)]
 #[serde(default)]
 pub(super) struct Registration {
-    /// Unique; the name where there is none.
+    /// Unique; defaults to the name.
     #[schema(rename = "ID")]
     id: Option<String>,
-    /// Which service: the scrape job.
+    /// The service's name, which becomes the scrape job.
     #[schema(rename = "Name")]
     name: String,
-    /// For clients that ask by them.
+    /// Clients can filter by them.
     #[schema(rename = "Tags")]
     tags: Option<Vec<String>>,
-    /// Where it is; none = where the request comes from.
+    /// Defaults to the address that the request comes from.
     #[schema(rename = "Address")]
     address: Option<String>,
     #[schema(rename = "Port")]
@@ -73,12 +73,12 @@ pub(super) struct Registration {
     /// A check that the service reports itself: `{"TTL": "30s"}`.
     #[schema(rename = "Check", value_type = Object)]
     check: Option<Value>,
-    /// Several of them.
+    /// Several such checks.
     #[schema(rename = "Checks", value_type = Vec<Object>)]
     checks: Option<Vec<Value>>,
 }
 
-/// Register a service: it becomes a target. The same once more changes nothing.
+/// Register a service, which becomes a target. Registering it again changes nothing.
 #[utoipa::path(put, path = "/v1/agent/service/register", tag = "consul",
     request_body = Registration,
     responses((status = 200, description = "It is one")))]
@@ -98,14 +98,14 @@ async fn register_service(
     let it: Registration = read(&body)?;
     let mut attempts = 1;
     loop {
-        let done = register(&deps, &author, &it, &own, from).await;
-        let is_late = done.as_ref().is_err_and(|problem| {
+        let result = register(&deps, &author, &it, &own, from).await;
+        let is_conflict = result.as_ref().is_err_and(|problem| {
             matches!(problem.status, StatusCode::CONFLICT | StatusCode::PRECONDITION_FAILED)
         });
-        if !is_late || attempts == ATTEMPTS {
-            return done.map(|()| StatusCode::OK);
+        if !is_conflict || attempts == MAX_ATTEMPTS {
+            return result.map(|()| StatusCode::OK);
         }
-        // Instances of a new service start together, and each brings its scrape job.
+        // Instances of a new service start together, and each tries to create the scrape job.
         (attempts, author) = (attempts + 1, author.with_new_id());
     }
 }
@@ -123,10 +123,10 @@ async fn register(
     let (known, _) = checks::of_target(deps, target.as_str())?;
     let mut rows = checks::changes(target.as_str(), &known, &it.checks(&id, now(), &known))?;
     if puts.last().is_some_and(|put| put.expect == Expect::Absent) {
-        // Not each time: clients register again and again.
-        let tidying = deps.clone();
-        let tidy = move || checks::left_behind(&tidying);
-        rows.extend(off_runtime(tidy).await??);
+        // Clean up only with a new target: clients register the same service again and again.
+        let deps_for_cleanup = deps.clone();
+        let cleanup = move || checks::delete_orphans(&deps_for_cleanup);
+        rows.extend(off_runtime(cleanup).await??);
     }
     let mut request = Request { puts, ..author.request("registered") };
     request.rows.extend(rows.clone());
@@ -137,7 +137,7 @@ async fn register(
     Ok(())
 }
 
-/// Take a service out: its target goes. The scrape job stays.
+/// Deregister a service, which deletes its target. The scrape job stays.
 #[utoipa::path(put, path = "/v1/agent/service/deregister/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the service")),
     responses((status = 200, description = "It is gone")))]
@@ -174,7 +174,7 @@ pub(super) fn read(body: &[u8]) -> Result<Registration, Problem> {
     }
 }
 
-/// Reads a body whatever the case of its fields is.
+/// Parses a body with field names in any letter case.
 pub(super) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let fields: Map<String, Value> = json(body).map_err(|problem| {
         Problem::malformed(format!("Request decode failed: {}", problem.detail))
@@ -187,7 +187,7 @@ fn lower(fields: Map<String, Value>) -> Value {
     fields.into_iter().map(|(name, value)| (name.to_ascii_lowercase(), value)).collect()
 }
 
-/// What becomes of a registration.
+/// The objects for a registration.
 #[derive(Debug)]
 pub(super) struct Service {
     pub(super) id: String,
@@ -195,7 +195,7 @@ pub(super) struct Service {
     pub(super) puts: Vec<Put>,
 }
 
-/// The objects of a registration; `own` = the projects in which whoever sends it may declare targets.
+/// Converts a registration. `own` are the projects in which the client may declare targets.
 pub(super) fn service(
     it: &Registration,
     state: &DeclaredState,
@@ -225,7 +225,7 @@ pub(super) fn service(
     let mut labels = meta;
     fitting(&mut labels, &state.project_labels(&project));
     let targets = vec![format!("{host}:{port}")];
-    let there = registered(state, &id, own).min_by_key(|there| there.spec["project"] != project);
+    let existing = registered(state, &id, own).min_by_key(|existing| existing.spec["project"] != project);
     let spec = Target {
         title: String::new(),
         job: job.to_string(),
@@ -235,8 +235,8 @@ pub(super) fn service(
         shard: None,
         check: None,
     };
-    let name = there.map_or_else(|| free(&id, state), |there| there.name.clone());
-    let mut labels = there.map(|there| there.labels.clone()).unwrap_or_default();
+    let name = existing.map_or_else(|| unused_name(&id, state), |existing| existing.name.clone());
+    let mut labels = existing.map(|existing| existing.labels.clone()).unwrap_or_default();
     labels.insert(ID.to_owned(), id.clone());
     labels.remove(SERVICE);
     if it.name != job.as_str() {
@@ -248,16 +248,16 @@ pub(super) fn service(
     }
     let (kind, target) = (Kind::Target, name.clone());
     let mut put = Put::new(Declared { kind, name, labels, spec: json!(spec) });
-    if there.is_none() {
-        // Whoever got that name a moment ago keeps it.
+    if existing.is_none() {
+        // If another registration has just taken that name, it keeps it.
         put.expect = Expect::Absent;
     }
-    let mut puts = brought_jobs::missing(state, std::slice::from_ref(&put));
+    let mut puts = plain_jobs::missing(state, std::slice::from_ref(&put));
     puts.push(put);
     Ok(Service { id, target, puts })
 }
 
-/// The project that is meant: the one that is named, else the only one that there is for the author.
+/// The named project, else the only one in which the client may declare targets.
 fn project(
     named: Option<String>,
     state: &DeclaredState,
@@ -277,7 +277,7 @@ fn project(
 }
 
 /// A name for an id that no other target has.
-fn free(id: &str, state: &DeclaredState) -> Name {
+fn unused_name(id: &str, state: &DeclaredState) -> Name {
     let wanted = object_name(id).map_or_else(|| "service".to_owned(), |name| name.to_string());
     let numbered = (2_u32..).map(|n| format!("{wanted}-{n}"));
     let mut all = [wanted.clone()].into_iter().chain(numbered);
@@ -290,7 +290,7 @@ fn free(id: &str, state: &DeclaredState) -> Name {
 }
 
 impl Registration {
-    /// Checks that the service reports itself. What was reported of them counts on.
+    /// The TTL checks of the registration. Those that are already `known` keep their last report.
     pub(super) fn checks(&self, id: &str, now: UnixMs, known: &Checks) -> Checks {
         let all: Vec<Value> =
             self.check.iter().chain(self.checks.iter().flatten()).cloned().collect();
@@ -301,9 +301,9 @@ impl Registration {
             let check = lower(check);
             let text = |field: &str| check[field].as_str().filter(|text| !text.is_empty());
             let Some(ttl) = text("ttl") else { continue };
-            let usual = if is_one { format!("service:{id}") } else { format!("service:{id}:{n}") };
-            let called = text("checkid").or_else(|| text("id")).map_or(usual, str::to_owned);
-            let ttl = parse_duration(ttl).unwrap_or(TTL).as_millis();
+            let default_id = if is_one { format!("service:{id}") } else { format!("service:{id}:{n}") };
+            let check_id = text("checkid").or_else(|| text("id")).map_or(default_id, str::to_owned);
+            let ttl = parse_duration(ttl).unwrap_or(FALLBACK_TTL).as_millis();
             let ttl_ms = u64::try_from(ttl).unwrap_or(u64::MAX);
             let status = match text("status") {
                 Some("passing") => Status::Passing,
@@ -313,11 +313,11 @@ impl Registration {
             let name = text("name")
                 .map_or_else(|| format!("Service '{}' check", self.name), str::to_owned);
             let new = Check { name, ttl_ms, status, output: String::new(), at: now };
-            let check = match known.get(&called) {
+            let check = match known.get(&check_id) {
                 Some(known) => Check { name: new.name, ttl_ms, ..known.clone() },
                 None => new,
             };
-            checks.insert(called, check);
+            checks.insert(check_id, check);
         }
         checks
     }

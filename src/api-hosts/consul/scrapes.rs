@@ -17,7 +17,7 @@ use watchkeep_web::{
     single_flight::{SingleFlight, Staleness},
 };
 
-/// A result counts for so long while Prometheus has none, so that its restart takes no service out of use.
+/// A result stays valid this long while Prometheus has none, so that its restart takes no service out of use.
 const KEEP_MS: u64 = 5 * 60_000;
 /// How often a blocking query looks for new results.
 const POLL: Duration = Duration::from_secs(1);

@@ -44,12 +44,12 @@ impl Instance {
     }
 }
 
-/// The id under which a target is known, were it registered or not.
+/// The id under which a target was registered, else its name.
 pub(super) fn id_of(target: &Resource) -> &str {
     target.labels.get(ID).map_or_else(|| target.name.as_str(), String::as_str)
 }
 
-/// The letters of a text that a name may have.
+/// Converts a text into a valid object name.
 pub(super) fn object_name(text: &str) -> Option<Name> {
     let keep =
         |c: char| if c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-') { c } else { '-' };
@@ -69,7 +69,7 @@ pub(super) fn is_in_service(target: &Resource, service: &str) -> bool {
     service_of(target).eq_ignore_ascii_case(service)
 }
 
-/// The targets of these projects that are known under an id: others may use the same one for theirs.
+/// The targets of these projects with this id. Other projects may use the same id.
 pub(super) fn registered<'s>(
     state: &'s DeclaredState,
     id: &str,
@@ -103,7 +103,7 @@ pub(super) fn instances(
         let own = checks.get(object.name.as_str()).into_iter().flatten();
         let own: Vec<_> = own.map(|(id, check)| (id.clone(), check.clone())).collect();
         for (at, address) in target.targets.iter().enumerate() {
-            // What an exporter is to probe has no port.
+            // A URL that an exporter probes has no port.
             let Some((host, port)) = spec::host_and_port(address) else { continue };
             found.push(Instance {
                 id: if at == 0 { id.to_owned() } else { format!("{id}:{at}") },

@@ -1,4 +1,4 @@
-//! Registrations as clients send them, and what becomes of them.
+//! Registrations as clients send them, and the objects that they become.
 
 use super::{
     checks::{Check, Status},
@@ -43,7 +43,7 @@ fn register(state: &mut DeclaredState, body: &Value) -> Result<Vec<String>, Stri
     Ok(keys)
 }
 
-fn seen(state: &DeclaredState, service: &str) -> Vec<Instance> {
+fn instances_of(state: &DeclaredState, service: &str) -> Vec<Instance> {
     instances(state, Some(service), &BTreeMap::new())
 }
 
@@ -57,7 +57,7 @@ fn a_service_is_registered_in_either_spelling_and_found_again() {
         json!({"name": "cache", "address": "10.0.0.7", "port": 6379, "check": {"ttl": "10s"}});
     let made = ["scrape-job/cache", "target/cache"].map(str::to_owned).to_vec();
     assert_eq!(register(&mut state, &python), Ok(made));
-    let [web] = &seen(&state, "web")[..] else { panic!("{state:?}") };
+    let [web] = &instances_of(&state, "web")[..] else { panic!("{state:?}") };
     assert_eq!((web.id.as_str(), web.host.as_str(), web.port), ("Web 1", "10.0.0.9", 80));
     assert!(web.has_tags(&["a".into(), "b".into()]) && !web.has_tags(&["c".into()]));
     let labels = json!({"rack": "r1", "environment": "test", "project": "shop"});
@@ -65,7 +65,7 @@ fn a_service_is_registered_in_either_spelling_and_found_again() {
     // Once more, at another port: the same target.
     let again = json!({"id": "Web 1", "name": "web", "port": 81});
     assert_eq!(register(&mut state, &again), Ok(vec!["target/web-1".to_owned()]));
-    assert_eq!(seen(&state, "web").len(), 1);
+    assert_eq!(instances_of(&state, "web").len(), 1);
     // Another id that makes the same name is another target.
     let other = json!({"id": "web-1", "name": "web", "port": 82});
     assert_eq!(register(&mut state, &other), Ok(vec!["target/web-1-2".to_owned()]));
@@ -90,12 +90,12 @@ fn an_id_that_another_project_uses_is_free_for_this_one() {
         assert_eq!(register(&mut state, &go), Ok(vec!["target/web-2".to_owned()]));
     }
     let projects: Vec<_> =
-        seen(&state, "web").into_iter().map(|it| it.meta["project"].clone()).collect();
+        instances_of(&state, "web").into_iter().map(|it| it.meta["project"].clone()).collect();
     assert_eq!(projects, ["bank", "shop"]);
 }
 
 #[test]
-fn what_somebody_declares_meanwhile_is_not_replaced() {
+fn a_target_that_was_declared_meanwhile_is_not_replaced() {
     let mut state = site();
     let cache = read_json(&json!({"name": "cache", "address": "10.0.0.7", "port": 6379}));
     let mut expected = || {
@@ -109,7 +109,7 @@ fn what_somebody_declares_meanwhile_is_not_replaced() {
 }
 
 #[test]
-fn a_check_passes_for_as_long_as_its_time_lasts() {
+fn a_check_passes_until_its_ttl_expires() {
     let body = json!({"Name": "web", "Port": 1, "Checks": [{"TTL": "10s"}, {"HTTP": "http://x"}]});
     let checks = read_json(&body).checks("w", UnixMs(0), &BTreeMap::new());
     let (id, first) = checks.first_key_value().unwrap();
@@ -117,8 +117,8 @@ fn a_check_passes_for_as_long_as_its_time_lasts() {
     let passing = Check { status: Status::Passing, ..first.clone() };
     assert_eq!(passing.status_at(UnixMs(10_000)), Status::Passing);
     assert_eq!(passing.status_at(UnixMs(10_001)), Status::Critical);
-    assert!(passing.says_the_same(Status::Passing, "", UnixMs(3_000)));
-    assert!(!passing.says_the_same(Status::Passing, "", UnixMs(4_000)));
+    assert!(passing.is_redundant(Status::Passing, "", UnixMs(3_000)));
+    assert!(!passing.is_redundant(Status::Passing, "", UnixMs(4_000)));
     let known = BTreeMap::from([(id.clone(), passing.clone())]);
     assert_eq!(read_json(&body).checks("w", UnixMs(9), &known)[id].status, Status::Passing);
 }
@@ -132,19 +132,19 @@ fn a_service_with_thousands_of_checks_is_refused() {
 }
 
 #[test]
-fn a_question_is_read_as_consul_reads_it() {
+fn a_query_is_parsed_as_consul_parses_it() {
     let of = |pairs: &[(&str, &str)]| {
         let pairs: Vec<_> =
             pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         ConsulQuery::of(&pairs)
     };
-    let asked = of(&[("index", "7"), ("wait", "1m30s"), ("stale", ""), ("passing", "")]).unwrap();
+    let query = of(&[("index", "7"), ("wait", "1m30s"), ("stale", ""), ("passing", "")]).unwrap();
     assert_eq!(
-        (asked.index, asked.patience(), asked.passing),
+        (query.index, query.timeout(), query.passing),
         (Some(7), Duration::from_secs(90), true)
     );
     assert_eq!(of(&[("index", "0")]).unwrap().index, None);
-    assert_eq!(of(&[("wait", "99h")]).unwrap().patience(), Duration::from_mins(10));
+    assert_eq!(of(&[("wait", "99h")]).unwrap().timeout(), Duration::from_mins(10));
     for bad in [("index", "x"), ("wait", "soon"), ("filter", "Service.Port == 1")] {
         assert!(of(&[bad]).is_err(), "{bad:?}");
     }
@@ -161,7 +161,7 @@ proptest! {
         let mut wanted = ids;
         wanted.sort_unstable();
         wanted.dedup();
-        let mut found: Vec<String> = seen(&state, "web").into_iter().map(|it| it.id).collect();
+        let mut found: Vec<String> = instances_of(&state, "web").into_iter().map(|it| it.id).collect();
         found.sort_unstable();
         prop_assert_eq!(found, wanted);
     }

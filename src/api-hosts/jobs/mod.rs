@@ -27,11 +27,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// What a job has reported. Times are RFC 3339.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct JobStatus {
-    /// What the job calls; only for who may change the job. Every node takes it.
+    /// The URL that the job calls; only for clients that may change the job. Every node accepts it.
     address: Option<String>,
     /// It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`.
     sender: bool,
-    /// What a sender authenticates with; only for who may change it.
+    /// A sender's token; only for clients that may change it.
     token: Option<String>,
     /// When the next run is due, without the grace time.
     due: String,
@@ -116,8 +116,8 @@ fn find<'s>(deps: &Deps, state: &'s DeclaredState, wanted: &str) -> Option<&'s R
     )
 }
 
-/// In the form of a UUID, which Healthchecks' clients expect. It is derived, so it is in no export or history, and
-/// outlasts a restore. With the project in it, a job that changes hands gets another.
+/// A job's secret key, in the form of a UUID, which Healthchecks' clients expect. It is derived, so it is in no export
+/// or history, and survives a restore. It depends on the project, so a job that moves to another one gets a new key.
 fn key(deps: &Deps, job: &Resource) -> String {
     let (project, generation) =
         (&job.spec["project"], job.spec["generation"].as_u64().unwrap_or(0));

@@ -100,7 +100,7 @@ async fn post_ping_event(
         )
     })?;
     state.cache::<RateLimit>().count(&job.name, REPORTS_A_MINUTE, at)?;
-    // No query is a reason to refuse a report.
+    // A malformed query string is no reason to refuse a report.
     let mut pairs = query.as_deref().unwrap_or_default().split('&');
     let run = pairs.find_map(|pair| RunId::parse(pair.strip_prefix("rid=")?));
     let output = output(body).await;
@@ -108,7 +108,7 @@ async fn post_ping_event(
     let changes = changes.map_err(|error| Problem::internal(error.to_string()))?;
     let command = Command::new(format!("job/{}", job.name), "a job reports", Vec::new(), changes);
     let command = command.map_err(|error| Problem::internal(error.to_string()))?;
-    // It goes on if the client stops waiting for an election.
+    // A task of its own, so that the write goes on if the client gives up during an election.
     let written =
         tokio::spawn(async move { deps.store.write(command, WRITE_DEADLINE).await }).await;
     written.map_err(|error| Problem::internal(error.to_string()))??;
