@@ -1,5 +1,5 @@
-//! `GET /api/v1/session/oidc` and its callback: to the OpenID provider's page and back. Both
-//! answer browsers, always with a redirect; what went wrong is told by the sign-in page.
+//! `GET /api/v1/session/oidc` and its callback: sends the browser to the OpenID provider and takes it back. Both always
+//! respond with a redirect; the sign-in page shows any error.
 
 use super::{
     session::{add_cookies, set_cookie, set_named_cookie},
@@ -31,7 +31,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(begin_oidc)).add(Policy::Open, routes!(finish_oidc))
 }
 
-/// Where to go on.
+/// The path to return to after the sign-in.
 #[derive(Deserialize)]
 pub(crate) struct StartQuery {
     #[serde(default)]
@@ -45,14 +45,14 @@ pub(crate) struct StartQuery {
 async fn begin_oidc(
     State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
-    Query(asked): Query<StartQuery>,
+    Query(query): Query<StartQuery>,
     scheme: Option<Extension<Scheme>>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let scheme = scheme.map(|Extension(scheme)| scheme);
     let base = state.settings().base_path.as_str();
-    let next = asked.next.filter(|next| oidc::is_local(next)).unwrap_or_else(|| base.to_owned());
+    let next = query.next.filter(|next| oidc::is_local(next)).unwrap_or_else(|| base.to_owned());
     let begun = async {
         let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
         let redirect = callback(&state, &deps, scheme, &uri, &headers)?;
@@ -69,7 +69,7 @@ async fn begin_oidc(
     Ok((cookie, see_other(&to)?).into_response())
 }
 
-/// Back from the provider: opens the session.
+/// The provider's callback: opens the session.
 #[utoipa::path(get, path = "/api/v1/session/oidc/callback", tag = "session",
     params(("code" = Option<String>, Query, description = "Of the provider"),
            ("state" = Option<String>, Query, description = "Of the sign-in that was begun"),
@@ -80,7 +80,7 @@ async fn finish_oidc(
     State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
-    answer: Result<Query<oidc::CallbackQuery>, Problem>,
+    query: Result<Query<oidc::CallbackQuery>, Problem>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let key = deps.data_key.clone();
@@ -89,15 +89,15 @@ async fn finish_oidc(
     let finished = async {
         let unfinished = |why: &str| OidcError::Unfinished(why.to_owned());
         let pending = pending.ok_or_else(|| unfinished("this browser began none"))?;
-        let Query(answer) = answer.map_err(|problem| unfinished(&problem.detail))?;
+        let Query(query) = query.map_err(|problem| unfinished(&problem.detail))?;
         let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
-        let person = oidc.finish(&pending, &answer).await?;
+        let person = oidc.finish(&pending, &query).await?;
         Ok((person, pending.next))
     };
     let (person, next) = match finished.await {
         Ok(finished) => finished,
         Err(error) => {
-            // Anybody can come back without having begun.
+            // Anybody can call this without having begun a sign-in, so that is not audited.
             if !matches!(error, OidcError::Unfinished(_)) {
                 let note = origin.note("", Verb::SignIn);
                 state.refusals().add(note, code(&error), "GET /api/v1/session/oidc/callback");
@@ -112,17 +112,17 @@ async fn finish_oidc(
     tracing::info!(actor, proof, "signed in by the OpenID provider");
     let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), true);
     let cookies = set_cookie(&state, &id, lifetime_ms / 1000);
-    let mut answer = (forget(&state), see_other(&next)?).into_response();
-    add_cookies(answer.headers_mut(), &cookies);
-    Ok(answer)
+    let mut response = (clear_pending(&state), see_other(&next)?).into_response();
+    add_cookies(response.headers_mut(), &cookies);
+    Ok(response)
 }
 
-/// What was begun is over, whatever came of it.
-fn forget(state: &AppState) -> HeaderMap {
+/// Clears the cookie of the pending sign-in.
+fn clear_pending(state: &AppState) -> HeaderMap {
     set_named_cookie(state, state.settings().oidc_cookie_name(), "", 0)
 }
 
-/// Where the provider is to send the browser back to: this portal as the browser names it.
+/// The redirect URI: the configured public URL, else the portal as the browser addresses it.
 fn callback(
     state: &AppState,
     deps: &Deps,
@@ -148,10 +148,10 @@ const fn code(error: &OidcError) -> &'static str {
     }
 }
 
-/// The sign-in page, which tells what happened; details are for the log.
+/// Redirects to the sign-in page with the error's code. The details go to the log.
 fn refused(state: &AppState, error: &OidcError) -> Response {
     let code = code(error);
-    // Anybody can come back without having begun: that must not fill the log.
+    // Anybody can call this without having begun a sign-in, which must not fill the log.
     if matches!(error, OidcError::Unfinished(_)) {
         tracing::debug!(code, %error, "sign-in by the OpenID provider not finished");
     } else {
@@ -159,7 +159,7 @@ fn refused(state: &AppState, error: &OidcError) -> Response {
     }
     let page = format!("{}?refused={code}", state.settings().base_path);
     match see_other(&page) {
-        Ok(page) => (forget(state), page).into_response(),
+        Ok(page) => (clear_pending(state), page).into_response(),
         Err(problem) => problem.into_response(),
     }
 }

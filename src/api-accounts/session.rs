@@ -32,14 +32,14 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::SignedIn, routes!(sign_out))
 }
 
-/// What signing in takes.
+/// The credentials of a sign-in.
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SignIn {
     /// Name of the account.
     pub(super) user: String,
     pub(super) password: String,
-    /// Code of the second factor, where the account has one: asked for by `WK-2026`.
+    /// Code of the second factor, if the account has one: `WK-2026` asks for it.
     #[serde(default)]
     pub(super) totp: Option<String>,
 }
@@ -49,16 +49,16 @@ pub(crate) struct SignIn {
 pub struct Session {
     /// As the history shows it.
     pub user: String,
-    /// For people.
+    /// The display name.
     pub title: String,
-    /// `viewer`, `developer`, `operator` or `admin`: the highest, wherever it is held, of declared
-    /// roles their base. `none` = none: the account's role is there no more.
+    /// The highest role in any project: `viewer`, `developer`, `operator` or `admin`. A declared role counts as its base.
+    /// `none` if the account's role has been deleted.
     pub role: String,
-    /// Titles of the declared roles it has, their names where they have none.
+    /// The titles of its declared roles, or else their names.
     pub declared_roles: Vec<String>,
-    /// Kinds of which it may change objects that belong to projects, somewhere at least.
+    /// Kinds whose objects it may change in at least one project.
     pub changes: Vec<String>,
-    /// Kinds of which it may change all objects, also those that belong to nobody.
+    /// Kinds whose objects it may all change, including shared ones.
     pub changes_shared: Vec<String>,
     /// The role that is held everywhere; null = none: only `projects` can be seen.
     pub everywhere: Option<String>,
@@ -70,7 +70,7 @@ pub struct Session {
     /// The first page the account chose: `manager`, `developer` or `operations`; null = by role.
     #[schema(value_type = Option<String>)]
     pub home: Option<Home>,
-    /// Where one signs out at the provider who vouched, too; null = nobody did, or offers none.
+    /// The provider's sign-out page; null for a local account, and if the provider has none.
     pub sign_out_url: Option<String>,
 }
 
@@ -128,7 +128,7 @@ fn declared_roles(state: &DeclaredState, identity: &Identity) -> Vec<String> {
     titles
 }
 
-/// Sign in: answers with the session cookie.
+/// Sign in: responds with the session cookie.
 #[utoipa::path(post, path = "/api/v1/session", tag = "session", request_body = SignIn,
     responses((status = 201, description = "Signed in", body = Session)))]
 async fn sign_in(
@@ -137,7 +137,7 @@ async fn sign_in(
     request: Request,
 ) -> Result<Response, Problem> {
     let (parts, body) = request.into_parts();
-    // Nothing is at stake with a cookie yet, but no other site may sign somebody in as itself.
+    // No cookie is at stake yet, but another site must not sign the browser in to an account of its own (login CSRF).
     if parts.headers.contains_key(header::ORIGIN) && auth::own_origin(&parts).is_err() {
         let detail = "the Origin header names another site";
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2023", detail));
@@ -149,29 +149,29 @@ async fn sign_in(
     let SecretJson(form) =
         <SecretJson<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &state)
             .await?;
-    // Of nobody's name nothing is kept: it may be a password in the wrong field.
-    let named = account(&deps.unconfined_state(), &form.user)
+    // An unknown name is not audited: it may be a password that was typed into the wrong field.
+    let audited_name = account(&deps.unconfined_state(), &form.user)
         .map_or_else(String::new, |_| form.user.clone());
-    // Names of accounts have no capitals, and directories do not tell them apart.
-    let counted_as = form.user.to_lowercase();
-    let known = known_browser(&deps, &headers, &counted_as)?;
-    let unfinished = form.totp.as_deref().is_none_or(str::is_empty);
+    // Account names are lower case, and directories ignore case.
+    let throttle_name = form.user.to_lowercase();
+    let known = known_browser(&deps, &headers, &throttle_name)?;
+    let has_no_code = form.totp.as_deref().is_none_or(str::is_empty);
     let (identity, id) =
-        sign_in::enter(&deps, form, (from, known), &origin).await.inspect_err(|problem| {
-            // Who is asked for a code is not refused yet.
-            if is_refusal(problem) && !(unfinished && problem.code == CODE_NEEDED) {
-                let note = origin.note(&named, Verb::SignIn);
+        sign_in::open_session(&deps, form, (from, known), &origin).await.inspect_err(|problem| {
+            // Being asked for a code is not a refusal.
+            if is_refusal(problem) && !(has_no_code && problem.code == CODE_NEEDED) {
+                let note = origin.note(&audited_name, Verb::SignIn);
                 state.refusals().add(note, problem.code, "POST /api/v1/session");
             }
         })?;
     let shown = axum::Json(Session::of(&deps, &identity));
     let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), identity.outside.is_some());
     let mut cookies = set_cookie(&state, &id, lifetime_ms / 1000);
-    know_browser(&state, &deps, &counted_as, &mut cookies)?;
+    remember_browser(&state, &deps, &throttle_name, &mut cookies)?;
     Ok((StatusCode::CREATED, cookies, shown).into_response())
 }
 
-/// The browser, where `user` has signed in with it before.
+/// The device cookie, if `user` has signed in with this browser before.
 pub(super) fn known_browser(
     deps: &Deps,
     headers: &HeaderMap,
@@ -181,8 +181,8 @@ pub(super) fn known_browser(
     Ok(device::known(&deps.store, &deps.data_key, sealed, user)?)
 }
 
-/// Adds the cookie by which the browser is known for the account that just signed in with it.
-pub(super) fn know_browser(
+/// Adds the device cookie, which marks the browser as known for this account.
+pub(super) fn remember_browser(
     state: &AppState,
     deps: &Deps,
     user: &str,
@@ -194,7 +194,7 @@ pub(super) fn know_browser(
     Ok(())
 }
 
-/// Adds the cookies of `more` to those that an answer sets.
+/// Appends the cookies of `more` to a response's headers.
 pub(super) fn add_cookies(headers: &mut HeaderMap, more: &HeaderMap) {
     for cookie in more.get_all(header::SET_COOKIE) {
         headers.append(header::SET_COOKIE, cookie.clone());
@@ -215,16 +215,16 @@ pub(crate) fn source(extensions: &axum::http::Extensions) -> IpAddr {
 
 pub fn set_cookie(state: &AppState, value: &str, max_age: u64) -> HeaderMap {
     let (name, base_path) = (state.settings().cookie_name(), &state.settings().base_path);
-    // Grafana's port, which asks for it too, is not below the path of the portal.
+    // Grafana's port needs the cookie too, and is not below the portal's base path.
     let mut cookies = cookie_below(state, "/", name, value, max_age);
     if base_path != "/" {
-        // Releases up to level 3 set it there. Browsers send that one first: nobody could sign in again.
+        // Releases up to level 3 set it at the base path. Browsers would send that one first, and nobody could sign in again.
         add_cookies(&mut cookies, &cookie_below(state, base_path, name, "", 0));
     }
     cookies
 }
 
-/// A cookie for our own pages only; `max_age` in seconds, 0 takes it away.
+/// A cookie for the portal's pages only; `max_age` in seconds, 0 deletes it.
 pub(crate) fn set_named_cookie(
     state: &AppState,
     name: &str,

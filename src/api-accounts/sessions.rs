@@ -1,5 +1,5 @@
-//! `/api/v1/sessions`: who is signed in where, and the end of it. People see and end their own,
-//! admins everybody's. A session is named by a handle; its cookie is never shown.
+//! `/api/v1/sessions`: lists and ends sessions. Users see and end their own, admins everybody's. A session is identified
+//! by a handle; its cookie is never shown.
 
 use axum::{
     extract::State,
@@ -17,8 +17,8 @@ use watchkeep_web::{
     routes,
 };
 
-/// Sessions ended with one command.
-const AT_ONCE: usize = 200;
+/// The most sessions that one command ends.
+const SESSIONS_PER_WRITE: usize = 200;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -27,13 +27,13 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Admin), routes!(token_uses))
 }
 
-/// Somebody signed in somewhere.
+/// An open session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct SessionLine {
-    /// Names it in requests; not the cookie.
+    /// Its handle, which is not the cookie.
     pub id: String,
     pub user: String,
-    /// Since when.
+    /// When it was opened.
     pub created: String,
     /// Last use, at most half an hour old.
     pub last: String,
@@ -43,9 +43,9 @@ pub(crate) struct SessionLine {
     pub from: Option<String>,
     /// Address it was last used from.
     pub last_from: Option<String>,
-    /// What the client said it is.
+    /// The client's User-Agent.
     pub agent: Option<String>,
-    /// The one that asks.
+    /// It is the session of this request.
     pub current: bool,
 }
 
@@ -65,7 +65,7 @@ pub(crate) struct SessionQuery {
 }
 
 impl SessionQuery {
-    /// Whose sessions are meant.
+    /// The selected sessions.
     fn of<'a>(&'a self, identity: &'a Identity) -> Result<session::Selection<'a>, Problem> {
         let Some(user) = self.user.as_deref().filter(|user| *user != identity.actor) else {
             return Ok(session::Selection::Own(identity));
@@ -79,7 +79,7 @@ impl SessionQuery {
     }
 }
 
-/// Handle of the session that asks.
+/// The handle of the request's own session.
 fn current(state: &AppState, identity: &Identity, headers: &HeaderMap) -> Option<String> {
     let cookie = auth::cookie(headers, state.settings().cookie_name());
     cookie.filter(|_| identity.via == Via::Session).map(session::handle)
@@ -92,11 +92,11 @@ async fn list_sessions(
     State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
-    Query(whose): Query<SessionQuery>,
+    Query(selection): Query<SessionQuery>,
     headers: HeaderMap,
 ) -> Result<axum::Json<Sessions>, Problem> {
     let current = current(&state, &identity, &headers);
-    let whose = whose.of(&identity)?;
+    let selection = selection.of(&identity)?;
     let line = |it: session::SessionView| SessionLine {
         current: current.as_ref() == Some(&it.handle),
         id: it.handle,
@@ -108,7 +108,7 @@ async fn list_sessions(
         last_from: it.last_from,
         agent: it.agent,
     };
-    let items = session::all(&deps.store, whose)?.into_iter().map(line).collect();
+    let items = session::all(&deps.store, selection)?.into_iter().map(line).collect();
     Ok(axum::Json(Sessions { items }))
 }
 
@@ -122,9 +122,9 @@ async fn end_session(
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let is_admin = identity.access.is_everywhere(RoleName::Admin);
-    let whose =
+    let selection =
         if is_admin { session::Selection::Everybodys } else { session::Selection::Own(&identity) };
-    let mut found = session::all(&deps.store, whose)?;
+    let mut found = session::all(&deps.store, selection)?;
     found.retain(|session| session.handle == id);
     if found.is_empty() {
         let shown: String = id.chars().take(40).collect();
@@ -141,19 +141,19 @@ pub(crate) struct Ended {
     pub n_ended: usize,
 }
 
-/// Sign out everywhere else: ends all sessions but the one that asks. As admin with `user` those
-/// of somebody else, `*` for everybody's.
+/// Sign out everywhere else: ends all sessions except the request's own. An admin can end another account's with
+/// `user`, or everybody's with `*`.
 #[utoipa::path(delete, path = "/api/v1/sessions", tag = "session", params(SessionQuery),
     responses((status = 200, description = "Ended", body = Ended)))]
 async fn end_sessions(
     State(state): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
-    Query(whose): Query<SessionQuery>,
+    Query(selection): Query<SessionQuery>,
     headers: HeaderMap,
 ) -> Result<axum::Json<Ended>, Problem> {
     let current = current(&state, &identity, &headers);
-    let mut found = session::all(&deps.store, whose.of(&identity)?)?;
+    let mut found = session::all(&deps.store, selection.of(&identity)?)?;
     found.retain(|session| Some(&session.handle) != current.as_ref());
     end(&deps, &identity, &found).await?;
     Ok(axum::Json(Ended { n_ended: found.len() }))
@@ -164,9 +164,9 @@ async fn end(
     identity: &Identity,
     all: &[session::SessionView],
 ) -> Result<(), Problem> {
-    for some in all.chunks(AT_ONCE) {
-        let mut changes = Vec::with_capacity(2 * some.len());
-        for it in some {
+    for chunk in all.chunks(SESSIONS_PER_WRITE) {
+        let mut changes = Vec::with_capacity(2 * chunk.len());
+        for it in chunk {
             let about = format!("session/{} of {}", it.handle, it.user);
             let note = identity.note(Verb::SessionEnd).about(about);
             changes.extend([it.end(), (&note).into()]);

@@ -1,5 +1,5 @@
-//! Who may have a session: an account of this site with its password and, where it asks for one, a
-//! code; else somebody the directory vouches for.
+//! Password sign-in: a local account with its password and, if it has one, its second factor; else a user of the LDAP
+//! directory.
 
 use super::session::SignIn;
 use crate::outside::ldap::{self, LoginResult};
@@ -25,110 +25,110 @@ use watchkeep_store::{
 };
 use watchkeep_web::{deps::Deps, error::Problem};
 
-/// Where a directory is declared, refusals are answered at full steps of this.
-const REFUSED_EVERY: Duration = Duration::from_secs(1);
+/// With a directory, refusals are delayed to a multiple of this.
+const REFUSAL_STEP: Duration = Duration::from_secs(1);
 
-/// Opens a session: who it is, and the id for the cookie. `from` is the source, and whether the
-/// browser is known for this name.
+/// Opens a session, and returns the identity and the id for the cookie. `from` is the source address, and the device
+/// if the browser is known for this name.
 ///
 /// # Errors
-/// 401 for a wrong password or code, and for a code that is still to be given; 403 for somebody
-/// whom no group gives a role; 429 for too many tries.
-pub(super) async fn enter(
+/// 401 for a wrong password or code, or a missing code; 403 if none of the user's groups has a role; 429 for too many
+/// attempts.
+pub(super) async fn open_session(
     deps: &Deps,
     form: SignIn,
     from: (IpAddr, Option<KnownDevice>),
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let began = Instant::now();
-    let entered = try_to(deps, form, from, origin).await;
-    let refused = entered.as_ref().err().is_some_and(|it| {
+    let result = authenticate_user(deps, form, from, origin).await;
+    let refused = result.as_ref().err().is_some_and(|it| {
         [StatusCode::UNAUTHORIZED, StatusCode::SERVICE_UNAVAILABLE].contains(&it.status)
     });
     if refused && external::settings(&deps.unconfined_state()).ldap.is_some() {
-        // A directory is asked about the password only for names without an account here: how long
-        // that takes is not to say which names those are.
-        let steps = 1 + began.elapsed().as_millis() / REFUSED_EVERY.as_millis();
+        // The directory verifies the password only for names without a local account. The timing must not reveal which
+        // names those are.
+        let steps = 1 + began.elapsed().as_millis() / REFUSAL_STEP.as_millis();
         let steps = u32::try_from(steps).unwrap_or(u32::MAX);
-        tokio::time::sleep_until((began + REFUSED_EVERY.saturating_mul(steps)).into()).await;
+        tokio::time::sleep_until((began + REFUSAL_STEP.saturating_mul(steps)).into()).await;
     }
-    entered
+    result
 }
 
-async fn try_to(
+async fn authenticate_user(
     deps: &Deps,
     form: SignIn,
     (from, known): (IpAddr, Option<KnownDevice>),
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let password = Secret::new(form.password);
-    let counted = throttle::count(&deps.store, &form.user.to_lowercase(), from, known).await?;
-    // Before the account is looked at: one that is disabled meanwhile gets no session that counts.
+    let attempt = throttle::count(&deps.store, &form.user.to_lowercase(), from, known).await?;
+    // Read before the account, so that the session is invalid if the account is disabled meanwhile.
     let grounds = session::Grounds::of(&deps.store, &form.user)?;
     let stored = deps.store.row(Space::Credential, form.user.as_bytes())?;
-    // `token/…` rows share the space but are no names, so nobody can sign in with one.
+    // `token/…` rows share this space. They are not valid names, so nobody can sign in as one.
     let stored = stored.filter(|_| form.user.parse::<watchkeep_model::Name>().is_ok());
     let revision = stored.as_ref().map(|(revision, _)| *revision);
     let grounds = grounds.filter(|grounds| Some(grounds.credential) == revision);
     let hash = stored.and_then(|(_, bytes)| String::from_utf8(bytes.into()).ok());
-    let right = password::verify(hash, password.clone()).await;
+    let is_correct = password::verify(hash, password.clone()).await;
     let state = deps.unconfined_state();
     if state.get(Kind::User, &form.user).is_none() {
-        return by_directory(deps, &form.user, &password, &counted, origin).await;
+        return by_directory(deps, &form.user, &password, &attempt, origin).await;
     }
     let user = account(&state, &form.user);
-    let (true, Some(user), Some(grounds)) = (right, user, grounds) else {
-        ldap::ask_in_vain(deps, &form.user, &password).await.map_err(unusable)?;
+    let (true, Some(user), Some(grounds)) = (is_correct, user, grounds) else {
+        ldap::decoy_lookup(deps, &form.user, &password).await.map_err(directory_unavailable)?;
         return Err(wrong_password());
     };
-    let (unchanged, used) = second_factor(deps, &form.user, form.totp, &counted).await?;
+    let (unchanged, used) = second_factor(deps, &form.user, form.totp, &attempt).await?;
     let (id, open) = session::open(&form.user, grounds, origin);
     let note = signed_in(origin, &form.user, &id);
-    let changes = used.into_iter().chain([counted.forgive(), open, (&note).into()]).collect();
+    let changes = used.into_iter().chain([attempt.forgive(), open, (&note).into()]).collect();
     match deps.write(&form.user, "signed in", unchanged, changes).await {
-        // The same code at the same moment, here or on another node.
+        // A concurrent sign-in, on any node, has used the same code.
         Err(WriteError::Precondition(_)) => return Err(wrong_code()),
         written => written?,
     };
-    counted.give_back(&deps.store).await;
+    attempt.give_back(&deps.store).await;
     let access = Access::of_user(&deps.unconfined_state(), &user);
     Ok((Identity::new(form.user, access, Via::Session), id))
 }
 
-/// Who has no account here may have one in the directory, where one is declared.
+/// Signs in a name without a local account against the directory, if one is declared.
 async fn by_directory(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
-    counted: &throttle::SignInAttempt,
+    attempt: &throttle::SignInAttempt,
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
-    let person = match ldap::ask(deps, user, password).await {
-        Ok(LoginResult::Known(person)) => Arc::from(person),
-        Ok(LoginResult::Nobody) => return Err(wrong_password()),
+    let person = match ldap::authenticate(deps, user, password).await {
+        Ok(LoginResult::Accepted(person)) => Arc::from(person),
+        Ok(LoginResult::Rejected) => return Err(wrong_password()),
         Ok(LoginResult::Unmapped) => {
             let detail = "the directory knows you, but none of your groups has a role here";
             return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2027", detail));
         }
-        Err(error) => return Err(unusable(error)),
+        Err(error) => return Err(directory_unavailable(error)),
     };
     let (id, open) = session::open_outside(Arc::clone(&person), origin);
     let actor = person.actor();
     let note = Note { why: person.proof(), ..signed_in(origin, &actor, &id) };
-    let changes = vec![counted.forgive(), open, (&note).into()];
+    let changes = vec![attempt.forgive(), open, (&note).into()];
     deps.write(&actor, "signed in", Vec::new(), changes).await?;
-    counted.give_back(&deps.store).await;
+    attempt.give_back(&deps.store).await;
     let access = person.access(&deps.unconfined_state()).ok_or_else(wrong_password)?;
     Ok((Identity::new(actor, access, Via::Session).vouched(Some(person)), id))
 }
 
-/// What the audit says of a session that was opened.
+/// The audit note for a new session.
 pub(super) fn signed_in(origin: &Origin, actor: &str, id: &str) -> Note {
     origin.note(actor, Verb::SignIn).about(format!("session/{}", session::handle(id)))
 }
 
-/// The same for every name: whether it has an account here is not to be read from it.
-fn unusable(error: ldap::LdapError) -> Problem {
+/// The same error for every name, so that it does not reveal which have a local account.
+fn directory_unavailable(error: ldap::LdapError) -> Problem {
     tracing::warn!(%error, "the directory could not be reached");
     let detail = "wrong username or password for an account of this site, and the directory could \
                   not be reached; accounts of this site can still sign in";
@@ -140,12 +140,12 @@ fn wrong_password() -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, "WK-2021", detail)
 }
 
-/// The writes that use a code up where the account asks for one, and what must not have changed.
+/// If the account has a second factor: verifies the code, and returns the preconditions and changes that use it up.
 async fn second_factor(
     deps: &Deps,
     user: &str,
     code: Option<String>,
-    counted: &throttle::SignInAttempt,
+    attempt: &throttle::SignInAttempt,
 ) -> Result<(Vec<Precondition>, Vec<Change>), Problem> {
     let Some(second) =
         SecondFactor::of(&deps.store, &deps.data_key, &deps.unconfined_state(), user)?
@@ -153,14 +153,14 @@ async fn second_factor(
         return Ok(Default::default());
     };
     let Some(code) = code.filter(|code| !code.is_empty()) else {
-        // Who knows the password learns no more of it by trying; codes are counted on their own.
-        deps.write(user, "code asked for", Vec::new(), vec![counted.forgive()]).await?;
-        counted.give_back(&deps.store).await;
+        // The password was right, so this attempt does not count against it. Codes are throttled separately.
+        deps.write(user, "code asked for", Vec::new(), vec![attempt.forgive()]).await?;
+        attempt.give_back(&deps.store).await;
         return Err(Problem::code_needed("the account requires the code of its second factor"));
     };
-    let counted = throttle::count_code(&deps.store, user).await?;
+    let attempt = throttle::count_code(&deps.store, user).await?;
     let (unchanged, used) = second.take(&code).ok_or_else(wrong_code)?;
-    Ok((vec![unchanged], vec![used, counted.give_back()]))
+    Ok((vec![unchanged], vec![used, attempt.give_back()]))
 }
 
 fn wrong_code() -> Problem {

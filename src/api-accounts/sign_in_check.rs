@@ -1,4 +1,4 @@
-//! `POST /api/v1/sign-in/check`: could the providers of these settings be used?
+//! `POST /api/v1/sign-in/check`: tests the providers in draft settings.
 
 use crate::outside::connection_test::{self, Step};
 use serde::Serialize;
@@ -15,16 +15,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Admin), routes!(check_sign_in))
 }
 
-/// How far each provider got.
+/// The steps of each provider's test.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct SignInChecked {
-    /// In the order in which they were tried; what follows a bad one is left out.
+    /// In the order in which they ran; steps that depend on a failed one are left out.
     steps: Vec<Step>,
 }
 
-/// Try the providers of `settings.sign_in` as given, saved or not: an OpenID provider's own
-/// description, a directory's connection and search. Writes nothing. The password of `bind_dn` is
-/// sent only where the declared settings send it, too.
+/// Test the providers in `settings.sign_in`, saved or not: an OpenID provider's discovery document, a directory's
+/// connection and search. Writes nothing. The password of `bind_dn` is sent only to where the declared settings send it.
 #[utoipa::path(post, path = "/api/v1/sign-in/check", tag = "session",
     request_body(content = serde_json::Value, description = "As `sign_in` of the settings"),
     responses((status = 200, description = "How it went", body = SignInChecked)))]

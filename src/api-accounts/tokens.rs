@@ -30,7 +30,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Admin), routes!(make_token))
 }
 
-/// What a new token is to be.
+/// A token to create.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewToken {
@@ -43,7 +43,7 @@ pub(crate) struct NewToken {
     /// `viewer`, `developer`, `operator`, `admin` or the name of a declared role.
     #[schema(value_type = String)]
     role: RoleRef,
-    /// Where: matchers over the dimensions of projects, all of which must hold. None = everywhere.
+    /// Matchers over the dimensions of projects, all of which must match. None = all projects.
     #[serde(default)]
     scope: Vec<String>,
     /// RFC 3339; none = never.
@@ -51,7 +51,7 @@ pub(crate) struct NewToken {
     expires: Option<String>,
 }
 
-/// A token that was made. It is not shown again.
+/// A new token. It is not shown again.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct MadeToken {
     name: String,
@@ -59,7 +59,7 @@ pub(crate) struct MadeToken {
     token: String,
 }
 
-/// Make an API token; the answer is the only time it is shown.
+/// Create an API token. It is shown only in this response.
 #[utoipa::path(post, path = "/api/v1/tokens", tag = "tokens", request_body = NewToken,
     responses((status = 201, description = "Made", body = MadeToken)))]
 async fn make_token(
@@ -94,7 +94,7 @@ async fn make_token(
             let made = MadeToken { name: new.name.to_string(), token: token.expose().clone() };
             Ok((StatusCode::CREATED, axum::Json(made)))
         }
-        Err(WriteError::Precondition(lost)) if lost.position > 0 => {
+        Err(WriteError::Precondition(failed)) if failed.position > 0 => {
             Err(no_such_role(&deps.unconfined_state(), &new.name, &new.role))
         }
         Err(WriteError::Precondition(_)) => {
@@ -106,16 +106,16 @@ async fn make_token(
 }
 
 fn check_scope(new: &NewToken) -> Result<(), Problem> {
-    let wrong = new.scope.iter().enumerate().filter_map(|(at, text)| {
+    let errors = new.scope.iter().enumerate().filter_map(|(at, text)| {
         let error = access::parse(text).err()?;
         let path = format!("token/{}/spec/scope/{at}", new.name);
         Some(ProblemItem::new(path, "WK-1021", error.to_string()))
     });
-    let wrong: Vec<ProblemItem> = wrong.collect();
-    if wrong.is_empty() { Ok(()) } else { Err(Problem::invalid(wrong)) }
+    let errors: Vec<ProblemItem> = errors.collect();
+    if errors.is_empty() { Ok(()) } else { Err(Problem::invalid(errors)) }
 }
 
-/// The declared role that it names, if it is none of the built-in ones.
+/// The key of the token's declared role; `None` for a built-in role.
 fn check_role(state: &DeclaredState, new: &NewToken) -> Result<Option<Key>, Problem> {
     if new.role.built_in().is_some() {
         return Ok(None);

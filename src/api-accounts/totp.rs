@@ -1,6 +1,6 @@
 //! `/api/v1/session/totp`: one's own second factor, and its removal by an admin.
 
-use super::users::prove;
+use super::users::verify_current_password;
 use axum::{
     extract::{Request, State},
     http::{StatusCode, request::Parts},
@@ -27,9 +27,9 @@ use watchkeep_web::{
     routes,
 };
 
-/// Under which a secret waits for its first code.
-const PLACE: &str = "totp";
-const WAITS_MS: u64 = 10 * 60_000;
+/// The key in the account's data under which a new secret waits for its first code.
+const DATA_KEY: &str = "totp";
+const PENDING_LIFETIME_MS: u64 = 10 * 60_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -45,11 +45,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct SecondFactor {
     enabled: bool,
-    /// RFC 3339; null = it is not.
+    /// RFC 3339; null = not enabled.
     since: Option<String>,
 }
 
-/// The password once more: a session left open must not be enough.
+/// The password is required again, so that a session that was left open is not enough.
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Password {
@@ -72,7 +72,7 @@ pub(crate) struct Code {
     code: String,
 }
 
-/// Both.
+/// The password, and a code of the app.
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PasswordAndCode {
@@ -97,7 +97,7 @@ async fn show_second_factor(
     Ok(axum::Json(SecondFactor { enabled: since.is_some(), since }))
 }
 
-/// Begin: a new secret, which counts once a code of it is confirmed within ten minutes.
+/// Start the setup: returns a new secret, which takes effect if one of its codes is confirmed within ten minutes.
 #[utoipa::path(post, path = "/api/v1/session/totp", tag = "session", request_body = Password,
     responses((status = 201, description = "The secret", body = NewFactor)))]
 async fn begin_second_factor(
@@ -109,21 +109,21 @@ async fn begin_second_factor(
     let (parts, form) = read::<Password>(request).await?;
     let owner = account(&deps, &identity)?;
     let user = identity.actor.as_str();
-    prove(&deps, user, Some(form.password), &parts).await?;
+    verify_current_password(&deps, user, Some(form.password), &parts).await?;
     let declared = deps.unconfined_state();
     if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &declared, user)?.is_some() {
-        return Err(exists());
+        return Err(already_enabled());
     }
-    let shared = TotpSecret::generate();
-    let sealed = deps.data_key.seal(&purpose(user), shared.bytes());
+    let totp_secret = TotpSecret::generate();
+    let sealed = deps.data_key.seal(&purpose(user), totp_secret.bytes());
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
-    let waits = owner.put(PLACE, sealed, Some(WAITS_MS));
-    deps.write(user, "second factor begun", Vec::new(), vec![waits]).await?;
+    let put = owner.put(DATA_KEY, sealed, Some(PENDING_LIFETIME_MS));
+    deps.write(user, "second factor begun", Vec::new(), vec![put]).await?;
     let settings = declared.get(Kind::Settings, "default");
     let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
     let site = settings.map(|settings| settings.site).filter(|site| !site.is_empty());
-    let uri = shared.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
-    let (secret, uri) = (shared.to_base32().expose().clone(), uri.expose().clone());
+    let uri = totp_secret.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
+    let (secret, uri) = (totp_secret.to_base32().expose().clone(), uri.expose().clone());
     Ok((StatusCode::CREATED, axum::Json(NewFactor { secret, uri })))
 }
 
@@ -138,23 +138,23 @@ async fn confirm_second_factor(
     let (_, form) = read::<Code>(request).await?;
     let owner = account(&deps, &identity)?;
     let user = identity.actor.as_str();
-    let counted = throttle::count_code(&deps.store, user).await?;
+    let attempt = throttle::count_code(&deps.store, user).await?;
     let state = deps.unconfined_state();
     if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
-        return Err(exists());
+        return Err(already_enabled());
     }
-    let waiting = owner.read::<String>(&deps.store, PLACE)?;
-    let waiting = waiting.ok_or_else(|| Problem::missing("pending second factor; start again"))?;
+    let pending = owner.read::<String>(&deps.store, DATA_KEY)?;
+    let pending = pending.ok_or_else(|| Problem::missing("pending second factor; start again"))?;
     let key = deps.data_key.clone();
-    let plain = key.unseal(&purpose(user), &waiting.value);
-    let shared =
+    let plain = key.unseal(&purpose(user), &pending.value);
+    let totp_secret =
         TotpSecret::from_bytes(plain.map_err(|error| Problem::internal(error.to_string()))?);
-    let Some(last) = shared.step_of(&form.code, now(), None) else { return Err(wrong()) };
-    let made = state.get(Kind::User, user).map(|user| user.created);
-    let made = made.ok_or_else(|| Problem::missing(format!("user {user}")))?;
+    let Some(last) = totp_secret.step_of(&form.code, now(), None) else { return Err(wrong_code()) };
+    let created = state.get(Kind::User, user).map(|user| user.created);
+    let created = created.ok_or_else(|| Problem::missing(format!("user {user}")))?;
     let (unchanged, add) =
-        second_factor::SecondFactor::add(&deps.store, &key, user, made, &shared, last)?;
-    let changes = vec![add, owner.forget(PLACE), counted.give_back()];
+        second_factor::SecondFactor::add(&deps.store, &key, user, created, &totp_secret, last)?;
+    let changes = vec![add, owner.forget(DATA_KEY), attempt.give_back()];
     write(&deps, &identity, Verb::FactorSet, unchanged, changes).await
 }
 
@@ -169,8 +169,8 @@ async fn turn_off_second_factor(
     let (parts, form) = read::<PasswordAndCode>(request).await?;
     account(&deps, &identity)?;
     let user = identity.actor.as_str();
-    prove(&deps, user, Some(form.password), &parts).await?;
-    let counted = throttle::count_code(&deps.store, user).await?;
+    verify_current_password(&deps, user, Some(form.password), &parts).await?;
+    let attempt = throttle::count_code(&deps.store, user).await?;
     let second = second_factor::SecondFactor::of(
         &deps.store,
         &deps.data_key,
@@ -179,14 +179,14 @@ async fn turn_off_second_factor(
     )?;
     let second = second.ok_or_else(|| Problem::missing("second factor of this account"))?;
     if second.take(&form.code).is_none() {
-        return Err(wrong());
+        return Err(wrong_code());
     }
     let (unchanged, remove) = second.remove();
-    let changes = vec![remove, counted.give_back()];
+    let changes = vec![remove, attempt.give_back()];
     write(&deps, &identity, Verb::FactorRemove, unchanged, changes).await
 }
 
-/// Take the second factor of an account away: its device is lost.
+/// Remove an account's second factor, for example when its device is lost.
 #[utoipa::path(delete, path = "/api/v1/users/{name}/totp", tag = "users",
     params(("name" = String, Path, description = "The account")),
     responses((status = 204, description = "Taken away, or there was none")))]
@@ -213,7 +213,7 @@ async fn reset_second_factor(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Only accounts of the site have one, and only in a session of their own.
+/// Only a local account has a second factor, and manages it only in a session.
 fn account(deps: &Deps, identity: &Identity) -> Result<Owner, Problem> {
     if identity.via != Via::Session || identity.outside.is_some() {
         let detail = "a second factor belongs to an account of this site, signed in with a session";
@@ -244,8 +244,8 @@ async fn write(
     changes.push((&identity.note(verb).about(format!("user/{user}"))).into());
     match deps.write(user, "second factor", vec![unchanged], changes).await {
         Ok(_) => Ok(StatusCode::NO_CONTENT),
-        // Somebody else used or changed it at the same moment.
-        Err(WriteError::Precondition(_)) => Err(wrong()),
+        // A concurrent request has used or changed it.
+        Err(WriteError::Precondition(_)) => Err(wrong_code()),
         Err(error) => Err(error.into()),
     }
 }
@@ -254,13 +254,13 @@ fn purpose(user: &str) -> String {
     format!("totp waits/{user}")
 }
 
-fn exists() -> Problem {
+fn already_enabled() -> Problem {
     let detail = "the account already has a second factor: turn it off first";
     Problem::new(StatusCode::CONFLICT, "WK-2008", detail)
 }
 
-/// Not 401: the session is as good as before.
-fn wrong() -> Problem {
+/// 403, not 401: the session is still valid.
+fn wrong_code() -> Problem {
     Problem {
         status: StatusCode::FORBIDDEN,
         ..Problem::code_needed("the code is wrong or was already used")

@@ -35,8 +35,8 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SetPassword {
-    /// 10 to 1024 characters, not made of the user's name, not among the first that are guessed;
-    /// none = a random one is made and shown once.
+    /// 10 to 1024 characters, not based on the user's name, and not a common password. None = a random one is generated
+    /// and shown once.
     #[serde(default)]
     password: Option<String>,
     /// The current password; needed for one's own.
@@ -44,7 +44,7 @@ pub(crate) struct SetPassword {
     current: Option<String>,
 }
 
-/// A password that was made.
+/// A generated password.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct MadePassword {
     /// The account.
@@ -67,7 +67,7 @@ async fn set_password(
 ) -> Result<Response, Problem> {
     let (parts, body) = request.into_parts();
     let own = identity.via == Via::Session && identity.actor == name;
-    // Before anything else: an account that is disabled meanwhile gets no session that counts.
+    // Read first, so that the new session is invalid if the account is disabled meanwhile.
     let before = Grounds::of(&deps.store, &name)?;
     if !own {
         identity.must_be(RoleName::Admin, "setting somebody else's password")?;
@@ -75,10 +75,10 @@ async fn set_password(
     let form: SetPassword = read(&parts, body).await?;
     let user = parse_name(Kind::User, &name)?;
     if own {
-        prove(&deps, &name, form.current, &parts).await?;
+        verify_current_password(&deps, &name, form.current, &parts).await?;
     }
-    let made = form.password.is_none().then(random_password);
-    let new = form.password.map(Secret::new).or_else(|| made.clone()).unwrap_or_default();
+    let generated = form.password.is_none().then(random_password);
+    let new = form.password.map(Secret::new).or_else(|| generated.clone()).unwrap_or_default();
     let hash = checked_hash(&name, new).await?;
     let exists = Precondition::Exists(Key { kind: Kind::User, name: user });
     let change = Change::PutRow(Space::Credential, name.clone().into(), hash.into());
@@ -89,19 +89,19 @@ async fn set_password(
         WriteError::Precondition(_) => Problem::missing(format!("user {name}")),
         other => other.into(),
     })?;
-    let answer = match made {
-        Some(made) => {
-            let made = MadePassword { user: name.clone(), password: made.expose().clone() };
-            axum::Json(made).into_response()
+    let response = match generated {
+        Some(generated) => {
+            let generated = MadePassword { user: name.clone(), password: generated.expose().clone() };
+            axum::Json(generated).into_response()
         }
         None => StatusCode::NO_CONTENT.into_response(),
     };
     if !own {
-        return Ok(answer);
+        return Ok(response);
     }
     let disabled = before.and_then(|before| before.disabled);
     let grounds = Grounds { credential: Revision(written.index), disabled };
-    renew(&state, &deps, &identity, grounds, answer).await
+    renew(&state, &deps, &identity, grounds, response).await
 }
 
 async fn read(parts: &Parts, body: axum::body::Body) -> Result<SetPassword, Problem> {
@@ -115,8 +115,8 @@ async fn read(parts: &Parts, body: axum::body::Body) -> Result<SetPassword, Prob
     secret_object(&bytes)
 }
 
-/// One's own password needs the one until now: a session left open must not be enough.
-pub(crate) async fn prove(
+/// Verifies the user's current password, so that a session that was left open is not enough.
+pub(crate) async fn verify_current_password(
     deps: &Deps,
     name: &str,
     current: Option<String>,
@@ -124,15 +124,15 @@ pub(crate) async fn prove(
 ) -> Result<(), Problem> {
     let known = session::known_browser(deps, &parts.headers, name)?;
     let from = session::source(&parts.extensions);
-    let counted = throttle::count(&deps.store, name, from, known).await?;
+    let attempt = throttle::count(&deps.store, name, from, known).await?;
     let stored = deps.store.row(Space::Credential, name.as_bytes())?;
     let hash = stored.and_then(|(_, bytes)| String::from_utf8(bytes.into()).ok());
     if !password::verify(hash, Secret::new(current.unwrap_or_default())).await {
         let detail = "`current` is not the current password";
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2021", detail));
     }
-    deps.write(name, "password proven", Vec::new(), vec![counted.forgive()]).await?;
-    counted.give_back(&deps.store).await;
+    deps.write(name, "password proven", Vec::new(), vec![attempt.forgive()]).await?;
+    attempt.give_back(&deps.store).await;
     Ok(())
 }
 
@@ -145,22 +145,22 @@ async fn checked_hash(user: &str, password: Secret<String>) -> Result<String, Pr
     password::hash_off_thread(password).await.map_err(Problem::internal)
 }
 
-/// The session that changed its own password goes on: it has just proven itself.
+/// Opens a new session for a user who has just changed their own password.
 async fn renew(
     state: &AppState,
     deps: &Deps,
     identity: &Identity,
     grounds: Grounds,
-    mut answer: Response,
+    mut response: Response,
 ) -> Result<Response, Problem> {
     let name = &identity.actor;
     let (id, open) = access::session::open(name, grounds, &identity.origin);
     let note = signed_in(&identity.origin, name, &id);
     deps.write(name, "signed in", Vec::new(), vec![open, (&note).into()]).await?;
     let mut cookies = session::set_cookie(state, &id, access::session::LIFETIME_MS / 1000);
-    session::know_browser(state, deps, name, &mut cookies)?;
-    session::add_cookies(answer.headers_mut(), &cookies);
-    Ok(answer)
+    session::remember_browser(state, deps, name, &mut cookies)?;
+    session::add_cookies(response.headers_mut(), &cookies);
+    Ok(response)
 }
 
 /// A random password that is easy to copy: 120 bits.

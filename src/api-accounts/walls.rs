@@ -1,5 +1,5 @@
-//! `/api/v1/wall-links`: links that show a page on a screen nobody signs in at, and `/api/v1/wall`, by
-//! which such a screen learns what it shows. A link is a `token`; `web::auth::wall` says what it opens.
+//! `/api/v1/wall-links`: links that show one page on a wall screen without a sign-in. `/api/v1/wall` tells such a
+//! screen which page that is. A link is a `token`; `web::auth::wall` decides what it allows.
 
 use axum::{extract::State, http::StatusCode};
 use data_encoding::HEXLOWER;
@@ -32,35 +32,35 @@ use watchkeep_web::{
 };
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
-    // Whoever lets others look gives something away.
-    let lender = Policy::Within(RoleName::Developer);
+    // A link gives others access, so a viewer may not create one.
+    let developer = Policy::Within(RoleName::Developer);
     router
-        .add(lender, routes!(list_wall_links, make_wall_link))
-        .add(lender, routes!(end_wall_link))
+        .add(developer, routes!(list_wall_links, make_wall_link))
+        .add(developer, routes!(end_wall_link))
         .add(Policy::Within(RoleName::Viewer), routes!(wall_view))
 }
 
-/// What a new link is to show.
+/// A link to create.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewWallLink {
-    /// Which screen it is for, for people.
+    /// The name of the screen.
     title: String,
     /// `overview`, `dashboard/NAME` or, of one that comes with the product, `built-in/NAME`.
     #[schema(value_type = String)]
     page: WallPage,
-    /// Matchers over the dimensions of projects, all of which must hold. None = all projects in which
-    /// one is at least developer; it is never more than these.
+    /// Matchers over the dimensions of projects, all of which must match. The link never shows more than the projects in
+    /// which its creator is at least a developer; none = all of those.
     #[serde(default)]
     scope: Vec<String>,
     /// RFC 3339.
     expires: String,
 }
 
-/// A link that was made. Its token is not shown again.
+/// A new link. Its token is not shown again.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct MadeWallLink {
-    /// Of the token, for ending it.
+    /// The token's name, with which the link is revoked.
     name: String,
     /// Belongs behind the `#` of the portal's page `/wall`, where no server and no log sees it.
     token: String,
@@ -68,10 +68,10 @@ pub(crate) struct MadeWallLink {
     portal: Option<String>,
 }
 
-/// A link of a screen.
+/// A wall link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WallLink {
-    /// Of the token.
+    /// The token's name.
     name: String,
     /// Which screen it is for.
     title: String,
@@ -85,7 +85,7 @@ pub(crate) struct WallLink {
     created: String,
     /// RFC 3339.
     expires: Option<String>,
-    /// Whether it still opens its page: its time is not over, and its maker may show it.
+    /// Whether it still works: it has not expired, and its creator may still show the page.
     live: bool,
     /// Last use, at most an hour old; none = never.
     last: Option<String>,
@@ -93,7 +93,7 @@ pub(crate) struct WallLink {
     from: Vec<String>,
 }
 
-/// Links of screens.
+/// Wall links.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WallLinks {
     /// By name.
@@ -109,11 +109,11 @@ pub(crate) struct WallView {
     page: String,
     /// RFC 3339.
     expires: Option<String>,
-    /// Of the node that answers: a page of another version is loaded anew.
+    /// The responding node's version. The page reloads itself when that changes.
     version: String,
 }
 
-/// Links of screens: one's own, as admin everybody's.
+/// Wall links: one's own, or for an admin everybody's.
 #[utoipa::path(get, path = "/api/v1/wall-links", tag = "tokens",
     responses((status = 200, description = "By name", body = WallLinks)))]
 async fn list_wall_links(
@@ -142,8 +142,7 @@ async fn list_wall_links(
     Ok(axum::Json(WallLinks { items }))
 }
 
-/// Make a link that shows a page on a screen without signing in; the answer is the only time its
-/// token is shown.
+/// Create a link that shows a page on a screen without a sign-in. Its token is shown only in this response.
 #[utoipa::path(post, path = "/api/v1/wall-links", tag = "tokens", request_body = NewWallLink,
     responses((status = 201, description = "Made", body = MadeWallLink)))]
 async fn make_wall_link(
@@ -161,9 +160,9 @@ async fn make_wall_link(
         expires: Some(new.expires),
         wall: Some(wall.clone()),
     };
-    let wrong = wrong(&deps, &state, &identity, &spec, &wall.page);
-    if !wrong.is_empty() {
-        return Err(Problem::invalid(wrong));
+    let errors = validate(&deps, &state, &identity, &spec, &wall.page);
+    if !errors.is_empty() {
+        return Err(Problem::invalid(errors));
     }
     let name = format!("wall-{}", HEXLOWER.encode(&unguessable::bytes::<6>()));
     let (token, store_hash) = token::mint(&(deps.ca_hash)(), &name);
@@ -186,7 +185,7 @@ async fn make_wall_link(
     Ok((StatusCode::CREATED, axum::Json(made)))
 }
 
-/// End a link, at once and on every node: one's own, as admin anybody's.
+/// Revoke a link, at once and on every node: one's own, or for an admin anybody's.
 #[utoipa::path(delete, path = "/api/v1/wall-links/{name}", tag = "tokens",
     params(("name" = String, Path, description = "As in the list")),
     responses((status = 204, description = "Ended")))]
@@ -206,16 +205,16 @@ async fn end_wall_link(
     let mut changes = vec![Change::Delete(token.key())];
     changes.extend(rows.map(|row| Change::DeleteRow(Space::Credential, row)));
     changes.push((&identity.note(Verb::TokenRevoke)).into());
-    let there = vec![Precondition::Exists(token.key())];
-    match deps.write(&identity.actor, "link of a screen ended", there, changes).await {
+    let exists = vec![Precondition::Exists(token.key())];
+    match deps.write(&identity.actor, "link of a screen ended", exists, changes).await {
         Ok(_) => Ok(StatusCode::NO_CONTENT),
-        // Somebody else was faster.
+        // A concurrent request has deleted it.
         Err(WriteError::Precondition(_)) => Err(missing()),
         Err(error) => Err(error.into()),
     }
 }
 
-/// What the link of a screen shows, for the screen that has it.
+/// The page that the request's wall link shows.
 #[utoipa::path(get, path = "/api/v1/wall", tag = "tokens",
     responses((status = 200, description = "What it shows", body = WallView)))]
 async fn wall_view(
@@ -239,14 +238,14 @@ fn named(name: &str) -> Option<Key> {
     Some(Key { kind: Kind::Token, name: name.parse::<Name>().ok()? })
 }
 
-/// The token as the link of a screen, if it is one.
+/// The token as a wall link, if it is one.
 fn link(token: &Resource) -> Option<(&Resource, spec::Token, Wall)> {
     let spec: spec::Token = token.spec_as().ok()?;
     let wall = spec.wall.clone()?;
     Some((token, spec, wall))
 }
 
-/// The same, for who made it and for admins.
+/// The same, but only if the client has created it or is an admin.
 fn may_end<'t>(
     state: &DeclaredState,
     token: &'t Resource,
@@ -258,17 +257,17 @@ fn may_end<'t>(
         .filter(|(.., wall)| is_admin || (wall.maker == identity.actor && wall.since == made))
 }
 
-/// What is wrong with a new link.
-fn wrong(
+/// The errors in a new link.
+fn validate(
     deps: &Deps,
     state: &DeclaredState,
     identity: &Identity,
     spec: &spec::Token,
     page: &WallPage,
 ) -> Vec<ProblemItem> {
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     let mut add = |path: &str, code, message: String| {
-        wrong.push(ProblemItem::new(path, code, message));
+        errors.push(ProblemItem::new(path, code, message));
     };
     if spec.title.is_empty() {
         add("title", "WK-1005", "which screen is it for?".to_owned());
@@ -293,10 +292,10 @@ fn wrong(
             add("scope", "WK-1021", message.to_owned());
         }
     }
-    wrong
+    errors
 }
 
-/// Whether there is such a page for whoever may read in these projects.
+/// Whether the page exists for a reader of these projects.
 fn shows(deps: &Deps, state: &DeclaredState, page: &WallPage, projects: &Projects) -> bool {
     match page {
         WallPage::Overview => true,

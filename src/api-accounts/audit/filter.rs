@@ -1,10 +1,10 @@
-//! Which records are asked for.
+//! The filters of the audit list.
 
 use super::{AuditLine, AuditQuery};
 use watchkeep_model::UnixMs;
 use watchkeep_web::error::Problem;
 
-/// Judges lines as whoever asks sees them.
+/// Is applied to lines after they were confined to what the client may see.
 pub(super) struct Filter {
     query: AuditQuery,
     /// In lower case.
@@ -28,7 +28,7 @@ impl Filter {
         Ok(Self { text: text.filter(|text| !text.is_empty()), since, until, query })
     }
 
-    pub(super) fn takes(&self, line: &AuditLine) -> bool {
+    pub(super) fn matches(&self, line: &AuditLine) -> bool {
         let is = |wanted: &Option<String>, found: &str| {
             wanted.as_deref().is_none_or(|wanted| wanted.is_empty() || wanted == found)
         };

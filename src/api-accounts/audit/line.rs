@@ -1,4 +1,4 @@
-//! A record as the API shows it, and to whom.
+//! An audit record as the API shows it, confined to what the client may see.
 
 use super::Reader;
 use serde::{Deserialize, Serialize};
@@ -9,13 +9,13 @@ use watchkeep_model::{
 use watchkeep_store::Store;
 use watchkeep_web::history::visible;
 
-/// One thing that was done or tried.
+/// One action, or one attempt at it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct AuditLine {
     /// Position in the chain.
     pub seq: u64,
     pub at: String,
-    /// Account, `token/NAME`, `local/UID`, `node/ID`, `system`; empty for nobody known.
+    /// Account, `token/NAME`, `local/UID`, `node/ID` or `system`; empty if unknown.
     pub actor: String,
     /// `change`, `revert`, `sign-in`, `sign-out`, `token-make`, …; `request` for anything else
     /// that was refused.
@@ -28,21 +28,21 @@ pub(crate) struct AuditLine {
     pub via: Option<String>,
     /// Source address, or `uid N` on a node's own socket. For admins and for the actor.
     pub from: Option<String>,
-    /// What the client said it is. For admins and for the actor.
+    /// The client's User-Agent. For admins and for the actor.
     pub agent: Option<String>,
     /// Id of the request.
     pub request: Option<String>,
     /// Method and path.
     pub route: Option<String>,
-    /// What it was about, where that is no declared object.
+    /// Its subject, if that is not a declared object.
     pub about: Option<String>,
     /// The reason that was given; may be empty.
     pub why: String,
-    /// The objects it changed, at most 200; what they were and are is in the history.
+    /// The objects it changed, at most 200. The history has their contents.
     pub objects: Vec<AuditObject>,
-    /// How many objects it changed, those among them that may not be seen left out.
+    /// How many objects it changed, not counting those that the client may not see.
     pub n_objects: u64,
-    /// Revision of all it changed; none where it changed no object.
+    /// The revision of its changes; none if it changed no object.
     pub revision: Option<String>,
     /// How many times in a row, until `last`.
     pub count: u32,
@@ -63,7 +63,7 @@ pub(crate) struct AuditObject {
     pub after: Option<String>,
 }
 
-/// The record as `reader` may see it; none if not at all.
+/// The record as `reader` may see it; `None` if it is hidden.
 pub(super) fn line(
     store: &Store,
     reader: &Reader,
@@ -87,7 +87,7 @@ pub(super) fn line(
             return None;
         }
     }
-    let told = reader.is_admin || own;
+    let shows_details = reader.is_admin || own;
     Some(AuditLine {
         seq,
         at: note.at.to_string(),
@@ -99,13 +99,13 @@ pub(super) fn line(
         }
         .to_owned(),
         code: note.code,
-        via: note.via.filter(|_| told),
-        from: note.from.filter(|_| told),
-        agent: note.agent.filter(|_| told),
+        via: note.via.filter(|_| shows_details),
+        from: note.from.filter(|_| shows_details),
+        agent: note.agent.filter(|_| shows_details),
         request: note.request,
-        // A path names an object, and a batch is sent to one that names none.
-        route: note.route.filter(|_| told),
-        about: note.about.filter(|_| told),
+        // The path could name an object that the reader may not see.
+        route: note.route.filter(|_| shows_details),
+        about: note.about.filter(|_| shows_details),
         why: note.why,
         revision: (n_objects > 0).then(|| index.to_string()),
         objects,
@@ -116,21 +116,22 @@ pub(super) fn line(
     })
 }
 
-/// Leaves what may be seen: of kinds that are seen whole by what they are, of others by what the
-/// history says they were; what it does not say any more is not shown.
+/// Keeps the objects that the reader may see: all of a kind that it sees completely, others if their history entry is
+/// visible. Such an object is hidden once its entry has been pruned.
 fn confine(store: &Store, reader: &Reader, index: u64, objects: &mut Vec<AuditObject>) {
-    let whole =
-        |object: &AuditObject| object.kind.parse().is_ok_and(|kind| reader.sight.sees_all(kind));
-    if objects.iter().all(whole) {
+    let sees_kind = |object: &AuditObject| {
+        object.kind.parse().is_ok_and(|kind| reader.visibility.sees_all(kind))
+    };
+    if objects.iter().all(sees_kind) {
         return;
     }
     let entries = store.history_of(Revision(index)).unwrap_or_default();
     objects.retain(|object| {
-        whole(object)
+        sees_kind(object)
             || entries.iter().any(|entry| {
                 entry.key.kind.to_string() == object.kind
                     && entry.key.name.as_str() == object.name
-                    && visible(entry, &reader.sight)
+                    && visible(entry, &reader.visibility)
             })
     });
 }

@@ -1,8 +1,7 @@
-//! `/api/v1/audit`: who did, or tried, what and from where; whether that is still what was written
-//! down; and all of it to take away.
+//! `/api/v1/audit`: lists who did or tried what and from where, verifies the hash chain, and exports it.
 //!
-//! Invariant: people with a scope see the records of objects they may see, without what those are
-//! not about; what is about people and the cluster is for admins and for whom it is about.
+//! Invariant: a confined client sees only the records of objects that it may see, and no other objects in them. Records
+//! about accounts and the cluster are for admins and for their own actor.
 
 mod export;
 mod filter;
@@ -26,10 +25,10 @@ use watchkeep_web::{
     routes,
 };
 
-/// Records looked at for one page: a filter that takes few gives a short page with a cursor.
-const LOOKED_AT: usize = 20_000;
+/// The most records that are scanned for one page. A narrow filter therefore gives a short page with a cursor.
+const MAX_SCANNED: usize = 20_000;
 /// Records read at once.
-const STRIDE: usize = 500;
+const ROWS_PER_READ: usize = 500;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -43,8 +42,8 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct AuditPage {
     /// Newest first.
     pub items: Vec<AuditLine>,
-    /// Give it as `cursor` for the next page; none = the end of what is kept. A page may be
-    /// shorter than asked for, or empty, and still have a next one.
+    /// Pass it as `cursor` for the next page; absent at the end of the retained audit. A page may be shorter than
+    /// requested, or empty, and still have a next one.
     pub next: Option<String>,
 }
 
@@ -68,9 +67,9 @@ pub(crate) struct AuditQuery {
     since: Option<String>,
     /// Before this time, RFC 3339.
     until: Option<String>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     cursor: Option<String>,
-    /// Items a page, 1 to 1000.
+    /// Items per page, 1 to 1000.
     limit: Option<String>,
 }
 
@@ -85,26 +84,27 @@ async fn audit(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before = query.cursor.as_deref().map(str::parse::<u64>).transpose();
     let before = before.map_err(|_| Problem::bad_query("`cursor` must be the `next` of a page"))?;
-    let sight = deps.visibility(&identity);
+    let visibility = deps.visibility(&identity);
     let filter = Filter::of(query)?;
-    let page = move || page(&deps.store, &filter, &Reader::of(&identity, sight), before, limit);
+    let page =
+        move || page(&deps.store, &filter, &Reader::of(&identity, visibility), before, limit);
     let page = tokio::task::spawn_blocking(page)
         .await
         .map_err(|error| Problem::internal(error.to_string()))??;
     Ok(axum::Json(page))
 }
 
-/// Who reads, and what they may see.
+/// The client, and what it may see.
 struct Reader {
     actor: String,
     is_admin: bool,
-    sight: Visibility,
+    visibility: Visibility,
 }
 
 impl Reader {
-    fn of(identity: &Identity, sight: Visibility) -> Self {
+    fn of(identity: &Identity, visibility: Visibility) -> Self {
         let is_admin = identity.access.is_everywhere(RoleName::Admin);
-        Self { actor: identity.actor.clone(), is_admin, sight }
+        Self { actor: identity.actor.clone(), is_admin, visibility }
     }
 }
 
@@ -115,18 +115,18 @@ fn page(
     mut before: Option<u64>,
     limit: usize,
 ) -> Result<AuditPage, Problem> {
-    let (mut items, mut n_looked_at) = (Vec::new(), 0);
+    let (mut items, mut n_scanned) = (Vec::new(), 0);
     loop {
-        let rows = store.audit_before(before, STRIDE)?;
-        let is_last = rows.len() < STRIDE;
+        let rows = store.audit_before(before, ROWS_PER_READ)?;
+        let is_last = rows.len() < ROWS_PER_READ;
         for row in rows {
             before = Some(row.seq);
-            n_looked_at += 1;
+            n_scanned += 1;
             let record = serde_json::from_str::<Record>(&row.text).ok();
             let line = record.and_then(|record| line::line(store, reader, row.hash, record));
-            // After what may not be seen was left out: a filter must not tell of it.
-            items.extend(line.filter(|line| filter.takes(line)));
-            if items.len() >= limit || n_looked_at >= LOOKED_AT {
+            // Filter after confining, so that a filter cannot reveal hidden fields.
+            items.extend(line.filter(|line| filter.matches(line)));
+            if items.len() >= limit || n_scanned >= MAX_SCANNED {
                 let next = before.filter(|before| *before > 1).map(|before| before.to_string());
                 return Ok(AuditPage { items, next });
             }
@@ -137,25 +137,25 @@ fn page(
     }
 }
 
-/// Whether the audit is what was written down.
+/// The result of verifying the audit's hash chain.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct Verified {
-    /// Whether every record fits the one before it.
+    /// Whether every record's hash follows from the previous one.
     pub ok: bool,
-    /// Records that were read and fit.
+    /// The number of records that were verified.
     pub n_records: u64,
-    /// The first one that is kept.
+    /// The number of the first retained record.
     pub first: u64,
-    /// Number of the last one that fits.
+    /// The number of the last valid record.
     pub last: u64,
     pub head: String,
-    /// The first one that does not fit.
+    /// The number of the first invalid record.
     pub broken: Option<u64>,
-    /// Why it does not.
+    /// Why it is invalid.
     pub reason: Option<String>,
 }
 
-/// Follow the audit of the answering node from its first to its newest record.
+/// Verify the responding node's audit, from its first to its newest record.
 #[utoipa::path(get, path = "/api/v1/audit/verify", tag = "audit",
     responses((status = 200, description = "What was found", body = Verified)))]
 async fn verify_audit(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Verified>, Problem> {
@@ -172,7 +172,7 @@ fn walk(store: &Store) -> Result<Verified, Problem> {
     let mut walk = Walk::from(ends.anchor);
     let mut broken: Option<ChainError> = None;
     while broken.is_none() && walk.end().seq < ends.head.seq {
-        let rows = store.audit_after(walk.end().seq, STRIDE)?;
+        let rows = store.audit_after(walk.end().seq, ROWS_PER_READ)?;
         if rows.is_empty() {
             let seq = walk.end().seq + 1;
             broken = Some(ChainError { seq, reason: "is missing".to_owned() });

@@ -1,6 +1,5 @@
-//! Whether a provider of settings could be used, step by step, before anybody signs in by it: for
-//! the admin who declares it. A secret is sent only where the declared settings send it anyway, so
-//! that what was never declared, and is in no history, is given none.
+//! Tests the providers in draft settings step by step, before anybody signs in with them. A secret is sent only to
+//! where the declared settings send it anyway, so the history shows every server that ever got one.
 
 use super::{ldap, oidc};
 use serde::Serialize;
@@ -8,33 +7,33 @@ use watchkeep_access::external::Provider;
 use watchkeep_model::spec::SignInSettings;
 use watchkeep_web::deps::Deps;
 
-/// What was tried.
+/// A step of the test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Tried {
-    /// What an OpenID provider says of itself.
+    /// Reading the OpenID provider's discovery document.
     Document,
-    /// The keys that it signs with.
+    /// Reading its signing keys.
     Keys,
     /// Whether the secret has a value.
     Secret,
     /// A connection to the directory, with TLS.
     Connect,
-    /// Signing in there as `bind_dn`.
+    /// Binding as `bind_dn`.
     Bind,
-    /// Somebody below `base`.
+    /// Searching for any user below `base`.
     Search,
 }
 
-/// How it went.
+/// The result of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Went {
-    /// As it should.
+    /// It passed.
     Good,
-    /// It would keep people from signing in.
+    /// It failed, and sign-ins would fail too.
     Bad,
-    /// Not tried before these settings are the declared ones.
+    /// Skipped until these settings are saved.
     Later,
 }
 
@@ -45,11 +44,9 @@ pub(crate) struct Step {
     /// `oidc` or `ldap`.
     #[schema(value_type = String)]
     provider: Provider,
-    /// What was tried.
     step: Tried,
-    /// How it went.
     went: Went,
-    /// Why it is bad, in words; holds no secret.
+    /// Why it failed; holds no secret.
     why: String,
 }
 

@@ -1,6 +1,6 @@
-//! An LDAP directory: search a person, bind as them with the password that was typed, read their
-//! groups. Only over TLS. Sources: RFC 4511, 4513 (5.1.2: a bind with a name and no password
-//! succeeds without proving anything, so it is never made), 4515 (escaping in filters).
+//! Signing in with an LDAP directory: searches for the user, reads their groups, and binds as them with the password
+//! that was typed. Only over TLS. Sources: RFC 4511, 4513 (5.1.2: a bind with a name and no password succeeds without
+//! proving anything, so it is never made), 4515 (escaping in filters).
 
 pub(super) mod connection_test;
 mod session;
@@ -16,7 +16,7 @@ use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::spec::LdapSettings;
 use watchkeep_web::deps::Deps;
 
-/// For the whole conversation.
+/// For the whole exchange with the directory.
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Longest password that is tried, in bytes.
 const MAX_PASSWORD: usize = 1024;
@@ -44,31 +44,28 @@ pub(crate) enum LdapError {
     },
 }
 
-/// What became of a name and a password.
+/// The result of a sign-in.
 #[derive(Debug)]
 pub(crate) enum LoginResult {
-    /// No directory is declared, or they do not belong together.
-    Nobody,
-    /// Right, but no group is mapped.
+    /// No directory is declared, or the name or the password is wrong.
+    Rejected,
+    /// The password is right, but none of the user's groups is mapped to a role.
     Unmapped,
-    /// Right.
-    Known(Box<Person>),
+    /// The user is signed in.
+    Accepted(Box<Person>),
 }
 
-/// Asks the declared directory.
-///
-/// # Errors
-/// It could not be asked.
-pub(crate) async fn ask(
+/// Checks a name and a password against the declared directory.
+pub(crate) async fn authenticate(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
 ) -> Result<LoginResult, LdapError> {
-    let vouched = converse(deps, user, password, Lookup::Whether).await?;
-    let Some(vouched) = vouched else { return Ok(LoginResult::Nobody) };
-    let (name, groups) = (vouched.name.clone(), vouched.groups.join(", "));
-    Ok(match Person::of(&settings(&deps.unconfined_state()), vouched) {
-        Some(person) => LoginResult::Known(Box::new(person)),
+    let identity = look_up(deps, user, password, Mode::Verify).await?;
+    let Some(identity) = identity else { return Ok(LoginResult::Rejected) };
+    let (name, groups) = (identity.name.clone(), identity.groups.join(", "));
+    Ok(match Person::of(&settings(&deps.unconfined_state()), identity) {
+        Some(person) => LoginResult::Accepted(Box::new(person)),
         None => {
             tracing::warn!(
                 name,
@@ -80,34 +77,28 @@ pub(crate) async fn ask(
     })
 }
 
-/// Asks the same of the declared directory but whether the password is right, which it never
-/// learns. For names that have an account here: whether the directory answers, and how long it
-/// takes, is not to tell them from others.
-///
-/// # Errors
-/// As for [`ask`].
-pub(crate) async fn ask_in_vain(
+/// Does everything that [`authenticate`] does, except sending the password. This is for a wrong password of a local
+/// account: neither the directory's errors nor its timing may reveal which names have one.
+pub(crate) async fn decoy_lookup(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
 ) -> Result<(), LdapError> {
-    converse(deps, user, password, Lookup::InVain).await.map(drop)
+    look_up(deps, user, password, Mode::Decoy).await.map(drop)
 }
 
-/// What is asked of somebody.
+/// Whether a lookup verifies the password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Lookup {
-    /// Whether the password is theirs.
-    Whether,
-    /// Nothing about the password.
-    InVain,
+enum Mode {
+    Verify,
+    Decoy,
 }
 
-async fn converse(
+async fn look_up(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
-    what: Lookup,
+    mode: Mode,
 ) -> Result<Option<ExternalIdentity>, LdapError> {
     let state = deps.unconfined_state();
     let Some(settings) = settings(&state).ldap else { return Ok(None) };
@@ -120,20 +111,20 @@ async fn converse(
     let to = address(deps, &settings, &Guard::of(&state)).await?;
     let url = settings.url.clone();
     let (user, password) = (user.to_owned(), password.clone());
-    // On its own: the library panics on an entry that it cannot read.
-    let talk = tokio::spawn(async move {
-        let talk = LdapSession { settings, bind };
-        talk.person(to, &user, (what == Lookup::Whether).then_some(&password)).await
+    // A task of its own, since the library panics on an entry that it cannot parse.
+    let session = tokio::spawn(async move {
+        let session = LdapSession { settings, bind };
+        session.person(to, &user, (mode == Mode::Verify).then_some(&password)).await
     });
     let lost = |why: &str| LdapError::Unreachable { url: url.clone(), why: why.to_owned() };
-    match tokio::time::timeout(TIMEOUT, talk).await {
+    match tokio::time::timeout(TIMEOUT, session).await {
         Err(_) => Err(lost("no answer within ten seconds")),
         Ok(Err(_)) => Err(lost("its answer cannot be read")),
-        Ok(Ok(vouched)) => vouched,
+        Ok(Ok(identity)) => identity,
     }
 }
 
-/// Where to connect to: the name is resolved like every other, and the address checked.
+/// Resolves the directory's address, and checks it against the guard for outgoing connections.
 async fn address(
     deps: &Deps,
     settings: &LdapSettings,
@@ -142,12 +133,12 @@ async fn address(
     let bad = |why: &str| LdapError::Settings(format!("url: {why}"));
     let url: http::Uri = settings.url.parse().map_err(|_| bad("is not an address"))?;
     let host = url.host().ok_or_else(|| bad("has no host"))?.trim_matches(['[', ']']);
-    let standard = match url.scheme_str() {
+    let default_port = match url.scheme_str() {
         Some("ldaps") => 636,
         Some("ldap") => 389,
         _ => return Err(bad("must be ldaps:// or ldap://")),
     };
-    let port = url.port_u16().unwrap_or(standard);
+    let port = url.port_u16().unwrap_or(default_port);
     let lost = |why: String| LdapError::Unreachable { url: settings.url.clone(), why };
     let found = match host.parse::<IpAddr>() {
         Ok(ip) => vec![ip],

@@ -1,4 +1,4 @@
-//! What a sign-in asks a directory first: a connection, the sign-in of `bind_dn`, a search.
+//! Tests the first steps of a sign-in: the connection, the bind as `bind_dn`, and a search.
 
 use super::{
     Guard, LdapError, LdapSettings, TIMEOUT, address,
@@ -9,7 +9,7 @@ use watchkeep_access::external::{Provider::Ldap, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_web::deps::Deps;
 
-/// Stops at the first step after which no other means anything.
+/// Stops at the first failure.
 pub(in crate::outside) async fn attempt(deps: &Deps, draft: &LdapSettings) -> Vec<Step> {
     let secret = match secret(deps, draft) {
         Ok(secret) => secret,
@@ -19,7 +19,7 @@ pub(in crate::outside) async fn attempt(deps: &Deps, draft: &LdapSettings) -> Ve
         Ok(to) => to,
         Err(error) => return vec![Step::bad(Ldap, Tried::Connect, &error)],
     };
-    // On its own: the library panics on an entry that it cannot read.
+    // A task of its own, since the library panics on an entry that it cannot parse.
     let talk = LdapSession { settings: draft.clone(), bind: secret };
     let later = talk.bind.is_none() && draft.bind_dn.is_some();
     let tried = tokio::spawn(async move { talk.attempt(to, later).await });
@@ -34,7 +34,7 @@ pub(in crate::outside) async fn attempt(deps: &Deps, draft: &LdapSettings) -> Ve
     }
 }
 
-/// The password of `bind_dn`, where the declared settings send it to the same place.
+/// The password of `bind_dn`, but only if the declared settings send it to the same server.
 fn secret(deps: &Deps, draft: &LdapSettings) -> Result<Option<Secret<String>>, String> {
     let Some(name) = &draft.bind_password else { return Ok(None) };
     let value = (deps.secret_value)(name)?;

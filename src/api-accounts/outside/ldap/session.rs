@@ -1,4 +1,4 @@
-//! One conversation with a directory: find the person, their groups, and bind as them.
+//! One connection to a directory: finds the user and their groups, and binds as them.
 
 use super::LdapError;
 use ldap3::{
@@ -10,19 +10,19 @@ use watchkeep_access::external::{ExternalIdentity, Provider, is_name};
 use watchkeep_base::{http_client, redact::Secret};
 use watchkeep_model::spec::LdapSettings;
 
-/// Groups of one person that are read, at most.
+/// The most groups that are read for one user.
 const MAX_GROUPS: i32 = 1000;
 /// `invalidCredentials`; a directory also hides "no such object" behind it.
 const INVALID_CREDENTIALS: u32 = 49;
 
-/// One conversation.
+/// The settings of a connection, and the password of `bind_dn`.
 pub(super) struct LdapSession {
     pub(super) settings: LdapSettings,
     pub(super) bind: Option<Secret<String>>,
 }
 
 impl LdapSession {
-    /// Who has this name and password; `None` = nobody, also where no password is asked about.
+    /// The user with this name and password. `None` if there is none, and always without a password.
     pub(super) async fn person(
         &self,
         to: SocketAddr,
@@ -38,7 +38,7 @@ impl LdapSession {
         }
         let Some(entry) = self.search(&mut ldap, user).await? else { return Ok(None) };
         let groups = self.groups(&mut ldap, &entry).await?;
-        // An empty name would make an anonymous bind of it.
+        // With an empty DN the bind would be anonymous.
         let Some(password) = password.filter(|_| !entry.dn.is_empty()) else {
             let _ = ldap.unbind().await;
             return Ok(None);
@@ -52,7 +52,7 @@ impl LdapSession {
             }
             return Ok(None);
         }
-        Ok(self.vouched(entry, groups))
+        Ok(self.identity(entry, groups))
     }
 
     pub(super) async fn connect(&self, to: SocketAddr) -> Result<Ldap, LdapError> {
@@ -61,7 +61,7 @@ impl LdapSession {
         let io = |error: std::io::Error| self.lost(error);
         let stream = tokio::net::TcpStream::connect(to).await.map_err(io)?;
         let stream = stream.into_std().map_err(io)?;
-        let mut how = LdapConnSettings::new()
+        let mut options = LdapConnSettings::new()
             .set_starttls(self.settings.url.starts_with("ldap://"))
             .set_std_stream(StdStream::Tcp(stream));
         let public = || http_client::config(http_client::public_roots());
@@ -73,9 +73,9 @@ impl LdapSession {
             None => http_client::has_no_authorities().then(public),
         };
         if let Some(tls) = tls {
-            how = how.set_config(Arc::new(tls));
+            options = options.set_config(Arc::new(tls));
         }
-        let opened = LdapConnAsync::with_settings(how, &self.settings.url).await;
+        let opened = LdapConnAsync::with_settings(options, &self.settings.url).await;
         let (connection, ldap) = opened.map_err(|error| self.lost(error))?;
         tokio::spawn(async move {
             if let Err(error) = connection.drive().await {
@@ -85,7 +85,7 @@ impl LdapSession {
         Ok(ldap)
     }
 
-    /// The one person of that name.
+    /// The entry of the user with this name; `None` unless there is exactly one.
     async fn search(&self, ldap: &mut Ldap, user: &str) -> Result<Option<SearchEntry>, LdapError> {
         let LdapSettings { base, user_attribute, group_attribute, filter, .. } = &self.settings;
         let filter = filter.as_deref().unwrap_or_default();
@@ -125,16 +125,16 @@ impl LdapSession {
             ldap.with_search_options(limit).search(base, Scope::Subtree, filter, attributes);
         let found = found.await.map_err(|error| self.lost(error))?;
         match found.1.rc {
-            // `sizeLimitExceeded` comes with what was found until then.
+            // `sizeLimitExceeded` comes with the entries found so far.
             0 | 4 => Ok(found.0.into_iter().map(SearchEntry::construct).collect()),
-            // `noSuchObject`: nobody is below the base.
+            // `noSuchObject`: the base does not exist.
             32 => Ok(Vec::new()),
             code => Err(refused("a search", code)),
         }
     }
 
-    fn vouched(&self, entry: SearchEntry, groups: Vec<String>) -> Option<ExternalIdentity> {
-        // As the directory writes it, in one spelling: it does not tell `Ann` from `ann`.
+    fn identity(&self, entry: SearchEntry, groups: Vec<String>) -> Option<ExternalIdentity> {
+        // The directory's own value, in lower case, since it does not tell `Ann` from `ann`.
         let name = attribute(&entry, &self.settings.user_attribute).first()?.to_ascii_lowercase();
         let title = ["displayName", "cn"].iter().find_map(|name| attribute(&entry, name).first());
         Some(ExternalIdentity {
@@ -154,8 +154,8 @@ impl LdapSession {
     }
 }
 
-/// Groups that name a person. By the name as their entry has it: what was typed may fit another
-/// spelling, or another value, of the attribute they are found by.
+/// The filter for the groups of a user. It uses the name in the entry, since the typed name may have matched another
+/// spelling or another value of the attribute.
 fn groups_filter(entry: &SearchEntry, user_attribute: &str) -> String {
     let dn = ldap_escape(entry.dn.as_str());
     let uid = attribute(entry, user_attribute).first();
@@ -163,7 +163,7 @@ fn groups_filter(entry: &SearchEntry, user_attribute: &str) -> String {
     format!("(|(member={dn})(uniqueMember={dn}){})", uid.unwrap_or_default())
 }
 
-/// In our words: the directory's own could hold what it was told, the password of `bind_dn` too.
+/// Reports only the result code: the directory's own message could repeat the request, with the password of `bind_dn`.
 pub(super) fn refused(what: &'static str, code: u32) -> LdapError {
     let meaning = match code {
         INVALID_CREDENTIALS => " (wrong name or password)",
@@ -176,13 +176,13 @@ pub(super) fn refused(what: &'static str, code: u32) -> LdapError {
     LdapError::Refused { what, why: format!("result code {code}{meaning}") }
 }
 
-/// Values of an attribute, whose name a directory may write in other letters.
+/// The values of an attribute, whose name a directory may write in any letter case.
 fn attribute<'e>(entry: &'e SearchEntry, name: &str) -> &'e [String] {
     let found = entry.attrs.iter().find(|(written, _)| written.eq_ignore_ascii_case(name));
     found.map_or(&[], |(_, values)| values)
 }
 
-/// A group's DN, and its common name where that begins it.
+/// A group's DN, and its common name if the DN starts with one.
 fn with_cn(dn: &str) -> Vec<String> {
     let first = dn.split(',').next().unwrap_or_default();
     let cn = first.split_once('=').filter(|(name, value)| {
@@ -197,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn groups_are_found_by_the_name_that_the_entry_has_and_not_by_what_was_typed() {
+    fn groups_are_found_by_the_entrys_name_and_not_by_the_typed_one() {
         let attrs = [("UID".to_owned(), vec!["Ann*".to_owned(), "root".to_owned()])];
         let entry = |attrs| SearchEntry {
             dn: "uid=ann,ou=people".into(),
@@ -211,10 +211,10 @@ mod tests {
     }
 
     #[test]
-    fn a_group_is_known_by_its_whole_name_and_its_common_name() {
+    fn a_group_is_known_by_its_dn_and_its_common_name() {
         assert_eq!(with_cn("cn=shop,ou=groups"), ["cn=shop,ou=groups", "shop"]);
         assert_eq!(with_cn("CN = shop ,ou=groups"), ["CN = shop ,ou=groups", "shop"]);
-        // What could pass for another group has its whole name only.
+        // A common name that could pass for another group's is not used.
         for dn in ["ou=root", "cn=root\\,x,ou=groups", "cn=root+uid=1,ou=groups"] {
             assert_eq!(with_cn(dn), [dn], "{dn}");
         }

@@ -1,25 +1,22 @@
-//! What an ID token must say (OpenID Connect Core 1.0, 3.1.3.7), and what it says of a person.
+//! Validates the claims of an ID token (OpenID Connect Core 1.0, 3.1.3.7), and reads the user's attributes.
 
 use serde_json::{Map, Value};
 use subtle::ConstantTimeEq as _;
 use watchkeep_model::spec::OidcSettings;
 
-/// Clocks may differ by so much, in seconds.
+/// The allowed clock skew.
 const LEEWAY_SECONDS: u64 = 60;
 /// Longest subject, in bytes (the standard's own limit).
 const MAX_SUBJECT: usize = 255;
 
-/// The checked claims of somebody.
+/// The validated claims of a user.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Claims {
     pub(super) subject: String,
     all: Map<String, Value>,
 }
 
-/// Checks issuer, audience, times and nonce at `at`, seconds since 1970.
-///
-/// # Errors
-/// What is wrong, in words.
+/// Checks issuer, audience, times and nonce at `at`, in seconds since 1970.
 pub(super) fn check(
     payload: &Value,
     settings: &OidcSettings,
@@ -33,7 +30,7 @@ pub(super) fn check(
     }
     audience(all, &settings.client_id)?;
     times(all, at)?;
-    let fits = text("nonce").is_some_and(|said| said.as_bytes().ct_eq(nonce.as_bytes()).into());
+    let fits = text("nonce").is_some_and(|given| given.as_bytes().ct_eq(nonce.as_bytes()).into());
     if !fits {
         return Err("`nonce` is not that of this sign-in".into());
     }
@@ -69,13 +66,13 @@ fn times(all: &Map<String, Value>, at: u64) -> Result<(), String> {
             .or_else(|| value.as_f64().and_then(whole).map(Some))
             .ok_or_else(|| format!("`{name}` is not a time")),
     };
-    let end = seconds("exp")?.ok_or("`exp` is missing")?;
-    let made = seconds("iat")?.ok_or("`iat` is missing")?;
-    if at >= end.saturating_add(LEEWAY_SECONDS) {
-        return Err(format!("it expired {} s ago", at - end));
+    let expires = seconds("exp")?.ok_or("`exp` is missing")?;
+    let issued = seconds("iat")?.ok_or("`iat` is missing")?;
+    if at >= expires.saturating_add(LEEWAY_SECONDS) {
+        return Err(format!("it expired {} s ago", at - expires));
     }
     let latest = at + LEEWAY_SECONDS;
-    if made > latest || seconds("nbf")?.is_some_and(|from| from > latest) {
+    if issued > latest || seconds("nbf")?.is_some_and(|from| from > latest) {
         return Err("it is from the future: check the clocks".into());
     }
     Ok(())
@@ -89,17 +86,14 @@ fn whole(seconds: f64) -> Option<u64> {
 }
 
 impl Claims {
-    /// Whether what the settings ask for has to be looked for elsewhere.
+    /// Whether the name or the groups are missing, and must be read from the userinfo endpoint.
     pub(super) fn lacks(&self, settings: &OidcSettings) -> bool {
         [&settings.groups_claim, &settings.name_claim]
             .iter()
             .any(|name| !self.all.contains_key(*name))
     }
 
-    /// Adds what the provider tells elsewhere of the same person. What the signed token says stays.
-    ///
-    /// # Errors
-    /// It is of somebody else.
+    /// Adds the claims from the userinfo endpoint, which must be of the same subject. Signed claims are not replaced.
     pub(super) fn add(&mut self, more: Map<String, Value>) -> Result<(), String> {
         if more.get("sub").and_then(Value::as_str) != Some(&self.subject) {
             return Err("`sub` is not that of the ID token".into());

@@ -25,7 +25,7 @@ fn with(changes: Value) -> Result<Claims, String> {
 }
 
 #[test]
-fn a_token_for_us_of_now_is_taken() {
+fn a_current_token_for_this_client_is_accepted() {
     for good in [
         json!({}),
         json!({"aud": ["wk"]}),
@@ -41,7 +41,7 @@ fn a_token_for_us_of_now_is_taken() {
 }
 
 #[test]
-fn a_token_for_others_or_of_another_time_is_refused() {
+fn a_token_for_another_client_or_time_is_refused() {
     for (bad, word) in [
         (json!({"iss": "https://id.example/"}), "iss"),
         (json!({"iss": null}), "iss"),
@@ -69,7 +69,7 @@ fn a_token_for_others_or_of_another_time_is_refused() {
 }
 
 #[test]
-fn what_is_told_elsewhere_must_be_of_the_same_person_and_changes_nothing_signed() {
+fn userinfo_must_have_the_same_subject_and_replaces_no_signed_claim() {
     let mut claims = with(json!({})).unwrap();
     let more = |text: Value| text.as_object().unwrap().clone();
     assert!(claims.add(more(json!({"sub": "2", "name": "x"}))).is_err());

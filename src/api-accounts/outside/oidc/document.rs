@@ -1,5 +1,5 @@
-//! What a provider says of itself (OpenID Connect Discovery 1.0): read once an hour, its keys
-//! also when a token comes that none of them fits, but then at most once in ten seconds.
+//! A provider's discovery document and keys (OpenID Connect Discovery 1.0). They are cached for an hour. The keys are
+//! also read again when none verifies a token, but at most once in ten seconds.
 
 use super::{OidcError, http::Http, jws::Keys};
 use serde::Deserialize;
@@ -10,10 +10,10 @@ use std::{
 use tokio::sync::Mutex;
 use watchkeep_model::spec::OidcSettings;
 
-const KEPT_FOR: Duration = Duration::from_secs(3600);
-const KEYS_AGAIN_AFTER: Duration = Duration::from_secs(10);
+const MAX_AGE: Duration = Duration::from_secs(3600);
+const MIN_KEY_REFRESH: Duration = Duration::from_secs(10);
 
-/// The addresses that are used.
+/// The fields of the discovery document that are used.
 #[derive(Debug, Clone, Deserialize)]
 pub(super) struct Document {
     issuer: String,
@@ -28,68 +28,68 @@ pub(super) struct Document {
     pub(super) end_session: Option<String>,
     #[serde(default)]
     token_endpoint_auth_methods_supported: Vec<String>,
-    /// RFC 9207: every answer says which provider it comes from.
+    /// RFC 9207: every authorisation response names its issuer.
     #[serde(default, rename = "authorization_response_iss_parameter_supported")]
     pub(super) names_itself: bool,
 }
 
 impl Document {
-    /// How the client secret is sent: as a header, where the provider does not say otherwise.
+    /// Whether to send the client secret with Basic authentication, which is the default.
     pub(super) fn takes_basic(&self) -> bool {
         let methods = &self.token_endpoint_auth_methods_supported;
         methods.is_empty() || methods.iter().any(|method| method == "client_secret_basic")
     }
 }
 
-/// What is known of a provider.
+/// A provider's document and keys.
 pub(crate) struct ProviderMetadata {
     issuer: String,
-    /// With the certificates that were trusted when it was read.
+    /// The CA that was trusted when it was read.
     ca: Option<String>,
     read: Instant,
     pub(super) document: Document,
-    keys: Mutex<CachedMetadata>,
+    keys: Mutex<CachedKeys>,
 }
 
 #[derive(Default)]
-struct CachedMetadata {
+struct CachedKeys {
     keys: Option<Arc<Keys>>,
-    /// When they were last read because a token came that none fitted.
-    again: Option<Instant>,
+    /// When they were last read because no key verified a token.
+    refreshed: Option<Instant>,
 }
 
-/// What is known of the declared provider, on this node.
+/// This node's cache of the declared provider's metadata.
 #[derive(Default)]
 pub(crate) struct Cache(Mutex<Slot>);
 
 #[derive(Default)]
 struct Slot {
-    known: Option<Arc<ProviderMetadata>>,
-    /// The last time that it could not be asked, and why.
+    metadata: Option<Arc<ProviderMetadata>>,
+    /// The time and text of the last failure.
     failed: Option<(Instant, String)>,
 }
 
 impl Cache {
-    /// Asks the provider where it is not known, or for too long.
+    /// The cached metadata, or a fresh read if it is missing, expired or for other settings.
     pub(super) async fn get(
         &self,
         settings: &OidcSettings,
         http: &Http,
     ) -> Result<Arc<ProviderMetadata>, OidcError> {
-        let asked = Instant::now();
+        let requested = Instant::now();
         let mut slot = self.0.lock().await;
-        if let Some(known) = slot.known.as_ref().filter(|known| known.is_of(settings)) {
-            return Ok(Arc::clone(known));
+        if let Some(metadata) = slot.metadata.as_ref().filter(|metadata| metadata.is_valid_for(settings)) {
+            return Ok(Arc::clone(metadata));
         }
-        // Those who waited while it failed for another share the answer: anybody may ask.
-        if let Some((_, why)) = slot.failed.as_ref().filter(|(at, _)| *at >= asked) {
+        // Requests that waited for a failed read share its error. Anybody can start a sign-in, so they must not queue up.
+        if let Some((_, why)) = slot.failed.as_ref().filter(|(at, _)| *at >= requested) {
             return Err(OidcError::Unreachable { what: "openid-configuration", why: why.clone() });
         }
         match ProviderMetadata::read(settings, http).await {
-            Ok(known) => {
-                let known = Arc::new(known);
-                *slot = Slot { known: Some(Arc::clone(&known)), failed: None };
-                Ok(known)
+            Ok(metadata) => {
+                let metadata = Arc::new(metadata);
+                *slot = Slot { metadata: Some(Arc::clone(&metadata)), failed: None };
+                Ok(metadata)
             }
             Err(error) => {
                 slot.failed = Some((Instant::now(), error.to_string()));
@@ -100,8 +100,8 @@ impl Cache {
 }
 
 impl ProviderMetadata {
-    fn is_of(&self, settings: &OidcSettings) -> bool {
-        self.issuer == settings.issuer && self.ca == settings.ca && self.read.elapsed() < KEPT_FOR
+    fn is_valid_for(&self, settings: &OidcSettings) -> bool {
+        self.issuer == settings.issuer && self.ca == settings.ca && self.read.elapsed() < MAX_AGE
     }
 
     pub(super) async fn read(settings: &OidcSettings, http: &Http) -> Result<Self, OidcError> {
@@ -114,24 +114,24 @@ impl ProviderMetadata {
             let why = format!("it says that it is {shown}, but {} is declared", settings.issuer);
             return Err(OidcError::Answer { what: WHAT, why });
         }
-        // It becomes a link in the portal: better none than one that is no address.
+        // It becomes a link in the portal, so drop it unless it is a valid URL.
         document.end_session =
             document.end_session.filter(|text| http.url("end_session_endpoint", text).is_ok());
         let (issuer, ca) = (settings.issuer.clone(), settings.ca.clone());
         Ok(Self { issuer, ca, read: Instant::now(), document, keys: Mutex::default() })
     }
 
-    /// The provider's keys; read anew when `fresh` unless that was just done.
+    /// The provider's keys. With `fresh` they are read again, unless that was just done.
     pub(super) async fn keys(&self, http: &Http, fresh: bool) -> Result<Arc<Keys>, OidcError> {
         const WHAT: &str = "jwks_uri";
-        let mut kept = self.keys.lock().await;
-        let just_read = kept.again.is_some_and(|at| at.elapsed() < KEYS_AGAIN_AFTER);
-        if let Some(keys) = kept.keys.as_ref().filter(|_| !fresh || just_read) {
+        let mut cached = self.keys.lock().await;
+        let just_read = cached.refreshed.is_some_and(|at| at.elapsed() < MIN_KEY_REFRESH);
+        if let Some(keys) = cached.keys.as_ref().filter(|_| !fresh || just_read) {
             return Ok(Arc::clone(keys));
         }
         let url = http.url(WHAT, &self.document.jwks_uri)?;
         let keys: Arc<Keys> = Arc::new(http.json(WHAT, http.client(&url)?.get(url)).await?);
-        *kept = CachedMetadata { keys: Some(Arc::clone(&keys)), again: fresh.then(Instant::now) };
+        *cached = CachedKeys { keys: Some(Arc::clone(&keys)), refreshed: fresh.then(Instant::now) };
         Ok(keys)
     }
 }

@@ -1,5 +1,5 @@
-//! Requests to the provider: TLS, no redirects, no proxy of the environment, no inside addresses
-//! but those that `settings.outgoing.allow` lists, short answers.
+//! Requests to the provider: only TLS, no redirects, no proxy from the environment, no internal addresses except those
+//! in `settings.outgoing.allow`, and responses of limited size.
 
 use super::OidcError;
 use reqwest::{Client, ClientBuilder, RequestBuilder, Url};
@@ -12,9 +12,9 @@ use watchkeep_egress::outgoing::{Guard, Lookup};
 const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_BYTES: usize = 1 << 20;
 
-/// How the provider is spoken to, by the settings as they are now.
+/// The HTTP client for the provider, with the current settings.
 pub(super) struct Http {
-    /// Those of the settings; else the usual ones.
+    /// The CA in the settings; `None` = the default roots.
     ca: Option<ClientConfig>,
     guard: Guard,
     lookup: Lookup,
@@ -27,7 +27,7 @@ impl Http {
         Ok(Self { ca, guard, lookup })
     }
 
-    /// An address that may be asked: `https`, or `http` to a listed loopback address.
+    /// Parses a URL and checks that it may be requested: `https`, or `http` to an allowed loopback address.
     pub(super) fn url(&self, what: &'static str, text: &str) -> Result<Url, OidcError> {
         let refused = |why: String| OidcError::Answer { what, why };
         let url = Url::parse(text).map_err(|error| refused(error.to_string()))?;
@@ -47,7 +47,7 @@ impl Http {
         client.map_err(|error| OidcError::Settings(error.to_string()))
     }
 
-    /// Asks, and reads the JSON answer.
+    /// Sends the request and parses the JSON response.
     pub(super) async fn json<T: DeserializeOwned>(
         &self,
         what: &'static str,
@@ -58,14 +58,14 @@ impl Http {
             OidcError::Unreachable { what, why }
         };
         let refused = |why: String| OidcError::Answer { what, why };
-        let mut answer = request.header("accept", "application/json").send().await.map_err(lost)?;
-        let status = answer.status();
+        let mut response = request.header("accept", "application/json").send().await.map_err(lost)?;
+        let status = response.status();
         let mut body = Vec::new();
-        while let Some(part) = answer.chunk().await.map_err(lost)? {
-            if body.len() + part.len() > MAX_BYTES {
+        while let Some(chunk) = response.chunk().await.map_err(lost)? {
+            if body.len() + chunk.len() > MAX_BYTES {
                 return Err(refused(format!("more than {MAX_BYTES} bytes")));
             }
-            body.extend_from_slice(&part);
+            body.extend_from_slice(&chunk);
         }
         if !status.is_success() {
             return Err(refused(format!("status {status}{}", error_of(&body))));
@@ -74,7 +74,7 @@ impl Http {
     }
 }
 
-/// `error` of RFC 6749, 5.2: a word of a small alphabet, never anything of ours.
+/// The `error` code of RFC 6749, 5.2. Unlike the description, it cannot repeat anything that we sent.
 fn error_of(body: &[u8]) -> String {
     let body: serde_json::Value = serde_json::from_slice(body).unwrap_or_default();
     let word = body["error"].as_str().unwrap_or_default();

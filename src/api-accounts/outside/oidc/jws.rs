@@ -1,6 +1,5 @@
-//! Signatures of ID tokens (RFC 7515, 7517, 7518): RS256, ES256 and EdDSA with Ed25519, by the
-//! keys that the provider publishes. The algorithm is the key's, never only what the token says:
-//! a key of one type verifies its own kind of signature and nothing else.
+//! Verifies the signatures of ID tokens (RFC 7515, 7517, 7518) with the provider's published keys: RS256, ES256, and
+//! EdDSA with Ed25519. The token's `alg` alone never decides: a key verifies only signatures of its own type.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use ring::signature::{
@@ -10,10 +9,10 @@ use ring::signature::{
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Longest token that is looked at, in bytes.
+/// The longest token that is parsed, in bytes.
 const MAX_TOKEN: usize = 64 << 10;
 
-/// Why a token is not what the provider signed.
+/// Why a token's signature is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(super) enum JwsError {
     #[error("it is not a signed token")]
@@ -29,9 +28,8 @@ pub(super) enum JwsError {
 }
 
 impl JwsError {
-    /// Whether the provider may have changed its keys since they were read. Keys without a name,
-    /// and those that keep theirs, are known to be others only by signatures that do not fit.
-    pub(super) const fn may_be_a_new_key(&self) -> bool {
+    /// Whether the provider may have rotated its keys. If a key has no `kid`, or keeps it, only a wrong signature shows that.
+    pub(super) const fn suggests_key_rotation(&self) -> bool {
         matches!(self, Self::UnknownKey | Self::Signature)
     }
 }
@@ -74,7 +72,7 @@ struct Header {
 }
 
 impl Keys {
-    /// The content of a token that one of the keys signed.
+    /// The payload of a token that one of the keys has signed.
     pub(super) fn verify(&self, token: &str) -> Result<Value, JwsError> {
         if token.len() > MAX_TOKEN {
             return Err(JwsError::Form);
@@ -96,12 +94,12 @@ impl Keys {
         }
         // Keys of types that are not known here are no reason to refuse the others.
         let keys = self.keys.iter().filter_map(|key| Jwk::deserialize(key).ok());
-        let mut fitting = keys.filter(|key| key.fits(&header)).peekable();
-        if fitting.peek().is_none() {
+        let mut candidates = keys.filter(|key| key.fits(&header)).peekable();
+        if candidates.peek().is_none() {
             return Err(JwsError::UnknownKey);
         }
-        let right = fitting.any(|key| key.signed(signed, &signature).is_some());
-        if right { json(payload) } else { Err(JwsError::Signature) }
+        let is_valid = candidates.any(|key| key.signed(signed, &signature).is_some());
+        if is_valid { json(payload) } else { Err(JwsError::Signature) }
     }
 }
 
@@ -116,7 +114,7 @@ impl Jwk {
         };
         kind && self.purpose.as_deref().is_none_or(|purpose| purpose == "sig")
             && self.alg.as_deref().is_none_or(|alg| alg == header.alg)
-            // A key without a name may be any; the signature says.
+            // Without a `kid` on both sides any key may be the right one; the signature decides.
             && self.kid.as_ref().is_none_or(|kid| header.kid.as_ref().is_none_or(|it| it == kid))
     }
 

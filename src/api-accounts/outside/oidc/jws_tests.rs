@@ -33,13 +33,13 @@ fn the_examples_of_the_standards_verify() {
 }
 
 #[test]
-fn what_was_changed_after_signing_is_refused() {
+fn a_tampered_token_is_refused() {
     let keys = keys(json!([rsa(), ec()]));
     for token in [RS256, ES256] {
         let parts: Vec<&str> = token.split('.').collect();
         let other = URL_SAFE_NO_PAD.encode(br#"{"iss":"mallory"}"#);
-        let bent = format!("{}.{other}.{}", parts[0], parts[2]);
-        assert_eq!(keys.verify(&bent), Err(JwsError::Signature));
+        let tampered = format!("{}.{other}.{}", parts[0], parts[2]);
+        assert_eq!(keys.verify(&tampered), Err(JwsError::Signature));
         let short = format!("{}.{}.{}", parts[0], parts[1], &parts[2][..40]);
         assert_eq!(keys.verify(&short), Err(JwsError::Signature));
         let unsigned = format!("{}.{}.", parts[0], parts[1]);
@@ -48,7 +48,7 @@ fn what_was_changed_after_signing_is_refused() {
 }
 
 #[test]
-fn no_algorithm_but_the_keys_own_counts() {
+fn only_the_keys_own_algorithm_is_accepted() {
     let keys = keys(json!([rsa(), ec()]));
     let payload = RS256.split('.').nth(1).unwrap();
     for (header, wanted) in [
@@ -70,7 +70,7 @@ fn no_algorithm_but_the_keys_own_counts() {
 }
 
 #[test]
-fn a_name_counts_where_key_and_token_have_one() {
+fn the_kid_must_match_if_key_and_token_have_one() {
     let signer = Signer::ed25519("one");
     let token = signer.sign(&json!({"a": 1}));
     let named = |kid: Value| {
@@ -90,7 +90,7 @@ fn keys_with(more: Value) -> Keys {
 }
 
 #[test]
-fn what_is_no_token_is_refused() {
+fn a_malformed_token_is_refused() {
     let keys = keys(json!([rsa()]));
     let long = "a".repeat(70_000);
     for bad in ["", ".", "..", "a.b.c", "a.b", "a.b.c.d", &format!("{RS256}="), &long] {

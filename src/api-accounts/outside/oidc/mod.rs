@@ -7,11 +7,10 @@
 //!                              │ code + verifier ─► token endpoint ─► ID token: signature, claims
 //! ```
 //!
-//! Nothing is written before the provider has vouched: what the second half needs is sealed under
-//! the cluster's key in the browser's cookie, so that any node can answer it. The signature is
-//! checked with ring, which is here anyway: the crates for it bring another cryptography with
-//! them, one part of which has an advisory without a fix. Sources: OpenID Connect Core 1.0
-//! (3.1.2, 3.1.3.7), RFC 7636, RFC 9207.
+//! Nothing is stored before the provider has confirmed the user. The state of the sign-in is in the browser's cookie,
+//! sealed with the cluster's key, so that any node can finish it. Signatures are checked with ring, which is in the
+//! binary anyway: the OpenID crates bring another cryptography stack, part of which has an advisory without a fix.
+//! Sources: OpenID Connect Core 1.0 (3.1.2, 3.1.3.7), RFC 7636, RFC 9207.
 
 mod claims;
 pub(super) mod connection_test;
@@ -54,7 +53,7 @@ pub(crate) enum OidcError {
         /// In words.
         why: String,
     },
-    /// An answer that cannot be used.
+    /// A response that cannot be used.
     #[error("{what} of the provider cannot be used: {why}")]
     Answer {
         /// Which of its addresses.
@@ -77,7 +76,7 @@ pub(crate) enum OidcError {
     },
 }
 
-/// What the provider sends the browser back with.
+/// The query parameters of the provider's callback.
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct CallbackQuery {
     code: Option<String>,
@@ -86,7 +85,7 @@ pub(crate) struct CallbackQuery {
     error: Option<String>,
 }
 
-/// What the token endpoint gives.
+/// The response of the token endpoint.
 #[derive(Deserialize)]
 struct Tokens {
     id_token: String,
@@ -94,36 +93,30 @@ struct Tokens {
     access_token: Option<String>,
 }
 
-/// One sign-in, with the settings as they are now.
+/// The client for one step of a sign-in, with the current settings.
 pub(crate) struct Oidc<'d> {
     deps: &'d Deps,
-    all: SignInSettings,
+    sign_in: SignInSettings,
     settings: OidcSettings,
     http: Http,
-    known: Arc<ProviderMetadata>,
+    metadata: Arc<ProviderMetadata>,
 }
 
 impl<'d> Oidc<'d> {
-    /// Reads the provider's document where it is not known yet.
-    ///
-    /// # Errors
-    /// There is no provider, or it cannot be reached.
+    /// Reads the provider's discovery document, unless it is cached.
     pub(crate) async fn new(deps: &'d Deps, cache: &Cache) -> Result<Self, OidcError> {
         let state = deps.unconfined_state();
-        let all = external::settings(&state);
-        let settings = all.oidc.clone().ok_or(OidcError::None)?;
+        let sign_in = external::settings(&state);
+        let settings = sign_in.oidc.clone().ok_or(OidcError::None)?;
         let http = Http::new(settings.ca.as_deref(), Guard::of(&state), deps.lookup.clone())?;
-        let known = cache.get(&settings, &http).await?;
-        Ok(Self { deps, all, settings, http, known })
+        let metadata = cache.get(&settings, &http).await?;
+        Ok(Self { deps, sign_in, settings, http, metadata })
     }
 
-    /// The provider's address that the browser is sent to.
-    ///
-    /// # Errors
-    /// Its document names none that can be used.
+    /// The URL of the provider's page that the browser is sent to.
     pub(crate) fn begin(&self, pending: &Pending) -> Result<String, OidcError> {
         let mut url =
-            self.http.url("authorization_endpoint", &self.known.document.authorization)?;
+            self.http.url("authorization_endpoint", &self.metadata.document.authorization)?;
         let mut scopes: Vec<&str> = self.settings.scopes.iter().map(String::as_str).collect();
         if !scopes.contains(&"openid") {
             scopes.insert(0, "openid");
@@ -140,50 +133,47 @@ impl<'d> Oidc<'d> {
         Ok(url.into())
     }
 
-    /// Issuer that the settings name.
+    /// The issuer in the settings.
     pub(crate) fn issuer(&self) -> &str {
         &self.settings.issuer
     }
 
-    /// Who came back from the provider.
-    ///
-    /// # Errors
-    /// Anything does not fit.
+    /// Redeems the callback's code, and returns the user in the verified ID token.
     pub(crate) async fn finish(
         &self,
         pending: &Pending,
-        answer: &CallbackQuery,
+        callback: &CallbackQuery,
     ) -> Result<Person, OidcError> {
-        let code = self.code(pending, answer)?;
+        let code = self.code(pending, callback)?;
         let tokens = self.exchange(pending, code).await?;
         let payload = self.verified(&tokens.id_token).await?;
         let at = watchkeep_base::clock::now().0 / 1000;
         let mut claims = claims::check(&payload, &self.settings, &pending.nonce, at)
             .map_err(OidcError::Token)?;
         if let (Some(token), true) = (&tokens.access_token, claims.lacks(&self.settings)) {
-            self.ask_more(&mut claims, token).await?;
+            self.add_userinfo(&mut claims, token).await?;
         }
         self.person(&claims)
     }
 
-    /// The code, when the answer is one to this browser's question, from this provider.
-    fn code<'a>(&self, pending: &Pending, answer: &'a CallbackQuery) -> Result<&'a str, OidcError> {
+    /// The callback's code, if it belongs to this browser's sign-in and comes from this provider.
+    fn code<'a>(&self, pending: &Pending, callback: &'a CallbackQuery) -> Result<&'a str, OidcError> {
         let refused = |why: &str| Err(OidcError::Unfinished(why.to_owned()));
-        pending.check(answer.state.as_deref(), &self.settings.issuer)?;
-        match &answer.iss {
+        pending.check(callback.state.as_deref(), &self.settings.issuer)?;
+        match &callback.iss {
             Some(issuer) if *issuer != self.settings.issuer => {
                 return refused("the answer comes from another provider");
             }
-            None if self.known.document.names_itself => {
+            None if self.metadata.document.names_itself => {
                 return refused("the answer does not say which provider it comes from");
             }
             _ => {}
         }
-        if let Some(error) = &answer.error {
+        if let Some(error) = &callback.error {
             let error: String = error.chars().filter(char::is_ascii_graphic).take(80).collect();
             return refused(&format!("the provider says {error}"));
         }
-        match answer.code.as_deref() {
+        match callback.code.as_deref() {
             Some(code) if !code.is_empty() => Ok(code),
             _ => refused("the answer has no code"),
         }
@@ -191,7 +181,7 @@ impl<'d> Oidc<'d> {
 
     async fn exchange(&self, pending: &Pending, code: &str) -> Result<Tokens, OidcError> {
         const WHAT: &str = "token_endpoint";
-        let url = self.http.url(WHAT, &self.known.document.token)?;
+        let url = self.http.url(WHAT, &self.metadata.document.token)?;
         let id = self.settings.client_id.as_str();
         let mut form = vec![
             ("grant_type", "authorization_code"),
@@ -204,7 +194,7 @@ impl<'d> Oidc<'d> {
         let secret = secret.transpose().map_err(OidcError::Settings)?;
         let mut request = self.http.client(&url)?.post(url);
         match &secret {
-            Some(secret) if self.known.document.takes_basic() => {
+            Some(secret) if self.metadata.document.takes_basic() => {
                 // RFC 6749, 2.3.1: both are form-encoded first.
                 request = request.basic_auth(encoded(id), Some(encoded(secret.expose())));
             }
@@ -214,22 +204,22 @@ impl<'d> Oidc<'d> {
         self.http.json(WHAT, request.form(&form)).await
     }
 
-    /// The content of a token that the provider signed; its keys are read anew for an unknown one.
+    /// The payload of a token that the provider has signed. If no key verifies it, the keys are read again.
     async fn verified(&self, token: &str) -> Result<Value, OidcError> {
         for fresh in [false, true] {
-            let keys: Arc<Keys> = self.known.keys(&self.http, fresh).await?;
+            let keys: Arc<Keys> = self.metadata.keys(&self.http, fresh).await?;
             match keys.verify(token) {
-                Err(error) if error.may_be_a_new_key() && !fresh => {}
+                Err(error) if error.suggests_key_rotation() && !fresh => {}
                 verdict => return verdict.map_err(|error| OidcError::Token(error.to_string())),
             }
         }
         Err(OidcError::Token("no key fits".into()))
     }
 
-    /// Many providers tell groups and names only here.
-    async fn ask_more(&self, claims: &mut claims::Claims, token: &str) -> Result<(), OidcError> {
+    /// Adds the claims of the userinfo endpoint. Many providers return groups and names only there.
+    async fn add_userinfo(&self, claims: &mut claims::Claims, token: &str) -> Result<(), OidcError> {
         const WHAT: &str = "userinfo_endpoint";
-        let Some(url) = &self.known.document.userinfo else { return Ok(()) };
+        let Some(url) = &self.metadata.document.userinfo else { return Ok(()) };
         let url = self.http.url(WHAT, url)?;
         let request = self.http.client(&url)?.get(url).bearer_auth(token);
         let more: serde_json::Map<String, Value> = self.http.json(WHAT, request).await?;
@@ -245,27 +235,26 @@ impl<'d> Oidc<'d> {
         })?;
         let groups = claims.texts(&self.settings.groups_claim);
         let shown = groups.join(", ").chars().take(500).collect();
-        let vouched = ExternalIdentity {
+        let identity = ExternalIdentity {
             provider: Provider::Oidc,
             source: self.settings.issuer.clone(),
             subject: claims.subject.clone(),
             name: name.to_owned(),
             title: claims.text("name").unwrap_or_default().chars().take(200).collect(),
             groups,
-            sign_out: self.known.document.end_session.clone(),
+            sign_out: self.metadata.document.end_session.clone(),
         };
         let name = name.to_owned();
-        Person::of(&self.all, vouched).ok_or(OidcError::Unmapped { name, groups: shown })
+        Person::of(&self.sign_in, identity).ok_or(OidcError::Unmapped { name, groups: shown })
     }
 }
 
-/// What stands for something else once it is decoded, and the colon between id and secret.
-const NOT_ITSELF: AsciiSet = CONTROLS.add(b' ').add(b'%').add(b'+').add(b':');
+/// The characters that form decoding would change, and the colon between id and secret.
+const ESCAPED: AsciiSet = CONTROLS.add(b' ').add(b'%').add(b'+').add(b':');
 
-/// Encoded for who decodes it, and as little as can be for who does not: GitLab and authentik take
-/// id and secret as they come.
+/// Form-encodes as little as possible, since GitLab and authentik do not decode the client's id and secret.
 fn encoded(text: &str) -> Cow<'_, str> {
-    percent_encoding::utf8_percent_encode(text, &NOT_ITSELF).into()
+    percent_encoding::utf8_percent_encode(text, &ESCAPED).into()
 }
 
 #[cfg(test)]
@@ -273,7 +262,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn id_and_secret_are_the_same_decoded_or_not_wherever_that_can_be() {
+    fn only_characters_that_decoding_would_change_are_encoded() {
         for text in ["gloas-0a_b.c~d", "7f.apps.example", "Zm9v/YmFy==", "a&b=c;d!*'()"] {
             assert_eq!(encoded(text), text);
         }

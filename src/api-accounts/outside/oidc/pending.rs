@@ -1,5 +1,5 @@
-//! What the browser keeps between the two halves of a sign-in, sealed so that it can neither be
-//! read nor made by anybody but the cluster.
+//! The state of a sign-in while the browser is at the provider. It is kept in a cookie, sealed so that only the cluster
+//! can read or forge it.
 
 use super::OidcError;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -12,9 +12,9 @@ use watchkeep_model::UnixMs;
 use watchkeep_peer::data_key::DataKey;
 
 const PURPOSE: &str = "oidc sign-in";
-/// Time for the provider's own page.
+/// How long the user may stay on the provider's page.
 pub(crate) const LIFETIME_MS: u64 = 10 * 60_000;
-/// Longest path that is gone back to, in bytes.
+/// The longest path to return to, in bytes.
 const MAX_NEXT: usize = 1024;
 
 /// A sign-in that has begun.
@@ -23,9 +23,9 @@ pub(crate) struct Pending {
     pub(super) state: String,
     pub(super) nonce: String,
     verifier: String,
-    /// The path that was asked for.
+    /// The path to return to after the sign-in.
     pub(crate) next: String,
-    /// Where the provider sends the browser back to; said again when the code is redeemed.
+    /// The redirect URI; it is sent again when the code is redeemed.
     pub(super) redirect: String,
     issuer: String,
     until: UnixMs,
@@ -45,16 +45,13 @@ impl Pending {
         }
     }
 
-    /// For the cookie.
-    ///
-    /// # Errors
-    /// In words: no key, no randomness.
+    /// The value of the cookie.
     pub(crate) fn seal(&self, key: &DataKey) -> Result<String, String> {
         let plain = serde_json::to_vec(self).map_err(|error| error.to_string())?;
         key.seal(PURPOSE, &plain).map_err(|error| error.to_string())
     }
 
-    /// From the cookie; `None` for anything that we did not make.
+    /// Reads the cookie; `None` unless this cluster has sealed it.
     pub(crate) fn open(key: &DataKey, sealed: &str) -> Option<Self> {
         let plain = key.unseal(PURPOSE, sealed).ok()?;
         serde_json::from_slice(plain.expose()).ok()
@@ -68,7 +65,7 @@ impl Pending {
         &self.verifier
     }
 
-    /// Whether an answer with this state belongs to it, in time.
+    /// Checks that a callback with this `state` belongs to this sign-in, and is in time.
     pub(super) fn check(&self, state: Option<&str>, issuer: &str) -> Result<(), OidcError> {
         let refused = |why: &str| Err(OidcError::Unfinished(why.to_owned()));
         if now() >= self.until {
@@ -82,7 +79,7 @@ impl Pending {
     }
 }
 
-/// Whether a path leads to a page of ours and nowhere else.
+/// Whether a path is safe to redirect to: it cannot lead to another site.
 pub(crate) fn is_local(path: &str) -> bool {
     let mut bytes = path.bytes();
     bytes.next() == Some(b'/')
@@ -100,18 +97,18 @@ mod tests {
     }
 
     #[test]
-    fn only_the_clusters_key_opens_what_the_browser_keeps() {
+    fn only_the_clusters_key_opens_the_cookie() {
         let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
         let sealed = pending().seal(&key).unwrap();
         assert_eq!(Pending::open(&key, &sealed).unwrap().next, "/targets");
         assert!(Pending::open(&other, &sealed).is_none());
-        let mut bent = sealed.into_bytes();
-        bent[60] = if bent[60] == b'A' { b'B' } else { b'A' };
-        assert!(Pending::open(&key, std::str::from_utf8(&bent).unwrap()).is_none());
+        let mut tampered = sealed.into_bytes();
+        tampered[60] = if tampered[60] == b'A' { b'B' } else { b'A' };
+        assert!(Pending::open(&key, std::str::from_utf8(&tampered).unwrap()).is_none());
     }
 
     #[test]
-    fn an_answer_must_bring_its_state_in_time_from_the_declared_provider() {
+    fn a_callback_needs_its_state_in_time_and_the_same_provider() {
         let mut pending = pending();
         let state = pending.state.clone();
         assert!(pending.check(Some(&state), "https://id.example").is_ok());
@@ -123,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn one_is_led_to_own_pages_only() {
+    fn only_local_paths_are_redirected_to() {
         for good in ["/", "/targets?q=a&b=%2F%2F", "/a//b", "/wk/alerts"] {
             assert!(is_local(good), "{good}");
         }
