@@ -2,7 +2,7 @@
 
 mod audit;
 mod oidc;
-pub mod outside;
+mod outside;
 pub mod session;
 mod sessions;
 mod sign_in;

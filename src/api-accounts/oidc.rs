@@ -5,7 +5,6 @@ use super::{
     session::{add_cookies, set_cookie, set_named_cookie},
     sign_in::signed_in,
 };
-use crate::outside::oidc::{self, Oidc, OidcError, Pending};
 use axum::{
     extract::{Extension, State},
     http::{HeaderMap, HeaderValue, StatusCode, Uri, header},
@@ -15,6 +14,7 @@ use serde::Deserialize;
 use std::sync::Arc;
 use watchkeep_access::{Origin, Policy, external, session};
 use watchkeep_model::audit::{Note, Verb};
+use watchkeep_oidc::{self as oidc, Oidc, OidcError, Pending};
 use watchkeep_web::{
     AppState,
     auth::cookie,
@@ -54,7 +54,7 @@ async fn begin_oidc(
     let base = state.settings().base_path.as_str();
     let next = query.next.filter(|next| oidc::is_local(next)).unwrap_or_else(|| base.to_owned());
     let begun = async {
-        let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
+        let oidc = client(&state, &deps).await?;
         let redirect = callback(&state, &deps, scheme, &uri, &headers)?;
         let pending = Pending::new(oidc.issuer(), redirect, next);
         Ok((oidc.begin(&pending)?, pending))
@@ -63,7 +63,7 @@ async fn begin_oidc(
         Ok(begun) => begun,
         Err(error) => return Ok(refused(&state, &error)),
     };
-    let sealed = pending.seal(&deps.data_key).map_err(Problem::internal)?;
+    let sealed = pending.seal(&deps.data_key).map_err(|error| Problem::internal(error.to_string()))?;
     let name = state.settings().oidc_cookie_name();
     let cookie = set_named_cookie(&state, name, &sealed, oidc::LIFETIME_MS / 1000);
     Ok((cookie, see_other(&to)?).into_response())
@@ -90,7 +90,7 @@ async fn finish_oidc(
         let unfinished = |why: &str| OidcError::Unfinished(why.to_owned());
         let pending = pending.ok_or_else(|| unfinished("this browser began none"))?;
         let Query(query) = query.map_err(|problem| unfinished(&problem.detail))?;
-        let oidc = Oidc::new(&deps, &state.cache::<crate::outside::oidc::Cache>()).await?;
+        let oidc = client(&state, &deps).await?;
         let person = oidc.finish(&pending, &query).await?;
         Ok((person, pending.next))
     };
@@ -115,6 +115,11 @@ async fn finish_oidc(
     let mut response = (clear_pending(&state), see_other(&next)?).into_response();
     add_cookies(response.headers_mut(), &cookies);
     Ok(response)
+}
+
+async fn client(state: &AppState, deps: &Deps) -> Result<Oidc, OidcError> {
+    let cache = state.cache::<oidc::Cache>();
+    Oidc::new(&deps.unconfined_state(), &deps.lookup, &deps.secret_value, &cache).await
 }
 
 /// Clears the cookie of the pending sign-in.

@@ -1,10 +1,11 @@
 //! Tests the providers in draft settings step by step, before anybody signs in with them. A secret is sent only to
 //! where the declared settings send it anyway, so the history shows every server that ever got one.
 
-use super::{ldap, oidc};
+use super::ldap;
 use serde::Serialize;
 use watchkeep_access::external::Provider;
-use watchkeep_model::spec::SignInSettings;
+use watchkeep_model::spec::{OidcSettings, SignInSettings};
+use watchkeep_egress::outgoing::Guard;
 use watchkeep_web::deps::Deps;
 
 /// A step of the test.
@@ -51,6 +52,13 @@ pub(crate) struct Step {
 }
 
 impl Step {
+    fn of<T>(provider: Provider, step: Tried, result: Result<T, impl ToString>) -> Self {
+        match result {
+            Ok(_) => Self::good(provider, step),
+            Err(error) => Self::bad(provider, step, &error),
+        }
+    }
+
     pub(super) const fn good(provider: Provider, step: Tried) -> Self {
         Self { provider, step, went: Went::Good, why: String::new() }
     }
@@ -68,10 +76,26 @@ impl Step {
 pub(crate) async fn attempt(deps: &Deps, settings: &SignInSettings) -> Vec<Step> {
     let mut steps = Vec::new();
     if let Some(settings) = &settings.oidc {
-        steps.extend(oidc::connection_test::attempt(deps, settings).await);
+        steps.extend(test_oidc(deps, settings).await);
     }
     if let Some(settings) = &settings.ldap {
         steps.extend(ldap::connection_test::attempt(deps, settings).await);
+    }
+    steps
+}
+
+async fn test_oidc(deps: &Deps, settings: &OidcSettings) -> Vec<Step> {
+    let guard = Guard::of(&deps.unconfined_state());
+    let discovered = match watchkeep_oidc::connection_test::discover(settings, guard, &deps.lookup).await {
+        Ok(discovered) => discovered,
+        Err(error) => return vec![Step::bad(Provider::Oidc, Tried::Document, &error)],
+    };
+    let mut steps = vec![
+        Step::good(Provider::Oidc, Tried::Document),
+        Step::of(Provider::Oidc, Tried::Keys, discovered.check_keys().await),
+    ];
+    if let Some(name) = &settings.client_secret {
+        steps.push(Step::of(Provider::Oidc, Tried::Secret, (deps.secret_value)(name)));
     }
     steps
 }

@@ -2,4 +2,3 @@
 
 pub(crate) mod connection_test;
 pub(crate) mod ldap;
-pub mod oidc;

@@ -5,7 +5,7 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use std::collections::HashMap;
-use watchkeep_api_accounts::outside::oidc::signer::Signer;
+use watchkeep_oidc::signer::Signer;
 use watchkeep_model::Kind;
 use watchkeep_web::testing::site::*;
 

@@ -18,7 +18,7 @@ use std::{
     net::SocketAddr,
     sync::{Arc, Mutex},
 };
-use watchkeep_api_accounts::outside::oidc::signer::Signer;
+use watchkeep_oidc::signer::Signer;
 
 /// What it says next; each test changes what it is about.
 pub(super) struct Says {

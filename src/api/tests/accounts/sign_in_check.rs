@@ -4,7 +4,7 @@ use super::provider::Provider;
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
-use watchkeep_api_accounts::outside::oidc::signer::Signer;
+use watchkeep_oidc::signer::Signer;
 use watchkeep_model::Kind;
 use watchkeep_web::testing::site::*;
 

@@ -1,7 +1,7 @@
 //! Requests to the provider: only TLS, no redirects, no proxy from the environment, no internal addresses except those
 //! in `settings.outgoing.allow`, and responses of limited size.
 
-use super::OidcError;
+use super::{EndpointError, OidcError};
 use reqwest::{Client, ClientBuilder, RequestBuilder, Url};
 use rustls::ClientConfig;
 use serde::de::DeserializeOwned;
@@ -10,7 +10,7 @@ use watchkeep_base::http_client;
 use watchkeep_egress::outgoing::{Guard, Lookup};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-const MAX_BYTES: usize = 1 << 20;
+pub(super) const MAX_BYTES: usize = 1 << 20;
 
 /// The HTTP client for the provider, with the current settings.
 pub(super) struct Http {
@@ -28,49 +28,52 @@ impl Http {
     }
 
     /// Parses a URL and checks that it may be requested: `https`, or `http` to an allowed loopback address.
-    pub(super) fn url(&self, what: &'static str, text: &str) -> Result<Url, OidcError> {
-        let refused = |why: String| OidcError::Answer { what, why };
-        let url = Url::parse(text).map_err(|error| refused(error.to_string()))?;
+    pub(super) fn url(&self, endpoint: &'static str, text: &str) -> Result<Url, OidcError> {
+        let refused = |source| OidcError::Endpoint { endpoint, source };
+        let url = Url::parse(text).map_err(|error| refused(EndpointError::Url(error)))?;
         let host = url.host_str().unwrap_or_default();
         let literal = host.trim_matches(['[', ']']).parse::<IpAddr>().ok();
-        self.guard.check_literal_address(&url).map_err(|error| refused(error.to_string()))?;
+        self.guard
+            .check_literal_address(&url)
+            .map_err(|error| refused(EndpointError::Blocked(error)))?;
         match url.scheme() {
             "https" if !host.is_empty() => Ok(url),
             "http" if literal.is_some_and(|ip| ip.is_loopback()) => Ok(url),
-            _ => Err(refused("its address is not https://".into())),
+            _ => Err(refused(EndpointError::NotHttps)),
         }
     }
 
     pub(super) fn client(&self, url: &Url) -> Result<Client, OidcError> {
         let set = |builder: ClientBuilder| builder.timeout(TIMEOUT);
         let client = self.guard.client(url, &self.lookup, self.ca.clone(), set);
-        client.map_err(|error| OidcError::Settings(error.to_string()))
+        client.map_err(OidcError::Client)
     }
 
     /// Sends the request and parses the JSON response.
     pub(super) async fn json<T: DeserializeOwned>(
         &self,
-        what: &'static str,
+        endpoint: &'static str,
         request: RequestBuilder,
     ) -> Result<T, OidcError> {
-        let lost = |error: reqwest::Error| {
-            let why = watchkeep_base::error_chain::ErrorChain(&error.without_url()).to_string();
-            OidcError::Unreachable { what, why }
+        let unreachable = |error: reqwest::Error| OidcError::Unreachable {
+            endpoint,
+            source: error.without_url(),
         };
-        let refused = |why: String| OidcError::Answer { what, why };
-        let mut response = request.header("accept", "application/json").send().await.map_err(lost)?;
+        let refused = |source| OidcError::Endpoint { endpoint, source };
+        let mut response =
+            request.header("accept", "application/json").send().await.map_err(unreachable)?;
         let status = response.status();
         let mut body = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(lost)? {
+        while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
             if body.len() + chunk.len() > MAX_BYTES {
-                return Err(refused(format!("more than {MAX_BYTES} bytes")));
+                return Err(refused(EndpointError::TooLarge));
             }
             body.extend_from_slice(&chunk);
         }
         if !status.is_success() {
-            return Err(refused(format!("status {status}{}", error_of(&body))));
+            return Err(refused(EndpointError::Status { status, suffix: error_of(&body) }));
         }
-        serde_json::from_slice(&body).map_err(|error| refused(error.to_string()))
+        serde_json::from_slice(&body).map_err(|error| refused(EndpointError::Json(error)))
     }
 }
 

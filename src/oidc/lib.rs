@@ -13,72 +13,37 @@
 //! Sources: OpenID Connect Core 1.0 (3.1.2, 3.1.3.7), RFC 7636, RFC 9207.
 
 mod claims;
-pub(super) mod connection_test;
+pub mod connection_test;
 mod document;
+mod error;
 mod http;
 mod jws;
 mod pending;
 #[cfg(any(test, feature = "test-util"))]
 pub mod signer;
 
-pub(crate) use document::Cache;
-pub(crate) use pending::{LIFETIME_MS, Pending, is_local};
+pub use claims::ClaimError;
+pub use document::Cache;
+pub use error::{EndpointError, OidcError};
+pub use jws::JwsError;
+pub use pending::{LIFETIME_MS, Pending, SealError, is_local};
 
 use document::ProviderMetadata;
 use http::Http;
-use jws::Keys;
 use percent_encoding::{AsciiSet, CONTROLS};
 use serde::Deserialize;
 use serde_json::Value;
 use std::{borrow::Cow, sync::Arc};
 use watchkeep_access::external::{self, ExternalIdentity, Person, Provider, is_name};
-use watchkeep_egress::outgoing::Guard;
-use watchkeep_model::spec::{OidcSettings, SignInSettings};
-use watchkeep_web::deps::Deps;
-
-/// Why somebody was not signed in. The texts are for the log and the admin.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum OidcError {
-    /// The settings have no provider.
-    #[error("no OpenID provider is declared in settings.sign_in.oidc")]
-    None,
-    /// The settings or the secret cannot be used.
-    #[error("settings.sign_in.oidc: {0}")]
-    Settings(String),
-    /// No connection, or no answer in time.
-    #[error("{what} of the provider is not responding: {why}")]
-    Unreachable {
-        /// Which of its addresses.
-        what: &'static str,
-        /// In words.
-        why: String,
-    },
-    /// A response that cannot be used.
-    #[error("{what} of the provider cannot be used: {why}")]
-    Answer {
-        /// Which of its addresses.
-        what: &'static str,
-        /// In words.
-        why: String,
-    },
-    /// The ID token is not what it must be.
-    #[error("the ID token is refused: {0}")]
-    Token(String),
-    /// The browser did not bring what it was given, or too late.
-    #[error("the sign-in was not finished: {0}")]
-    Unfinished(String),
-    /// No group is mapped.
-    #[error("no group of {name} is mapped to a role (groups: {groups})")]
-    Unmapped {
-        name: String,
-        /// What the provider says they are in.
-        groups: String,
-    },
-}
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
+use watchkeep_model::{
+    cluster::DeclaredState,
+    spec::{OidcSettings, SignInSettings},
+};
 
 /// The query parameters of the provider's callback.
 #[derive(Debug, Default, Deserialize)]
-pub(crate) struct CallbackQuery {
+pub struct CallbackQuery {
     code: Option<String>,
     state: Option<String>,
     iss: Option<String>,
@@ -94,27 +59,31 @@ struct Tokens {
 }
 
 /// The client for one step of a sign-in, with the current settings.
-pub(crate) struct Oidc<'d> {
-    deps: &'d Deps,
+pub struct Oidc {
+    secret_value: SecretValue,
     sign_in: SignInSettings,
     settings: OidcSettings,
     http: Http,
     metadata: Arc<ProviderMetadata>,
 }
 
-impl<'d> Oidc<'d> {
+impl Oidc {
     /// Reads the provider's discovery document, unless it is cached.
-    pub(crate) async fn new(deps: &'d Deps, cache: &Cache) -> Result<Self, OidcError> {
-        let state = deps.unconfined_state();
-        let sign_in = external::settings(&state);
-        let settings = sign_in.oidc.clone().ok_or(OidcError::None)?;
-        let http = Http::new(settings.ca.as_deref(), Guard::of(&state), deps.lookup.clone())?;
+    pub async fn new(
+        state: &DeclaredState,
+        lookup: &Lookup,
+        secret_value: &SecretValue,
+        cache: &Cache,
+    ) -> Result<Self, OidcError> {
+        let sign_in = external::settings(state);
+        let settings = sign_in.oidc.clone().ok_or(OidcError::NotConfigured)?;
+        let http = Http::new(settings.ca.as_deref(), Guard::of(state), lookup.clone())?;
         let metadata = cache.get(&settings, &http).await?;
-        Ok(Self { deps, sign_in, settings, http, metadata })
+        Ok(Self { secret_value: secret_value.clone(), sign_in, settings, http, metadata })
     }
 
     /// The URL of the provider's page that the browser is sent to.
-    pub(crate) fn begin(&self, pending: &Pending) -> Result<String, OidcError> {
+    pub fn begin(&self, pending: &Pending) -> Result<String, OidcError> {
         let mut url =
             self.http.url("authorization_endpoint", &self.metadata.document.authorization)?;
         let mut scopes: Vec<&str> = self.settings.scopes.iter().map(String::as_str).collect();
@@ -134,12 +103,12 @@ impl<'d> Oidc<'d> {
     }
 
     /// The issuer in the settings.
-    pub(crate) fn issuer(&self) -> &str {
+    pub fn issuer(&self) -> &str {
         &self.settings.issuer
     }
 
     /// Redeems the callback's code, and returns the user in the verified ID token.
-    pub(crate) async fn finish(
+    pub async fn finish(
         &self,
         pending: &Pending,
         callback: &CallbackQuery,
@@ -148,8 +117,7 @@ impl<'d> Oidc<'d> {
         let tokens = self.exchange(pending, code).await?;
         let payload = self.verified(&tokens.id_token).await?;
         let at = watchkeep_base::clock::now().0 / 1000;
-        let mut claims = claims::check(&payload, &self.settings, &pending.nonce, at)
-            .map_err(OidcError::Token)?;
+        let mut claims = claims::check(&payload, &self.settings, &pending.nonce, at)?;
         if let (Some(token), true) = (&tokens.access_token, claims.lacks(&self.settings)) {
             self.add_userinfo(&mut claims, token).await?;
         }
@@ -157,7 +125,11 @@ impl<'d> Oidc<'d> {
     }
 
     /// The callback's code, if it belongs to this browser's sign-in and comes from this provider.
-    fn code<'a>(&self, pending: &Pending, callback: &'a CallbackQuery) -> Result<&'a str, OidcError> {
+    fn code<'a>(
+        &self,
+        pending: &Pending,
+        callback: &'a CallbackQuery,
+    ) -> Result<&'a str, OidcError> {
         let refused = |why: &str| Err(OidcError::Unfinished(why.to_owned()));
         pending.check(callback.state.as_deref(), &self.settings.issuer)?;
         match &callback.iss {
@@ -180,8 +152,8 @@ impl<'d> Oidc<'d> {
     }
 
     async fn exchange(&self, pending: &Pending, code: &str) -> Result<Tokens, OidcError> {
-        const WHAT: &str = "token_endpoint";
-        let url = self.http.url(WHAT, &self.metadata.document.token)?;
+        const ENDPOINT: &str = "token_endpoint";
+        let url = self.http.url(ENDPOINT, &self.metadata.document.token)?;
         let id = self.settings.client_id.as_str();
         let mut form = vec![
             ("grant_type", "authorization_code"),
@@ -189,8 +161,7 @@ impl<'d> Oidc<'d> {
             ("redirect_uri", &pending.redirect),
             ("code_verifier", pending.verifier()),
         ];
-        let secret =
-            self.settings.client_secret.as_deref().map(|name| (self.deps.secret_value)(name));
+        let secret = self.settings.client_secret.as_deref().map(|name| (self.secret_value)(name));
         let secret = secret.transpose().map_err(OidcError::Settings)?;
         let mut request = self.http.client(&url)?.post(url);
         match &secret {
@@ -201,38 +172,38 @@ impl<'d> Oidc<'d> {
             Some(secret) => form.extend([("client_id", id), ("client_secret", secret.expose())]),
             None => form.push(("client_id", id)),
         }
-        self.http.json(WHAT, request.form(&form)).await
+        self.http.json(ENDPOINT, request.form(&form)).await
     }
 
     /// The payload of a token that the provider has signed. If no key verifies it, the keys are read again.
     async fn verified(&self, token: &str) -> Result<Value, OidcError> {
-        for fresh in [false, true] {
-            let keys: Arc<Keys> = self.metadata.keys(&self.http, fresh).await?;
-            match keys.verify(token) {
-                Err(error) if error.suggests_key_rotation() && !fresh => {}
-                verdict => return verdict.map_err(|error| OidcError::Token(error.to_string())),
+        let keys = self.metadata.keys(&self.http, false).await?;
+        match keys.verify(token) {
+            Err(error) if error.suggests_key_rotation() => {
+                Ok(self.metadata.keys(&self.http, true).await?.verify(token)?)
             }
+            result => Ok(result?),
         }
-        Err(OidcError::Token("no key fits".into()))
     }
 
     /// Adds the claims of the userinfo endpoint. Many providers return groups and names only there.
-    async fn add_userinfo(&self, claims: &mut claims::Claims, token: &str) -> Result<(), OidcError> {
-        const WHAT: &str = "userinfo_endpoint";
+    async fn add_userinfo(
+        &self,
+        claims: &mut claims::Claims,
+        token: &str,
+    ) -> Result<(), OidcError> {
+        const ENDPOINT: &str = "userinfo_endpoint";
         let Some(url) = &self.metadata.document.userinfo else { return Ok(()) };
-        let url = self.http.url(WHAT, url)?;
+        let url = self.http.url(ENDPOINT, url)?;
         let request = self.http.client(&url)?.get(url).bearer_auth(token);
-        let more: serde_json::Map<String, Value> = self.http.json(WHAT, request).await?;
-        claims.add(more).map_err(|why| OidcError::Answer { what: WHAT, why })
+        let more: serde_json::Map<String, Value> = self.http.json(ENDPOINT, request).await?;
+        claims.add(more).map_err(|source| OidcError::Endpoint { endpoint: ENDPOINT, source })
     }
 
     fn person(&self, claims: &claims::Claims) -> Result<Person, OidcError> {
         let claim = &self.settings.name_claim;
-        let name = claims.text(claim).filter(|name| is_name(name)).ok_or_else(|| {
-            let why =
-                format!("the claim `{claim}` is not a name of 1 to 128 of a-z, 0-9 and ._@+-");
-            OidcError::Token(why)
-        })?;
+        let name = claims.text(claim).filter(|name| is_name(name));
+        let name = name.ok_or_else(|| ClaimError::InvalidName(claim.clone()))?;
         let groups = claims.texts(&self.settings.groups_claim);
         let shown = groups.join(", ").chars().take(500).collect();
         let identity = ExternalIdentity {

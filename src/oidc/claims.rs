@@ -1,5 +1,6 @@
 //! Validates the claims of an ID token (OpenID Connect Core 1.0, 3.1.3.7), and reads the user's attributes.
 
+use crate::EndpointError;
 use serde_json::{Map, Value};
 use subtle::ConstantTimeEq as _;
 use watchkeep_model::spec::OidcSettings;
@@ -8,6 +9,35 @@ use watchkeep_model::spec::OidcSettings;
 const LEEWAY_SECONDS: u64 = 60;
 /// Longest subject, in bytes (the standard's own limit).
 const MAX_SUBJECT: usize = 255;
+
+/// Why the claims of an ID token are refused.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ClaimError {
+    #[error("it holds no claims")]
+    NotAnObject,
+    #[error("`iss` is another issuer than the declared one")]
+    Issuer,
+    #[error("`nonce` is not that of this sign-in")]
+    Nonce,
+    #[error("`sub` is missing or too long")]
+    Subject,
+    #[error("`aud` does not name this client")]
+    Audience,
+    #[error("`azp` names somebody else")]
+    OtherParty,
+    #[error("`aud` names others, too, and `azp` is missing")]
+    PartyMissing,
+    #[error("`{0}` is not a time")]
+    NotATime(&'static str),
+    #[error("`{0}` is missing")]
+    Missing(&'static str),
+    #[error("it expired {0} s ago")]
+    Expired(u64),
+    #[error("it is from the future: check the clocks")]
+    NotYetValid,
+    #[error("the claim `{0}` is not a name of 1 to 128 of a-z, 0-9 and ._@+-")]
+    InvalidName(String),
+}
 
 /// The validated claims of a user.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,24 +52,24 @@ pub(super) fn check(
     settings: &OidcSettings,
     nonce: &str,
     at: u64,
-) -> Result<Claims, String> {
-    let all = payload.as_object().ok_or("it holds no claims")?;
+) -> Result<Claims, ClaimError> {
+    let all = payload.as_object().ok_or(ClaimError::NotAnObject)?;
     let text = |name: &str| all.get(name).and_then(Value::as_str);
     if text("iss") != Some(settings.issuer.as_str()) {
-        return Err("`iss` is another issuer than the declared one".into());
+        return Err(ClaimError::Issuer);
     }
     audience(all, &settings.client_id)?;
     times(all, at)?;
     let fits = text("nonce").is_some_and(|given| given.as_bytes().ct_eq(nonce.as_bytes()).into());
     if !fits {
-        return Err("`nonce` is not that of this sign-in".into());
+        return Err(ClaimError::Nonce);
     }
     let subject = text("sub").filter(|sub| (1..=MAX_SUBJECT).contains(&sub.len()));
-    let subject = subject.ok_or("`sub` is missing or too long")?.to_owned();
+    let subject = subject.ok_or(ClaimError::Subject)?.to_owned();
     Ok(Claims { subject, all: all.clone() })
 }
 
-fn audience(all: &Map<String, Value>, client: &str) -> Result<(), String> {
+fn audience(all: &Map<String, Value>, client: &str) -> Result<(), ClaimError> {
     let is_us = |value: &Value| value.as_str() == Some(client);
     let (ours, others) = match all.get("aud") {
         Some(Value::Array(list)) => (list.iter().any(is_us), list.len() > 1),
@@ -47,33 +77,33 @@ fn audience(all: &Map<String, Value>, client: &str) -> Result<(), String> {
         None => (false, false),
     };
     if !ours {
-        return Err("`aud` does not name this client".into());
+        return Err(ClaimError::Audience);
     }
     match all.get("azp") {
-        Some(party) if !is_us(party) => Err("`azp` names somebody else".into()),
-        None if others => Err("`aud` names others, too, and `azp` is missing".into()),
+        Some(party) if !is_us(party) => Err(ClaimError::OtherParty),
+        None if others => Err(ClaimError::PartyMissing),
         _ => Ok(()),
     }
 }
 
-fn times(all: &Map<String, Value>, at: u64) -> Result<(), String> {
-    let seconds = |name: &str| match all.get(name) {
+fn times(all: &Map<String, Value>, at: u64) -> Result<(), ClaimError> {
+    let seconds = |name: &'static str| match all.get(name) {
         None => Ok(None),
         // Whole seconds; some providers write them with a fraction.
         Some(value) => value
             .as_u64()
             .map(Some)
             .or_else(|| value.as_f64().and_then(whole).map(Some))
-            .ok_or_else(|| format!("`{name}` is not a time")),
+            .ok_or(ClaimError::NotATime(name)),
     };
-    let expires = seconds("exp")?.ok_or("`exp` is missing")?;
-    let issued = seconds("iat")?.ok_or("`iat` is missing")?;
+    let expires = seconds("exp")?.ok_or(ClaimError::Missing("exp"))?;
+    let issued = seconds("iat")?.ok_or(ClaimError::Missing("iat"))?;
     if at >= expires.saturating_add(LEEWAY_SECONDS) {
-        return Err(format!("it expired {} s ago", at - expires));
+        return Err(ClaimError::Expired(at - expires));
     }
     let latest = at + LEEWAY_SECONDS;
     if issued > latest || seconds("nbf")?.is_some_and(|from| from > latest) {
-        return Err("it is from the future: check the clocks".into());
+        return Err(ClaimError::NotYetValid);
     }
     Ok(())
 }
@@ -94,9 +124,9 @@ impl Claims {
     }
 
     /// Adds the claims from the userinfo endpoint, which must be of the same subject. Signed claims are not replaced.
-    pub(super) fn add(&mut self, more: Map<String, Value>) -> Result<(), String> {
+    pub(super) fn add(&mut self, more: Map<String, Value>) -> Result<(), EndpointError> {
         if more.get("sub").and_then(Value::as_str) != Some(&self.subject) {
-            return Err("`sub` is not that of the ID token".into());
+            return Err(EndpointError::OtherSubject);
         }
         for (name, value) in more {
             self.all.entry(name).or_insert(value);

@@ -14,7 +14,7 @@ const MAX_TOKEN: usize = 64 << 10;
 
 /// Why a token's signature is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(super) enum JwsError {
+pub enum JwsError {
     #[error("it is not a signed token")]
     Form,
     #[error("its algorithm is not RS256, ES256 or EdDSA")]

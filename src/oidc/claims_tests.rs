@@ -12,7 +12,7 @@ fn good() -> Value {
            "exp": AT + 300, "iat": AT, "groups": ["a", 7, "b"]})
 }
 
-fn with(changes: Value) -> Result<Claims, String> {
+fn with(changes: Value) -> Result<Claims, ClaimError> {
     let mut payload = good();
     for (name, value) in changes.as_object().unwrap() {
         if value.is_null() {
@@ -64,7 +64,7 @@ fn a_token_for_another_client_or_time_is_refused() {
         (json!({"sub": 7}), "sub"),
     ] {
         let error = with(bad.clone()).expect_err(&bad.to_string());
-        assert!(error.contains(word), "{bad}: {error}");
+        assert!(error.to_string().contains(word), "{bad}: {error}");
     }
 }
 

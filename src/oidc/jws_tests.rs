@@ -1,5 +1,5 @@
 use super::*;
-use crate::outside::oidc::signer::Signer;
+use crate::signer::Signer;
 use serde_json::json;
 
 /// RFC 7515, A.2.

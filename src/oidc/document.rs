@@ -1,7 +1,7 @@
 //! A provider's discovery document and keys (OpenID Connect Discovery 1.0). They are cached for an hour. The keys are
 //! also read again when none verifies a token, but at most once in ten seconds.
 
-use super::{OidcError, http::Http, jws::Keys};
+use super::{EndpointError, OidcError, http::Http, jws::Keys};
 use serde::Deserialize;
 use std::{
     sync::Arc,
@@ -60,7 +60,7 @@ struct CachedKeys {
 
 /// This node's cache of the declared provider's metadata.
 #[derive(Default)]
-pub(crate) struct Cache(Mutex<Slot>);
+pub struct Cache(Mutex<Slot>);
 
 #[derive(Default)]
 struct Slot {
@@ -78,12 +78,14 @@ impl Cache {
     ) -> Result<Arc<ProviderMetadata>, OidcError> {
         let requested = Instant::now();
         let mut slot = self.0.lock().await;
-        if let Some(metadata) = slot.metadata.as_ref().filter(|metadata| metadata.is_valid_for(settings)) {
+        if let Some(metadata) =
+            slot.metadata.as_ref().filter(|metadata| metadata.is_valid_for(settings))
+        {
             return Ok(Arc::clone(metadata));
         }
         // Requests that waited for a failed read share its error. Anybody can start a sign-in, so they must not queue up.
         if let Some((_, why)) = slot.failed.as_ref().filter(|(at, _)| *at >= requested) {
-            return Err(OidcError::Unreachable { what: "openid-configuration", why: why.clone() });
+            return Err(OidcError::DiscoveryJustFailed(why.clone()));
         }
         match ProviderMetadata::read(settings, http).await {
             Ok(metadata) => {
@@ -105,14 +107,14 @@ impl ProviderMetadata {
     }
 
     pub(super) async fn read(settings: &OidcSettings, http: &Http) -> Result<Self, OidcError> {
-        const WHAT: &str = "openid-configuration";
+        const ENDPOINT: &str = "openid-configuration";
         let issuer = settings.issuer.trim_end_matches('/');
-        let url = http.url(WHAT, &format!("{issuer}/.well-known/openid-configuration"))?;
-        let mut document: Document = http.json(WHAT, http.client(&url)?.get(url)).await?;
+        let url = http.url(ENDPOINT, &format!("{issuer}/.well-known/openid-configuration"))?;
+        let mut document: Document = http.json(ENDPOINT, http.client(&url)?.get(url)).await?;
         if document.issuer != settings.issuer {
-            let shown: String = document.issuer.chars().take(200).collect();
-            let why = format!("it says that it is {shown}, but {} is declared", settings.issuer);
-            return Err(OidcError::Answer { what: WHAT, why });
+            let found = document.issuer.chars().take(200).collect();
+            let source = EndpointError::OtherIssuer { found, declared: settings.issuer.clone() };
+            return Err(OidcError::Endpoint { endpoint: ENDPOINT, source });
         }
         // It becomes a link in the portal, so drop it unless it is a valid URL.
         document.end_session =
@@ -123,14 +125,14 @@ impl ProviderMetadata {
 
     /// The provider's keys. With `fresh` they are read again, unless that was just done.
     pub(super) async fn keys(&self, http: &Http, fresh: bool) -> Result<Arc<Keys>, OidcError> {
-        const WHAT: &str = "jwks_uri";
+        const ENDPOINT: &str = "jwks_uri";
         let mut cached = self.keys.lock().await;
         let just_read = cached.refreshed.is_some_and(|at| at.elapsed() < MIN_KEY_REFRESH);
         if let Some(keys) = cached.keys.as_ref().filter(|_| !fresh || just_read) {
             return Ok(Arc::clone(keys));
         }
-        let url = http.url(WHAT, &self.document.jwks_uri)?;
-        let keys: Arc<Keys> = Arc::new(http.json(WHAT, http.client(&url)?.get(url)).await?);
+        let url = http.url(ENDPOINT, &self.document.jwks_uri)?;
+        let keys: Arc<Keys> = Arc::new(http.json(ENDPOINT, http.client(&url)?.get(url)).await?);
         *cached = CachedKeys { keys: Some(Arc::clone(&keys)), refreshed: fresh.then(Instant::now) };
         Ok(keys)
     }

@@ -9,22 +9,31 @@ use subtle::ConstantTimeEq as _;
 use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_model::UnixMs;
-use watchkeep_peer::data_key::DataKey;
+use watchkeep_peer::data_key::{DataKey, KeyError};
 
 const PURPOSE: &str = "oidc sign-in";
 /// How long the user may stay on the provider's page.
-pub(crate) const LIFETIME_MS: u64 = 10 * 60_000;
+pub const LIFETIME_MS: u64 = 10 * 60_000;
 /// The longest path to return to, in bytes.
 const MAX_NEXT: usize = 1024;
 
+/// Why the cookie cannot be made.
+#[derive(Debug, thiserror::Error)]
+pub enum SealError {
+    #[error(transparent)]
+    Encode(#[from] serde_json::Error),
+    #[error(transparent)]
+    Key(#[from] KeyError),
+}
+
 /// A sign-in that has begun.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Pending {
+pub struct Pending {
     pub(super) state: String,
     pub(super) nonce: String,
     verifier: String,
     /// The path to return to after the sign-in.
-    pub(crate) next: String,
+    pub next: String,
     /// The redirect URI; it is sent again when the code is redeemed.
     pub(super) redirect: String,
     issuer: String,
@@ -33,7 +42,7 @@ pub(crate) struct Pending {
 
 impl Pending {
     /// `next` must be [`is_local`].
-    pub(crate) fn new(issuer: &str, redirect: String, next: String) -> Self {
+    pub fn new(issuer: &str, redirect: String, next: String) -> Self {
         Self {
             state: unguessable::text::<32>(),
             nonce: unguessable::text::<32>(),
@@ -46,13 +55,12 @@ impl Pending {
     }
 
     /// The value of the cookie.
-    pub(crate) fn seal(&self, key: &DataKey) -> Result<String, String> {
-        let plain = serde_json::to_vec(self).map_err(|error| error.to_string())?;
-        key.seal(PURPOSE, &plain).map_err(|error| error.to_string())
+    pub fn seal(&self, key: &DataKey) -> Result<String, SealError> {
+        Ok(key.seal(PURPOSE, &serde_json::to_vec(self)?)?)
     }
 
     /// Reads the cookie; `None` unless this cluster has sealed it.
-    pub(crate) fn open(key: &DataKey, sealed: &str) -> Option<Self> {
+    pub fn open(key: &DataKey, sealed: &str) -> Option<Self> {
         let plain = key.unseal(PURPOSE, sealed).ok()?;
         serde_json::from_slice(plain.expose()).ok()
     }
@@ -80,7 +88,7 @@ impl Pending {
 }
 
 /// Whether a path is safe to redirect to: it cannot lead to another site.
-pub(crate) fn is_local(path: &str) -> bool {
+pub fn is_local(path: &str) -> bool {
     let mut bytes = path.bytes();
     bytes.next() == Some(b'/')
         && !matches!(bytes.next(), Some(b'/' | b'\\'))
