@@ -2,7 +2,6 @@
 
 mod audit;
 mod oidc;
-mod outside;
 pub mod session;
 mod sessions;
 mod sign_in;

@@ -2,7 +2,6 @@
 //! directory.
 
 use super::session::SignIn;
-use crate::outside::ldap::{self, LoginResult};
 use axum::http::StatusCode;
 use std::{
     net::IpAddr,
@@ -14,6 +13,7 @@ use watchkeep_access::{
     second_factor::SecondFactor, session, throttle,
 };
 use watchkeep_base::redact::Secret;
+use watchkeep_ldap::{Directory, LdapError, LoginResult};
 use watchkeep_model::{
     Kind,
     audit::{Note, Verb},
@@ -78,7 +78,7 @@ async fn authenticate_user(
     }
     let user = account(&state, &form.user);
     let (true, Some(user), Some(grounds)) = (is_correct, user, grounds) else {
-        ldap::decoy_lookup(deps, &form.user, &password).await.map_err(directory_unavailable)?;
+        directory(deps).decoy_lookup(&form.user, &password).await.map_err(directory_unavailable)?;
         return Err(wrong_password());
     };
     let (unchanged, used) = second_factor(deps, &form.user, form.totp, &attempt).await?;
@@ -103,7 +103,7 @@ async fn by_directory(
     attempt: &throttle::SignInAttempt,
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
-    let person = match ldap::authenticate(deps, user, password).await {
+    let person = match directory(deps).authenticate(user, password).await {
         Ok(LoginResult::Accepted(person)) => Arc::from(person),
         Ok(LoginResult::Rejected) => return Err(wrong_password()),
         Ok(LoginResult::Unmapped) => {
@@ -122,13 +122,17 @@ async fn by_directory(
     Ok((Identity::new(actor, access, Via::Session).vouched(Some(person)), id))
 }
 
+pub(super) fn directory(deps: &Deps) -> Directory {
+    Directory { state: deps.unconfined_state(), lookup: deps.lookup.clone(), secret_value: deps.secret_value.clone() }
+}
+
 /// The audit note for a new session.
 pub(super) fn signed_in(origin: &Origin, actor: &str, id: &str) -> Note {
     origin.note(actor, Verb::SignIn).about(format!("session/{}", session::handle(id)))
 }
 
 /// The same error for every name, so that it does not reveal which have a local account.
-fn directory_unavailable(error: ldap::LdapError) -> Problem {
+fn directory_unavailable(error: LdapError) -> Problem {
     tracing::warn!(%error, "the directory could not be reached");
     let detail = "wrong username or password for an account of this site, and the directory could \
                   not be reached; accounts of this site can still sign in";

@@ -1,6 +1,6 @@
 //! One connection to a directory: finds the user and their groups, and binds as them.
 
-use super::LdapError;
+use crate::error::{INVALID_CREDENTIALS, LdapError};
 use ldap3::{
     Ldap, LdapConnAsync, LdapConnSettings, Scope, SearchEntry, SearchOptions, StdStream,
     ldap_escape,
@@ -12,8 +12,6 @@ use watchkeep_model::spec::LdapSettings;
 
 /// The most groups that are read for one user.
 const MAX_GROUPS: i32 = 1000;
-/// `invalidCredentials`; a directory also hides "no such object" behind it.
-const INVALID_CREDENTIALS: u32 = 49;
 
 /// The settings of a connection, and the password of `bind_dn`.
 pub(super) struct LdapSession {
@@ -30,12 +28,7 @@ impl LdapSession {
         password: Option<&Secret<String>>,
     ) -> Result<Option<ExternalIdentity>, LdapError> {
         let mut ldap = self.connect(to).await?;
-        if let (Some(dn), Some(secret)) = (&self.settings.bind_dn, &self.bind) {
-            let bound = ldap.simple_bind(dn, secret.expose()).await.map_err(|e| self.lost(e))?;
-            if bound.rc != 0 {
-                return Err(refused("the sign-in of bind_dn", bound.rc));
-            }
-        }
+        self.bind_service_account(&mut ldap).await?;
         let Some(entry) = self.search(&mut ldap, user).await? else { return Ok(None) };
         let groups = self.groups(&mut ldap, &entry).await?;
         // With an empty DN the bind would be anonymous.
@@ -44,7 +37,7 @@ impl LdapSession {
             return Ok(None);
         };
         let bound = ldap.simple_bind(&entry.dn, password.expose()).await;
-        let code = bound.map_err(|error| self.lost(error))?.rc;
+        let code = bound.map_err(|error| self.connection_error(error))?.rc;
         let _ = ldap.unbind().await;
         if code != 0 {
             if code != INVALID_CREDENTIALS {
@@ -58,7 +51,7 @@ impl LdapSession {
     pub(super) async fn connect(&self, to: SocketAddr) -> Result<Ldap, LdapError> {
         // Set once per process; the application has done it before.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let io = |error: std::io::Error| self.lost(error);
+        let io = |error: std::io::Error| self.connection_error(error);
         let stream = tokio::net::TcpStream::connect(to).await.map_err(io)?;
         let stream = stream.into_std().map_err(io)?;
         let mut options = LdapConnSettings::new()
@@ -76,13 +69,25 @@ impl LdapSession {
             options = options.set_config(Arc::new(tls));
         }
         let opened = LdapConnAsync::with_settings(options, &self.settings.url).await;
-        let (connection, ldap) = opened.map_err(|error| self.lost(error))?;
+        let (connection, ldap) = opened.map_err(|error| self.connection_error(error))?;
         tokio::spawn(async move {
             if let Err(error) = connection.drive().await {
                 tracing::debug!(%error, "connection to the directory ended");
             }
         });
         Ok(ldap)
+    }
+
+    /// Binds as `bind_dn`, if the settings have one and its password. Returns whether they do.
+    pub(super) async fn bind_service_account(&self, ldap: &mut Ldap) -> Result<bool, LdapError> {
+        let (Some(dn), Some(secret)) = (&self.settings.bind_dn, &self.bind) else {
+            return Ok(false);
+        };
+        let bound = ldap.simple_bind(dn, secret.expose()).await;
+        match bound.map_err(|error| self.connection_error(error))?.rc {
+            0 => Ok(true),
+            code => Err(LdapError::Refused { operation: "the sign-in of bind_dn", code }),
+        }
     }
 
     /// The entry of the user with this name; `None` unless there is exactly one.
@@ -123,13 +128,13 @@ impl LdapSession {
         let limit = SearchOptions::new().sizelimit(at_most);
         let found =
             ldap.with_search_options(limit).search(base, Scope::Subtree, filter, attributes);
-        let found = found.await.map_err(|error| self.lost(error))?;
+        let found = found.await.map_err(|error| self.connection_error(error))?;
         match found.1.rc {
             // `sizeLimitExceeded` comes with the entries found so far.
             0 | 4 => Ok(found.0.into_iter().map(SearchEntry::construct).collect()),
             // `noSuchObject`: the base does not exist.
             32 => Ok(Vec::new()),
-            code => Err(refused("a search", code)),
+            code => Err(LdapError::Refused { operation: "a search", code }),
         }
     }
 
@@ -148,9 +153,8 @@ impl LdapSession {
         })
     }
 
-    pub(super) fn lost(&self, error: impl std::error::Error) -> LdapError {
-        let why = watchkeep_base::error_chain::ErrorChain(&error).to_string();
-        LdapError::Unreachable { url: self.settings.url.clone(), why }
+    fn connection_error(&self, error: impl std::error::Error + Send + Sync + 'static) -> LdapError {
+        LdapError::Connection { url: self.settings.url.clone(), source: Box::new(error) }
     }
 }
 
@@ -161,19 +165,6 @@ fn groups_filter(entry: &SearchEntry, user_attribute: &str) -> String {
     let uid = attribute(entry, user_attribute).first();
     let uid = uid.map(|uid| format!("(memberUid={})", ldap_escape(uid.as_str())));
     format!("(|(member={dn})(uniqueMember={dn}){})", uid.unwrap_or_default())
-}
-
-/// Reports only the result code: the directory's own message could repeat the request, with the password of `bind_dn`.
-pub(super) fn refused(what: &'static str, code: u32) -> LdapError {
-    let meaning = match code {
-        INVALID_CREDENTIALS => " (wrong name or password)",
-        8 | 13 => " (it requires a stronger sign-in)",
-        50 => " (the account may not do this)",
-        51 | 52 => " (it is busy or not available)",
-        53 => " (it is unwilling)",
-        _ => "",
-    };
-    LdapError::Refused { what, why: format!("result code {code}{meaning}") }
 }
 
 /// The values of an attribute, whose name a directory may write in any letter case.
