@@ -1,4 +1,4 @@
-//! `/api/v1/backups`: the backups on a schedule, and one more now.
+//! `/api/v1/backups`: lists the scheduled backups, and makes one on request.
 
 mod job;
 
@@ -29,16 +29,16 @@ pub(crate) struct Backups {
     place: Option<String>,
     /// When the next one is made, RFC 3339.
     next: Option<String>,
-    /// Why the last attempt failed, or left something undone.
+    /// Why the last attempt failed or was incomplete.
     failure: Option<String>,
-    /// Those that are kept, the newest first.
+    /// The retained backups, the newest first.
     items: Vec<BackupLine>,
 }
 
-/// One that was stored and read back.
+/// A backup that was stored and read back.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct BackupLine {
-    /// Of its file.
+    /// The name of its file.
     name: String,
     /// When it was made, RFC 3339.
     at: String,

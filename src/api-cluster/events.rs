@@ -1,7 +1,6 @@
-//! `/api/v1/events`: a stream (SSE) that says what changed, not how; clients read again what they
-//! show. Each event carries the log index as its id, so that a client resumes without a gap. When
-//! nothing changes an event says so: a browser never tells a page of SSE's comments, and a frozen
-//! node keeps its connections open.
+//! `/api/v1/events`: a stream (SSE) that says what changed, not how; clients then read again what they show. Each event
+//! has the log index as its id, so that a client can resume without a gap. Heartbeats are real events, since browsers
+//! do not pass SSE comments to the page, and a frozen node keeps its connections open.
 
 use axum::{
     http::HeaderMap,
@@ -25,13 +24,13 @@ use watchkeep_web::{
     router::GuardedRouter, routes,
 };
 
-/// A stream ends after so long and the client comes back with its last id. It ends sooner where
-/// the client's right does, or becomes another.
+/// A stream ends after this time, and the client reconnects with its last id. It ends sooner if the client's rights
+/// change.
 const LIFETIME: Duration = Duration::from_secs(600);
-/// The longest silence of a node that lives. The portal calls a node frozen after twice as long
+/// The interval of heartbeats. The portal calls a node frozen after twice as long
 /// (`SILENCE_MS` in `assets/ui/src/api/live.ts`).
-const ALIVE: Duration = Duration::from_secs(2);
-/// Changes that follow each other within so long become one event.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
+/// Changes within this time are merged into one event.
 const COALESCE: Duration = Duration::from_millis(100);
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -46,7 +45,7 @@ pub(crate) struct LiveEvent {
     topics: BTreeSet<String>,
     /// Objects that changed: `target/web-1`.
     keys: BTreeSet<String>,
-    /// Log index as of which to read; none for `status`, which is not in the log.
+    /// The log index of the change; none for `status`, which is not in the log.
     index: Option<String>,
 }
 
@@ -57,7 +56,7 @@ pub(crate) struct LiveEvent {
     responses((status = 200, description = "Server-sent events", body = LiveEvent, content_type = "text/event-stream")))]
 async fn events(
     ScopedDeps(deps): ScopedDeps,
-    lasting: StreamAuth,
+    auth: StreamAuth,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let since = match headers.get("last-event-id").map(|value| value.to_str()) {
@@ -67,37 +66,36 @@ async fn events(
             .and_then(|text| text.parse().ok())
             .ok_or_else(|| Problem::malformed("Last-Event-ID must be a number"))?,
     };
-    let source = Source::new(&deps, lasting, since);
+    let source = Source::new(&deps, auth, since);
     let stream = stream::unfold(source, |mut source| async move {
         let event = source.next().await?;
         Some((Ok::<_, Infallible>(event), source))
     });
-    let nothing = Event::default().event("alive").json_data(LiveEvent::default());
-    let nothing = nothing.map_err(|error| Problem::internal(error.to_string()))?;
-    // The first one at once: it tells the client that there will be more.
-    let first = nothing.clone();
+    let heartbeat = Event::default().event("alive").json_data(LiveEvent::default());
+    let heartbeat = heartbeat.map_err(|error| Problem::internal(error.to_string()))?;
+    // Send the first heartbeat at once, so that the client knows to expect them.
+    let first = heartbeat.clone();
     let stream = stream::once(async { Ok(first) }).chain(stream);
-    let keep_alive = KeepAlive::new().interval(ALIVE).event(nothing);
-    let mut answer = Sse::new(stream).keep_alive(keep_alive).into_response();
+    let keep_alive = KeepAlive::new().interval(HEARTBEAT_INTERVAL).event(heartbeat);
+    let mut response = Sse::new(stream).keep_alive(keep_alive).into_response();
     let no = axum::http::HeaderValue::from_static("no");
-    answer.headers_mut().insert("x-accel-buffering", no);
-    Ok(answer)
+    response.headers_mut().insert("x-accel-buffering", no);
+    Ok(response)
 }
 
 struct Source {
     deps: Deps,
-    lasting: StreamAuth,
+    auth: StreamAuth,
     first: bool,
-    /// The client has seen an index this cluster never had (it was restored): nothing it shows
-    /// can be relied on.
-    from_elsewhere: bool,
+    /// The client has seen an index that this cluster never had (it was restored), so it must read everything again.
+    needs_resync: bool,
     changes: mpsc::Receiver<StoreEvent>,
     nodes: watch::Receiver<u64>,
     end: Instant,
 }
 
 impl Source {
-    fn new(deps: &Deps, lasting: StreamAuth, since: u64) -> Self {
+    fn new(deps: &Deps, auth: StreamAuth, since: u64) -> Self {
         let mut nodes = deps.cluster.changed();
         nodes.mark_unchanged();
         // A node that is only behind its peers takes this for a restore, too: reading once more
@@ -105,9 +103,9 @@ impl Source {
         let newest = deps.store.raft().borrow().last_log;
         Self {
             deps: deps.clone(),
-            lasting,
+            auth,
             first: true,
-            from_elsewhere: since > newest,
+            needs_resync: since > newest,
             changes: deps.store.subscribe(since.min(newest)),
             nodes,
             end: Instant::now() + LIFETIME,
@@ -119,7 +117,7 @@ impl Source {
         if std::mem::take(&mut self.first) {
             return Some(Event::default().retry(Duration::from_secs(3)).comment("watchkeep"));
         }
-        if std::mem::take(&mut self.from_elsewhere) {
+        if std::mem::take(&mut self.needs_resync) {
             let topics = ["*".to_owned()].into();
             let live = LiveEvent { topics, ..LiveEvent::default() };
             return Event::default().event("change").json_data(&live).ok();
@@ -127,7 +125,7 @@ impl Source {
         loop {
             let live = tokio::select! {
                 () = tokio::time::sleep_until(self.end) => return None,
-                () = self.lasting.expiry() => match self.lasting.is_valid() {
+                () = self.auth.expiry() => match self.auth.is_valid() {
                     true => continue,
                     false => return None,
                 },
@@ -136,7 +134,7 @@ impl Source {
                     moved.ok()?;
                     tokio::time::sleep(COALESCE).await;
                     self.nodes.mark_unchanged();
-                    if !self.lasting.is_valid_after(&[]) {
+                    if !self.auth.is_valid_after(&[]) {
                         return None;
                     }
                     LiveEvent { topics: ["status".to_owned()].into(), ..Default::default() }
@@ -153,40 +151,39 @@ impl Source {
         }
     }
 
-    /// One event out of all changes that come within [`COALESCE`]; `None` when whoever reads it
-    /// may not any more.
+    /// Merges all changes within [`COALESCE`] into one event; `None` if the client's rights have changed.
     async fn gather(&mut self, first: StoreEvent) -> Option<LiveEvent> {
         let until = Instant::now() + COALESCE;
         let mut burst = vec![first];
         while let Ok(Some(change)) = tokio::time::timeout_at(until, self.changes.recv()).await {
             burst.push(change);
         }
-        if !self.lasting.is_valid_after(&burst) {
+        if !self.auth.is_valid_after(&burst) {
             return None;
         }
-        let sight = self.deps.visibility(self.lasting.identity());
+        let visibility = self.deps.visibility(self.auth.identity());
         let mut live = LiveEvent::default();
-        let was_seen = |index: u64, key: &Key| was_seen(&self.deps, &sight, index, key);
-        burst.into_iter().for_each(|change| live.add(change, &sight, was_seen));
+        let was_visible = |index: u64, key: &Key| was_visible(&self.deps, &visibility, index, key);
+        burst.into_iter().for_each(|change| live.add(change, &visibility, was_visible));
         Some(live)
     }
 }
 
-/// Whether an object that is not seen now was, before or after a change: it was deleted, or is
-/// somebody else's since. Of what the history does not know nothing is told.
-fn was_seen(deps: &Deps, sight: &Visibility, index: u64, key: &Key) -> bool {
+/// Whether an object that is hidden now was visible before or after the change at `index`: it was deleted or moved to
+/// another project. False if the history no longer has the change.
+fn was_visible(deps: &Deps, visibility: &Visibility, index: u64, key: &Key) -> bool {
     let entries = deps.store.history_of(Revision(index)).unwrap_or_default();
     let entries = entries.iter().filter(|entry| entry.key == *key);
-    entries.flat_map(|entry| [&entry.before, &entry.after]).flatten().any(|it| sight.sees(it))
+    entries.flat_map(|entry| [&entry.before, &entry.after]).flatten().any(|it| visibility.sees(it))
 }
 
 impl LiveEvent {
-    /// Adds what may be seen of a change, or might before it.
+    /// Adds the parts of a change that the client may see, or could see before it.
     fn add(
         &mut self,
         change: StoreEvent,
-        sight: &Visibility,
-        was_seen: impl Fn(u64, &Key) -> bool,
+        visibility: &Visibility,
+        was_visible: impl Fn(u64, &Key) -> bool,
     ) {
         match change {
             StoreEvent::Resync { index } => {
@@ -194,10 +191,10 @@ impl LiveEvent {
                 self.index = Some(index.to_string());
             }
             StoreEvent::Changed { index, keys, rows } => {
-                for key in keys.iter().filter(|key| sight.sees_some(key.kind)) {
-                    if sight.sees_key(key) {
+                for key in keys.iter().filter(|key| visibility.sees_some(key.kind)) {
+                    if visibility.sees_key(key) {
                         self.keys.insert(key.to_string());
-                    } else if !was_seen(index, key) {
+                    } else if !was_visible(index, key) {
                         continue;
                     }
                     self.topics.insert(key.kind.plural().into());
@@ -210,7 +207,7 @@ impl LiveEvent {
     }
 }
 
-/// The topics of private rows, where clients show something of them.
+/// The topics for a space of rows, if clients show any of its data.
 const fn topics(space: Space) -> &'static [&'static str] {
     match space {
         Space::Episode | Space::Care => &["alerts"],
@@ -218,7 +215,7 @@ const fn topics(space: Space) -> &'static [&'static str] {
         Space::Delivery | Space::Receipt => &["receipts"],
         Space::Member | Space::Cluster | Space::Standing => &["members"],
         Space::Fault => &["status"],
-        // What a host says is also how its exporters do.
+        // A host's report includes the state of its exporters.
         Space::Host => &["hosts", "exporters"],
         Space::Deployment | Space::Renewal => &["exporters"],
         Space::Job => &["jobs"],
@@ -245,8 +242,8 @@ mod tests {
         false
     }
 
-    /// Of somebody with this role everywhere.
-    fn sight(role: RoleName) -> Visibility {
+    /// What a client with this role in all projects sees.
+    fn visibility(role: RoleName) -> Visibility {
         let meta = ClusterMeta {
             cluster_id: "00".into(),
             name: "test".into(),
@@ -263,8 +260,8 @@ mod tests {
     #[test]
     fn a_burst_becomes_one_event_with_the_last_index() {
         let mut live = LiveEvent::default();
-        live.add(changed(7, Kind::Target, Space::Episode), &sight(RoleName::Viewer), never);
-        live.add(changed(9, Kind::Target, Space::Session), &sight(RoleName::Viewer), never);
+        live.add(changed(7, Kind::Target, Space::Episode), &visibility(RoleName::Viewer), never);
+        live.add(changed(9, Kind::Target, Space::Session), &visibility(RoleName::Viewer), never);
         assert_eq!(live.index.as_deref(), Some("9"));
         assert_eq!(Vec::from_iter(live.topics), ["alerts", "targets"]);
         assert_eq!(Vec::from_iter(live.keys), ["target/a"]);
@@ -275,25 +272,25 @@ mod tests {
         let mut live = LiveEvent::default();
         let rows = vec![(Space::AlertLog, "x".into()), (Space::AlertState, "x".into())];
         let change = StoreEvent::Changed { index: 1, keys: vec![], rows };
-        live.add(change, &sight(RoleName::Viewer), never);
+        live.add(change, &visibility(RoleName::Viewer), never);
         assert_eq!(Vec::from_iter(live.topics), ["alerts", "rules"]);
     }
 
     #[test]
-    fn what_a_host_says_is_news_of_its_exporters() {
+    fn a_hosts_report_also_announces_exporters() {
         let mut live = LiveEvent::default();
         let rows = vec![(Space::Host, "x".into())];
         let change = StoreEvent::Changed { index: 1, keys: vec![], rows };
-        live.add(change, &sight(RoleName::Viewer), never);
+        live.add(change, &visibility(RoleName::Viewer), never);
         assert_eq!(Vec::from_iter(live.topics), ["exporters", "hosts"]);
     }
 
     #[test]
     fn accounts_are_not_announced_to_viewers() {
         let mut live = LiveEvent::default();
-        live.add(changed(1, Kind::User, Space::Credential), &sight(RoleName::Viewer), never);
+        live.add(changed(1, Kind::User, Space::Credential), &visibility(RoleName::Viewer), never);
         assert!(live.topics.is_empty() && live.keys.is_empty());
-        live.add(changed(2, Kind::User, Space::Credential), &sight(RoleName::Admin), never);
+        live.add(changed(2, Kind::User, Space::Credential), &visibility(RoleName::Admin), never);
         assert!(live.keys.contains("user/a"));
     }
 }

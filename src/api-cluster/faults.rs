@@ -1,4 +1,4 @@
-//! `/api/v1/faults`: what stays until somebody acts on it can be dismissed.
+//! `/api/v1/faults`: dismisses the faults that stay until somebody acts on them.
 
 use axum::http::StatusCode;
 use serde::Deserialize;
@@ -34,8 +34,8 @@ async fn dismiss_fault(
     Json(body): Json<Dismissed>,
 ) -> Result<StatusCode, Problem> {
     let (standing, settled) = kept_fault::all(&deps.store)?;
-    let is_it = |fault: &kept_fault::KeptFault| fault.code == code && fault.object == body.object;
-    if !standing.iter().chain(&settled).any(is_it) {
+    let is_requested = |fault: &kept_fault::KeptFault| fault.code == code && fault.object == body.object;
+    if !standing.iter().chain(&settled).any(is_requested) {
         return Err(Problem::missing(format!("fault {code} on {} to dismiss", body.object)));
     }
     let change = kept_fault::remove(&code, &body.object);

@@ -1,7 +1,7 @@
-//! `/api/v1/first-steps`: what a new cluster still needs before it looks after anybody's machines.
+//! `/api/v1/first-steps`: the setup checklist of a new cluster.
 //!
-//! What is declared says most of it. The rest are facts that stand in no object: rows of their own, so
-//! that no file that is applied again takes them back.
+//! Most items follow from the declared state. The others are facts that no object holds. They have rows of their own,
+//! so that applying an old file does not undo them.
 
 use axum::extract::State;
 use bytes::Bytes;
@@ -25,7 +25,7 @@ use watchkeep_web::{
     routes,
 };
 
-// Rows of `Space::Cluster` that hold when it happened. Binaries that do not know them leave them alone.
+// Rows of `Space::Cluster` with the time of the event. Older binaries ignore them.
 const CLOSED: &str = "first_steps/closed";
 const ARRIVED: &str = "first_steps/arrived";
 const BACKED_UP: &str = "first_steps/backed_up";
@@ -35,7 +35,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(admin, routes!(first_steps)).add(admin, routes!(take_first_step))
 }
 
-/// What is done already of what a new cluster needs.
+/// The setup checklist of a new cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct FirstSteps {
     /// Something is left, and nobody has closed the list.
@@ -46,7 +46,7 @@ pub(crate) struct FirstSteps {
     monitored: bool,
     /// A receiver that is notified of alerts; none while the alerts of some monitor reach nobody.
     receiver: Option<String>,
-    /// Somebody has got a message.
+    /// Somebody has confirmed that a message arrived.
     arrived: bool,
     /// There is a second administrator, or a backup.
     spare: bool,
@@ -58,7 +58,7 @@ pub(crate) struct FirstSteps {
 impl FirstSteps {
     fn of(state: &AppState, deps: &Deps) -> Result<Self, Problem> {
         let declared = deps.unconfined_state();
-        let is_there = |row: &str| -> Result<bool, Problem> {
+        let exists = |row: &str| -> Result<bool, Problem> {
             Ok(deps.store.row(Space::Cluster, row.as_bytes())?.is_some())
         };
         let settings = declared.get(Kind::Settings, "default");
@@ -74,13 +74,13 @@ impl FirstSteps {
             receiver: first_receiver(&tree)
                 .filter(|_| routes_all(&declared, &tree))
                 .map(str::to_owned),
-            arrived: is_there(ARRIVED)?,
-            spare: has_other_admin(&declared, &settings) || is_there(BACKED_UP)?,
+            arrived: exists(ARRIVED)?,
+            spare: has_other_admin(&declared, &settings) || exists(BACKED_UP)?,
             elsewhere: state.settings().own_alertmanager,
         };
         let Self { named, monitored, arrived, spare, .. } = steps;
         let is_done = named && monitored && steps.receiver.is_some() && arrived && spare;
-        Ok(Self { open: !is_done && !is_there(CLOSED)?, ..steps })
+        Ok(Self { open: !is_done && !exists(CLOSED)?, ..steps })
     }
 }
 
@@ -100,7 +100,7 @@ fn routes_all(state: &DeclaredState, tree: &Branch) -> bool {
     tree.receiver.is_some() || monitor::all(state).iter().all(is_routed)
 }
 
-/// Whether somebody still gets in when one administrator's password is lost.
+/// Whether there is still an administrator if one's password is lost.
 fn has_other_admin(state: &DeclaredState, settings: &Settings) -> bool {
     let accounts = state.of(Kind::User).filter_map(|it| it.spec_as::<User>().ok());
     let is_admin = |it: &User| {
@@ -112,7 +112,7 @@ fn has_other_admin(state: &DeclaredState, settings: &Settings) -> bool {
         || groups.any(|it| it.scope.is_empty() && it.role.built_in() == Some(RoleName::Admin))
 }
 
-/// That there is a backup by now.
+/// Records that a backup was made.
 pub(super) fn backed_up() -> Change {
     fact(BACKED_UP)
 }
@@ -132,7 +132,7 @@ async fn first_steps(
     FirstSteps::of(&state, &deps).map(axum::Json)
 }
 
-/// What somebody knows and no object says; what is left out stays as it is.
+/// Facts for the checklist; those that are omitted stay as they are.
 #[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct FirstStep {
@@ -142,7 +142,7 @@ pub(crate) struct FirstStep {
     closed: Option<bool>,
 }
 
-/// Say that a message has arrived, or close the list for everybody.
+/// Confirm that a message has arrived, or close the list for everybody.
 #[utoipa::path(post, path = "/api/v1/first-steps", tag = "cluster", request_body = FirstStep,
     responses((status = 200, description = "What is done now", body = FirstSteps)))]
 async fn take_first_step(
@@ -152,7 +152,7 @@ async fn take_first_step(
     Json(step): Json<FirstStep>,
 ) -> Result<axum::Json<FirstSteps>, Problem> {
     let facts = [(step.arrived, ARRIVED), (step.closed, CLOSED)].into_iter();
-    let change = |(is_so, row): (Option<bool>, &'static str)| match is_so? {
+    let change = |(value, row): (Option<bool>, &'static str)| match value? {
         true => Some(fact(row)),
         false => Some(Change::DeleteRow(Space::Cluster, Bytes::from_static(row.as_bytes()))),
     };

@@ -1,4 +1,4 @@
-//! `/-/healthy`, `/-/ready`, `/metrics`, as operators of this field expect them.
+//! `/-/healthy`, `/-/ready` and `/metrics`, with the same paths as in Prometheus.
 
 use axum::{
     extract::State,

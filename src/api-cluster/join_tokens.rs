@@ -26,13 +26,12 @@ use watchkeep_web::{
 };
 
 const DAY_S: u64 = 24 * 3600;
-const MOST_S: u64 = 30 * DAY_S;
-const MOST_USES: u32 = 1000;
-const MOST_ADDRESSES: usize = 1000;
-/// Nodes of a lower feature level let hosts in from anywhere, whatever their token says.
-const BOUND_HOSTS: u32 = 4;
-/// Tokens are forgotten this long after their end: till then `token list` tells what became of
-/// them.
+const MAX_LIFETIME_S: u64 = 30 * DAY_S;
+const MAX_USES: u32 = 1000;
+const MAX_ADDRESSES: usize = 1000;
+/// Nodes below this feature level ignore the addresses of a host's token.
+const HOST_ADDRESSES_LEVEL: u32 = 4;
+/// An expired token is deleted after this time. Until then `token list` shows it.
 const KEPT_MS: u64 = 30 * DAY_S * 1000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -41,19 +40,19 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Admin), routes!(revoke))
 }
 
-/// What a new join token is to be.
+/// A join token to create.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewJoinToken {
     /// What its holder becomes: `node`, a member of the cluster, or `host`, a monitored machine.
     role: String,
-    /// Seconds until it ends: a minute to 30 days.
+    /// Seconds until it expires: a minute to 30 days.
     #[serde(default = "a_day")]
     expires_in_s: u64,
     /// How many machines it lets in: 1 to 1000.
     #[serde(default = "once")]
     uses: u32,
-    /// Good for machines at these IP addresses alone; none = for any.
+    /// Valid only for machines at these IP addresses; none = for any.
     #[serde(default)]
     addresses: Vec<String>,
 }
@@ -66,7 +65,7 @@ const fn once() -> u32 {
     1
 }
 
-/// A join token that was made. It is not shown again.
+/// A new join token. It is not shown again.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct MadeJoinToken {
     /// For `token revoke`.
@@ -107,7 +106,7 @@ pub(crate) struct JoinTokens {
     items: Vec<JoinTokenLine>,
 }
 
-/// Make a token that lets machines join as nodes or enrol as hosts; the answer is the only time it is shown.
+/// Make a token that lets machines join as nodes or enrol as hosts; the response is the only time it is shown.
 #[utoipa::path(post, path = "/api/v1/join-tokens", tag = "cluster", request_body = NewJoinToken,
     responses((status = 201, description = "Made", body = MadeJoinToken)))]
 async fn make(
@@ -117,7 +116,7 @@ async fn make(
 ) -> Result<(StatusCode, axum::Json<MadeJoinToken>), Problem> {
     let addresses = check(&new)?;
     if new.role == HOST_ROLE && !addresses.is_empty() {
-        all_heed_addresses(&deps.store)?;
+        check_level_for_addresses(&deps.store)?;
     }
     let id = BASE32_NOPAD.encode(&unguessable::bytes::<5>()).to_lowercase();
     let secret = unguessable::text::<24>();
@@ -133,11 +132,11 @@ async fn make(
         uses_left: Some(new.uses),
     };
     let put = rows::put_token(&id, &token).map_err(|e| Problem::internal(e.to_string()))?;
-    let past = rows::tokens(&deps.store)?.into_iter();
-    let past = past.filter(|(_, token)| created.since(token.expires) > KEPT_MS);
+    let expired = rows::tokens(&deps.store)?.into_iter();
+    let expired = expired.filter(|(_, token)| created.since(token.expires) > KEPT_MS);
     let note = identity.note(Verb::JoinTokenMake).about(format!("join-token/{id}"));
-    let said = [put, (&note).into()];
-    let changes = past.map(|(id, _)| rows::delete_token(&id)).chain(said).collect();
+    let additions = [put, (&note).into()];
+    let changes = expired.map(|(id, _)| rows::delete_token(&id)).chain(additions).collect();
     deps.write(&identity.actor, "join token made", Vec::new(), changes).await?;
     tracing::info!(actor = identity.actor, id, "join token made");
     let made = MadeJoinToken {
@@ -149,43 +148,43 @@ async fn make(
     Ok((StatusCode::CREATED, axum::Json(made)))
 }
 
-/// Fails while a node may be there that does not look at the addresses of a host's token.
-fn all_heed_addresses(store: &Store) -> Result<(), WriteError> {
+/// Fails while the cluster may have a node that ignores the addresses of a host's token.
+fn check_level_for_addresses(store: &Store) -> Result<(), WriteError> {
     let level = store.state().meta.feature_level;
-    // 0: it is being formed, by this very binary.
-    if level == 0 || level >= BOUND_HOSTS {
+    // 0: the cluster is being formed by this binary.
+    if level == 0 || level >= HOST_ADDRESSES_LEVEL {
         return Ok(());
     }
     let what = "a token that lets hosts in from certain addresses".to_owned();
-    Err(WriteError::TooNew { what, needs: BOUND_HOSTS, level })
+    Err(WriteError::TooNew { what, needs: HOST_ADDRESSES_LEVEL, level })
 }
 
-/// The addresses that it is for.
+/// Validates the request, and returns its addresses.
 fn check(new: &NewJoinToken) -> Result<Vec<IpAddr>, Problem> {
     let mut errors = Vec::new();
     let mut addresses = Vec::new();
-    let mut wrong = |field: &str, what: String| {
+    let mut add_error = |field: &str, what: String| {
         errors.push(ProblemItem::new(field, "WK-1005", what));
     };
     if ![NODE_ROLE, HOST_ROLE].contains(&new.role.as_str()) {
         let known = format!("join tokens are for role `{NODE_ROLE}` or `{HOST_ROLE}`");
-        wrong("role", format!("is `{}`: {known}", new.role));
+        add_error("role", format!("is `{}`: {known}", new.role));
     }
-    if !(60..=MOST_S).contains(&new.expires_in_s) {
-        wrong("expires_in_s", format!("must be 60 to {MOST_S} (30 days)"));
+    if !(60..=MAX_LIFETIME_S).contains(&new.expires_in_s) {
+        add_error("expires_in_s", format!("must be 60 to {MAX_LIFETIME_S} (30 days)"));
     }
-    if !(1..=MOST_USES).contains(&new.uses) {
-        wrong("uses", format!("must be 1 to {MOST_USES}"));
+    if !(1..=MAX_USES).contains(&new.uses) {
+        add_error("uses", format!("must be 1 to {MAX_USES}"));
     }
-    if new.addresses.len() > MOST_ADDRESSES {
-        wrong("addresses", format!("must be at most {MOST_ADDRESSES}"));
+    if new.addresses.len() > MAX_ADDRESSES {
+        add_error("addresses", format!("must be at most {MAX_ADDRESSES}"));
     }
-    for (at, text) in new.addresses.iter().take(MOST_ADDRESSES).enumerate() {
+    for (at, text) in new.addresses.iter().take(MAX_ADDRESSES).enumerate() {
         match text.trim().parse::<IpAddr>() {
             Ok(address) => addresses.push(address.to_canonical()),
             Err(_) => {
                 let shown: String = text.chars().take(80).collect();
-                wrong(&format!("addresses/{at}"), format!("`{shown}` is not an IP address"));
+                add_error(&format!("addresses/{at}"), format!("`{shown}` is not an IP address"));
             }
         }
     }
@@ -226,14 +225,14 @@ async fn revoke(
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let missing = || Problem::missing(format!("join token {id}"));
-    let (same, _) = rows::token(&deps.store, &id)?.ok_or_else(missing)?;
+    let (unchanged, _) = rows::token(&deps.store, &id)?.ok_or_else(missing)?;
     let note = identity.note(Verb::JoinTokenRevoke).about(format!("join-token/{id}"));
     let changes = vec![rows::delete_token(&id), (&note).into()];
     let why = "join token revoked";
-    let written = deps.write(&identity.actor, why, vec![same], changes.clone()).await;
+    let written = deps.write(&identity.actor, why, vec![unchanged], changes.clone()).await;
     match written {
         Ok(_) => {}
-        // Used in this very moment: it may be used again, so revoke what is there now.
+        // It was used just now. It may have uses left, so revoke it without the precondition.
         Err(WriteError::Precondition(_)) => {
             deps.write(&identity.actor, why, Vec::new(), changes).await?;
         }

@@ -23,7 +23,7 @@ pub(crate) struct KeysStatus {
     stage: &'static str,
     /// When that stage began, RFC 3339; none = the keys were never replaced.
     since: Option<String>,
-    /// The nodes and programs that have not taken it yet.
+    /// The nodes and programs that have not reached this stage yet.
     waiting_for: Vec<String>,
 }
 

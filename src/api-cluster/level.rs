@@ -1,4 +1,4 @@
-//! `/api/v1/level`: whether the way back after an upgrade is still open, and ending it.
+//! `/api/v1/level`: shows and raises the feature level. Raising it ends the possibility to go back after an upgrade.
 
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -21,9 +21,9 @@ use watchkeep_web::{
     routes,
 };
 
-/// A node not heard of for so long may run anything.
+/// A node that has not reported for this long may run any binary.
 const FRESH_MS: u64 = 10_000;
-const MOST_S: u64 = 365 * 24 * 3600;
+const MAX_WAIT_S: u64 = 365 * 24 * 3600;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -31,21 +31,20 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Admin), routes!(confirm, pace))
 }
 
-/// What the nodes of a cluster may write for each other to read.
+/// The feature level: what the nodes of a cluster may write for each other to read.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct Level {
-    /// Feature level of the cluster: what the oldest binary that may run in it knows.
+    /// The cluster's level: that of the oldest binary that may run in it.
     level: u32,
-    /// Highest level that the answering node's binary knows.
+    /// The highest level that the responding node's binary knows.
     newest: u32,
-    /// The step that waits, if there is one.
+    /// The pending step, if there is one.
     next: Option<LevelStep>,
-    /// Seconds from the last exchange of a binary until a step comes by itself; none = only when it
-    /// is confirmed.
+    /// Seconds after the last change of a binary until the level rises automatically; none = only when confirmed.
     wait_s: Option<u64>,
 }
 
-/// A step that waits to be confirmed, or for its time.
+/// A pending rise of the level, which waits for its confirmation or its time.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct LevelStep {
     /// Feature level after it.
@@ -54,12 +53,11 @@ pub(crate) struct LevelStep {
     kinds: Vec<String>,
     /// Fields that can be used after it: `channel: proxy`.
     fields: Vec<String>,
-    /// What ends with it, in a sentence.
+    /// What is no longer possible after it, in a sentence.
     ends: String,
     /// Nodes that cannot follow yet; it can be confirmed when there are none.
     behind: Vec<LevelBehind>,
-    /// When it comes by itself, if no node is behind then and no binary is exchanged; none = not by
-    /// itself, or not known yet.
+    /// When it happens automatically, provided that no node is behind and no binary changes; none = never, or not known yet.
     rises: Option<String>,
 }
 
@@ -68,11 +66,11 @@ pub(crate) struct LevelStep {
 pub(crate) struct LevelBehind {
     id: String,
     name: String,
-    /// Highest feature level that its binary knows; none = it does not answer.
+    /// Highest feature level that its binary knows; none = it does not respond.
     level: Option<u32>,
 }
 
-/// The step that is meant.
+/// The confirmation of a step.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LevelConfirmed {
@@ -80,25 +78,24 @@ pub(crate) struct LevelConfirmed {
     level: u32,
 }
 
-/// How long the way back stays open.
+/// How long going back stays possible after an upgrade.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LevelPace {
-    /// Seconds from the last exchange of a binary until a step comes by itself, up to a year; null =
-    /// only when it is confirmed.
+    /// Seconds after the last change of a binary until the level rises automatically, up to a year; null = only when
+    /// confirmed.
     #[serde(deserialize_with = "Option::deserialize")]
     wait_s: Option<u64>,
 }
 
-/// The feature level, the step that waits, what it brings and what it ends.
+/// The feature level, and the pending step with its consequences.
 #[utoipa::path(get, path = "/api/v1/level", tag = "cluster",
     responses((status = 200, description = "The feature level", body = Level)))]
 async fn show(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Level>, Problem> {
-    answer(&deps)
+    current_level(&deps)
 }
 
-/// Take the step that waits: every node can use what it brings, and none can go back to an older
-/// binary.
+/// Confirm the pending step. Its features become usable, and no node can go back to an older binary.
 #[utoipa::path(post, path = "/api/v1/level", tag = "cluster", request_body = LevelConfirmed,
     responses((status = 200, description = "Taken, or taken before", body = Level)))]
 async fn confirm(
@@ -108,7 +105,7 @@ async fn confirm(
 ) -> Result<axum::Json<Level>, Problem> {
     let state = deps.state();
     if wanted == state.meta.feature_level {
-        return answer(&deps);
+        return current_level(&deps);
     }
     let (_, pace) = level::pace(&deps.store)?;
     let now = state.meta.feature_level;
@@ -120,11 +117,11 @@ async fn confirm(
     };
     if !step.behind.is_empty() {
         let behind = behind(&state, &step);
-        let said = behind.iter().map(|node| match node.level {
+        let reasons = behind.iter().map(|node| match node.level {
             Some(level) => format!("{} runs a binary that only knows level {level}", node.name),
             None => format!("{} does not answer", node.name),
         });
-        return Err(conflict(said.collect::<Vec<_>>().join("; ")));
+        return Err(conflict(reasons.collect::<Vec<_>>().join("; ")));
     }
     let (unchanged, put) =
         level::raise(&deps.store, wanted).map_err(|error| conflict(format!("{error:#}")))?;
@@ -138,10 +135,10 @@ async fn confirm(
         Err(error) => return Err(error.into()),
     }
     tracing::warn!(actor = identity.actor, level = wanted, "feature level confirmed");
-    answer(&deps)
+    current_level(&deps)
 }
 
-/// Set how long after the last exchange of a binary a step comes by itself.
+/// Set how long after the last change of a binary the level rises automatically.
 #[utoipa::path(put, path = "/api/v1/level", tag = "cluster", request_body = LevelPace,
     responses((status = 200, description = "Set", body = Level)))]
 async fn pace(
@@ -149,23 +146,23 @@ async fn pace(
     identity: Identity,
     Json(LevelPace { wait_s }): Json<LevelPace>,
 ) -> Result<axum::Json<Level>, Problem> {
-    if wait_s.is_some_and(|wait| wait > MOST_S) {
-        let what = format!("must be at most {MOST_S} (a year), or null");
+    if wait_s.is_some_and(|wait| wait > MAX_WAIT_S) {
+        let what = format!("must be at most {MAX_WAIT_S} (a year), or null");
         return Err(Problem::invalid(vec![ProblemItem::new("wait_s", "WK-1005", what)]));
     }
-    let said = wait_s.map_or("only when confirmed".to_owned(), |wait| format!("after {wait} s"));
+    let why = wait_s.map_or("only when confirmed".to_owned(), |wait| format!("after {wait} s"));
     loop {
-        let (same, before) = level::pace(&deps.store)?;
+        let (unchanged, before) = level::pace(&deps.store)?;
         if before.wait_s == wait_s {
-            return answer(&deps);
+            return current_level(&deps);
         }
         let put = level::put_pace(&Pace { wait_s, ..before });
         let put = put.map_err(|error| Problem::internal(error.to_string()))?;
         let mut note = identity.note(Verb::LevelRaise).about("level");
-        note.why.clone_from(&said);
-        match deps.write(&identity.actor, &said, vec![same], vec![put, (&note).into()]).await {
-            Ok(_) => return answer(&deps),
-            // The leader has noted an exchange meanwhile.
+        note.why.clone_from(&why);
+        match deps.write(&identity.actor, &why, vec![unchanged], vec![put, (&note).into()]).await {
+            Ok(_) => return current_level(&deps),
+            // The leader has recorded a change of a binary meanwhile.
             Err(WriteError::Precondition(_)) => {}
             Err(error) => return Err(error.into()),
         }
@@ -176,23 +173,23 @@ fn conflict(detail: String) -> Problem {
     Problem::new(StatusCode::CONFLICT, "WK-2012", detail)
 }
 
-fn answer(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
+fn current_level(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
     let (state, (_, pace)) = (deps.state(), level::pace(&deps.store)?);
     let next = level::next(&state, &binaries(deps), &pace);
     Ok(axum::Json(Level {
         level: state.meta.feature_level,
         newest: FEATURE_LEVEL,
-        next: next.map(|step| told(&state, &step)),
+        next: next.map(|step| describe(&state, &step)),
         wait_s: pace.wait_s,
     }))
 }
 
-/// Of the nodes that were heard of just now.
+/// The binaries of the nodes that have reported recently.
 fn binaries(deps: &Deps) -> Binaries {
     let fresh = deps.cluster.nodes().into_iter();
-    let fresh = fresh.filter(|seen| seen.status.id == deps.node || seen.age_ms < FRESH_MS);
-    let binary = |seen: watchkeep_web::deps::ObservedNode| {
-        (seen.status.id, Binary { level: seen.status.level, version: seen.status.version })
+    let fresh = fresh.filter(|node| node.status.id == deps.node || node.age_ms < FRESH_MS);
+    let binary = |node: watchkeep_web::deps::ObservedNode| {
+        (node.status.id, Binary { level: node.status.level, version: node.status.version })
     };
     fresh.map(binary).collect()
 }
@@ -206,7 +203,7 @@ fn behind(state: &DeclaredState, step: &Step) -> Vec<LevelBehind> {
     step.behind.iter().map(line).collect()
 }
 
-fn told(state: &DeclaredState, step: &Step) -> LevelStep {
+fn describe(state: &DeclaredState, step: &Step) -> LevelStep {
     let new = state.meta.feature_level + 1..=step.level;
     let kinds = Kind::ALL.iter().filter(|kind| new.contains(&kind.since_level()));
     let fields = LATER.iter().filter(|later| new.contains(&later.since));
@@ -228,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn never_has_to_be_said() {
+    fn never_must_be_an_explicit_null() {
         let read = serde_json::from_str::<LevelPace>;
         assert_eq!(read(r#"{"wait_s": null}"#).unwrap().wait_s, None);
         assert_eq!(read(r#"{"wait_s": 5}"#).unwrap().wait_s, Some(5));

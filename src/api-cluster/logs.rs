@@ -1,5 +1,4 @@
-//! `/api/v1/logs/NODE/COMPONENT`: the log of a component or of the node itself, as it grows where
-//! asked for.
+//! `/api/v1/logs/NODE/COMPONENT`: the log of a component or of the node itself, optionally followed as it grows.
 
 use axum::{
     body::Body,
@@ -31,7 +30,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct LogQuery {
     /// Last lines to begin with, at most 10000; default 200.
     tail: Option<String>,
-    /// `true`: go on with what is appended.
+    /// `true`: keep streaming new lines.
     follow: Option<String>,
 }
 
@@ -42,7 +41,7 @@ pub(crate) struct LogQuery {
     responses((status = 200, description = "Lines", body = String, content_type = "text/plain")))]
 async fn log(
     ScopedDeps(deps): ScopedDeps,
-    lasting: StreamAuth,
+    auth: StreamAuth,
     Path((node, component)): Path<(String, String)>,
     Query(query): Query<LogQuery>,
 ) -> Result<Response, Problem> {
@@ -67,11 +66,11 @@ async fn log(
     if !follow {
         return Ok((mime, Body::from_stream(lines)).into_response());
     }
-    let lines = lines.take_until(Box::pin(lasting.ended(changes)));
+    let lines = lines.take_until(Box::pin(auth.ended(changes)));
     Ok((mime, Body::from_stream(lines)).into_response())
 }
 
-/// Stands for the node that answers.
+/// Stands for the responding node.
 const SELF: &str = "self";
 
 /// A node by id or name.

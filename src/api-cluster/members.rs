@@ -1,4 +1,4 @@
-//! `/api/v1/members`: who belongs to the cluster, how far each is, and taking one out.
+//! `/api/v1/members`: lists the members with their progress, and removes one.
 
 use super::status::divergence;
 use axum::http::StatusCode;
@@ -23,7 +23,7 @@ use watchkeep_web::{
     routes,
 };
 
-/// A node not heard of for so long cannot be counted on.
+/// A node that has not reported for this long does not count as responding.
 const SILENT_AGE_MS: u64 = 10_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -36,11 +36,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct MemberLine {
     pub id: String,
-    /// For people.
+    /// The display name.
     pub name: String,
-    /// Address under which the others reach it; empty for people with a scope.
+    /// The address at which the other nodes reach it; empty for confined clients.
     pub address: String,
-    /// Where its portal answers; empty for people with a scope.
+    /// The URL of its portal; empty for confined clients.
     pub url: String,
     /// `leader`, `voter` or `learner`.
     pub role: String,
@@ -52,18 +52,17 @@ pub(crate) struct MemberLine {
     pub state: String,
     /// What it waits for while it joins or leaves: `learner, 1200 entries behind`.
     pub text: Option<String>,
-    /// Milliseconds since the answering node last heard of it; none = not since its start.
+    /// Milliseconds since the responding node last heard from it; none = not since that node's start.
     pub last_contact_ms: Option<u64>,
-    /// Log index applied there, when it was last heard of.
+    /// Its applied log index, at its last report.
     pub index: Option<u64>,
-    /// Entries that the answering node had applied and it had not, when it was last heard of.
+    /// How many entries it was behind the responding node, at its last report.
     pub lag: Option<u64>,
-    /// Hash of its replicated state, when it was last heard of: the same on all nodes at the same
-    /// index.
+    /// The hash of its replicated state, at its last report. It is the same on all nodes at the same index.
     pub state_hash: Option<String>,
     /// Log index that `state_hash` is of.
     pub state_hash_index: Option<u64>,
-    /// `WK-3025` and what it means, when its state is not that of another node.
+    /// `WK-3025` and its explanation, if its state differs from another node's.
     pub fault: Option<String>,
 }
 
@@ -72,28 +71,28 @@ pub(crate) struct MemberLine {
 pub(crate) struct Members {
     /// By name.
     pub items: Vec<MemberLine>,
-    /// Number and hash of the newest audit record on the answering node, as `NUMBER:HASH`: with
-    /// it, written down elsewhere, an export can be checked against later cuts. Empty without any.
+    /// Number and hash of the newest audit record on the responding node, as `NUMBER:HASH`. If it is kept elsewhere, it
+    /// can prove later that an export was not truncated. Empty without any record.
     pub audit_head: String,
 }
 
-/// The members of the cluster, their part in it and where their portals answer.
+/// The members of the cluster, with their Raft roles and the URLs of their portals.
 #[utoipa::path(get, path = "/api/v1/members", tag = "cluster",
     responses((status = 200, description = "All members", body = Members)))]
 async fn members(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Members>, Problem> {
     let raft = deps.store.raft().borrow().clone();
-    let (seen, standings) = (deps.cluster.nodes(), rows::standings(&deps.store)?);
+    let (reports, standings) = (deps.cluster.nodes(), rows::standings(&deps.store)?);
     let line = |member: &Member| {
-        let heard = seen.iter().find(|seen| seen.status.id == member.id);
-        let line = line(deps.node, member, &raft, heard, standings.get(&member.id));
-        match heard {
-            Some(heard) => with_state(line, heard, &seen),
+        let report = reports.iter().find(|node| node.status.id == member.id);
+        let line = line(deps.node, member, &raft, report, standings.get(&member.id));
+        match report {
+            Some(report) => with_state(line, report, &reports),
             None => line,
         }
     };
     let mut items: Vec<MemberLine> = deps.state().members.values().map(line).collect();
     if !deps.visible.is_all() {
-        // As in the status: no addresses for people with a scope.
+        // As in the status, confined clients get no addresses.
         items.iter_mut().for_each(|line| {
             (line.address, line.url) = (String::new(), String::new());
         });
@@ -106,14 +105,14 @@ fn line(
     me: NodeId,
     member: &Member,
     raft: &RaftStatus,
-    heard: Option<&ObservedNode>,
+    report: Option<&ObservedNode>,
     standing: Option<&Standing>,
 ) -> MemberLine {
     let voter = raft.voters.contains(&member.id);
     let role = role(member.id, raft);
-    let (last_contact_ms, index) = match heard {
+    let (last_contact_ms, index) = match report {
         _ if member.id == me => (Some(0), Some(raft.applied)),
-        Some(heard) => (Some(heard.age_ms), Some(heard.status.applied_index)),
+        Some(report) => (Some(report.age_ms), Some(report.status.applied_index)),
         None => (None, None),
     };
     let lag = index.map(|index| raft.applied.saturating_sub(index));
@@ -145,19 +144,19 @@ fn line(
     }
 }
 
-/// What is known of the state of the node that was `heard`.
-fn with_state(line: MemberLine, heard: &ObservedNode, seen: &[ObservedNode]) -> MemberLine {
-    let hash = heard.status.state_hashes.last();
-    let apart = seen.iter().find_map(|other| divergence(heard, other));
+/// Adds the state hash from the member's report, and any divergence from other nodes.
+fn with_state(line: MemberLine, report: &ObservedNode, reports: &[ObservedNode]) -> MemberLine {
+    let hash = report.status.state_hashes.last();
+    let diverged = reports.iter().find_map(|other| divergence(report, other));
     MemberLine {
         state_hash: hash.map(|hash| hash.hash.clone()),
         state_hash_index: hash.map(|hash| hash.index),
-        fault: apart.map(|message| format!("WK-3025: {message}")),
+        fault: diverged.map(|message| format!("WK-3025: {message}")),
         ..line
     }
 }
 
-/// A member's part in Raft: `leader`, `voter` or `learner`.
+/// A member's Raft role: `leader`, `voter` or `learner`.
 pub(super) fn role(node: NodeId, raft: &RaftStatus) -> &'static str {
     match (raft.leader == Some(node), raft.voters.contains(&node)) {
         (true, _) => "leader",
@@ -169,15 +168,15 @@ pub(super) fn role(node: NodeId, raft: &RaftStatus) -> &'static str {
 /// A removal that has begun.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct Removal {
-    /// Who is removed.
+    /// The id of the node.
     id: String,
     name: String,
     /// `leaving`
     state: String,
 }
 
-/// Take a node out of the cluster for good. It begins at once; `GET /api/v1/members` shows when
-/// it is done. The machine can come back only as a new node.
+/// Remove a node from the cluster permanently. This starts at once; `GET /api/v1/members` shows when it is done. The
+/// machine can come back only as a new node.
 #[utoipa::path(delete, path = "/api/v1/members/{node}", tag = "cluster",
     params(("node" = String, Path, description = "Id or name of the node")),
     responses((status = 202, description = "Begun", body = Removal)))]
@@ -201,7 +200,7 @@ async fn remove(
     if leaving {
         return Ok((StatusCode::ACCEPTED, axum::Json(removal)));
     }
-    enough_stay(&deps, &member)?;
+    check_remaining_quorum(&deps, &member)?;
     let standing = Standing::Leaving { since: now(), by: identity.actor.clone() };
     let change = rows::put_standing(member.id, Some(&standing))
         .map_err(|error| Problem::internal(error.to_string()))?;
@@ -236,23 +235,23 @@ fn find<'a>(state: &'a DeclaredState, text: &str) -> Result<&'a Member, Problem>
     }
 }
 
-/// Those who stay must be able to go on without the one who leaves, and now.
-fn enough_stay(deps: &Deps, member: &Member) -> Result<(), Problem> {
+/// Checks that a majority of the remaining voters is responding now.
+fn check_remaining_quorum(deps: &Deps, member: &Member) -> Result<(), Problem> {
     let voters = deps.store.raft().borrow().voters.clone();
-    let heard: BTreeMap<NodeId, u64> =
-        deps.cluster.nodes().iter().map(|seen| (seen.status.id, seen.age_ms)).collect();
+    let ages: BTreeMap<NodeId, u64> =
+        deps.cluster.nodes().iter().map(|node| (node.status.id, node.age_ms)).collect();
     let staying: Vec<NodeId> = voters.into_iter().filter(|voter| *voter != member.id).collect();
-    let answers = |voter: &&NodeId| {
-        **voter == deps.node || heard.get(voter).is_some_and(|age| *age < SILENT_AGE_MS)
+    let is_responding = |voter: &&NodeId| {
+        **voter == deps.node || ages.get(voter).is_some_and(|age| *age < SILENT_AGE_MS)
     };
-    let answering = staying.iter().filter(answers).count();
-    if answering > staying.len() / 2 {
+    let responding = staying.iter().filter(is_responding).count();
+    if responding > staying.len() / 2 {
         return Ok(());
     }
     let detail = match staying.len() {
         0 => format!("{} is the last voter: a cluster needs at least one", member.name),
         all => format!(
-            "without {} the cluster would have no quorum: only {answering} of the {all} remaining \
+            "without {} the cluster would have no quorum: only {responding} of the {all} remaining \
              voters are responding",
             member.name
         ),
@@ -268,7 +267,7 @@ mod tests {
         observed::{NodeStatus, StateHash},
     };
 
-    fn heard(id: NodeId, hash: &str) -> ObservedNode {
+    fn report(id: NodeId, hash: &str) -> ObservedNode {
         let hash = StateHash { index: 7, since: 0, hash: hash.to_owned() };
         let status = NodeStatus {
             id,
@@ -290,14 +289,14 @@ mod tests {
     }
 
     #[test]
-    fn a_member_shows_the_hash_of_its_state_and_that_it_is_not_that_of_the_others() {
+    fn a_member_shows_its_state_hash_and_a_divergence() {
         let state = fixture::cluster(3);
         let member = state.members.values().next().unwrap();
         let (id, other) = (member.id, NodeId(member.id.0 + 1));
         let raft = RaftStatus::default();
         let of = |hash: &str| {
-            let seen = [heard(id, "aa"), heard(other, hash)];
-            with_state(line(other, member, &raft, Some(&seen[0]), None), &seen[0], &seen)
+            let reports = [report(id, "aa"), report(other, hash)];
+            with_state(line(other, member, &raft, Some(&reports[0]), None), &reports[0], &reports)
         };
         let same = of("aa");
         assert_eq!((same.state_hash.as_deref(), same.state_hash_index), (Some("aa"), Some(7)));
@@ -307,13 +306,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_says_what_a_member_that_joins_waits_for() {
+    fn a_joining_member_shows_what_it_waits_for() {
         let state = fixture::cluster(3);
         let member = state.members.values().last().unwrap();
         let raft = RaftStatus { applied: 1200, ..RaftStatus::default() };
         let joining = Standing::Joining { since: UnixMs(1), token: "t".into(), replaces: None };
         let line =
-            |heard: Option<&ObservedNode>| line(NodeId(0), member, &raft, heard, Some(&joining));
+            |report: Option<&ObservedNode>| line(NodeId(0), member, &raft, report, Some(&joining));
         assert_eq!(line(None).text.as_deref(), Some("learner, not heard of yet"));
         assert_eq!((line(None).state.as_str(), line(None).lag), ("joining", None));
     }

@@ -1,4 +1,4 @@
-//! `/api/v1/observed/regions`: other clusters that this one is the centre of, as this node sees them.
+//! `/api/v1/observed/regions`: the other clusters that this one polls as their centre, as this node sees them.
 
 use super::status::FaultLine;
 use serde::{Serialize, de::DeserializeOwned};
@@ -23,15 +23,14 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Read(Kind::Region), routes!(observed_region))
 }
 
-/// Whether a region answers.
+/// Whether a region responds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum RegionState {
-    /// It does.
     Reachable,
-    /// It does not: what is said of it is old.
+    /// It does not respond, so its figures are old.
     Lost,
-    /// It has not been asked yet.
+    /// It has not been polled yet.
     Unknown,
 }
 
@@ -40,97 +39,95 @@ pub(crate) enum RegionState {
 pub(crate) struct ObservedRegion {
     /// Name of the `region`.
     name: String,
-    /// For people; may be empty.
+    /// The display name; may be empty.
     title: String,
     /// Address of its own portal.
     url: String,
-    /// Whether it answers.
     state: RegionState,
-    /// Why it does not, while that is so.
+    /// Why it does not respond, if it is lost.
     lost: Option<RegionLost>,
-    /// What it said last; none while it has never answered this node.
+    /// Its last figures; none if it has never responded to this node.
     last: Option<RegionFigures>,
-    /// Rules and dashboards that it gets from here; none where there are none for it.
+    /// The distribution of rules and dashboards to it; none if there are none for it.
     handed: Option<RegionHanded>,
 }
 
-/// What became of the rules and dashboards for a region.
+/// The result of sending rules and dashboards to a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionHanded {
-    /// Since when it is so, RFC 3339.
+    /// Since when this result holds, RFC 3339.
     since: String,
-    /// Those for it.
+    /// The number of objects for the region.
     n_objects: usize,
-    /// What the region keeps as it is, since people there have declared or changed it.
+    /// What the region keeps unchanged, since its own users have declared or changed it.
     stays: Vec<String>,
-    /// Why it took nothing; empty = it did.
+    /// Why it accepted nothing; empty on success.
     trouble: String,
 }
 
-/// A region that does not answer.
+/// A region that does not respond.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionLost {
     /// RFC 3339.
     since: String,
     /// `secret`, `token`, `role`, `inside`, `name`, `certificate`, `late`, `silent` or `broken`.
     meaning: String,
-    /// The same in words, with what to do.
+    /// An explanation, with what to do.
     text: String,
-    /// What was seen, and where.
+    /// The error, and the address at which it occurred.
     said: String,
 }
 
-/// What a region says of itself.
+/// The figures that a region reports.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionFigures {
-    /// When, RFC 3339.
+    /// The time of the report, RFC 3339.
     at: String,
-    /// The same in seconds before now.
+    /// Its age in seconds.
     age_seconds: u64,
-    /// As it calls itself.
+    /// The name of the region's cluster.
     cluster: String,
-    /// Whether it can be changed.
+    /// Whether it has a quorum.
     quorum: bool,
     nodes: Vec<RegionNode>,
-    /// What somebody there should look at.
+    /// The number of its faults.
     n_faults: usize,
-    /// Alerts that fire there; none where it cannot say.
+    /// Its firing alerts; none if it cannot tell.
     alerts: Option<RegionAlerts>,
 }
 
 /// A node of a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionNode {
-    /// For people.
+    /// The display name.
     name: String,
     /// `ready`, `degraded`, `silent` or `gone`.
     state: String,
-    /// Of its binary.
+    /// The version of its binary.
     version: String,
 }
 
 /// Alerts that fire in a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionAlerts {
-    /// All of them.
     total: usize,
-    /// The same by severity.
+    /// The counts by severity.
     severities: BTreeMap<String, usize>,
 }
 
 /// A region with its worst alerts and newest receipts.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RegionDetail {
-    /// What the list says of it.
+    /// As in the list.
     #[serde(flatten)]
     region: ObservedRegion,
-    /// Those that fire, the most severe first; at most 100.
+    /// Its firing alerts, the most severe first; at most 100.
     alerts: Vec<Alert>,
     /// Newest first; at most 100.
     receipts: Vec<Receipt>,
 }
 
-/// Regions: how they are, and what they said last where they cannot be asked.
+/// The regions, with their states and their last figures.
 #[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
 async fn observed_regions(ScopedDeps(deps): ScopedDeps) -> axum::Json<Vec<ObservedRegion>> {
@@ -160,7 +157,7 @@ async fn observed_region(
     }))
 }
 
-/// Those of another release that this one can read, too.
+/// The items that this release can parse; the region may run another one.
 fn readable<T: DeserializeOwned>(items: &[Value]) -> Vec<T> {
     items.iter().filter_map(|item| T::deserialize(item).ok()).collect()
 }

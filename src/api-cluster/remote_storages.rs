@@ -1,5 +1,5 @@
-//! `/api/v1/observed/remote-storages`: how far every Prometheus is with sending to storage elsewhere.
-//! `POST /api/v1/remote-storages/NAME/test`: would that one take series?
+//! `/api/v1/observed/remote-storages`: the progress of each Prometheus with remote write.
+//! `POST /api/v1/remote-storages/NAME/test`: tests whether a remote storage accepts writes.
 
 mod connection_test;
 
@@ -33,15 +33,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Write(kind), routes!(test_remote_storage))
 }
 
-/// How sending to a storage goes; of several Prometheus that of the worst.
+/// The state of remote write to a storage; with several Prometheus, the worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum RemoteState {
     /// Everything has arrived.
     Current,
-    /// No Prometheus says anything of it.
+    /// No Prometheus has metrics about it.
     Unknown,
-    /// Samples wait; none is lost.
+    /// Samples are waiting; none is lost.
     Behind,
     /// Samples were lost within the last hour, or are now.
     Losing,
@@ -58,52 +58,51 @@ impl From<State> for RemoteState {
     }
 }
 
-/// A storage elsewhere as every Prometheus sees it.
+/// A remote storage, as each Prometheus sees it.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ObservedRemoteStorage {
     /// Name of the `remote-storage`.
     name: String,
     /// The worst of `senders`.
     state: RemoteState,
-    /// The same in a sentence.
+    /// The state, in a sentence.
     text: String,
-    /// Whether old series are read back from it: never along with Thanos.
+    /// Whether old series are read back from it; never together with Thanos.
     reads: bool,
     /// Every Prometheus that sends there.
     senders: Vec<RemoteSender>,
 }
 
-/// How one Prometheus does with sending.
+/// The state of remote write in one Prometheus.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RemoteSender {
     /// Name of its node.
     node: String,
     /// Its component there: `prometheus`.
     component: String,
-    /// How it does.
     state: RemoteState,
-    /// Age of what waits to be sent; none while nothing has arrived since it started.
+    /// The age of the oldest unsent sample; none while nothing has arrived since it started.
     behind_seconds: Option<u64>,
-    /// Samples in its queue; what waits behind that is not counted.
+    /// Samples in its queue, not counting those still in the write-ahead log.
     pending: u64,
     /// Samples that the storage refused within the last hour.
     failed: u64,
-    /// Samples that were given up for another reason within the last hour.
+    /// Samples that were dropped for another reason within the last hour.
     dropped: u64,
-    /// What went wrong last, for operators: it repeats the log.
+    /// The last error. Only for operators, since it quotes the log.
     error: Option<RemoteError>,
 }
 
-/// The last thing that went wrong with sending.
+/// The last error of remote write.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RemoteError {
     /// RFC 3339.
     at: String,
-    /// What it comes down to, as in tests.
+    /// The class of the error, as in the result of a test.
     meaning: String,
-    /// The same in words.
+    /// An explanation of that class.
     text: String,
-    /// Prometheus' own words.
+    /// Prometheus' own message.
     said: String,
 }
 
@@ -167,7 +166,7 @@ fn is_read(state: &DeclaredState, name: &str) -> bool {
     state.get(Kind::RemoteStorage, name).is_some_and(|it| it.spec["read"].is_object())
 }
 
-/// What somebody should know who looks for a moment.
+/// Summarises the worst sender in one sentence.
 fn sentence(senders: &[RemoteSender]) -> String {
     let worst = senders.iter().max_by_key(|sender| (sender.state, sender.behind_seconds));
     let Some(worst) = worst else { return "no Prometheus runs".to_owned() };
@@ -180,19 +179,19 @@ fn sentence(senders: &[RemoteSender]) -> String {
         }
         (RemoteState::Behind, Some(seconds)) => format!(
             "{} behind, nothing lost; after 2 hours without an answer samples are lost",
-            span(seconds)
+            duration_text(seconds)
         ),
         (RemoteState::Losing, _) if lost > 0 => {
             format!("{lost} samples were lost within the last hour")
         }
         (RemoteState::Losing, seconds) => {
-            let behind = span(seconds.unwrap_or_default());
+            let behind = duration_text(seconds.unwrap_or_default());
             format!("{behind} behind; samples older than 2 hours are being lost")
         }
     }
 }
 
-fn span(seconds: u64) -> String {
+fn duration_text(seconds: u64) -> String {
     match seconds / 60 {
         0..=1 => format!("{seconds} seconds"),
         minutes @ 2..=119 => format!("{minutes} minutes"),
@@ -200,7 +199,7 @@ fn span(seconds: u64) -> String {
     }
 }
 
-/// A storage that is to be tried.
+/// A storage to test.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RemoteStorageDraft {
@@ -208,19 +207,19 @@ pub(crate) struct RemoteStorageDraft {
     spec: Value,
 }
 
-/// What a storage answered to an empty write request.
+/// A storage's response to an empty write request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct RemoteStorageTest {
-    /// It takes series.
+    /// It accepts writes.
     ok: bool,
-    /// What its answer comes down to: `good`, `login`, `path`, `busy`, `broken`, `redirect`, `refused`,
+    /// The class of the result: `good`, `login`, `path`, `busy`, `broken`, `redirect`, `refused`,
     /// `name`, `certificate`, `late`, `silent` or `inside`.
     meaning: String,
-    /// The same in words.
+    /// An explanation of that class.
     text: String,
-    /// Status and words of the other side, or what kept us from them.
+    /// The storage's status and message, or why there was no response.
     said: String,
-    /// Name of the node that asked.
+    /// Name of the node that sent the request.
     node: String,
     /// Milliseconds.
     took_ms: u64,
@@ -247,19 +246,19 @@ async fn test_remote_storage(
     if !plan.errors.is_empty() {
         return Err(change::refused(&plan.errors));
     }
-    // It shows a password to the address that is tried.
+    // The test sends the secret to the draft's address, so the client must be allowed to point it there.
     deps.authorizer(&identity).check_secret_binding(&request.puts)?;
     let spec = request.puts.first().map(|put| put.declared.spec.clone()).unwrap_or_default();
     let storage: RemoteStorage =
         serde_json::from_value(spec).map_err(|error| Problem::malformed(error.to_string()))?;
-    let tried = connection_test::attempt(&deps, &state, &storage).await;
+    let outcome = connection_test::attempt(&deps, &state, &storage).await;
     let node = state.members.get(&deps.node).map(|member| member.name.clone());
     Ok(axum::Json(RemoteStorageTest {
-        ok: tried.meaning == Meaning::Good,
-        meaning: tried.meaning.as_str().to_owned(),
-        text: tried.meaning.words().to_owned(),
-        said: tried.said,
+        ok: outcome.meaning == Meaning::Good,
+        meaning: outcome.meaning.as_str().to_owned(),
+        text: outcome.meaning.words().to_owned(),
+        said: outcome.message,
         node: node.unwrap_or_default(),
-        took_ms: tried.took_ms,
+        took_ms: outcome.took_ms,
     }))
 }

@@ -1,4 +1,4 @@
-//! `/api/v1/shards`: how much each shard has, and whose it is.
+//! `/api/v1/shards`: the load of each shard, and which projects cause it.
 
 use super::program;
 use futures_util::future::join_all;
@@ -15,7 +15,7 @@ use watchkeep_observe::prometheus::form;
 use watchkeep_render::Placement;
 use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
-/// Who scrapes most. Of targets that are gone Prometheus tells for five more minutes.
+/// The jobs with most samples per scrape. Prometheus includes removed targets for five more minutes.
 const OWNERS: &str = "topk(10, sum by (project, job) (scrape_samples_scraped))";
 const TARGETS: &str = "count(up)";
 
@@ -26,11 +26,11 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// The shards of a cluster; one where targets are not spread.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct Shards {
-    /// The first one first.
+    /// By number.
     items: Vec<ShardLine>,
-    /// Over how many the targets were spread before, while both numbers hold; none = nothing moves.
+    /// The previous number of shards, while targets are being moved; none otherwise.
     before: Option<u16>,
-    /// Over how many they are to be spread.
+    /// The number of shards in the settings.
     wanted: u16,
 }
 
@@ -39,7 +39,7 @@ pub(crate) struct Shards {
 pub(crate) struct ShardLine {
     /// Its number, from 0.
     shard: u16,
-    /// Whether it scrapes; one that was given up still answers for what it knows.
+    /// Whether it scrapes. A retired shard still serves queries of its data.
     scrapes: bool,
     /// Nodes with one of its Prometheus, by name.
     nodes: Vec<String>,
@@ -49,18 +49,18 @@ pub(crate) struct ShardLine {
     samples: Option<f64>,
     /// Targets, the cluster's own programs included.
     targets: Option<f64>,
-    /// Who has most samples in each scrape, the largest first.
+    /// The jobs with most samples per scrape, the largest first.
     owners: Vec<ShardOwner>,
     /// Metrics with most series, the largest first.
     metrics: Vec<ShardMetric>,
-    /// Why it says nothing; empty = it does.
+    /// Why there are no figures; empty if there are.
     error: String,
 }
 
-/// A part of what a shard scrapes.
+/// One project's scrape job in a shard.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ShardOwner {
-    /// Whose; empty = nobody's in particular.
+    /// Empty = no project.
     project: String,
     /// Scrape job.
     job: String,
@@ -72,7 +72,7 @@ pub(crate) struct ShardOwner {
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ShardMetric {
     name: String,
-    /// In memory.
+    /// Its series in memory.
     series: f64,
 }
 
@@ -99,12 +99,12 @@ async fn line(deps: &Deps, state: &DeclaredState, shard: Shard, nodes: Vec<&Memb
         nodes: nodes.iter().map(|node| node.name.clone()).collect(),
         ..ShardLine::default()
     };
-    let mut silent = Vec::new();
+    let mut errors = Vec::new();
     for node in nodes {
-        match ask(deps, node.id, shard, "/api/v1/status/tsdb?limit=10").await {
-            Ok(said) => {
-                line.series = said["headStats"]["numSeries"].as_f64();
-                line.metrics = metrics(&said);
+        match get_data(deps, node.id, shard, "/api/v1/status/tsdb?limit=10").await {
+            Ok(stats) => {
+                line.series = stats["headStats"]["numSeries"].as_f64();
+                line.metrics = metrics(&stats);
                 let rate = samples(node, shard);
                 let (owned, counted, rated) = tokio::join!(
                     query(deps, node.id, shard, OWNERS),
@@ -115,17 +115,17 @@ async fn line(deps: &Deps, state: &DeclaredState, shard: Shard, nodes: Vec<&Memb
                 (line.targets, line.samples) = (first(&counted), first(&rated));
                 return line;
             }
-            Err(why) => silent.push(why),
+            Err(why) => errors.push(why),
         }
     }
-    line.error = match silent.is_empty() {
+    line.error = match errors.is_empty() {
         true => "no node runs it".to_owned(),
-        false => silent.join("; "),
+        false => errors.join("; "),
     };
     line
 }
 
-/// How fast it records, as it has scraped itself.
+/// The query for the shard's ingestion rate, from its own metrics.
 fn samples(node: &Member, shard: Shard) -> String {
     let number = if shard == Shard::FIRST { String::new() } else { shard.number().to_string() };
     let name = Value::from(node.name.as_str());
@@ -137,14 +137,15 @@ fn samples(node: &Member, shard: Shard) -> String {
 
 async fn query(deps: &Deps, node: NodeId, shard: Shard, text: &str) -> Value {
     let path = format!("/api/v1/query?{}", form(&[("query", text)]));
-    ask(deps, node, shard, &path).await.unwrap_or_default()
+    get_data(deps, node, shard, &path).await.unwrap_or_default()
 }
 
-/// `data` of a good answer.
-async fn ask(deps: &Deps, node: NodeId, shard: Shard, path: &str) -> Result<Value, String> {
-    let answer = program::ask(deps, node, shard.prometheus(), path).await?;
-    let mut answer: Value = serde_json::from_slice(&answer).map_err(|error| error.to_string())?;
-    Ok(answer.get_mut("data").map(Value::take).unwrap_or_default())
+/// The `data` of a successful response.
+async fn get_data(deps: &Deps, node: NodeId, shard: Shard, path: &str) -> Result<Value, String> {
+    let response = program::fetch(deps, node, shard.prometheus(), path).await?;
+    let mut response: Value =
+        serde_json::from_slice(&response).map_err(|error| error.to_string())?;
+    Ok(response.get_mut("data").map(Value::take).unwrap_or_default())
 }
 
 fn value(item: &Value) -> Option<f64> {
@@ -185,14 +186,14 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn those_with_most_come_first() {
+    fn the_largest_owners_come_first() {
         let data = json!({"result": [
             {"metric": {"job": "node"}, "value": [1, "20"]},
             {"metric": {"job": "web", "project": "shop"}, "value": [1, "300"]},
         ]});
-        let said = owners(&data);
-        assert_eq!((said[0].project.as_str(), said[0].samples), ("shop", 300.0));
-        assert_eq!((said[1].project.as_str(), said[1].job.as_str()), ("", "node"));
+        let found = owners(&data);
+        assert_eq!((found[0].project.as_str(), found[0].samples), ("shop", 300.0));
+        assert_eq!((found[1].project.as_str(), found[1].job.as_str()), ("", "node"));
         let data = json!({"seriesCountByMetricName": [{"name": "up", "value": 7}]});
         assert_eq!(metrics(&data), [ShardMetric { name: "up".into(), series: 7.0 }]);
     }

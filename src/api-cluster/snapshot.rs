@@ -38,7 +38,7 @@ async fn save(
 ) -> Result<Response, Problem> {
     let passphrase = passphrase(&headers)?;
     let index = deps.store.barrier(WRITE_DEADLINE).await?;
-    // First, so that nobody gets one without a record.
+    // Written first, so that no backup goes unrecorded.
     let note = identity.note(Verb::SnapshotSave).about(format!("index {index}"));
     let changes = vec![(&note).into(), first_steps::backed_up()];
     deps.write(&identity.actor, "backup made", Vec::new(), changes).await?;
@@ -49,7 +49,7 @@ async fn save(
     tokio::task::spawn_blocking(move || {
         let sealed = seal(file, &key, &passphrase, Chunks(&sender));
         if let Err(error) = sealed {
-            // The answer breaks off, so that nobody takes it for whole.
+            // Abort the response, so that the client does not take it for complete.
             tracing::warn!(%error, "backup broke off");
             let _ = sender.blocking_send(Err(error));
         }
@@ -64,18 +64,18 @@ async fn save(
 }
 
 fn passphrase(headers: &HeaderMap) -> Result<Secret<String>, Problem> {
-    let wrong =
+    let invalid =
         |what: String| Problem::invalid(vec![ProblemItem::new(PASSPHRASE_HEADER, "WK-1005", what)]);
     let text = headers.get(PASSPHRASE_HEADER).and_then(|value| STANDARD.decode(value).ok());
     let text = text.and_then(|bytes| String::from_utf8(bytes).ok()).map(Secret::new);
-    let text = text.ok_or_else(|| wrong("must be there, as base64 of UTF-8".into()))?;
+    let text = text.ok_or_else(|| invalid("must be there, as base64 of UTF-8".into()))?;
     if text.expose().chars().count() < SHORTEST_PASSPHRASE {
-        return Err(wrong(format!("must have at least {SHORTEST_PASSPHRASE} characters")));
+        return Err(invalid(format!("must have at least {SHORTEST_PASSPHRASE} characters")));
     }
     Ok(text)
 }
 
-/// Writes into the body of the answer; ends when nobody reads it any more.
+/// Writes into the response's body; fails when the client has gone.
 struct Chunks<'a>(&'a mpsc::Sender<io::Result<Bytes>>);
 
 impl Write for Chunks<'_> {

@@ -21,9 +21,9 @@ use watchkeep_web::{AppState, deps::Deps, extract::ScopedDeps, router::GuardedRo
 
 /// The code of the fault that a node reports before it stops, since it cannot write.
 pub const STORAGE_FAILED: &str = "WK-3004";
-/// A quorum not heard of for so long is none.
+/// The quorum counts as lost after this time without contact.
 const QUORUM_AGE_MS: u64 = 5_000;
-/// A node not heard of for so long is silent.
+/// A node counts as silent after this time without a report.
 const SILENT_AGE_MS: u64 = 10_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -33,17 +33,16 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// The cluster at a glance. Ids are strings: they do not fit into a JavaScript number.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Status {
-    /// The whole.
     pub cluster: ClusterLine,
     /// Its members, by name.
     pub nodes: Vec<NodeLine>,
     /// All supervised programs.
     pub components: Vec<ComponentLine>,
-    /// What somebody should look at.
+    /// What needs attention.
     pub faults: Vec<FaultLine>,
     /// Which configuration is live where.
     pub configs: Vec<ConfigLine>,
-    /// Programs on their way from upstream; absent while there are none.
+    /// Programs that are being downloaded from upstream; absent while there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub downloads: Vec<DownloadLine>,
     /// Optional programs that the nodes could download: `bundles.download` in the settings decides.
@@ -51,7 +50,7 @@ pub struct Status {
     pub offered: Vec<String>,
 }
 
-/// A program on its way from upstream.
+/// A program that is being downloaded from upstream.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct DownloadLine {
     /// Id of the node that downloads it.
@@ -61,7 +60,7 @@ pub struct DownloadLine {
     pub version: String,
     /// `amd64` or `arm64`
     pub arch: String,
-    /// So far.
+    /// Downloaded so far.
     pub bytes: u64,
     /// None while it is not known.
     pub total_bytes: Option<u64>,
@@ -80,12 +79,12 @@ pub struct ClusterLine {
     pub leader: Option<String>,
     /// Whether writes are possible.
     pub quorum: bool,
-    /// Log index applied on the answering node.
+    /// Log index applied on the responding node.
     pub index: u64,
-    /// Milliseconds since a quorum was last heard of.
+    /// Milliseconds since the last contact with a quorum.
     pub age_ms: u64,
-    /// Number and hash of the newest audit record on the answering node, as `NUMBER:HASH`: written
-    /// down elsewhere it proves later that nothing before it was changed.
+    /// Number and hash of the newest audit record on the responding node, as `NUMBER:HASH`. If it is kept elsewhere, it
+    /// proves later that nothing before it was changed.
     #[serde(default)]
     pub audit_head: String,
 }
@@ -94,20 +93,20 @@ pub struct ClusterLine {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct NodeLine {
     pub id: String,
-    /// For people.
+    /// The display name.
     pub name: String,
     /// Address under which the others reach it.
     pub address: String,
     /// `leader`, `voter` or `learner`.
     pub role: String,
-    /// Version of its binary; empty while never heard of.
+    /// Version of its binary; empty until it has reported.
     pub version: String,
     /// Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub commit: Option<String>,
-    /// `ready`, `degraded` (it has faults), `silent` (not heard of), `gone` (left out of placement).
+    /// `ready`, `degraded` (it has faults), `silent` (it does not report), `gone` (left out of placement).
     pub state: String,
-    /// RFC 3339; none while never heard of.
+    /// RFC 3339; none until it has reported.
     pub last_seen: Option<String>,
     /// Log index that `state_hash` is of.
     pub index: Option<u64>,
@@ -122,9 +121,9 @@ pub struct ComponentLine {
     pub node: String,
     /// `prometheus`, `alertmanager`, …
     pub name: String,
-    /// Its version. Where the wanted one does not stay up, it is that one, as is `state`.
+    /// Its version. If the wanted version keeps failing, this and `state` describe the wanted one.
     pub version: String,
-    /// Version that runs in its place then.
+    /// In that case, the version that runs instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub running: Option<String>,
     /// `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`; `unknown` while its node is silent.
@@ -135,7 +134,7 @@ pub struct ComponentLine {
     pub restarts: u64,
     /// When `state` last changed.
     pub since: String,
-    /// What went wrong last.
+    /// The last error.
     pub error: Option<String>,
 }
 
@@ -168,7 +167,7 @@ pub struct ConfigLine {
     pub live_index: u64,
     /// SHA-256 over the live files.
     pub live_hash: String,
-    /// Why the newest are not live, while they are not.
+    /// Why the newest files are not live, if they are not.
     pub refused: Option<String>,
 }
 
@@ -177,14 +176,14 @@ pub struct ConfigLine {
     responses((status = 200, description = "As this node sees it", body = Status)))]
 async fn status(State(state): State<AppState>, ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
     let of_alerting = alerting::faults(&state, &deps).await;
-    let mut whole = of(&deps);
-    whole.faults.extend(of_alerting.iter().map(faults::line));
-    axum::Json(if deps.visible.is_all() { whole } else { whole.confined(&deps.state()) })
+    let mut status = of(&deps);
+    status.faults.extend(of_alerting.iter().map(faults::line));
+    axum::Json(if deps.visible.is_all() { status } else { status.confined(&deps.state()) })
 }
 
 impl Status {
-    /// As it is shown to people with a scope: whether everything works, but no words of programs,
-    /// which may be about the objects of others, and no addresses.
+    /// The status for a confined client: whether everything works, but no addresses, and no messages of programs, which
+    /// may name objects of other projects.
     fn confined(self, visible: &DeclaredState) -> Self {
         let named = |fault: &FaultLine| {
             let (kind, name) = fault.object.split_once('/')?;
@@ -195,7 +194,7 @@ impl Status {
         let components = components.map(|it| ComponentLine { pid: None, error: None, ..it });
         let faults = self.faults.into_iter().filter_map(|fault| {
             let object = named(&fault)?;
-            // Of what many share, the words may be about the others.
+            // The message about a shared object may name other projects.
             let is_shared = Owner::of(object.kind, object.name.as_str(), &object.spec, visible)
                 == Owner::Shared;
             let message = match is_shared {
@@ -221,14 +220,14 @@ impl Status {
 pub fn of(deps: &Deps) -> Status {
     let state = deps.state();
     let raft = deps.store.raft().borrow().clone();
-    let seen = deps.cluster.nodes();
+    let reports = deps.cluster.nodes();
     let line = |member: &Member| {
-        lines::node(member, &raft, seen.iter().find(|node| node.status.id == member.id))
+        lines::node(member, &raft, reports.iter().find(|node| node.status.id == member.id))
     };
     let mut nodes: Vec<NodeLine> = state.members.values().map(line).collect();
     nodes.sort_by(|a, b| a.name.cmp(&b.name));
-    let mut faults = faults::of(deps, &state, &seen, &mut nodes);
-    let responding = || seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
+    let mut faults = faults::of(deps, &state, &reports, &mut nodes);
+    let responding = || reports.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
     let downloads: Vec<DownloadLine> = responding().flat_map(lines::downloads).collect();
     faults::remove_downloaded(&mut faults, &downloads);
     let offered = responding().map(|node| &node.status.downloads.offered).max_by_key(|it| it.len());
@@ -244,9 +243,9 @@ pub fn of(deps: &Deps) -> Status {
             audit_head: deps.audit_head(),
         },
         nodes,
-        components: seen.iter().flat_map(lines::components).collect(),
+        components: reports.iter().flat_map(lines::components).collect(),
         faults,
-        configs: seen.iter().flat_map(lines::configs).collect(),
+        configs: reports.iter().flat_map(lines::configs).collect(),
         downloads,
         offered: offered.cloned().unwrap_or_default(),
     }

@@ -1,11 +1,11 @@
-//! `/api/v1/storage`: where series are kept for years, and how far they got there.
+//! `/api/v1/storage`: the state of long-term storage, and a test of its place.
 
 mod blocks;
 mod import;
 mod local;
 mod reports;
 
-use super::program::{self, PATIENCE};
+use super::program::{self, TIMEOUT};
 use crate::bucket::{self, StorageStep};
 use blocks::StorageBlocks;
 use bytes::Bytes;
@@ -30,9 +30,9 @@ use watchkeep_web::{
     routes,
 };
 
-/// One that has halted goes on with writing of other things.
-const LINES: usize = 5000;
-/// Within which a program has said how its last try went: each tries at least every five minutes.
+/// Log lines to search for the reason of a halt: a halted Compact goes on logging other things.
+const HALT_LINES: usize = 5000;
+/// Log lines to search for a program's last attempt; each one tries at least every five minutes.
 const LAST_LINES: usize = 500;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -48,24 +48,24 @@ pub(crate) struct StorageState {
     /// `s3`, `directory` or `site`; none = no place is declared, and only `local_only` has entries.
     #[serde(rename = "type")]
     kind: Option<&'static str>,
-    /// Where it is, for people.
+    /// Its location, for display.
     place: String,
-    /// What each Prometheus has brought there.
+    /// What each Prometheus has uploaded.
     uploads: Vec<StorageUploads>,
-    /// Who answers from there.
+    /// The Stores, which serve queries from it.
     stores: Vec<StorageReader>,
-    /// Who keeps order there; none = nobody at the moment.
+    /// Compact; none = it does not run at the moment.
     compact: Option<StorageCompact>,
-    /// What is wrong with the blocks there; none = no Store tells.
+    /// Gaps and overlaps of its blocks; none = no Store reports them.
     blocks: Option<StorageBlocks>,
-    /// The nodes that keep it themselves; only for `site`.
+    /// The nodes that hold the data; only for `site`.
     nodes: Vec<StorageNode>,
     /// What each Prometheus has that is not in long-term storage; without that, all of its blocks.
     local_only: Vec<local::LocalOnlyBlocks>,
 }
 
-/// Where series are kept for years: what was uploaded, who reads it, and whether old blocks are merged and
-/// deleted. Counts are since each program started.
+/// Long-term storage: what was uploaded, who reads it, and whether old blocks are merged and deleted. Counts are since
+/// each program started.
 #[utoipa::path(get, path = "/api/v1/storage", tag = "cluster",
     responses((status = 200, description = "As its programs say", body = StorageState)))]
 async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<StorageState> {
@@ -92,15 +92,15 @@ async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json
         local_only: local::only(&deps).await,
     };
     if kind.is_some() {
-        // What went wrong may repeat a log, which operators read.
+        // Errors may quote a log, which only operators may read.
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
         let nodes = async {
             match &declared {
-                Some(StoragePlace::Site(_)) => keeping(&deps).await,
+                Some(StoragePlace::Site(_)) => garage_nodes(&deps).await,
                 _ => Vec::new(),
             }
         };
-        let nodes = tokio::join!(look(&deps, &mut state, reads_logs), nodes).1;
+        let nodes = tokio::join!(add_thanos_reports(&deps, &mut state, reads_logs), nodes).1;
         state.nodes = nodes;
     }
     axum::Json(state)
@@ -115,25 +115,24 @@ fn declared(state: &DeclaredState) -> Option<StoragePlace> {
 struct Program<'a> {
     deps: &'a Deps,
     node: NodeId,
-    /// Of the node.
-    shown: String,
+    node_name: String,
     name: String,
     reads_logs: bool,
 }
 
-async fn look(deps: &Deps, state: &mut StorageState, reads_logs: bool) {
-    let (nodes, whole) = (deps.cluster.nodes(), deps.unconfined_state());
-    let programs = |is_one: fn(&str) -> bool| {
+async fn add_thanos_reports(deps: &Deps, state: &mut StorageState, reads_logs: bool) {
+    let (nodes, declared) = (deps.cluster.nodes(), deps.unconfined_state());
+    let programs = |is_wanted: fn(&str) -> bool| {
         let mut programs = Vec::new();
         for node in &nodes {
             let id = node.status.id;
-            let Some(member) = whole.members.get(&id) else { continue };
-            for it in node.status.components.iter().filter(|it| is_one(&it.name)) {
-                let (shown, name) = (member.name.clone(), it.name.clone());
-                programs.push(Program { deps, node: id, shown, name, reads_logs });
+            let Some(member) = declared.members.get(&id) else { continue };
+            for it in node.status.components.iter().filter(|it| is_wanted(&it.name)) {
+                let (node_name, name) = (member.name.clone(), it.name.clone());
+                programs.push(Program { deps, node: id, node_name, name, reads_logs });
             }
         }
-        programs.sort_by(|a, b| (&a.shown, &a.name).cmp(&(&b.shown, &b.name)));
+        programs.sort_by(|a, b| (&a.node_name, &a.name).cmp(&(&b.node_name, &b.name)));
         programs
     };
     let sidecars = programs(|name| Shard::any().any(|shard| shard.sidecar() == name));
@@ -146,18 +145,18 @@ async fn look(deps: &Deps, state: &mut StorageState, reads_logs: bool) {
         blocks_by(&stores),
     );
     (state.uploads, state.stores, state.blocks) = (uploads, stores, blocks);
-    // A node that is gone may still be said to run it.
+    // A node that is gone may still be listed as running it.
     state.compact = compact.into_iter().min_by_key(|it| it.is_silent);
 }
 
-/// What the first Store that tells knows of blocks: all read the same ones. That of this node is near.
+/// The blocks according to the first Store that responds, since all read the same ones. This node's is tried first.
 async fn blocks_by(stores: &[Program<'_>]) -> Option<StorageBlocks> {
     let (near, far): (Vec<_>, Vec<_>) = stores.iter().partition(|it| it.node == it.deps.node);
     for store in near.into_iter().chain(far) {
-        let answer = store.ask(blocks::PATH).await;
-        let whole = store.deps.unconfined_state();
-        let cluster = &whole.meta.cluster_id;
-        let known = answer.ok().and_then(|answer| StorageBlocks::read(&answer, cluster));
+        let response = store.get(blocks::PATH).await;
+        let declared = store.deps.unconfined_state();
+        let cluster = &declared.meta.cluster_id;
+        let known = response.ok().and_then(|response| StorageBlocks::read(&response, cluster));
         if known.is_some() {
             return known;
         }
@@ -165,64 +164,64 @@ async fn blocks_by(stores: &[Program<'_>]) -> Option<StorageBlocks> {
     None
 }
 
-/// What the Garage of each member says, in the order of their names.
-async fn keeping(deps: &Deps) -> Vec<StorageNode> {
-    let (nodes, whole) = (deps.cluster.nodes(), deps.unconfined_state());
+/// The state of each member's Garage, by node name.
+async fn garage_nodes(deps: &Deps) -> Vec<StorageNode> {
+    let (nodes, declared) = (deps.cluster.nodes(), deps.unconfined_state());
     let runs = |id: NodeId| {
         let seen = nodes.iter().find(|node| node.status.id == id);
         seen.is_some_and(|node| node.status.components.iter().any(|it| it.name == garage::NAME))
     };
-    let asked = whole.members.values().map(|member| async move {
-        let (shown, name) = (member.name.clone(), garage::NAME.to_owned());
-        let program = Program { deps, node: member.id, shown, name, reads_logs: false };
-        let said = if runs(member.id) { Some(program.metrics().await) } else { None };
-        StorageNode::new(&program.shown, member.id, said)
+    let queries = declared.members.values().map(|member| async move {
+        let (node_name, name) = (member.name.clone(), garage::NAME.to_owned());
+        let program = Program { deps, node: member.id, node_name, name, reads_logs: false };
+        let metrics = if runs(member.id) { Some(program.metrics().await) } else { None };
+        StorageNode::new(&program.node_name, member.id, metrics)
     });
-    let mut keeping = join_all(asked).await;
-    keeping.sort_by(|a, b| a.node.cmp(&b.node));
-    keeping
+    let mut garage_nodes = join_all(queries).await;
+    garage_nodes.sort_by(|a, b| a.node.cmp(&b.node));
+    garage_nodes
 }
 
 impl Program<'_> {
     async fn uploads(&self) -> StorageUploads {
         let metrics = self.metrics().await;
-        let mut told = StorageUploads::new(&self.shown, &self.name, metrics);
-        if told.has_failed && told.error.is_empty() {
+        let mut report = StorageUploads::new(&self.node_name, &self.name, metrics);
+        if report.has_failed && report.error.is_empty() {
             let log = self.log(LAST_LINES).await;
-            told.error = self.shared(reports::recent_error(&log, watchkeep_base::clock::now()));
+            report.error = self.confined_error(reports::recent_error(&log, watchkeep_base::clock::now()));
         }
-        told
+        report
     }
 
     async fn reads(&self) -> StorageReader {
-        let mut told = StorageReader::new(&self.shown, self.metrics().await);
-        if told.has_failed && told.error.is_empty() {
-            told.error = self.shared(reports::unread_by(&self.log(LAST_LINES).await));
+        let mut report = StorageReader::new(&self.node_name, self.metrics().await);
+        if report.has_failed && report.error.is_empty() {
+            report.error = self.confined_error(reports::sync_error(&self.log(LAST_LINES).await));
         }
-        told
+        report
     }
 
     async fn compacts(&self) -> StorageCompact {
-        let mut told = StorageCompact::new(&self.shown, self.metrics().await);
-        if told.halted {
-            told.error = self.shared(reports::halted_by(&self.log(LINES).await));
-        } else if told.has_failed && !told.is_silent {
-            told.error = self.shared(reports::held_up_by(&self.log(LAST_LINES).await));
+        let mut report = StorageCompact::new(&self.node_name, self.metrics().await);
+        if report.halted {
+            report.error = self.confined_error(reports::halt_reason(&self.log(HALT_LINES).await));
+        } else if report.has_failed && !report.is_silent {
+            report.error = self.confined_error(reports::retriable_error(&self.log(LAST_LINES).await));
         }
-        told
+        report
     }
 
     async fn metrics(&self) -> Result<String, String> {
-        let metrics = self.ask("/metrics").await?;
+        let metrics = self.get("/metrics").await?;
         Ok(String::from_utf8_lossy(&metrics).into_owned())
     }
 
-    async fn ask(&self, path: &str) -> Result<Bytes, String> {
-        program::ask(self.deps, self.node, &self.name, path).await
+    async fn get(&self, path: &str) -> Result<Bytes, String> {
+        program::fetch(self.deps, self.node, &self.name, path).await
     }
 
-    /// What its log says is wrong, as far as whoever asks may know: that it fails is for everybody.
-    fn shared(&self, error: Option<String>) -> String {
+    /// An error from the log. A client that may not read logs learns only that there is one.
+    fn confined_error(&self, error: Option<String>) -> String {
         match error {
             Some(_) if !self.reads_logs => "it fails; operators see why".to_owned(),
             error => error.unwrap_or_default(),
@@ -240,12 +239,12 @@ impl Program<'_> {
             }
             text
         };
-        let text = timeout(PATIENCE, read).await.unwrap_or_default();
+        let text = timeout(TIMEOUT, read).await.unwrap_or_default();
         String::from_utf8_lossy(&text).into_owned()
     }
 }
 
-/// What is to be tried.
+/// The place to test.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct StorageTestRequest {
@@ -254,15 +253,15 @@ struct StorageTestRequest {
     place: Option<StoragePlace>,
 }
 
-/// How a place did.
+/// The result of the test.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageChecked {
-    /// In the order in which they were tried; what follows a bad one is left out, but for deleting.
+    /// In the order in which they ran. The steps after a failure are skipped, except the deletion.
     steps: Vec<StorageStep>,
 }
 
-/// Try a place for series, declared or not: this node writes a small object there, reads it, finds it in a
-/// list and deletes it.
+/// Test a place for long-term storage, declared or not: this node writes a small object there, reads it, lists it and
+/// deletes it.
 #[utoipa::path(post, path = "/api/v1/storage/check", tag = "cluster",
     request_body(content = serde_json::Value,
         description = "`place` as in `storage` of the settings; without it the declared one is tried"),

@@ -1,4 +1,4 @@
-//! `/api/v1/topology`: where this cluster is on the road from one machine to many, and how it goes on.
+//! `/api/v1/topology`: the cluster's stage of growth, from one machine to many, and what the other stages need.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -25,14 +25,14 @@ pub(crate) struct TopologyState {
     here: Topology,
     /// All stages, in order.
     stages: Vec<TopologyStage>,
-    /// What goes from program to program now.
+    /// The current flows of data between programs.
     flows: Vec<TopologyFlow>,
 }
 
-/// A stage of the road.
+/// A stage of growth.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct TopologyStage {
-    /// Which, as in `here`.
+    /// Its name, as in `here`.
     #[schema(value_type = String)]
     topology: Topology,
     /// What it brings, in a sentence.
@@ -42,8 +42,8 @@ pub(crate) struct TopologyStage {
     /// What is missing for it: `receiver`, `nodes`, `thanos`, `region`, `place` or `fewer_nodes`.
     #[schema(value_type = Vec<String>)]
     needs: Vec<Needs>,
-    /// The object that leads there, for `POST /api/v1/apply`; none = something else is missing first, no
-    /// setting does, or it is so.
+    /// The settings that switch to it, for `POST /api/v1/apply`. None if something else is missing first, if no setting
+    /// leads there, or if it is the current stage.
     change: Option<TopologyChange>,
 }
 
@@ -55,17 +55,16 @@ pub(crate) struct TopologyChange {
     kind: Kind,
     /// `default`
     name: &'static str,
-    /// As they are.
+    /// The current labels.
     labels: Labels,
-    /// Their revision now: refused when somebody has changed them since.
+    /// The current revision, so that a concurrent change is not overwritten.
     #[serde(skip_serializing_if = "Option::is_none")]
     if_match: Option<String>,
-    /// What they say.
     #[schema(value_type = Object)]
     spec: Value,
 }
 
-/// Something that goes from one kind of program to another.
+/// A flow of data between two kinds of program.
 #[derive(Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct TopologyFlow {
     /// `scrape`, `alerts`, `queries` or `blocks`.
@@ -76,15 +75,14 @@ pub(crate) struct TopologyFlow {
     to: &'static str,
 }
 
-/// Where this cluster is on the road from one machine to many, what each stage brings, costs and needs,
-/// and the settings that lead there or back.
+/// The cluster's stage of growth; what each stage brings, costs and needs; and the settings that switch to it.
 #[utoipa::path(get, path = "/api/v1/topology", tag = "cluster",
     responses((status = 200, description = "As it is now", body = TopologyState)))]
 async fn topology(ScopedDeps(deps): ScopedDeps) -> axum::Json<TopologyState> {
-    axum::Json(look(&deps))
+    axum::Json(describe(&deps))
 }
 
-fn look(deps: &Deps) -> TopologyState {
+fn describe(deps: &Deps) -> TopologyState {
     let (state, nodes) = (deps.unconfined_state(), deps.cluster.nodes());
     let settings = state.get(Kind::Settings, "default");
     let stages = road(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
@@ -127,8 +125,8 @@ fn flows(state: &DeclaredState, runs: impl Fn(&str) -> bool) -> Vec<TopologyFlow
         (has_storage && runs(thanos::STORE), "blocks", "storage", thanos::STORE),
         (has_storage && runs(thanos::STORE), "queries", thanos::STORE, entry),
     ];
-    let there = all.into_iter().filter(|(is_there, ..)| *is_there);
-    there.map(|(_, what, from, to)| TopologyFlow { what, from, to }).collect()
+    let active = all.into_iter().filter(|(is_active, ..)| *is_active);
+    active.map(|(_, what, from, to)| TopologyFlow { what, from, to }).collect()
 }
 
 #[cfg(test)]
@@ -137,21 +135,21 @@ mod tests {
     use watchkeep_model::fixture::cluster;
 
     #[test]
-    fn what_flows_is_between_programs_that_run() {
+    fn flows_are_between_running_programs() {
         let state = cluster(3);
-        let said = |running: &[&str]| {
+        let flows_of = |running: &[&str]| {
             let flows = flows(&state, |name| running.contains(&name));
             let line = |it: &TopologyFlow| format!("{} {} {}", it.what, it.from, it.to);
             flows.iter().map(line).collect::<Vec<_>>()
         };
         assert_eq!(
-            said(&["prometheus"]),
+            flows_of(&["prometheus"]),
             ["scrape targets prometheus", "queries prometheus portal"]
         );
-        let all = said(&["prometheus", "alertmanager", "thanos_query"]);
+        let all = flows_of(&["prometheus", "alertmanager", "thanos_query"]);
         assert!(all.contains(&"queries prometheus thanos_query".to_owned()), "{all:?}");
         assert!(all.contains(&"alerts alertmanager people".to_owned()), "{all:?}");
-        let sharded = said(&["prometheus", "prometheus_query"]);
+        let sharded = flows_of(&["prometheus", "prometheus_query"]);
         assert!(sharded.contains(&"queries prometheus_query portal".to_owned()), "{sharded:?}");
     }
 }

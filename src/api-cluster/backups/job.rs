@@ -1,4 +1,4 @@
-//! Makes a backup, stores and records it; and does so on the leader whenever one is due.
+//! Makes, stores and records a backup. The leader does so whenever one is due.
 
 use crate::{
     bucket::{self, Payload},
@@ -24,9 +24,9 @@ use watchkeep_store::command::Space;
 use watchkeep_telemetry::names::with_names;
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
-const LOOK: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// After an attempt that could not even be recorded.
-const PAUSE: Duration = Duration::from_secs(60);
+const RETRY_PAUSE: Duration = Duration::from_secs(60);
 /// A node that is silent for longer gets no copy, and that is no failure of the backup.
 const SILENT_MS: u64 = 10_000;
 
@@ -36,7 +36,7 @@ pub async fn run(deps: Deps, shutdown: Shutdown) {
         // What the last attempt was made with: once that is corrected, a failure is retried at once.
         let (mut attempted, mut not_before) = (None, tokio::time::Instant::now());
         loop {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             if !deps.store.raft().borrow().is_leader {
                 continue;
             }
@@ -51,7 +51,7 @@ pub async fn run(deps: Deps, shutdown: Shutdown) {
                     back_up(&deps, Note::done(now(), "system", Verb::SnapshotSave)).await
                 {
                     tracing::warn!(reason, "the scheduled backup failed");
-                    not_before = tokio::time::Instant::now() + PAUSE;
+                    not_before = tokio::time::Instant::now() + RETRY_PAUSE;
                 }
             }
         }
@@ -186,7 +186,7 @@ async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
         .collect()
 }
 
-/// By name. One that has not been heard yet, as just after a start, is tried.
+/// The members to copy to, by name. One that has not reported yet, as just after a start, is tried too.
 fn responding(deps: &Deps) -> Vec<Member> {
     let seen = deps.cluster.nodes();
     let is_silent =

@@ -1,5 +1,5 @@
-//! A folder as a place for blocks. It is tried as ourselves; whether the programs may write there, too, is
-//! seen by whose it is.
+//! Tests a folder as a place for blocks. The test runs as our own user; whether the programs' user may write there is
+//! judged from the folder's owner and mode.
 
 use super::{
     StepLog, StorageStep,
@@ -16,34 +16,34 @@ use std::{
 use watchkeep_base::atomic_file;
 use watchkeep_model::process::RunAs;
 
-/// Blocking. `user` runs the programs; `None` = we do.
+/// Blocking. `user` runs the programs; `None` = our own user.
 pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
-    let (mut trial, name) = (StepLog::default(), name());
+    let (mut log, name) = (StepLog::default(), name());
     let file = folder.join(&name);
     let why = |error: io::Error| format!("{}: {error}", folder.display());
     let began = Instant::now();
     let written = prepare(folder, user)
         .and_then(|()| atomic_file::write(&file, TEXT.as_bytes(), 0o600).map_err(why));
-    if !trial.note(Write, began, written) {
-        return trial.0;
+    if !log.note(Write, began, written) {
+        return log.0;
     }
     let began = Instant::now();
     let read = fs::read(&file).map_err(why);
     let read = read.and_then(|it| ensure(it == TEXT.as_bytes(), "it gives back something else"));
-    if trial.note(Read, began, read) {
+    if log.note(Read, began, read) {
         let began = Instant::now();
         let listed = fs::read_dir(folder).map_err(why).and_then(|entries| {
             let is_there = entries.flatten().any(|entry| entry.file_name() == name.as_str());
             ensure(is_there, "it does not list it")
         });
-        trial.note(List, began, listed);
+        log.note(List, began, listed);
     }
     let began = Instant::now();
-    trial.note(Delete, began, fs::remove_file(&file).map_err(why));
-    trial.0
+    log.note(Delete, began, fs::remove_file(&file).map_err(why));
+    log.0
 }
 
-/// Makes the folder where it is missing, as the programs would get it.
+/// Creates the folder if it is missing, and checks that the programs' user may write to it.
 fn prepare(folder: &Path, user: Option<RunAs>) -> Result<(), String> {
     let shown = folder.display();
     let why = |error: io::Error| format!("{shown}: {error}");
@@ -78,7 +78,7 @@ mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
     #[test]
-    fn a_folder_is_made_tried_and_left_empty() {
+    fn a_folder_is_created_tested_and_left_empty() {
         let dir = tempfile::tempdir().unwrap();
         let folder = dir.path().join("a/blocks");
         let steps = attempt(&folder, None);
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_folder_or_not_for_the_programs_is_said() {
+    fn a_file_or_a_folder_of_another_user_is_reported() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("file");
         atomic_file::write(&file, b"", 0o600).unwrap();

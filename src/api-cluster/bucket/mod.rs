@@ -1,5 +1,5 @@
-//! Whether an object store can be used as settings say, before anything depends on it: a small object is
-//! written, read, listed and deleted, and what goes wrong is said in words.
+//! Tests a place for long-term storage before anything depends on it: a small object is written, read, listed and
+//! deleted, and a failure is explained.
 
 mod folder;
 mod s3;
@@ -15,10 +15,10 @@ use std::time::{Duration, Instant};
 use watchkeep_model::spec::{S3Place, StoragePlace};
 use watchkeep_web::deps::Deps;
 
-/// A graph of a year asks for hundreds of objects.
+/// A step that takes this long is slow, since a graph of a year reads hundreds of objects.
 const SLOW: Duration = Duration::from_secs(2);
 
-/// What was tried.
+/// A step of the test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum StorageTried {
@@ -34,28 +34,26 @@ pub(crate) enum StorageTried {
     Delete,
 }
 
-/// How it went.
+/// The result of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum StorageWent {
-    /// As it should.
+    /// It passed.
     Good,
-    /// It worked, and took longer than is good for graphs.
+    /// It passed, but took so long that graphs will be slow.
     Slow,
-    /// It did not work.
+    /// It failed.
     Bad,
 }
 
 /// One step.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageStep {
-    /// What was tried.
     step: StorageTried,
-    /// How it went.
     went: StorageWent,
     /// Milliseconds that it took.
     took_ms: u64,
-    /// Why it is not good, in words; holds no secret.
+    /// Why it failed or was slow; holds no secret.
     why: String,
 }
 
@@ -64,7 +62,7 @@ pub(crate) struct StorageStep {
 struct StepLog(Vec<StorageStep>);
 
 impl StepLog {
-    /// Adds a step that began then; says whether it worked.
+    /// Records a step, and returns whether it passed.
     fn note(&mut self, step: StorageTried, began: Instant, outcome: Result<(), String>) -> bool {
         let took = began.elapsed();
         let (went, why) = match outcome {
@@ -80,7 +78,7 @@ impl StepLog {
     }
 }
 
-/// Tries a place from this node. What follows a step that did not work is left out, but for deleting.
+/// Tests a place from this node. The steps after a failure are skipped, except the deletion.
 pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageStep> {
     match place {
         StoragePlace::S3(place) => s3::attempt(deps, place).await,
@@ -103,13 +101,13 @@ pub(crate) fn open_site(deps: &Deps) -> Result<Bucket, String> {
     Bucket::new(deps, site::access(deps)?)
 }
 
-/// Name of the object: nobody else's.
+/// A unique name for the test object.
 fn name() -> String {
     format!("watchkeep-test-{:016x}", watchkeep_base::random::next_u64())
 }
 
 const TEXT: &str = "Written by Watchkeep to see whether it can. Delete it if it is still here.\n";
 
-fn ensure(is_so: bool, otherwise: &str) -> Result<(), String> {
-    is_so.then_some(()).ok_or_else(|| otherwise.to_owned())
+fn ensure(condition: bool, otherwise: &str) -> Result<(), String> {
+    condition.then_some(()).ok_or_else(|| otherwise.to_owned())
 }

@@ -1,5 +1,5 @@
-//! A bucket as a place for blocks, asked as Thanos asks it. No redirects, no proxy of the environment, no
-//! inside addresses but those that `settings.outgoing.allow` lists.
+//! A bucket, addressed as Thanos addresses it. No redirects, no proxy from the environment, and no internal addresses
+//! except those in `settings.outgoing.allow`.
 
 use super::{
     StepLog, StorageStep,
@@ -25,11 +25,11 @@ use watchkeep_web::deps::Deps;
 const TIMEOUT: Duration = Duration::from_secs(15);
 const MAX_BYTES: usize = 1 << 16;
 
-/// Services that want the bucket in the host's name. The others take it in the path.
-const BY_NAME: [&str; 4] =
+/// Services that need the bucket in the host name (virtual-hosted style). The others take it in the path.
+const VIRTUAL_HOSTED: [&str; 4] =
     [".amazonaws.com", ".amazonaws.com.cn", ".aliyuncs.com", "storage.googleapis.com"];
 
-/// Where a bucket is, and what it takes to use it.
+/// A bucket's settings, its secret key, and the guard for outgoing connections.
 pub(super) struct Access {
     pub(super) place: S3Place,
     pub(super) secret: redact::Secret<String>,
@@ -44,49 +44,49 @@ impl Access {
 }
 
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let (mut trial, began) = (StepLog::default(), Instant::now());
+    let (mut log, began) = (StepLog::default(), Instant::now());
     let access = Access::of(deps, place);
-    trial.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
+    log.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
     match access {
-        Ok(access) => attempt_with(deps, access, trial).await,
-        Err(_) => trial.0,
+        Ok(access) => attempt_with(deps, access, log).await,
+        Err(_) => log.0,
     }
 }
 
-/// The steps after its key is known.
+/// The steps after the secret key has been read.
 pub(super) async fn attempt_with(
     deps: &Deps,
     access: Access,
-    mut trial: StepLog,
+    mut log: StepLog,
 ) -> Vec<StorageStep> {
     let began = Instant::now();
     let bucket = match Bucket::new(deps, access) {
         Ok(bucket) => bucket,
         Err(why) => {
-            trial.note(Write, began, Err(why));
-            return trial.0;
+            log.note(Write, began, Err(why));
+            return log.0;
         }
     };
     let key = bucket.key(&name());
     let written = bucket.ask(Write, Method::PUT, &key, "").await;
-    if !trial.note(Write, began, written.map(drop)) {
-        return trial.0;
+    if !log.note(Write, began, written.map(drop)) {
+        return log.0;
     }
     let began = Instant::now();
     let read = bucket.ask(Read, Method::GET, &key, "").await;
     let read = read.and_then(|body| ensure(body == TEXT, "it gives back something else"));
-    if trial.note(Read, began, read) {
+    if log.note(Read, began, read) {
         let began = Instant::now();
         let query = sign::query(&[("list-type", "2"), ("max-keys", "1"), ("prefix", &key)]);
         let listed = bucket.ask(List, Method::GET, "", &query).await;
         let entry = format!("<Key>{key}</Key>");
         let listed = listed.and_then(|body| ensure(body.contains(&entry), "it does not list it"));
-        trial.note(List, began, listed);
+        log.note(List, began, listed);
     }
     let began = Instant::now();
     let deleted = bucket.ask(Delete, Method::DELETE, &key, "").await;
-    trial.note(Delete, began, deleted.map(drop));
-    trial.0
+    log.note(Delete, began, deleted.map(drop));
+    log.0
 }
 
 /// The body of a request, with what its signature needs.
@@ -106,7 +106,7 @@ pub(crate) struct Bucket {
     place: S3Place,
     secret: redact::Secret<String>,
     client: Client,
-    /// Where its objects are.
+    /// The base URL of its objects.
     url: Url,
 }
 
@@ -157,8 +157,8 @@ impl Bucket {
             return self.text(Read, response).await;
         }
         let mut hasher = Sha256::new();
-        while let Some(part) = response.chunk().await.map_err(|error| self.lost(error))? {
-            hasher.update(&part);
+        while let Some(chunk) = response.chunk().await.map_err(|error| self.lost(error))? {
+            hasher.update(&chunk);
         }
         Ok(HEXLOWER.encode(&hasher.finalize()))
     }
@@ -195,14 +195,14 @@ impl Bucket {
         let mut url = self.url.clone();
         url.set_path(&format!("{}{key}", self.url.path()));
         url.set_query(Some(query).filter(|query| !query.is_empty()));
-        let is_written = method == Method::PUT;
+        let is_put = method == Method::PUT;
         let (stamp, sum) = (sign::stamp(UnixMs(now_unix_ms())), payload.sha256);
         let mut headers = vec![
             ("host", host(&url)),
             ("x-amz-content-sha256", sum.clone()),
             ("x-amz-date", stamp.clone()),
         ];
-        if is_written {
+        if is_put {
             headers.extend(encryption(&self.place));
         }
         let signed = sign::Request {
@@ -218,11 +218,11 @@ impl Bucket {
         let authorization = signed.authorization(&self.place.access_key, secret);
 
         let mut request = self.client.request(method, url).header("authorization", authorization);
-        // The client says the host itself.
+        // reqwest sets the Host header itself.
         for (name, value) in headers.into_iter().skip(1) {
             request = request.header(name, value);
         }
-        if is_written {
+        if is_put {
             request = request.header(CONTENT_LENGTH, payload.bytes).body(payload.body);
         }
         request
@@ -241,18 +241,18 @@ impl Bucket {
         let status = response.status();
         let date = response.headers().get(DATE).and_then(|date| date.to_str().ok());
         let ahead_ms = date.map_or(0, |date| ahead_ms(date, now_unix_ms()));
-        let mut said = Vec::new();
-        while said.len() < MAX_BYTES
-            && let Some(part) = response.chunk().await.map_err(|error| self.lost(error))?
+        let mut body = Vec::new();
+        while body.len() < MAX_BYTES
+            && let Some(chunk) = response.chunk().await.map_err(|error| self.lost(error))?
         {
-            said.extend_from_slice(&part);
+            body.extend_from_slice(&chunk);
         }
-        let said = String::from_utf8_lossy(&said).into_owned();
+        let body = String::from_utf8_lossy(&body).into_owned();
         if status.is_success() {
-            return Ok(said);
+            return Ok(body);
         }
-        let refusal = words::Refusal { status: status.as_u16(), ahead_ms, said: &said };
-        Err(redact::scrub(&refusal.told(step, &self.place), &[self.secret.expose().trim()]))
+        let refusal = words::Refusal { status: status.as_u16(), ahead_ms, body: &body };
+        Err(redact::scrub(&refusal.explain(step, &self.place), &[self.secret.expose().trim()]))
     }
 }
 
@@ -262,15 +262,15 @@ fn address(place: &S3Place) -> Result<Url, String> {
     let read = |text: String| Url::parse(&text).map_err(|error| format!("endpoint: {error}"));
     let url = read(format!("{scheme}://{endpoint}/{bucket}/"))?;
     let host = url.host_str().unwrap_or_default();
-    // A certificate for all names below one says nothing of names below those.
-    let has_name = place.insecure || !bucket.contains('.');
-    if has_name && BY_NAME.iter().any(|end| host.ends_with(end)) {
+    // A wildcard certificate covers only one label, so a bucket with a dot must go in the path.
+    let fits_certificate = place.insecure || !bucket.contains('.');
+    if fits_certificate && VIRTUAL_HOSTED.iter().any(|end| host.ends_with(end)) {
         return read(format!("{scheme}://{bucket}.{endpoint}/"));
     }
     Ok(url)
 }
 
-/// As the client says it.
+/// The Host header that reqwest sends for this URL.
 fn host(url: &Url) -> String {
     let host = url.host_str().unwrap_or_default();
     url.port().map_or_else(|| host.to_owned(), |port| format!("{host}:{port}"))
@@ -288,7 +288,7 @@ fn encryption(place: &S3Place) -> Vec<(&'static str, String)> {
     }
 }
 
-/// How far our clock is ahead of the one that says `date`.
+/// How far our clock is ahead of a response's `Date` header.
 fn ahead_ms(date: &str, now: u64) -> i64 {
     let date = jiff::fmt::rfc2822::DateTimeParser::new().parse_timestamp(date);
     let now = i64::try_from(now).unwrap_or(i64::MAX);
@@ -301,7 +301,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_bucket_is_where_the_service_looks_for_it() {
+    fn the_bucket_is_in_the_path_or_the_host_as_the_service_needs() {
         for (more, url) in [
             (json!({}), "https://s3.example:9000/metrics/"),
             (json!({"insecure": true}), "http://s3.example:9000/metrics/"),

@@ -1,4 +1,4 @@
-//! Amazon's signature of requests, version 4 (`AWS4-HMAC-SHA256`), as S3 takes it.
+//! AWS Signature Version 4 (`AWS4-HMAC-SHA256`), as S3 uses it.
 
 use data_encoding::HEXLOWER;
 use hmac::{Hmac, KeyInit as _, Mac as _};
@@ -6,10 +6,10 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use sha2::{Digest as _, Sha256};
 use watchkeep_model::UnixMs;
 
-/// What does not stand for itself (RFC 3986).
-const MARKS: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+/// Everything but the unreserved characters of RFC 3986.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
-/// What is signed of a request.
+/// The signed parts of a request.
 pub(super) struct Request<'a> {
     pub(super) method: &'a str,
     /// As it is sent.
@@ -19,7 +19,7 @@ pub(super) struct Request<'a> {
     /// In lower case and in the order of their names. `host`, `x-amz-content-sha256` and `x-amz-date` are
     /// among them.
     pub(super) headers: &'a [(&'a str, String)],
-    /// Sum of the body.
+    /// The SHA-256 of the body, in hex.
     pub(super) body: &'a str,
     /// As [`stamp`] makes it.
     pub(super) stamp: &'a str,
@@ -33,14 +33,14 @@ pub(super) fn stamp(at: UnixMs) -> String {
     format!("{}Z", seconds.replace(['-', ':'], ""))
 }
 
-/// Of parameters in the order of their names.
+/// The canonical query string. The parameters must be sorted by name.
 pub(super) fn query(parameters: &[(&str, &str)]) -> String {
-    let encoded = |text: &str| utf8_percent_encode(text, MARKS).to_string();
+    let encoded = |text: &str| utf8_percent_encode(text, ESCAPED).to_string();
     let pairs = parameters.iter().map(|(name, value)| format!("{name}={}", encoded(value)));
     pairs.collect::<Vec<_>>().join("&")
 }
 
-/// Sum of a text or body, as it is written in requests.
+/// SHA-256 in lower-case hex.
 pub(super) fn sum(bytes: &[u8]) -> String {
     HEXLOWER.encode(&Sha256::digest(bytes))
 }
@@ -77,7 +77,7 @@ fn mac(key: &[u8], text: &str) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    const NOTHING: &str = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+    const EMPTY_SHA256: &str = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
     /// Signs with the key and at the time of the examples in Amazon's documentation of S3.
     fn signed(method: &str, path: &str, query: &str, more: &[(&str, &str)], body: &str) -> String {
@@ -101,9 +101,9 @@ mod tests {
         };
         let authorization = request
             .authorization("AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY");
-        let (said, signature) = authorization.rsplit_once("Signature=").unwrap();
+        let (prefix, signature) = authorization.rsplit_once("Signature=").unwrap();
         assert!(
-            said.contains("Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request, ")
+            prefix.contains("Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request, ")
         );
         signature.to_owned()
     }
@@ -111,7 +111,7 @@ mod tests {
     #[test]
     fn signatures_are_those_of_the_documentation() {
         assert_eq!(
-            signed("GET", "/test.txt", "", &[("range", "bytes=0-9")], NOTHING),
+            signed("GET", "/test.txt", "", &[("range", "bytes=0-9")], EMPTY_SHA256),
             "f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41"
         );
         let more = [
@@ -123,17 +123,17 @@ mod tests {
             "98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd"
         );
         assert_eq!(
-            signed("GET", "/", "lifecycle=", &[], NOTHING),
+            signed("GET", "/", "lifecycle=", &[], EMPTY_SHA256),
             "fea454ca298b7da1c68078a5d1bdbfbbe0d65c699e0f91ac7a200a0136783543"
         );
         assert_eq!(
-            signed("GET", "/", &query(&[("max-keys", "2"), ("prefix", "J")]), &[], NOTHING),
+            signed("GET", "/", &query(&[("max-keys", "2"), ("prefix", "J")]), &[], EMPTY_SHA256),
             "34b48302e7b5fa45bde8084f4b7868a86f0a534bc59db6670ed5711ef69dc6f7"
         );
     }
 
     #[test]
-    fn what_is_no_plain_character_is_encoded() {
+    fn reserved_characters_are_encoded() {
         assert_eq!(query(&[("prefix", "a/b c~1"), ("x", "")]), "prefix=a%2Fb%20c~1&x=");
     }
 }

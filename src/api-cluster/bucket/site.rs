@@ -1,4 +1,4 @@
-//! The site's own S3 as a place for blocks: the Garage of this node, asked with Thanos' own key.
+//! The site's own S3 as a place for blocks: this node's Garage, with the key that Thanos uses.
 
 use super::{StepLog, StorageStep, StorageTried::Secret, s3};
 use std::time::Instant;
@@ -9,12 +9,12 @@ use watchkeep_render::garage::{BUCKET, REGION, s3_of};
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
-    let mut trial = StepLog::default();
+    let mut log = StepLog::default();
     match access(deps) {
-        Ok(access) => s3::attempt_with(deps, access, trial).await,
+        Ok(access) => s3::attempt_with(deps, access, log).await,
         Err(why) => {
-            trial.note(Secret, Instant::now(), Err(why));
-            trial.0
+            log.note(Secret, Instant::now(), Err(why));
+            log.0
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Trying a bucket of a service that checks signatures as S3 does.
+//! Tests a bucket of a fake service that checks signatures as S3 does.
 
 use super::{StorageWent::Good, *};
 use axum::{
@@ -15,7 +15,7 @@ use std::{
 use watchkeep_model::{Kind, spec::S3Place};
 use watchkeep_web::testing::site::{Site, bare_site};
 
-/// A bucket with some other fields.
+/// A bucket's settings, with the fields of `more`.
 pub(super) fn place(more: Value) -> S3Place {
     let mut place = json!({
         "endpoint": "s3.example:9000", "bucket": "metrics", "access_key": "AK", "secret_key": "s3",
@@ -30,7 +30,7 @@ struct Service {
     address: SocketAddr,
     /// Of the access key `AK`.
     secret: &'static str,
-    /// A method that nobody may use.
+    /// A method that is denied.
     forbids: &'static str,
     objects: Arc<Mutex<BTreeMap<String, String>>>,
     /// Keys of what was written.
@@ -43,13 +43,13 @@ impl Service {
         let address = listener.local_addr().unwrap();
         let (objects, written) = (Arc::default(), Arc::default());
         let service = Self { address, secret, forbids, objects, written };
-        let router = Router::new().fallback(answer).with_state(service.clone());
+        let router = Router::new().fallback(handle).with_state(service.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
         service
     }
 
-    /// How each step went, and all reasons in one.
-    async fn tried(&self, site: &Site, more: Value) -> (Vec<(StorageTried, StorageWent)>, String) {
+    /// The result of each step, and all reasons concatenated.
+    async fn check(&self, site: &Site, more: Value) -> (Vec<(StorageTried, StorageWent)>, String) {
         let mut place = place(json!({
             "endpoint": self.address.to_string(), "insecure": true, "secret_key": "oidc",
         }));
@@ -63,7 +63,7 @@ impl Service {
     }
 }
 
-async fn answer(
+async fn handle(
     State(service): State<Service>,
     method: Method,
     uri: Uri,
@@ -105,8 +105,8 @@ async fn answer(
 
 fn is_signed(method: &Method, uri: &Uri, headers: &HeaderMap, body: &str, secret: &str) -> bool {
     let text = |name: &str| headers[name].to_str().unwrap().to_owned();
-    let said = text("authorization");
-    let (_, names) = said.split_once("SignedHeaders=").unwrap();
+    let authorization = text("authorization");
+    let (_, names) = authorization.split_once("SignedHeaders=").unwrap();
     let (names, _) = names.split_once(',').unwrap();
     let signed: Vec<(&str, String)> = names.split(';').map(|name| (name, text(name))).collect();
     let (sum, stamp) = (sign::sum(body.as_bytes()), text("x-amz-date"));
@@ -119,7 +119,7 @@ fn is_signed(method: &Method, uri: &Uri, headers: &HeaderMap, body: &str, secret
         stamp: &stamp,
         region: "us-east-1",
     };
-    said == request.authorization("AK", secret)
+    authorization == request.authorization("AK", secret)
 }
 
 async fn allowing(service: &Service) -> Site {
@@ -129,14 +129,14 @@ async fn allowing(service: &Service) -> Site {
     site
 }
 
-/// What the test's node knows the secret `oidc` by.
+/// The value of the secret `oidc` on the test node.
 const SECRET: &str = "client secret";
 
 #[tokio::test]
 async fn a_bucket_is_written_read_listed_and_left_empty() {
     let service = Service::start(SECRET, "").await;
     let site = allowing(&service).await;
-    let (steps, why) = service.tried(&site, json!({"prefix": "site-a"})).await;
+    let (steps, why) = service.check(&site, json!({"prefix": "site-a"})).await;
     let all = [
         StorageTried::Secret,
         StorageTried::Write,
@@ -150,34 +150,34 @@ async fn a_bucket_is_written_read_listed_and_left_empty() {
 }
 
 #[tokio::test]
-async fn what_is_wrong_is_said() {
+async fn a_failure_is_explained() {
     let service = Service::start("another", "").await;
-    let (steps, why) = service.tried(&allowing(&service).await, json!({})).await;
+    let (steps, why) = service.check(&allowing(&service).await, json!({})).await;
     assert_eq!(steps.len(), 2);
     assert!(why.contains("secret `oidc` is not the key") && !why.contains(SECRET), "{why}");
 
     let service = Service::start(SECRET, "DELETE").await;
     let site = allowing(&service).await;
-    let (_, why) = service.tried(&site, json!({"bucket": "others"})).await;
+    let (_, why) = service.check(&site, json!({"bucket": "others"})).await;
     assert!(why.contains("there is no bucket `others`"), "{why}");
-    let (steps, why) = service.tried(&site, json!({})).await;
+    let (steps, why) = service.check(&site, json!({})).await;
     assert_eq!(steps.last(), Some(&(StorageTried::Delete, StorageWent::Bad)));
     assert!(why.contains("s3:DeleteObject"), "{why}");
 }
 
 #[tokio::test]
-async fn nothing_inside_is_asked_unless_it_is_listed() {
+async fn an_internal_address_is_not_requested_unless_it_is_allowed() {
     let service = Service::start(SECRET, "").await;
-    let (steps, why) = service.tried(&bare_site().await, json!({})).await;
+    let (steps, why) = service.check(&bare_site().await, json!({})).await;
     assert_eq!(steps.last(), Some(&(StorageTried::Write, StorageWent::Bad)));
     assert!(why.contains("outgoing.allow"), "{why}");
     assert!(service.written.lock().unwrap().is_empty());
 }
 
 #[test]
-fn what_takes_long_works_and_is_called_slow() {
-    let mut trial = StepLog::default();
+fn a_slow_step_passes_and_is_reported_as_slow() {
+    let mut log = StepLog::default();
     let began = Instant::now().checked_sub(SLOW).unwrap();
-    assert!(trial.note(StorageTried::Read, began, Ok(())));
-    assert_eq!(trial.0[0].went, StorageWent::Slow);
+    assert!(log.note(StorageTried::Read, began, Ok(())));
+    assert_eq!(log.0[0].went, StorageWent::Slow);
 }

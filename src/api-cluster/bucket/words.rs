@@ -1,28 +1,28 @@
-//! What a service says of a request that it does not do, in words that say what to change.
+//! Turns a service's errors into messages that say what to change.
 
 use super::StorageTried::{self, Delete, List, Read, Secret, Write};
 use std::error::Error;
 use watchkeep_model::spec::S3Place;
 
-/// Services refuse whose clock is further off.
+/// Services refuse requests if the clocks differ by more.
 const SKEW_MS: u64 = 15 * 60 * 1000;
-/// Of what a service says.
+/// The most characters of a service's own message that are repeated.
 const MAX_CHARS: usize = 200;
 
-/// An answer that is no success.
+/// An error response.
 pub(super) struct Refusal<'a> {
     pub(super) status: u16,
     /// How far our clock is ahead of the service's.
     pub(super) ahead_ms: i64,
-    pub(super) said: &'a str,
+    pub(super) body: &'a str,
 }
 
 impl Refusal<'_> {
-    pub(super) fn told(&self, step: StorageTried, place: &S3Place) -> String {
+    pub(super) fn explain(&self, step: StorageTried, place: &S3Place) -> String {
         let S3Place { endpoint, bucket, region, access_key, secret_key, .. } = place;
-        let code = self.part("Code").unwrap_or_default();
+        let code = self.element("Code").unwrap_or_default();
         if code == "RequestTimeTooSkewed" || self.ahead_ms.unsigned_abs() > SKEW_MS {
-            return self.clocks();
+            return self.clock_skew();
         }
         match code {
             "InvalidAccessKeyId" => format!("{endpoint} does not know the access key {access_key}"),
@@ -33,13 +33,13 @@ impl Refusal<'_> {
                 "the value of secret `{secret_key}` is not the key that belongs to access key {access_key}"
             ),
             "NoSuchBucket" => format!("there is no bucket `{bucket}` at {endpoint}: make it there"),
-            // So says Garage.
-            "AccessDenied" if self.said.contains("quota") => {
+            // Garage reports a full quota like this.
+            "AccessDenied" if self.body.contains("quota") => {
                 format!("{endpoint} has no space left for it")
             }
             "AccessDenied" | "AccessForbidden" => {
-                let (may, right) = right(step);
-                format!("access key {access_key} may not {may} there: give it the right {right}")
+                let (verb, permission) = permission(step);
+                format!("access key {access_key} may not {verb} there: give it the right {permission}")
             }
             "SlowDown" | "ServiceUnavailable" | "InternalError" => {
                 format!("{endpoint} is busy or not well ({code}): try it again later")
@@ -47,30 +47,30 @@ impl Refusal<'_> {
             "XMinioStorageFull" | "QuotaExceeded" | "XMinioAdminBucketQuotaExceeded" => {
                 format!("{endpoint} has no space left for it")
             }
-            _ => match self.part("Region") {
+            _ => match self.element("Region") {
                 Some(other) if other != region => {
                     format!("the bucket is in region {other}, not in {region}")
                 }
-                _ => self.otherwise(place),
+                _ => self.fallback(place),
             },
         }
     }
 
-    fn clocks(&self) -> String {
+    fn clock_skew(&self) -> String {
         let side = if self.ahead_ms < 0 { "behind" } else { "ahead of" };
         let seconds = self.ahead_ms.unsigned_abs() / 1000;
         format!("the clock of this node is {seconds} s {side} the service's: set the right time")
     }
 
-    fn otherwise(&self, S3Place { endpoint, insecure, .. }: &S3Place) -> String {
+    fn fallback(&self, S3Place { endpoint, insecure, .. }: &S3Place) -> String {
         let status = self.status;
         if (300..400).contains(&status) {
             return format!("{endpoint} redirects: use the endpoint of the bucket's region");
         }
-        if *insecure && self.said.contains("HTTPS") {
+        if *insecure && self.body.contains("HTTPS") {
             return format!("{endpoint} speaks TLS: remove `insecure`");
         }
-        match (self.part("Code"), self.part("Message")) {
+        match (self.element("Code"), self.element("Message")) {
             (None, _) => format!("{endpoint} answers with status {status}, and not as S3 does"),
             (Some(code), message) => {
                 let message: String = message.unwrap_or_default().chars().take(MAX_CHARS).collect();
@@ -79,15 +79,15 @@ impl Refusal<'_> {
         }
     }
 
-    /// Text of an element; the answer has each once.
-    fn part(&self, name: &str) -> Option<&str> {
-        let (_, rest) = self.said.split_once(&format!("<{name}>"))?;
+    /// The text of an XML element; each occurs once in a response.
+    fn element(&self, name: &str) -> Option<&str> {
+        let (_, rest) = self.body.split_once(&format!("<{name}>"))?;
         rest.split_once("</").map(|(text, _)| text)
     }
 }
 
-/// What somebody may not do, and by which right they might.
-const fn right(step: StorageTried) -> (&'static str, &'static str) {
+/// The operation as a verb, and the permission that it needs.
+const fn permission(step: StorageTried) -> (&'static str, &'static str) {
     match step {
         Secret | Read => ("read", "s3:GetObject"),
         Write => ("write", "s3:PutObject"),
@@ -96,7 +96,7 @@ const fn right(step: StorageTried) -> (&'static str, &'static str) {
     }
 }
 
-/// Why there was no answer.
+/// Explains why there was no response.
 pub(super) fn lost(S3Place { endpoint, insecure, .. }: &S3Place, error: &reqwest::Error) -> String {
     if error.is_timeout() {
         return format!("{endpoint} does not answer in time");
@@ -108,7 +108,7 @@ pub(super) fn lost(S3Place { endpoint, insecure, .. }: &S3Place, error: &reqwest
     no_connection(endpoint, *insecure, &root.to_string())
 }
 
-/// `why` in the words of the resolver, the operating system or the TLS library.
+/// `why` is the message of the resolver, the operating system or the TLS library.
 fn no_connection(endpoint: &str, insecure: bool, why: &str) -> String {
     if why.contains("certificate") {
         return format!("the certificate of {endpoint} is not trusted ({why}): set `ca`");
@@ -126,15 +126,15 @@ mod tests {
     use super::{super::tests::place, *};
     use serde_json::json;
 
-    fn told(step: StorageTried, status: u16, ahead_ms: i64, said: &str) -> String {
-        Refusal { status, ahead_ms, said }.told(step, &place(json!({})))
+    fn explain(step: StorageTried, status: u16, ahead_ms: i64, body: &str) -> String {
+        Refusal { status, ahead_ms, body }.explain(step, &place(json!({})))
     }
 
     fn coded(step: StorageTried, code: &str) -> String {
-        let said = format!(
+        let body = format!(
             "<?xml version=\"1.0\"?><Error><Code>{code}</Code><Message>No.</Message></Error>"
         );
-        told(step, 403, 0, &said)
+        explain(step, 403, 0, &body)
     }
 
     #[test]
@@ -150,36 +150,36 @@ mod tests {
             (Write, "XMinioStorageFull", "no space left"),
             (Write, "Whatever", "refuses it: Whatever No."),
         ] {
-            let said = coded(step, code);
-            assert!(said.contains(words), "{code}: {said}");
+            let message = coded(step, code);
+            assert!(message.contains(words), "{code}: {message}");
         }
     }
 
     #[test]
     fn a_clock_that_is_wrong_is_named_whatever_the_service_calls_it() {
         let skewed = "<Code>RequestTimeTooSkewed</Code>";
-        assert!(told(Write, 403, -1_200_000, skewed).contains("1200 s behind the service's"));
+        assert!(explain(Write, 403, -1_200_000, skewed).contains("1200 s behind the service's"));
         let denied = "<Code>AccessDenied</Code>";
-        assert!(told(Write, 403, 3_600_000, denied).contains("3600 s ahead of the service's"));
+        assert!(explain(Write, 403, 3_600_000, denied).contains("3600 s ahead of the service's"));
     }
 
     #[test]
-    fn another_region_and_what_is_no_s3_is_said() {
+    fn another_region_and_a_server_that_is_not_s3_are_explained() {
         let malformed = "<Code>AuthorizationHeaderMalformed</Code><Region>eu-west-1</Region>";
-        let said = told(Write, 400, 0, malformed);
-        assert_eq!(said, "the bucket is in region eu-west-1, not in us-east-1");
-        assert!(told(Write, 404, 0, "<html>").contains("status 404, and not as S3 does"));
-        assert!(told(Write, 307, 0, "").contains("redirects"));
+        let message = explain(Write, 400, 0, malformed);
+        assert_eq!(message, "the bucket is in region eu-west-1, not in us-east-1");
+        assert!(explain(Write, 404, 0, "<html>").contains("status 404, and not as S3 does"));
+        assert!(explain(Write, 307, 0, "").contains("redirects"));
         let plain = place(json!({"insecure": true}));
-        let said = "Client sent an HTTP request to an HTTPS server.";
-        let refusal = Refusal { status: 400, ahead_ms: 0, said };
-        assert!(refusal.told(Write, &plain).contains("remove `insecure`"));
+        let body = "Client sent an HTTP request to an HTTPS server.";
+        let refusal = Refusal { status: 400, ahead_ms: 0, body };
+        assert!(refusal.explain(Write, &plain).contains("remove `insecure`"));
     }
 
     #[test]
     fn a_connection_that_fails_says_what_to_change() {
-        let said = no_connection("h:9", false, "invalid peer certificate: UnknownIssuer");
-        assert!(said.ends_with("set `ca`"), "{said}");
+        let message = no_connection("h:9", false, "invalid peer certificate: UnknownIssuer");
+        assert!(message.ends_with("set `ca`"), "{message}");
         let corrupt = "received corrupt message of type InvalidContentType";
         assert!(no_connection("h:9", false, corrupt).contains("does not speak TLS"));
         let refused = "Connection refused (os error 111)";

@@ -1,5 +1,5 @@
-//! An empty write request to a storage elsewhere, as Prometheus would send it: the same login, headers and TLS.
-//! It leaves nothing there. Only addresses are asked that the notifier may reach, too.
+//! Sends an empty write request to a remote storage as Prometheus would, with the same credentials, headers and TLS. It
+//! leaves nothing there. The guard for outgoing connections applies, as for the notifier.
 
 use futures_util::{FutureExt as _, future::ready};
 use reqwest::{
@@ -21,81 +21,85 @@ use watchkeep_model::{cluster::DeclaredState, spec::RemoteStorage};
 use watchkeep_web::deps::Deps;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// Of the other side's own words, in characters.
-const WORDS: usize = 300;
-/// A message without series, as snappy writes it: its length alone.
+/// The most characters of the storage's message that are shown.
+const MAX_MESSAGE_CHARS: usize = 300;
+/// An empty `WriteRequest` in snappy's format: only its length.
 const EMPTY: &[u8] = &[0];
 
-/// How it went.
 pub(super) struct TestOutcome {
     pub(super) meaning: Meaning,
-    /// The other side's words, or what kept us from them.
-    pub(super) said: String,
+    /// The storage's message, or why there was no response.
+    pub(super) message: String,
     pub(super) took_ms: u64,
 }
 
-pub(super) async fn attempt(deps: &Deps, state: &DeclaredState, it: &RemoteStorage) -> TestOutcome {
+pub(super) async fn attempt(
+    deps: &Deps,
+    state: &DeclaredState,
+    storage: &RemoteStorage,
+) -> TestOutcome {
     let began = Instant::now();
-    let (meaning, said) = match request(deps, state, it) {
+    let (meaning, message) = match request(deps, state, storage) {
         Err(why) => why,
         Ok(request) => match request.send().await {
-            Err(error) => judge(&error.without_url()),
-            Ok(answer) => {
-                let status = answer.status();
-                let words = words(answer).await;
-                (Meaning::of_status(status.as_u16()), format!("{status} {words}"))
+            Err(error) => classify(&error.without_url()),
+            Ok(response) => {
+                let status = response.status();
+                let body_excerpt = body_excerpt(response).await;
+                (Meaning::of_status(status.as_u16()), format!("{status} {body_excerpt}"))
             }
         },
     };
     let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-    TestOutcome { meaning, said: said.trim().to_owned(), took_ms }
+    TestOutcome { meaning, message: message.trim().to_owned(), took_ms }
 }
 
-/// Why there is no answer.
-fn judge(error: &reqwest::Error) -> (Meaning, String) {
+/// Classifies a request that got no response.
+fn classify(error: &reqwest::Error) -> (Meaning, String) {
     if let Some(refused) = find::<BlockedAddress>(error) {
         return (Meaning::Inside, refused.to_string());
     }
-    let said = ErrorChain(error).to_string();
+    let message = ErrorChain(error).to_string();
     let meaning = match find::<ResolveError>(error) {
         Some(_) => Meaning::Name,
         None if error.is_timeout() => Meaning::Late,
-        None => Meaning::of_words(&said),
+        None => Meaning::of_words(&message),
     };
-    (meaning, said)
+    (meaning, message)
 }
 
-/// The beginning of what it says.
-async fn words(mut answer: Response) -> String {
-    let first = answer.chunk().await.ok().flatten().unwrap_or_default();
+/// The beginning of the response's body, on one line.
+async fn body_excerpt(mut response: Response) -> String {
+    let first = response.chunk().await.ok().flatten().unwrap_or_default();
     let text = String::from_utf8_lossy(&first);
-    text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(WORDS).collect()
+    text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(MAX_MESSAGE_CHARS).collect()
 }
 
 fn request(
     deps: &Deps,
     state: &DeclaredState,
-    it: &RemoteStorage,
+    storage: &RemoteStorage,
 ) -> Result<RequestBuilder, (Meaning, String)> {
     let refused = |why: String| (Meaning::Refused, why);
-    let mut url = Url::parse(&it.url).map_err(|error| refused(error.to_string()))?;
+    let mut url = Url::parse(&storage.url).map_err(|error| refused(error.to_string()))?;
     let host = url.host_str().unwrap_or_default().to_owned();
     let guard = Guard::of(state);
     guard.check_literal_address(&url).map_err(|error| (Meaning::Inside, error.to_string()))?;
-    let tls = it.tls_config.clone().unwrap_or_default();
+    let tls = storage.tls_config.clone().unwrap_or_default();
     let mut lookup = deps.lookup.clone();
-    let mut named = None;
+    let mut host_header = None;
     if let Some(name) = tls.server_name.filter(|_| url.scheme() == "https") {
-        // TLS asks for the name in the address: so that one is the certificate's, found where the other is.
-        named = Some(url.port().map_or_else(|| host.clone(), |port| format!("{host}:{port}")));
+        // TLS verifies the URL's host. So put the server name there, and resolve it to the original host's addresses.
+        host_header =
+            Some(url.port().map_or_else(|| host.clone(), |port| format!("{host}:{port}")));
         url.set_host(Some(&name)).map_err(|error| refused(error.to_string()))?;
-        lookup = at(host, lookup);
+        lookup = resolve_as(host, lookup);
     }
     let ca = tls.ca.as_deref().map(http_client::config_for).transpose().map_err(refused)?;
     let set = |builder: ClientBuilder| builder.http1_only().timeout(TIMEOUT);
     let client = guard.client(&url, &lookup, ca, set);
     let client = client.map_err(|error| refused(error.to_string()))?;
-    let (kind, version) = match it.protocol {
+    let (kind, version) = match storage.protocol {
         2 => ("application/x-protobuf;proto=io.prometheus.write.v2.Request", "2.0.0"),
         _ => ("application/x-protobuf", "0.1.0"),
     };
@@ -105,22 +109,22 @@ fn request(
         .header(CONTENT_ENCODING, "snappy")
         .header("x-prometheus-remote-write-version", version)
         .body(EMPTY);
-    if let Some(host) = named {
+    if let Some(host) = host_header {
         request = request.header(HOST, host);
     }
-    for (name, value) in &it.headers {
+    for (name, value) in &storage.headers {
         request = request.header(name, value);
     }
-    // Prometheus takes the white space around them away, too.
+    // Prometheus trims secrets too.
     let secret = |name: &str| {
         let value = (deps.secret_value)(name).map_err(|why| (Meaning::Login, why))?;
         Ok::<_, (Meaning, String)>(value.expose().trim().to_owned())
     };
-    if let Some(login) = &it.basic_auth {
+    if let Some(login) = &storage.basic_auth {
         let password = secret(&login.password_secret)?;
         request = request.basic_auth(&login.username, Some(password));
     }
-    if let Some(login) = &it.authorization {
+    if let Some(login) = &storage.authorization {
         let scheme = login.scheme.as_deref().unwrap_or("Bearer");
         let token = format!("{scheme} {}", secret(&login.credentials_secret)?);
         let token = HeaderValue::from_str(&token);
@@ -133,8 +137,8 @@ fn request(
     Ok(request)
 }
 
-/// Finds the addresses of `host`, whatever name is asked for.
-fn at(host: String, lookup: Lookup) -> Lookup {
+/// A resolver that returns the addresses of `host` for any name.
+fn resolve_as(host: String, lookup: Lookup) -> Lookup {
     Arc::new(move |_: String| match host.trim_matches(['[', ']']).parse::<IpAddr>() {
         Ok(ip) => ready(Ok(vec![ip])).boxed(),
         Err(_) => lookup(host.clone()),

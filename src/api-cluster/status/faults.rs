@@ -1,4 +1,4 @@
-//! What somebody should look at, wherever it is known from.
+//! Collects the faults of the status from all their sources.
 
 use super::{DownloadLine, FaultLine, NodeLine, reach, replicas};
 use crate::{backups, regions};
@@ -18,22 +18,22 @@ use watchkeep_render::known;
 use watchkeep_telemetry::names;
 use watchkeep_web::deps::{Deps, ObservedNode};
 
-/// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
+/// All faults. Also marks those of `nodes` as degraded that others cannot reach.
 pub(super) fn of(
     deps: &Deps,
     state: &DeclaredState,
-    seen: &[ObservedNode],
+    reports: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
     let mut faults = Vec::new();
-    for status in seen.iter().map(|node| &node.status) {
+    for status in reports.iter().map(|node| &node.status) {
         let node = state.members.get(&status.id).map(|it| &it.name);
         faults.extend(status.faults.iter().map(|it| FaultLine { node: node.cloned(), ..line(it) }));
     }
-    faults.extend(reach::faults(state.members.get(&deps.node), seen, nodes));
-    replicas::explain(deps, state, seen, &mut faults);
+    faults.extend(reach::faults(state.members.get(&deps.node), reports, nodes));
+    replicas::explain(deps, state, reports, &mut faults);
     faults.extend(backups::fault(deps).as_ref().map(line));
-    faults.extend(divergence_faults(seen));
+    faults.extend(divergence_faults(reports));
     faults.extend(kept_faults(deps));
     faults.extend(FailingRules::read(&deps.store).faults(state).iter().map(line));
     faults.extend(regions::faults(deps));
@@ -65,11 +65,11 @@ pub(super) fn line(fault: &Fault) -> FaultLine {
     }
 }
 
-/// Nodes that applied the same log to another end: one of them is damaged, or there is a bug.
-fn divergence_faults(seen: &[ObservedNode]) -> Vec<FaultLine> {
+/// Nodes whose states differ at the same log index: one of them is damaged, or there is a bug.
+fn divergence_faults(reports: &[ObservedNode]) -> Vec<FaultLine> {
     let mut faults = Vec::new();
-    for (place, one) in seen.iter().enumerate() {
-        for other in &seen[place + 1..] {
+    for (position, one) in reports.iter().enumerate() {
+        for other in &reports[position + 1..] {
             faults.extend(divergence(one, other).map(|message| FaultLine {
                 node: None,
                 code: "WK-3025".into(),
@@ -82,7 +82,7 @@ fn divergence_faults(seen: &[ObservedNode]) -> Vec<FaultLine> {
     faults
 }
 
-/// What is to be said of a node whose state is not that of another.
+/// The fault's message, if the state of `one` differs from that of `other`.
 pub(crate) fn divergence(one: &ObservedNode, other: &ObservedNode) -> Option<String> {
     let index = StateHash::differ(&one.status.state_hashes, &other.status.state_hashes)?;
     Some(format!(
@@ -92,12 +92,12 @@ pub(crate) fn divergence(one: &ObservedNode, other: &ObservedNode) -> Option<Str
     ))
 }
 
-/// Whoever is on call cannot be reached.
+/// The fault of a rotation whose contact on call cannot be reached.
 fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine> {
     let (name, at) = (rotation.name.as_str(), now());
     let contact = on_call::unreachable(state, name, at)?;
-    let way = on_call::way(state, name, at);
-    let instead = match way.as_ref().and_then(Destination::on_call) {
+    let destination = on_call::way(state, name, at);
+    let instead = match destination.as_ref().and_then(Destination::on_call) {
         Some(other) => format!("{other} is notified instead"),
         None => "nobody is notified".to_owned(),
     };
@@ -117,7 +117,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
     })
 }
 
-/// What stays until somebody acts on it.
+/// The faults that stay until somebody acts on them.
 fn kept_faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
     let kept = kept_fault::all(&deps.store).map(|(standing, _)| standing);
     kept.unwrap_or_default().into_iter().map(|fault| FaultLine {

@@ -11,29 +11,29 @@ use watchkeep_model::{
 use watchkeep_store::RaftStatus;
 use watchkeep_web::deps::ObservedNode;
 
-pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&ObservedNode>) -> NodeLine {
+pub(super) fn node(member: &Member, raft: &RaftStatus, report: Option<&ObservedNode>) -> NodeLine {
     let role = role(member.id, raft);
-    let unwell = |seen: &ObservedNode| {
+    let is_degraded = |report: &ObservedNode| {
         let ready = |c: &ComponentStatus| c.state == ProcessState::Ready;
-        !seen.status.faults.is_empty() || !seen.status.components.iter().all(ready)
+        !report.status.faults.is_empty() || !report.status.components.iter().all(ready)
     };
-    let state = match seen {
+    let state = match report {
         _ if member.gone => "gone",
         None => "silent",
-        Some(seen) if seen.age_ms >= SILENT_AGE_MS => "silent",
-        Some(seen) if unwell(seen) => "degraded",
+        Some(report) if report.age_ms >= SILENT_AGE_MS => "silent",
+        Some(report) if is_degraded(report) => "degraded",
         Some(_) => "ready",
     };
-    let hash = seen.and_then(|seen| seen.status.state_hashes.last());
+    let hash = report.and_then(|report| report.status.state_hashes.last());
     NodeLine {
         id: member.id.to_string(),
         name: member.name.clone(),
         address: member.address.to_string(),
         role: role.into(),
-        version: seen.map(|seen| seen.status.version.clone()).unwrap_or_default(),
-        commit: seen.and_then(|seen| seen.status.commit.clone()),
+        version: report.map(|report| report.status.version.clone()).unwrap_or_default(),
+        commit: report.and_then(|report| report.status.commit.clone()),
         state: state.into(),
-        last_seen: seen.map(|seen| UnixMs(now().0.saturating_sub(seen.age_ms)).to_string()),
+        last_seen: report.map(|report| UnixMs(now().0.saturating_sub(report.age_ms)).to_string()),
         index: hash.map(|hash| hash.index),
         state_hash: hash.map(|hash| hash.hash.clone()),
     }
@@ -51,8 +51,7 @@ pub(super) fn components(node: &ObservedNode) -> impl Iterator<Item = ComponentL
     })
 }
 
-/// What is shown is the state of the wanted version: that the one before runs on is no reason to
-/// call a new one ready that ends at once.
+/// Shows the state of the wanted version: one that exits at once is not ready just because the previous one still runs.
 fn component_line(component: &ComponentStatus, node: &ObservedNode) -> ComponentLine {
     let line = ComponentLine {
         node: component.node.to_string(),

@@ -1,4 +1,4 @@
-//! Nodes that do not hear of each other: who is down, and who is only not reached.
+//! Faults of connectivity: tells nodes that are down from nodes that only cannot be reached.
 
 use super::{FaultLine, NodeLine, SILENT_AGE_MS, STORAGE_FAILED};
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,33 +6,33 @@ use watchkeep_base::clock::now;
 use watchkeep_model::cluster::Member;
 use watchkeep_web::deps::ObservedNode;
 
-/// What `me`, the node that is asked, has to say of it.
+/// The faults as `me`, the responding node, sees them.
 pub(super) fn faults(
     me: Option<&Member>,
-    seen: &[ObservedNode],
+    reports: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
-    let (known, own) = me.and_then(|me| unheard(me, seen, nodes)).unzip();
-    let mut known: BTreeSet<String> = known.unwrap_or_default();
+    let (explained, own) = me.and_then(|me| own_unreachability(me, reports, nodes)).unzip();
+    let mut explained: BTreeSet<String> = explained.unwrap_or_default();
     let has_stopped =
         |node: &&ObservedNode| node.status.faults.iter().any(|it| it.code == STORAGE_FAILED);
-    known.extend(seen.iter().filter(has_stopped).map(|node| node.status.id.to_string()));
-    let silent = silent_faults(nodes, &known, seen);
+    explained.extend(reports.iter().filter(has_stopped).map(|node| node.status.id.to_string()));
+    let silent = silent_faults(nodes, &explained, reports);
     let mut faults: Vec<FaultLine> = own.into_iter().chain(silent).collect();
-    faults.extend(unreached_faults(seen, nodes));
+    faults.extend(unreached_faults(reports, nodes));
     faults
 }
 
-/// A node that says nothing cannot report its own fault; `known` are silent for a known reason.
+/// A silent node cannot report its own fault. Those in `explained` are silent for a known reason.
 fn silent_faults(
     nodes: &[NodeLine],
-    known: &BTreeSet<String>,
-    seen: &[ObservedNode],
+    explained: &BTreeSet<String>,
+    reports: &[ObservedNode],
 ) -> Vec<FaultLine> {
     let silent = nodes.iter().filter(|node| matches!(&*node.state, "silent" | "gone"));
-    let silent = silent.filter(|node| !known.contains(&node.id));
+    let silent = silent.filter(|node| !explained.contains(&node.id));
     let is_foreign = |node: &NodeLine| {
-        let mut unreached = seen.iter().flat_map(|by| &by.status.unreached);
+        let mut unreached = reports.iter().flat_map(|by| &by.status.unreached);
         unreached.any(|it| it.node.to_string() == node.id && it.reason.contains("certificate"))
     };
     let fault = |node: &NodeLine| {
@@ -52,14 +52,14 @@ code: "WK-3001".into(),
     silent.map(fault).collect()
 }
 
-/// Whether it is this node itself that nobody reaches: it hears of no other, although its own
-/// connections come through to some of them. Gives those, and the fault.
-fn unheard(
+/// Detects that nobody can reach this node: it gets no reports, although it can connect to some of the others. Returns
+/// those, and the fault.
+fn own_unreachability(
     me: &Member,
-    seen: &[ObservedNode],
+    reports: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Option<(BTreeSet<String>, FaultLine)> {
-    let own = &seen.iter().find(|node| node.status.id == me.id)?.status;
+    let own = &reports.iter().find(|node| node.status.id == me.id)?.status;
     let id = me.id.to_string();
     let others = || nodes.iter().filter(|node| node.id != id && node.state != "gone");
     if others().any(|node| node.state != "silent") {
@@ -67,9 +67,9 @@ fn unheard(
     }
     let up_ms = own.at.0.saturating_sub(own.started.0);
     let is_reached = |node: &&NodeLine| {
-        let heard = seen.iter().find(|it| it.status.id.to_string() == node.id);
-        // Only after a while is it known that no connection comes to one that is down.
-        heard.map_or(up_ms, |it| it.age_ms) >= 2 * SILENT_AGE_MS
+        let report = reports.iter().find(|it| it.status.id.to_string() == node.id);
+        // It takes a while until a failed connection to a node that is down is reported.
+        report.map_or(up_ms, |it| it.age_ms) >= 2 * SILENT_AGE_MS
             && own.unreached.iter().all(|it| it.node.to_string() != node.id)
     };
     let reached: BTreeSet<String> =
@@ -82,7 +82,7 @@ fn unheard(
         node: None,
         code: "WK-3002".into(),
         object: format!("node/{}", me.name),
-        // Not where: what this node knows of its own address may be as old.
+        // The message names no address: what this node knows of its own may be outdated.
         message: "does not hear from any other node, although it can connect to them: they cannot \
                   reach it. Open port 8421 on this machine, or start it with --advertise and an \
                   address that the others can reach"
@@ -93,17 +93,17 @@ fn unheard(
     Some((reached, fault))
 }
 
-/// Nodes that are alive and say so, but to whom others get no connection: no change and no alert
-/// reaches them.
-fn unreached_faults(seen: &[ObservedNode], nodes: &mut [NodeLine]) -> Vec<FaultLine> {
+/// Nodes that report, but that others cannot connect to, so that no change and no alert reaches them.
+fn unreached_faults(reports: &[ObservedNode], nodes: &mut [NodeLine]) -> Vec<FaultLine> {
     let names: BTreeMap<String, String> =
         nodes.iter().map(|node| (node.id.clone(), node.name.clone())).collect();
-    let fresh = seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
-    let said: Vec<_> =
+    let fresh = reports.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
+    let failures: Vec<_> =
         fresh.flat_map(|by| by.status.unreached.iter().map(|it| (by.status.id, it))).collect();
     let mut faults = Vec::new();
     for node in nodes.iter_mut().filter(|node| matches!(&*node.state, "ready" | "degraded")) {
-        let about: Vec<_> = said.iter().filter(|(_, it)| it.node.to_string() == node.id).collect();
+        let about: Vec<_> =
+            failures.iter().filter(|(_, it)| it.node.to_string() == node.id).collect();
         let Some((_, first)) = about.iter().min_by_key(|(_, it)| it.since) else { continue };
         node.state = "degraded".into();
         let by = about.iter().map(|(by, _)| by.to_string());
@@ -134,14 +134,14 @@ mod tests {
         observed::{NodeStatus, UnreachableMember},
     };
 
-    /// Of three nodes the second is asked: how long ago it heard of the others, and to whom it gets no
-    /// connection itself.
-    fn second_says(heard: [u64; 2], unreached: &[u64]) -> Vec<String> {
-        let faults = faults_of_second(heard, unreached, "refused");
+    /// The faults on the second of three nodes, given the ages of the others' reports, and the nodes that it cannot
+    /// connect to.
+    fn codes_of_second(ages: [u64; 2], unreached: &[u64]) -> Vec<String> {
+        let faults = faults_of_second(ages, unreached, "refused");
         faults.iter().map(|it| format!("{} {}", it.code, it.object)).collect()
     }
 
-    fn faults_of_second(heard: [u64; 2], unreached: &[u64], reason: &str) -> Vec<FaultLine> {
+    fn faults_of_second(ages: [u64; 2], unreached: &[u64], reason: &str) -> Vec<FaultLine> {
         let status = |id: u64| NodeStatus {
             id: NodeId(id),
             version: "1".into(),
@@ -165,8 +165,8 @@ mod tests {
             reason: reason.into(),
         };
         let own = NodeStatus { unreached: unreached.iter().map(to).collect(), ..status(2) };
-        let seen = [(status(1), heard[0]), (own, 0), (status(3), heard[1])];
-        let seen = seen.map(|(status, age_ms)| ObservedNode { status, age_ms });
+        let reports = [(status(1), ages[0]), (own, 0), (status(3), ages[1])];
+        let reports = reports.map(|(status, age_ms)| ObservedNode { status, age_ms });
         let line = |it: &ObservedNode| NodeLine {
             id: it.status.id.to_string(),
             name: format!("vm{}", it.status.id),
@@ -179,9 +179,9 @@ mod tests {
             index: None,
             state_hash: None,
         };
-        let mut nodes: Vec<NodeLine> = seen.iter().map(line).collect();
+        let mut nodes: Vec<NodeLine> = reports.iter().map(line).collect();
         let me = member(2, "vm2", [10, 0, 0, 2].into());
-        faults(Some(&me), &seen, &mut nodes)
+        faults(Some(&me), &reports, &mut nodes)
     }
 
     #[test]
@@ -193,18 +193,18 @@ mod tests {
     }
 
     #[test]
-    fn who_hears_nobody_and_reaches_them_is_not_reached_itself() {
+    fn a_node_that_hears_nobody_but_can_connect_is_itself_unreachable() {
         let long = 3 * SILENT_AGE_MS;
-        assert_eq!(second_says([0, 0], &[]), [""; 0]);
-        assert_eq!(second_says([long, long], &[]), ["WK-3002 node/vm2"]);
-        // One of the others is down besides.
-        assert_eq!(second_says([long, long], &[3]), ["WK-3002 node/vm2", "WK-3001 node/vm3"]);
+        assert_eq!(codes_of_second([0, 0], &[]), [""; 0]);
+        assert_eq!(codes_of_second([long, long], &[]), ["WK-3002 node/vm2"]);
+        // One of the others is also down.
+        assert_eq!(codes_of_second([long, long], &[3]), ["WK-3002 node/vm2", "WK-3001 node/vm3"]);
         // Its own cable is out, or both are down.
         let both = ["WK-3001 node/vm1", "WK-3001 node/vm3"];
-        assert_eq!(second_says([long, long], &[1, 3]), both);
+        assert_eq!(codes_of_second([long, long], &[1, 3]), both);
         // They may have gone down just now.
-        assert_eq!(second_says([SILENT_AGE_MS, long], &[3]), both);
-        // One that hangs takes connections, too.
-        assert_eq!(second_says([long, 0], &[]), ["WK-3001 node/vm1"]);
+        assert_eq!(codes_of_second([SILENT_AGE_MS, long], &[3]), both);
+        // A node that hangs still accepts connections.
+        assert_eq!(codes_of_second([long, 0], &[]), ["WK-3001 node/vm1"]);
     }
 }

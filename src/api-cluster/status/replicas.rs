@@ -13,12 +13,13 @@ use watchkeep_web::deps::{Deps, ObservedNode};
 pub(super) fn explain(
     deps: &Deps,
     state: &DeclaredState,
-    seen: &[ObservedNode],
+    reports: &[ObservedNode],
     faults: &mut Vec<FaultLine>,
 ) {
-    let heard = |id: NodeId| seen.iter().find(|node| node.status.id == id);
-    let uptime_ms = heard(deps.node).map_or(0, |own| now().0.saturating_sub(own.status.started.0));
-    let silence = |id| Duration::from_millis(heard(id).map_or(uptime_ms, |node| node.age_ms));
+    let report_of = |id: NodeId| reports.iter().find(|node| node.status.id == id);
+    let uptime_ms =
+        report_of(deps.node).map_or(0, |own| now().0.saturating_sub(own.status.started.0));
+    let silence = |id| Duration::from_millis(report_of(id).map_or(uptime_ms, |node| node.age_ms));
     let quorum = has_quorum(&deps.store.raft().borrow());
     for member in state.members.values() {
         let outlook = match relocation::moves_in(state, member.id, &silence) {

@@ -1,4 +1,4 @@
-//! Where blocks in long-term storage leave time out or tell it twice, out of what a Store knows of them. Pure.
+//! Finds gaps and overlaps among the blocks in long-term storage, from a Store's list of them. Pure.
 //!
 //! Gaps raise no alert: one stays for as long as the series around it, so its alert would never end. What makes them
 //! does: failing uploads, and missing replicas. Overlaps halt Compact, which has an alert.
@@ -11,32 +11,31 @@ use watchkeep_model::{
 };
 use watchkeep_render::thanos::ORIGIN;
 
-/// What a Store answers there with the blocks that it reads: without those that were merged into others.
+/// The Store's list of the blocks that it reads, without those that were merged into others.
 pub(super) const PATH: &str = "/api/v1/blocks?view=loaded";
 
 /// A block begins with its first sample, which may come a little after the end of the one before.
 const SHORTEST_GAP_MS: i64 = 10 * 60 * 1000;
-/// So many of each are told.
-const MOST: usize = 20;
+/// The most gaps, and the most overlaps, that are listed.
+const MAX_SPANS: usize = 20;
 
 /// Gaps and overlaps of the blocks in long-term storage.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageBlocks {
-    /// Times of which there is nothing, from no replica, though there is something before and after. The
-    /// latest 20, the last one first.
+    /// Periods for which no replica has a block, between periods that have one. The latest 20, the newest first.
     gaps: Vec<StorageSpan>,
     /// How many there are in all.
     gaps_total: usize,
-    /// Times that one Prometheus has in two blocks: Compact halts at them. The latest 20, the last one first.
+    /// Periods that two blocks of one Prometheus cover; Compact halts at them. The latest 20, the newest first.
     overlaps: Vec<StorageSpan>,
     /// How many there are in all.
     overlaps_total: usize,
-    /// Blocks that another Watchkeep cluster has uploaded, such as that of which this one was restored. Graphs
-    /// here show them, too.
+    /// Blocks that another Watchkeep cluster has uploaded, such as the one that this was restored from. Graphs here
+    /// include them.
     foreign: usize,
 }
 
-/// A time in long-term storage.
+/// A period in long-term storage.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageSpan {
     /// Its beginning, RFC 3339.
@@ -101,11 +100,11 @@ impl Block {
 }
 
 impl StorageBlocks {
-    /// From the answer of a Store of `cluster`; `None` = it does not know yet, or it is no such answer.
-    pub(super) fn read(answer: &[u8], cluster: &str) -> Option<Self> {
+    /// Parses the response of a Store of `cluster`; `None` if it has not synchronised yet, or the response is invalid.
+    pub(super) fn read(response: &[u8], cluster: &str) -> Option<Self> {
         let BlockList { blocks, refreshed_at } =
-            serde_json::from_slice::<BlocksResponse>(answer).ok()?.data;
-        // As Go writes a time that there was not.
+            serde_json::from_slice::<BlocksResponse>(response).ok()?.data;
+        // Go's zero time.
         let mut blocks = blocks.filter(|_| !refreshed_at.starts_with("0001-"))?;
         blocks.sort_by_key(|block| (block.min_time, block.max_time));
         let (gaps, gaps_total) = latest(gaps(&blocks));
@@ -119,7 +118,7 @@ impl StorageBlocks {
 fn latest(mut spans: Vec<StorageSpan>) -> (Vec<StorageSpan>, usize) {
     let total = spans.len();
     spans.sort_by(|a, b| b.cmp(a));
-    spans.truncate(MOST);
+    spans.truncate(MAX_SPANS);
     (spans, total)
 }
 
@@ -138,12 +137,12 @@ fn gaps(blocks: &[Block]) -> Vec<StorageSpan> {
     let shards: BTreeSet<&str> = blocks.iter().filter_map(Block::shard).collect();
     for shard in shards {
         let is_own = |block: &&Block| block.shard() == Some(shard);
-        // Before there were several, and where there is one again, its targets were with all others.
-        let is_there = |block: &&Block| is_own(block) || block.shard().is_none();
-        // Others may have been there before it, and after it was given up.
+        // A block without a shard label is from a time with one shard, and covers this shard's targets too.
+        let covers = |block: &&Block| is_own(block) || block.shard().is_none();
+        // Only gaps within the shard's own lifetime count.
         let first = blocks.iter().find(is_own).map_or(i64::MAX, |block| block.min_time);
         let last = blocks.iter().rfind(is_own).map_or(i64::MIN, |block| block.min_time);
-        let own = holes(blocks.iter().filter(is_there)).into_iter();
+        let own = holes(blocks.iter().filter(covers)).into_iter();
         let own = own.filter(|(from, to)| *from >= first && *to <= last);
         let own = own.filter(|hole| !of_all.contains(hole));
         gaps.extend(own.map(|hole| span(hole, Some(shard), Vec::new())));
@@ -202,11 +201,11 @@ mod tests {
     fn read(blocks: &[Value]) -> StorageBlocks {
         let data = json!({"label": "", "blocks": blocks, "err": null,
             "refreshedAt": "2026-11-21T12:00:00.123456789Z"});
-        let answer = json!({"status": "success", "data": data}).to_string();
-        StorageBlocks::read(answer.as_bytes(), "ours").unwrap()
+        let response = json!({"status": "success", "data": data}).to_string();
+        StorageBlocks::read(response.as_bytes(), "ours").unwrap()
     }
 
-    fn told(spans: &[StorageSpan]) -> Vec<(&str, &str, Option<&str>)> {
+    fn summary(spans: &[StorageSpan]) -> Vec<(&str, &str, Option<&str>)> {
         spans.iter().map(|it| (&it.from[11..16], &it.to[11..16], it.program)).collect()
     }
 
@@ -218,7 +217,7 @@ mod tests {
             block("3", (0, 4), "b", None),
             block("4", (6, 10), "b", None),
         ]);
-        assert_eq!(told(&known.gaps), [("04:00", "06:00", None)]);
+        assert_eq!(summary(&known.gaps), [("04:00", "06:00", None)]);
         assert_eq!((known.gaps_total, known.overlaps_total), (1, 0));
     }
 
@@ -233,7 +232,7 @@ mod tests {
             block("6", (14, 16), "a", None),
             block("7", (12, 14), "a", Some("0")),
         ]);
-        assert_eq!(told(&known.gaps), [("06:00", "08:00", Some("prometheus_1"))]);
+        assert_eq!(summary(&known.gaps), [("06:00", "08:00", Some("prometheus_1"))]);
     }
 
     #[test]
@@ -247,7 +246,7 @@ mod tests {
             block("4", (0, 10), "b", None),
             coarse,
         ]);
-        assert_eq!(told(&known.overlaps), [("06:00", "08:00", None), ("02:00", "04:00", None)]);
+        assert_eq!(summary(&known.overlaps), [("06:00", "08:00", None), ("02:00", "04:00", None)]);
         assert_eq!(known.overlaps[0].blocks, ["1", "3"]);
         assert_eq!(known.gaps, []);
     }
@@ -264,18 +263,18 @@ mod tests {
     }
 
     #[test]
-    fn the_latest_are_told_and_all_are_counted() {
+    fn the_latest_are_listed_and_all_are_counted() {
         let blocks: Vec<_> = (0..30).map(|n| block("1", (n * 4, n * 4 + 2), "a", None)).collect();
         let known = read(&blocks);
-        assert_eq!((known.gaps.len(), known.gaps_total), (MOST, 29));
+        assert_eq!((known.gaps.len(), known.gaps_total), (MAX_SPANS, 29));
         assert!(known.gaps[0].from > known.gaps[1].from);
     }
 
     #[test]
-    fn a_store_that_has_not_looked_yet_says_nothing() {
+    fn a_store_that_has_not_synchronised_yet_gives_nothing() {
         let data = json!({"blocks": [], "refreshedAt": "0001-01-01T00:00:00Z", "err": null});
-        let answer = json!({"status": "success", "data": data}).to_string();
-        assert_eq!(StorageBlocks::read(answer.as_bytes(), "ours"), None);
+        let response = json!({"status": "success", "data": data}).to_string();
+        assert_eq!(StorageBlocks::read(response.as_bytes(), "ours"), None);
         assert_eq!(StorageBlocks::read(b"404 page not found", "ours"), None);
     }
 }

@@ -27,14 +27,14 @@ pub(crate) struct LocalOnlyBlocks {
     error: String,
 }
 
-/// One entry for each Prometheus that has such blocks, or does not say.
+/// One entry for each Prometheus that has such blocks, or does not respond.
 pub(super) async fn only(deps: &Deps) -> Vec<LocalOnlyBlocks> {
     let state = deps.unconfined_state();
     let storage = render::settings(&state).ok().and_then(|settings| settings.storage);
     let upload_list = storage.as_ref().map(thanos::list_of_uploaded);
     let entries = Placement::of(&state).prometheus.into_iter().filter_map(|((shard, _), node)| {
         let name = state.members.get(&node)?.name.clone();
-        let listed = timeout(super::PATIENCE, deps.blocks.list(node, shard, upload_list.clone()));
+        let listed = timeout(super::TIMEOUT, deps.blocks.list(node, shard, upload_list.clone()));
         Some(async move {
             let listed =
                 listed.await.unwrap_or_else(|_| Err("the node does not respond".to_owned()));

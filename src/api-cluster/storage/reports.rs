@@ -1,4 +1,4 @@
-//! What Thanos' programs say of blocks, out of their metrics and logs. Pure.
+//! The state of Thanos' programs and of Garage, from their metrics and logs. Pure.
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -8,10 +8,10 @@ use watchkeep_model::{
 };
 use watchkeep_observe::exposition::{sample, samples};
 
-/// A sidecar looks for new blocks twice a minute, and says each time what is wrong.
+/// A sidecar looks for new blocks twice a minute, and logs its error each time.
 const RECENT_MS: u64 = 3 * 60 * 1000;
 
-/// What a Prometheus has brought to long-term storage.
+/// What a Prometheus has uploaded to long-term storage.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageUploads {
     /// Name of its node.
@@ -20,27 +20,26 @@ pub(crate) struct StorageUploads {
     program: &'static str,
     /// Blocks since the sidecar started.
     blocks: u64,
-    /// When the last file arrived, RFC 3339; none = not since then.
+    /// The last successful upload, RFC 3339; none = not since the sidecar started.
     last: Option<String>,
     /// Why uploads fail at the moment, for operators; empty = they do not.
     pub(super) error: String,
-    /// Whether any failed since then.
+    /// Whether any upload has failed since the sidecar started.
     pub(super) has_failed: bool,
 }
 
-/// A Store: answers graphs from long-term storage.
+/// A Store, which serves queries from long-term storage.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageReader {
     /// Name of its node.
     node: String,
-    /// Blocks that it knows there.
+    /// The blocks that it has loaded.
     blocks: u64,
-    /// Blocks there that are not of Watchkeep. It leaves them alone.
+    /// Blocks that Watchkeep did not upload, and that it ignores.
     left_out: u64,
-    /// Why it does not answer, or could not look for new blocks the last time, for operators; empty =
-    /// neither.
+    /// Why it does not respond, or why its last synchronisation failed, for operators; empty = neither.
     pub(super) error: String,
-    /// Whether it could not look for them at some time since it started.
+    /// Whether any synchronisation has failed since it started.
     #[serde(skip)]
     pub(super) has_failed: bool,
 }
@@ -50,74 +49,71 @@ pub(crate) struct StorageReader {
 pub(crate) struct StorageCompact {
     /// Name of its node.
     node: String,
-    /// It does nothing any more before somebody has looked at it.
+    /// It has halted, and needs an operator.
     pub(super) halted: bool,
-    /// How often it went through all blocks since it started.
+    /// Its completed iterations since it started.
     runs: u64,
-    /// Blocks that it has made of others since then.
+    /// Its compactions since it started.
     made: u64,
     /// Compactions that it has planned.
     waiting: u64,
-    /// Why it has halted, got no further the last time or does not answer, for operators; empty = none of
-    /// these.
+    /// Why it has halted, why its last iteration failed, or why it does not respond, for operators; empty = none of these.
     pub(super) error: String,
     #[serde(skip)]
     pub(super) is_silent: bool,
-    /// Whether it got no further at some time since it started.
+    /// Whether any iteration has failed since it started.
     #[serde(skip)]
     pub(super) has_failed: bool,
 }
 
-/// A node that keeps metrics of years itself, for all.
+/// A node that holds part of the site's own long-term storage.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageNode {
     pub(super) node: String,
-    /// How it does.
     state: StorageNodeState,
-    /// Bytes that its disk has left; none = it does not say.
+    /// Free bytes on its disk; none = unknown.
     free: Option<u64>,
-    /// Pieces that belong there.
+    /// The data blocks of Garage that belong on it.
     pieces: u64,
-    /// Those of them that it still has to look for, and to fetch where they are missing. Each new one is
-    /// looked for some minutes later.
+    /// Those that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
     waiting: u64,
-    /// Why it does not answer; empty = it does.
+    /// Why it does not respond; empty = it does.
     error: String,
 }
 
-/// How such a node does.
+/// The state of such a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum StorageNodeState {
-    /// It keeps its part.
+    /// It holds its share.
     Ready,
-    /// It keeps what it has, and its disk takes nothing more.
+    /// It keeps what it has, but its disk is full.
     Full,
-    /// It has got no part yet.
+    /// It is not in Garage's layout yet.
     New,
-    /// Garage is there and does not answer, or the node does not.
+    /// Garage or the node does not respond.
     Silent,
     /// Garage does not run there: no bundle brought it, or it has not been started yet.
     Missing,
 }
 
-/// Of a disk with less nobody should expect that it takes another block of metrics.
-const FULL: u64 = 1 << 30;
+/// A disk with less free space may not take another block of metrics.
+const MIN_FREE_BYTES: u64 = 1 << 30;
 
 impl StorageNode {
-    /// From the metrics of its Garage; `None` = there is none.
+    /// From the metrics of its Garage; `None` = Garage does not run there.
     pub(super) fn new(name: &str, id: NodeId, metrics: Option<Result<String, String>>) -> Self {
-        let is_there = metrics.is_some();
+        let is_running = metrics.is_some();
         let (text, error) = split(metrics.unwrap_or_else(|| Ok(String::new())));
         let free = samples(&text, "garage_local_disk_avail").map(|(_, bytes)| bytes);
         let free = free.reduce(f64::min).map(whole);
         let zone = format!("role_zone=\"{id}\"");
         let mut parts = samples(&text, "cluster_layout_node_connected");
-        let state = match (is_there, error.is_empty()) {
+        let state = match (is_running, error.is_empty()) {
             (false, _) => StorageNodeState::Missing,
             (true, false) => StorageNodeState::Silent,
             _ if !parts.any(|(labels, _)| labels.contains(&zone)) => StorageNodeState::New,
-            _ if free.is_some_and(|free| free < FULL) => StorageNodeState::Full,
+            _ if free.is_some_and(|free| free < MIN_FREE_BYTES) => StorageNodeState::Full,
             _ => StorageNodeState::Ready,
         };
         Self {
@@ -190,7 +186,7 @@ fn split(metrics: Result<String, String>) -> (String, String) {
     }
 }
 
-/// Of all series of a name.
+/// The sum over all series of a metric.
 fn total(metrics: &str, name: &str) -> u64 {
     let labelled: f64 = samples(metrics, name).map(|(_, value)| value).sum();
     whole(labelled + sample(metrics, name).unwrap_or_default())
@@ -211,7 +207,7 @@ struct Line {
     err: String,
 }
 
-/// The last one first.
+/// The lines of a log, the last one first.
 fn lines(log: &str) -> impl Iterator<Item = Line> {
     log.lines().rev().filter_map(|line| serde_json::from_str(line).ok())
 }
@@ -221,34 +217,34 @@ fn errors(log: &str) -> impl Iterator<Item = Line> {
     lines(log).filter(|it| matches!(it.level.as_str(), "warn" | "error") && !it.err.is_empty())
 }
 
-/// What went wrong within the last minutes.
+/// The last error, if it is from the last minutes.
 pub(super) fn recent_error(log: &str, now: UnixMs) -> Option<String> {
     let last = errors(log).next()?;
     let is_recent = UnixMs::parse(&last.ts).is_ok_and(|at| now.since(at) < RECENT_MS);
     is_recent.then_some(last.err)
 }
 
-/// Why a Store could not look for blocks; `None` = it could the last time.
-pub(super) fn unread_by(log: &str) -> Option<String> {
+/// Why a Store's last synchronisation failed; `None` if it succeeded.
+pub(super) fn sync_error(log: &str) -> Option<String> {
     last_try(log, ["syncing blocks failed", "successfully synchronized block metadata"])
 }
 
-/// Why Compact got no further, and tries again later; `None` = it did the last time.
-pub(super) fn held_up_by(log: &str) -> Option<String> {
+/// Why Compact's last iteration failed with an error that it retries; `None` if it succeeded.
+pub(super) fn retriable_error(log: &str) -> Option<String> {
     // Its first attempt may come before Garage has the key, and the next one five minutes later. If the key stays
     // missing, every Store says so.
     let error = last_try(log, ["retriable error", "downsampling iterations done"]);
     error.filter(|error| !error.contains("No such key: GK"))
 }
 
-/// What went wrong, by what is said when something did and when nothing did.
-fn last_try(log: &str, said: [&str; 2]) -> Option<String> {
-    let last = lines(log).find(|it| said.contains(&it.msg.as_str()))?;
+/// The error of the last attempt, given the messages that are logged on failure and on success.
+fn last_try(log: &str, messages: [&str; 2]) -> Option<String> {
+    let last = lines(log).find(|it| messages.contains(&it.msg.as_str()))?;
     Some(last.err).filter(|why| !why.is_empty())
 }
 
 /// Why Compact has halted.
-pub(super) fn halted_by(log: &str) -> Option<String> {
+pub(super) fn halt_reason(log: &str) -> Option<String> {
     errors(log).find(|it| it.msg.contains("halting")).map(|it| it.err)
 }
 
@@ -269,17 +265,17 @@ not of Thanos
                 r#"{{"level":"error","ts":"2026-11-21T11:00:00Z","msg":"retriable error","err":"{error}"}}"#
             )
         };
-        assert_eq!(held_up_by(&log("iter bucket: Forbidden: No such key: GK2d17")), None);
-        assert_eq!(held_up_by(&log("iter bucket: timeout")).unwrap(), "iter bucket: timeout");
+        assert_eq!(retriable_error(&log("iter bucket: Forbidden: No such key: GK2d17")), None);
+        assert_eq!(retriable_error(&log("iter bucket: timeout")).unwrap(), "iter bucket: timeout");
     }
 
     #[test]
     fn uploads_are_read_from_metrics() {
         let text = "thanos_shipper_uploads_total 3\nthanos_shipper_dir_sync_failures_total 0\n\
             thanos_objstore_bucket_last_successful_upload_time{bucket=\"b\"} 1.7636400005e+09\n";
-        let told = StorageUploads::new("a", "thanos_sidecar_1", Ok(text.to_owned()));
-        assert_eq!((told.program, told.blocks, told.has_failed), ("prometheus_1", 3, false));
-        assert_eq!(told.last.as_deref(), Some("2025-11-20T12:00:00.500Z"));
+        let report = StorageUploads::new("a", "thanos_sidecar_1", Ok(text.to_owned()));
+        assert_eq!((report.program, report.blocks, report.has_failed), ("prometheus_1", 3, false));
+        assert_eq!(report.last.as_deref(), Some("2025-11-20T12:00:00.500Z"));
         let none = "thanos_objstore_bucket_last_successful_upload_time{bucket=\"b\"} 0\n";
         assert_eq!(StorageUploads::new("a", "thanos_sidecar", Ok(none.to_owned())).last, None);
         let silent = StorageUploads::new("a", "thanos_sidecar", Err("refused".to_owned()));
@@ -287,39 +283,39 @@ not of Thanos
     }
 
     #[test]
-    fn a_store_says_what_it_leaves_alone_and_why_it_cannot_look() {
+    fn a_store_reports_ignored_blocks_and_failed_synchronisations() {
         let text = "thanos_bucket_store_blocks_loaded 7\nthanos_blocks_meta_sync_failures_total 1\n\
             thanos_blocks_meta_synced{state=\"loaded\"} 7\n\
             thanos_blocks_meta_synced{state=\"label-excluded\"} 3\n";
-        let told = StorageReader::new("a", Ok(text.to_owned()));
-        assert_eq!((told.blocks, told.left_out, told.has_failed), (7, 3, true));
+        let report = StorageReader::new("a", Ok(text.to_owned()));
+        assert_eq!((report.blocks, report.left_out, report.has_failed), (7, 3, true));
 
         let log = r#"{"level":"warn","msg":"syncing blocks failed","err":"no such bucket"}
 {"level":"warn","msg":"of a query","err":"context canceled"}
 "#;
-        assert_eq!(unread_by(log).as_deref(), Some("no such bucket"));
+        assert_eq!(sync_error(log).as_deref(), Some("no such bucket"));
         let well = r#"{"level":"info","msg":"successfully synchronized block metadata"}"#;
-        assert_eq!(unread_by(&format!("{log}{well}\n")), None);
+        assert_eq!(sync_error(&format!("{log}{well}\n")), None);
     }
 
     #[test]
-    fn compact_says_what_it_did_and_whether_it_halted() {
+    fn compact_reports_its_work_and_a_halt() {
         let text = "thanos_compact_halted 1\nthanos_compact_iterations_total 4\n\
             thanos_compact_group_compactions_total{resolution=\"0\"} 2\n\
             thanos_compact_group_compactions_total{resolution=\"300000\"} 1\n";
-        let told = StorageCompact::new("a", Ok(text.to_owned()));
-        assert_eq!((told.halted, told.runs, told.made, told.waiting), (true, 4, 3, 0));
+        let report = StorageCompact::new("a", Ok(text.to_owned()));
+        assert_eq!((report.halted, report.runs, report.made, report.waiting), (true, 4, 3, 0));
         assert!(StorageCompact::new("a", Err("refused".to_owned())).is_silent);
 
         let log =
             r#"{"level":"error","msg":"retriable error","err":"compaction: sync: Access Denied."}"#;
-        assert_eq!(held_up_by(log).as_deref(), Some("compaction: sync: Access Denied."));
+        assert_eq!(retriable_error(log).as_deref(), Some("compaction: sync: Access Denied."));
         let done = r#"{"level":"info","msg":"downsampling iterations done"}"#;
-        assert_eq!(held_up_by(&format!("{log}\n{done}\n")), None);
+        assert_eq!(retriable_error(&format!("{log}\n{done}\n")), None);
     }
 
     #[test]
-    fn a_node_says_what_it_keeps() {
+    fn a_garage_node_reports_its_state() {
         let text = |zone: u64, free: &str| {
             format!(
                 "block_rc_size 9\nblock_resync_queue_length 2\n\
@@ -340,7 +336,7 @@ not of Thanos
 
     #[test]
     fn the_reason_is_in_the_log() {
-        assert_eq!(halted_by(LOG).as_deref(), Some("overlaps"));
+        assert_eq!(halt_reason(LOG).as_deref(), Some("overlaps"));
         let at = |text| UnixMs::parse(text).unwrap();
         let recent = recent_error(LOG, at("2026-11-21T12:00:00Z"));
         assert_eq!(recent.as_deref(), Some("upload 01: no such bucket"));

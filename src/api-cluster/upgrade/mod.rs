@@ -1,10 +1,10 @@
-//! `/api/v1/upgrade`: a new binary or new programs for all nodes, how far that is, and the way back.
+//! `/api/v1/upgrade`: upgrades the binary or the programs of all nodes, shows the progress, and goes back.
 
 mod view;
 
 use axum::{body::Body, http::StatusCode};
 use serde::{Deserialize, Serialize};
-use view::{Upgrade, UpgradeBuild, answer};
+use view::{Upgrade, UpgradeBuild, current_upgrade};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::clock::now;
 use watchkeep_base::{disk, error_chain::ErrorChain, random};
@@ -42,17 +42,17 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Admin), routes!(take_upgrade_file))
 }
 
-/// What is to be done.
+/// A request to start an upgrade.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UpgradeWish {
-    /// Sum of a binary that this node was sent before.
+    /// The SHA-256 of a binary that was uploaded to this node.
     #[serde(default)]
     sha256: Option<String>,
-    /// Go back to what ran before, instead.
+    /// Go back to the previous binary instead.
     #[serde(default)]
     back: bool,
-    /// Exchange nothing: every node fetches the binary and tries whether it runs there.
+    /// Replace nothing: every node only fetches the binary and tests that it runs there.
     #[serde(default)]
     rehearsal: bool,
 }
@@ -63,11 +63,11 @@ pub(crate) struct UpgradeWish {
 pub(crate) struct TakeQuery {
     /// `true`: programs of a bundle are only checked.
     rehearsal: Option<String>,
-    /// `true`: also takes what is older than what runs.
+    /// `true`: also accepts versions older than the running ones.
     allow_older: Option<String>,
 }
 
-/// What a file held.
+/// The contents of an uploaded file.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradeFile {
     /// A binary for this kind of machine. It is kept for a day, and does nothing by itself.
@@ -78,7 +78,7 @@ pub(crate) struct UpgradeFile {
     programs: Option<UpgradePrograms>,
 }
 
-/// What becomes of the programs of a bundle.
+/// What a bundle changes about the programs.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradePrograms {
     /// New: all nodes fetch them, and exchange one replica at a time.
@@ -93,11 +93,11 @@ pub(crate) struct UpgradePrograms {
 #[utoipa::path(get, path = "/api/v1/upgrade", tag = "cluster",
     responses((status = 200, description = "The newest upgrade", body = Upgrade)))]
 async fn show_upgrade(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Upgrade>, Problem> {
-    answer(&deps)
+    current_upgrade(&deps)
 }
 
-/// Send a binary of Watchkeep, or a bundle of programs, which may hold one. Programs are exchanged from
-/// then on; a binary waits for `POST /api/v1/upgrade`.
+/// Upload a binary of Watchkeep, or a bundle of programs, which may include one. Programs are rolled out at once; a
+/// binary waits for `POST /api/v1/upgrade`.
 #[utoipa::path(post, path = "/api/v1/upgrade/file", tag = "cluster", params(TakeQuery),
     request_body(content((String = "application/octet-stream"))),
     responses((status = 200, description = "It is good", body = UpgradeFile)))]
@@ -107,7 +107,7 @@ async fn take_upgrade_file(
     Query(query): Query<TakeQuery>,
     body: Body,
 ) -> Result<axum::Json<UpgradeFile>, Problem> {
-    let wish = IntakeOptions {
+    let options = IntakeOptions {
         rehearsal: flag("rehearsal", query.rehearsal.as_deref())?,
         allow_older: flag("allow_older", query.allow_older.as_deref())?,
     };
@@ -117,7 +117,7 @@ async fn take_upgrade_file(
             let detail = "the file did not come in time";
             return Problem::new(StatusCode::REQUEST_TIMEOUT, "WK-2013", detail);
         }
-        // The system has nothing to say about a body that breaks off.
+        // An error without an OS code means that the body broke off.
         match error.raw_os_error() {
             None => Problem::malformed(error.to_string()),
             Some(_) => refused(error.into()),
@@ -127,7 +127,7 @@ async fn take_upgrade_file(
         let detail = "the file is larger than any binary or bundle";
         return Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "WK-2004", detail));
     }
-    let taken = deps.upgrades.take(file, received, wish).await.map_err(refused)?;
+    let taken = deps.upgrades.take(file, received, options).await.map_err(refused)?;
     tracing::info!(actor = identity.actor, ?taken, "a file for an upgrade");
     let signer = taken.programs.as_ref().and_then(|programs| programs.signer.clone());
     Ok(axum::Json(UpgradeFile {
@@ -141,19 +141,19 @@ async fn take_upgrade_file(
     }))
 }
 
-/// Exchange the binary of all nodes, one after the other, or go back to the one before.
+/// Replace the binary on all nodes, one after the other, or go back to the previous one.
 #[utoipa::path(post, path = "/api/v1/upgrade", tag = "cluster", request_body = UpgradeWish,
     responses((status = 202, description = "It has begun", body = Upgrade)))]
 async fn begin_upgrade(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
-    Json(wish): Json<UpgradeWish>,
+    Json(request): Json<UpgradeWish>,
 ) -> Result<(StatusCode, axum::Json<Upgrade>), Problem> {
-    let (same, last) = rows::plan(&deps.store)?;
-    let StoredBinary { build: to, signer } = wanted(&deps, &wish, last.as_ref())?;
+    let (unchanged, last) = rows::plan(&deps.store)?;
+    let StoredBinary { build: to, signer } = wanted(&deps, &request, last.as_ref())?;
     if let Some(plan) = last.as_ref().filter(|plan| plan.end.is_none()) {
-        if plan.to == to && plan.rehearsal == wish.rehearsal {
-            return Ok((StatusCode::ACCEPTED, answer(&deps)?));
+        if plan.to == to && plan.rehearsal == request.rehearsal {
+            return Ok((StatusCode::ACCEPTED, current_upgrade(&deps)?));
         }
         let detail = format!("the upgrade to {} is not finished: stop it first", plan.to.version);
         return Err(conflict(detail));
@@ -166,10 +166,10 @@ async fn begin_upgrade(
         )));
     }
     let own = deps.upgrades.own().await.map_err(|error| refused(error.into()))?;
-    // Who tries again has what is wanted already; the way back stays what it was.
-    let stays = wish.rehearsal || own.sha256 == to.sha256;
-    let back = if stays { last.and_then(|last| last.back) } else { Some(own) };
-    let said = signer.as_ref().map_or_else(
+    // On a retry this node already runs the new binary, so keep the earlier binary to go back to.
+    let keeps_fallback = request.rehearsal || own.sha256 == to.sha256;
+    let back = if keeps_fallback { last.and_then(|last| last.back) } else { Some(own) };
+    let provenance = signer.as_ref().map_or_else(
         || format!("sha256 {}, not signed", to.sha256),
         |signer| format!("sha256 {}, signed by {signer}", to.sha256),
     );
@@ -178,35 +178,37 @@ async fn begin_upgrade(
         to,
         back,
         signer,
-        rehearsal: wish.rehearsal,
+        rehearsal: request.rehearsal,
         by: identity.actor.clone(),
         at: now(),
         turn: None,
         end: None,
     };
-    let (version, what) = (&plan.to.version, if wish.rehearsal { "rehearsal" } else { "upgrade" });
-    let note = Note { why: said, ..identity.note(Verb::Upgrade) }.about(format!("to {version}"));
+    let (version, what) =
+        (&plan.to.version, if request.rehearsal { "rehearsal" } else { "upgrade" });
+    let note =
+        Note { why: provenance, ..identity.note(Verb::Upgrade) }.about(format!("to {version}"));
     let mut changes = rows::forget_reports(&deps.store)?;
     changes.push(rows::put_plan(&plan).map_err(|error| Problem::internal(error.to_string()))?);
     changes.push((&note).into());
-    write(&deps, &identity, &format!("{what} to {version}"), vec![same], changes).await?;
+    write(&deps, &identity, &format!("{what} to {version}"), vec![unchanged], changes).await?;
     tracing::warn!(actor = identity.actor, version, sha256 = plan.to.sha256, what, "has begun");
-    Ok((StatusCode::ACCEPTED, answer(&deps)?))
+    Ok((StatusCode::ACCEPTED, current_upgrade(&deps)?))
 }
 
-/// Stop the upgrade: nodes that run the new binary keep it, and no other one goes. One that was stopped
-/// before is forgotten.
+/// Stop the upgrade: nodes that run the new binary keep it, and no further node is upgraded. An upgrade that is
+/// already stopped is deleted.
 #[utoipa::path(delete, path = "/api/v1/upgrade", tag = "cluster",
     responses((status = 200, description = "Stopped", body = Upgrade)))]
 async fn stop_upgrade(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<Upgrade>, Problem> {
-    let (same, last) = rows::plan(&deps.store)?;
-    let Some(mut plan) = last else { return answer(&deps) };
+    let (unchanged, last) = rows::plan(&deps.store)?;
+    let Some(mut plan) = last else { return current_upgrade(&deps) };
     let version = plan.to.version.clone();
     let mut changes = match plan.end.as_ref().map(|end| end.done) {
-        Some(true) => return answer(&deps),
+        Some(true) => return current_upgrade(&deps),
         Some(false) => rows::forget(&deps.store)?,
         None => {
             let why = format!("by {}", identity.actor);
@@ -216,13 +218,18 @@ async fn stop_upgrade(
     };
     let note = Note { why: "stopped".into(), ..identity.note(Verb::Upgrade) };
     changes.push((&note.about(format!("to {version}"))).into());
-    write(&deps, &identity, &format!("upgrade to {version} stopped"), vec![same], changes).await?;
-    answer(&deps)
+    write(&deps, &identity, &format!("upgrade to {version} stopped"), vec![unchanged], changes)
+        .await?;
+    current_upgrade(&deps)
 }
 
-/// The binary that is meant.
-fn wanted(deps: &Deps, wish: &UpgradeWish, last: Option<&Plan>) -> Result<StoredBinary, Problem> {
-    match (&wish.sha256, wish.back) {
+/// The requested binary.
+fn wanted(
+    deps: &Deps,
+    request: &UpgradeWish,
+    last: Option<&Plan>,
+) -> Result<StoredBinary, Problem> {
+    match (&request.sha256, request.back) {
         (Some(sha256), false) => deps
             .upgrades
             .known(sha256)
@@ -257,7 +264,7 @@ fn conflict(detail: String) -> Problem {
     Problem::new(StatusCode::CONFLICT, "WK-2042", detail)
 }
 
-/// A file that is not taken.
+/// The problem for a refused file.
 fn refused(error: IntakeError) -> Problem {
     let status = match &error {
         IntakeError::Io(cause) if !disk::is_full(cause) => {

@@ -1,4 +1,4 @@
-//! How an upgrade is shown.
+//! An upgrade as the API shows it.
 
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -13,9 +13,9 @@ use watchkeep_web::{deps::Deps, error::Problem};
 /// The newest upgrade of the binary, and what the cluster can go back to.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct Upgrade {
-    /// The newest one; none = there was none yet, or it was forgotten.
+    /// The newest upgrade; none if there was none, or it was deleted.
     plan: Option<UpgradePlan>,
-    /// What ran before, where all nodes can return to it.
+    /// The previous binary, if all nodes can go back to it.
     back: Option<UpgradeBuild>,
 }
 
@@ -23,7 +23,7 @@ pub(crate) struct Upgrade {
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradeBuild {
     version: String,
-    /// Sum of the file.
+    /// The SHA-256 of the file.
     sha256: String,
     /// Highest feature level that it can apply.
     level: u32,
@@ -32,19 +32,19 @@ pub(crate) struct UpgradeBuild {
 /// One upgrade of all nodes.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradePlan {
-    /// What is to run.
+    /// The new binary.
     to: UpgradeBuild,
-    /// Id of the key that has signed it; none = it was taken by its sum alone.
+    /// Id of the key that has signed it; none = it is unsigned.
     signer: Option<String>,
-    /// Nothing is exchanged: the nodes only say whether they could.
+    /// Nothing is replaced: the nodes only test the binary.
     rehearsal: bool,
-    /// Who wanted it; empty for people with a scope.
+    /// Who started it; empty for confined clients.
     by: String,
-    /// Since when.
+    /// When it was started.
     since: String,
     /// `running`, `done` or `stopped`.
     state: String,
-    /// What has stopped it; empty for people with a scope.
+    /// Why it was stopped; empty for confined clients.
     why: String,
     /// What it waits for now.
     waits: Option<UpgradeWait>,
@@ -57,14 +57,14 @@ pub(crate) struct UpgradePlan {
 pub(crate) struct UpgradeWait {
     /// Name of the node.
     node: String,
-    /// What it has to do: `answer`, `quorum` (answer, since too few others would be left), `file` (fetch
+    /// What it has to do: `current_upgrade`, `quorum` (answer, since too few others would be left), `file` (fetch
     /// and try the binary), `exchange` or `program` (have it ready, with its state).
     on: String,
     /// Which program.
     program: Option<String>,
 }
 
-/// How far a node is.
+/// The progress of a node.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradeNode {
     id: String,
@@ -72,22 +72,22 @@ pub(crate) struct UpgradeNode {
     /// `preparing`, `ready`, `exchanging`, `done`, `refused` (it cannot run the binary) or `returned` (it
     /// has tried, and runs the one before).
     state: String,
-    /// What is in the way; empty for people with a scope.
+    /// What holds it up; empty for confined clients.
     why: String,
 }
 
-/// The newest upgrade as whoever asks may see it.
-pub(super) fn answer(deps: &Deps) -> Result<axum::Json<Upgrade>, Problem> {
+/// The newest upgrade, confined to what the client may see.
+pub(super) fn current_upgrade(deps: &Deps) -> Result<axum::Json<Upgrade>, Problem> {
     let Some(plan) = rows::plan(&deps.store)?.1 else {
         return Ok(axum::Json(Upgrade { plan: None, back: None }));
     };
     let level = deps.state().meta.feature_level;
-    let is_way_back = |back: &&Build| {
+    let can_go_back = |back: &&Build| {
         let runs_already = !plan.rehearsal && back.sha256 == plan.to.sha256;
         plan.end.is_some() && back.level >= level && !runs_already
     };
-    let back = plan.back.as_ref().filter(is_way_back).map(UpgradeBuild::from);
-    Ok(axum::Json(Upgrade { back, plan: Some(shown(deps, plan)?) }))
+    let back = plan.back.as_ref().filter(can_go_back).map(UpgradeBuild::from);
+    Ok(axum::Json(Upgrade { back, plan: Some(describe(deps, plan)?) }))
 }
 
 impl From<&Build> for UpgradeBuild {
@@ -97,7 +97,7 @@ impl From<&Build> for UpgradeBuild {
     }
 }
 
-fn shown(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
+fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
     let (state, reports) = (deps.state(), rows::reports(&deps.store, &plan.id)?);
     let name = |node: NodeId| {
         let member = state.members.get(&node);
@@ -111,13 +111,13 @@ fn shown(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
         Some(Step::Wait(Wait { node, on })) => Some(waits(name(node), on)),
         _ => None,
     };
-    // Names and words of the machines are for those who look after them.
-    let hush = |text: String| if deps.visible.is_all() { text } else { String::new() };
+    // Account names and the nodes' messages are not for confined clients.
+    let confine = |text: String| if deps.visible.is_all() { text } else { String::new() };
     let nodes = state.members.keys().map(|node| UpgradeNode {
         id: node.to_string(),
         name: name(*node),
-        state: far(*node, &plan, &reports).to_owned(),
-        why: hush(reports.get(node).map(|report| report.why.clone()).unwrap_or_default()),
+        state: node_state(*node, &plan, &reports).to_owned(),
+        why: confine(reports.get(node).map(|report| report.why.clone()).unwrap_or_default()),
     });
     let mut nodes: Vec<UpgradeNode> = nodes.collect();
     nodes.sort_by(|a, b| a.name.cmp(&b.name));
@@ -130,10 +130,10 @@ fn shown(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
         to: UpgradeBuild::from(&plan.to),
         signer: plan.signer,
         rehearsal: plan.rehearsal,
-        by: hush(plan.by),
+        by: confine(plan.by),
         since: plan.at.to_string(),
         state: state.to_owned(),
-        why: hush(why),
+        why: confine(why),
         waits,
         nodes,
     })
@@ -150,7 +150,7 @@ fn waits(node: String, on: WaitsOn) -> UpgradeWait {
     UpgradeWait { node, on: on.to_owned(), program }
 }
 
-fn far(node: NodeId, plan: &Plan, reports: &BTreeMap<NodeId, Report>) -> &'static str {
+fn node_state(node: NodeId, plan: &Plan, reports: &BTreeMap<NodeId, Report>) -> &'static str {
     match reports.get(&node).map(|report| report.state) {
         None => "preparing",
         Some(State::Ready) if plan.turn == Some(node) && plan.end.is_none() => "exchanging",

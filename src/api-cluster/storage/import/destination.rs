@@ -50,7 +50,7 @@ pub(super) async fn of_replicas(deps: &Deps, nodes: &[NodeId]) -> Result<Destina
     for node in nodes {
         let name =
             deps.unconfined_state().members.get(node).map(|it| it.name.clone()).unwrap_or_default();
-        let metrics = program::ask(deps, *node, Shard::FIRST.prometheus(), "/metrics").await;
+        let metrics = program::fetch(deps, *node, Shard::FIRST.prometheus(), "/metrics").await;
         let metrics =
             metrics.map_err(|why| format!("Prometheus on {name} must be running: {why}"))?;
         let one = of_prometheus(&String::from_utf8_lossy(&metrics), now());

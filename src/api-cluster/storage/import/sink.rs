@@ -100,11 +100,11 @@ impl Sink {
                 .await
             }
             Self::Bucket(bucket) => {
-                let look = |id: String| async move {
+                let check = |id: String| async move {
                     Ok(bucket.size(&format!("{id}/{META}")).await?.map(|_| id))
                 };
                 let found: Result<Vec<Option<String>>, String> = stream::iter(ids)
-                    .map(look)
+                    .map(check)
                     .buffer_unordered(PARALLEL_REQUESTS)
                     .try_collect()
                     .await;
