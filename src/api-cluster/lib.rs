@@ -1,7 +1,6 @@
 //! Routes for the cluster itself: status, members, upgrades, backups, storage, shards and regions.
 
 pub mod backups;
-mod bucket;
 mod events;
 mod faults;
 mod first_steps;
@@ -18,6 +17,7 @@ mod shards;
 mod snapshot;
 pub mod status;
 mod storage;
+mod storage_place;
 mod topology;
 mod upgrade;
 

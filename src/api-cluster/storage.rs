@@ -6,7 +6,7 @@ mod local;
 mod reports;
 
 use super::program::{self, TIMEOUT};
-use crate::bucket::{self, StorageStep};
+use crate::storage_place::{self, StorageStep};
 use blocks::StorageBlocks;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, future::join_all};
@@ -188,7 +188,8 @@ impl Program<'_> {
         let mut report = StorageUploads::new(&self.node_name, &self.name, metrics);
         if report.has_failed && report.error.is_empty() {
             let log = self.log(LAST_LINES).await;
-            report.error = self.confined_error(reports::recent_error(&log, watchkeep_base::clock::now()));
+            report.error =
+                self.confined_error(reports::recent_error(&log, watchkeep_base::clock::now()));
         }
         report
     }
@@ -206,7 +207,8 @@ impl Program<'_> {
         if report.halted {
             report.error = self.confined_error(reports::halt_reason(&self.log(HALT_LINES).await));
         } else if report.has_failed && !report.is_silent {
-            report.error = self.confined_error(reports::retriable_error(&self.log(LAST_LINES).await));
+            report.error =
+                self.confined_error(reports::retriable_error(&self.log(LAST_LINES).await));
         }
         report
     }
@@ -276,5 +278,5 @@ async fn check_storage_place(
     if !errors.is_empty() {
         return Err(watchkeep_web::change::refused(&errors));
     }
-    Ok(axum::Json(StorageChecked { steps: bucket::attempt(&deps, &place).await }))
+    Ok(axum::Json(StorageChecked { steps: storage_place::attempt(&deps, &place).await }))
 }

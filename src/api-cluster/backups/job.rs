@@ -1,9 +1,6 @@
 //! Makes, stores and records a backup. The leader does so whenever one is due.
 
-use crate::{
-    bucket::{self, Payload},
-    first_steps,
-};
+use crate::{first_steps, storage_place};
 use futures_util::future::join_all;
 use std::{io, time::Duration};
 use tokio::sync::Mutex;
@@ -20,6 +17,7 @@ use watchkeep_model::{
     cluster::Member,
     spec::BackupSettings,
 };
+use watchkeep_s3::Payload;
 use watchkeep_store::command::Space;
 use watchkeep_telemetry::names::with_names;
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
@@ -114,11 +112,11 @@ async fn store(deps: &Deps, settings: &BackupSettings) -> Result<(Backup, Vec<St
     let (sealed, sha256, bytes) = seal(deps, &settings.passphrase_secret).await?;
     let mut backup = Backup { name: name.clone(), at, bytes, nodes: Vec::new() };
     if let Some(place) = &settings.s3 {
-        let bucket = bucket::open(deps, place)?;
+        let bucket = storage_place::open(deps, place)?;
         let content = tokio::fs::File::open(&sealed.0).await.map_err(text)?;
         let body = reqwest::Body::wrap_stream(ReaderStream::new(content));
-        bucket.put(&name, Payload { body, sha256: sha256.clone(), bytes }).await?;
-        if bucket.sha256(&name).await? != sha256 {
+        bucket.put(&name, Payload { body, sha256: sha256.clone(), bytes }).await.map_err(|error| error.to_string())?;
+        if bucket.sha256(&name).await.map_err(|error| error.to_string())? != sha256 {
             return Err("the object differs when it is read back".to_owned());
         }
         return Ok((backup, Vec::new()));
@@ -168,10 +166,10 @@ async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
         return Ok(());
     };
     if let Some(place) = &schedule.settings.s3 {
-        let bucket = bucket::open(deps, place)?;
-        let names = bucket.list(&file::prefix(&deps.unconfined_state().meta.cluster_id)).await?;
+        let bucket = storage_place::open(deps, place)?;
+        let names = bucket.list(&file::prefix(&deps.unconfined_state().meta.cluster_id)).await.map_err(|error| error.to_string())?;
         for name in names.iter().filter(|name| file::is_expired(name, &oldest.name)) {
-            bucket.delete(name).await?;
+            bucket.delete(name).await.map_err(|error| error.to_string())?;
         }
         return Ok(());
     }

@@ -1,6 +1,6 @@
 //! Where imported blocks go: to long-term storage, or else to each Prometheus of the first shard.
 
-use crate::bucket::{self, Bucket, Payload};
+use crate::storage_place;
 use futures_util::{StreamExt as _, TryStreamExt as _, future::try_join_all, stream};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,6 +16,7 @@ use watchkeep_history::{
 };
 use watchkeep_model::{NodeId, shard::Shard, spec::StoragePlace};
 use watchkeep_render::{Placement, thanos};
+use watchkeep_s3::{Bucket, Payload, S3Error};
 use watchkeep_web::deps::Deps;
 
 const PARALLEL_REQUESTS: usize = 8;
@@ -68,8 +69,8 @@ impl Sink {
         }
         Ok(match place {
             StoragePlace::Directory(place) => Self::Directory(place.directory.into()),
-            StoragePlace::S3(place) => Self::Bucket(Box::new(bucket::open(deps, &place)?)),
-            StoragePlace::Site(_) => Self::Bucket(Box::new(bucket::open_site(deps)?)),
+            StoragePlace::S3(place) => Self::Bucket(Box::new(storage_place::open(deps, &place)?)),
+            StoragePlace::Site(_) => Self::Bucket(Box::new(storage_place::open_site(deps)?)),
         })
     }
 
@@ -103,12 +104,12 @@ impl Sink {
                 let check = |id: String| async move {
                     Ok(bucket.size(&format!("{id}/{META}")).await?.map(|_| id))
                 };
-                let found: Result<Vec<Option<String>>, String> = stream::iter(ids)
+                let found: Result<Vec<Option<String>>, S3Error> = stream::iter(ids)
                     .map(check)
                     .buffer_unordered(PARALLEL_REQUESTS)
                     .try_collect()
                     .await;
-                Ok(found?.into_iter().flatten().collect())
+                Ok(found.map_err(|error| error.to_string())?.into_iter().flatten().collect())
             }
         }
     }
@@ -136,7 +137,10 @@ impl Sink {
                 let body =
                     reqwest::Body::wrap_stream(ReaderStream::with_capacity(content, READ_BYTES));
                 let payload = Payload { body, sha256: file.sha256.clone(), bytes: file.bytes };
-                bucket.put(&format!("{id}/{path}"), payload).await
+                bucket
+                    .put(&format!("{id}/{path}"), payload)
+                    .await
+                    .map_err(|error| error.to_string())
             }
         }
     }
@@ -153,14 +157,16 @@ impl Sink {
             }
             Self::Bucket(bucket) => {
                 for file in &meta.thanos.files {
-                    if bucket.size(&format!("{}/{}", meta.ulid, file.rel_path)).await?
-                        != Some(file.size_bytes)
-                    {
+                    let size = bucket.size(&format!("{}/{}", meta.ulid, file.rel_path)).await;
+                    if size.map_err(|error| error.to_string())? != Some(file.size_bytes) {
                         return Err(folder::incomplete(&file.rel_path));
                     }
                 }
                 let content = serde_json::to_vec(&meta).map_err(|error| error.to_string())?;
-                bucket.put(&format!("{}/{META}", meta.ulid), Payload::of(content)).await
+                bucket
+                    .put(&format!("{}/{META}", meta.ulid), Payload::of(content))
+                    .await
+                    .map_err(|error| error.to_string())
             }
         }
     }

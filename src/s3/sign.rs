@@ -10,44 +10,46 @@ use watchkeep_model::UnixMs;
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
 /// The signed parts of a request.
-pub(super) struct Request<'a> {
-    pub(super) method: &'a str,
+pub struct Request<'a> {
+    pub method: &'a str,
     /// As it is sent.
-    pub(super) path: &'a str,
-    /// As [`query`] makes it.
-    pub(super) query: &'a str,
+    pub path: &'a str,
+    /// The canonical query string.
+    pub query: &'a str,
     /// In lower case and in the order of their names. `host`, `x-amz-content-sha256` and `x-amz-date` are
     /// among them.
-    pub(super) headers: &'a [(&'a str, String)],
+    pub headers: &'a [(&'a str, String)],
     /// The SHA-256 of the body, in hex.
-    pub(super) body: &'a str,
-    /// As [`stamp`] makes it.
-    pub(super) stamp: &'a str,
-    pub(super) region: &'a str,
+    pub body: &'a str,
+    /// Such as `20130524T000000Z`.
+    pub stamp: &'a str,
+    pub region: &'a str,
 }
 
 /// `20130524T000000Z`
-pub(super) fn stamp(at: UnixMs) -> String {
+pub(crate) fn stamp(at: UnixMs) -> String {
     let text = at.to_string();
     let seconds = text.split(['.', 'Z']).next().unwrap_or_default();
     format!("{}Z", seconds.replace(['-', ':'], ""))
 }
 
 /// The canonical query string. The parameters must be sorted by name.
-pub(super) fn query(parameters: &[(&str, &str)]) -> String {
+pub(crate) fn query(parameters: &[(&str, &str)]) -> String {
     let encoded = |text: &str| utf8_percent_encode(text, ESCAPED).to_string();
     let pairs = parameters.iter().map(|(name, value)| format!("{name}={}", encoded(value)));
     pairs.collect::<Vec<_>>().join("&")
 }
 
 /// SHA-256 in lower-case hex.
-pub(super) fn sum(bytes: &[u8]) -> String {
+#[must_use]
+pub fn sum(bytes: &[u8]) -> String {
     HEXLOWER.encode(&Sha256::digest(bytes))
 }
 
 impl Request<'_> {
     /// The header `authorization` for an access key.
-    pub(super) fn authorization(&self, access_key: &str, secret_key: &str) -> String {
+    #[must_use]
+    pub fn authorization(&self, access_key: &str, secret_key: &str) -> String {
         let Self { method, path, query, headers, body, stamp, region } = self;
         let names: Vec<&str> = headers.iter().map(|(name, _)| *name).collect();
         let names = names.join(";");

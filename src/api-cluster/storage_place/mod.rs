@@ -3,16 +3,14 @@
 
 mod folder;
 mod s3;
-mod sign;
 mod site;
 #[cfg(test)]
 mod tests;
-mod words;
 
-pub(crate) use s3::{Bucket, Payload};
 use serde::Serialize;
 use std::time::{Duration, Instant};
 use watchkeep_model::spec::{S3Place, StoragePlace};
+use watchkeep_s3::Bucket;
 use watchkeep_web::deps::Deps;
 
 /// A step that takes this long is slow, since a graph of a year reads hundreds of objects.
@@ -93,12 +91,12 @@ pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageSte
 
 /// The bucket at `place`.
 pub(crate) fn open(deps: &Deps, place: &S3Place) -> Result<Bucket, String> {
-    Bucket::new(deps, s3::Access::of(deps, place)?)
+    s3::connect(deps, s3::access(deps, place)?)
 }
 
 /// The bucket of the site's own Garage.
 pub(crate) fn open_site(deps: &Deps) -> Result<Bucket, String> {
-    Bucket::new(deps, site::access(deps)?)
+    s3::connect(deps, site::access(deps)?)
 }
 
 /// A unique name for the test object.

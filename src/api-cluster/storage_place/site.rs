@@ -6,6 +6,7 @@ use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
 use watchkeep_model::spec::{S3Place, Settings, StoragePlace};
 use watchkeep_render::garage::{BUCKET, REGION, s3_of};
+use watchkeep_s3::Access;
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
@@ -19,7 +20,7 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
     }
 }
 
-pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
+pub(super) fn access(deps: &Deps) -> Result<Access, String> {
     let state = deps.unconfined_state();
     let Some(member) = state.members.get(&deps.node) else {
         return Err("this node is not ready yet".to_owned());
@@ -41,5 +42,5 @@ pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
         kms_key: None,
         insecure: true,
     };
-    Ok(s3::Access { place, secret, guard: Guard::of(&state).and(address) })
+    Ok(Access { place, secret, guard: Guard::of(&state).and(address) })
 }

@@ -1,28 +1,31 @@
-//! A bucket, addressed as Thanos addresses it. No redirects, no proxy from the environment, and no internal addresses
-//! except those in `settings.outgoing.allow`.
+//! A small S3 client. A bucket is addressed as Thanos addresses it. No redirects, no proxy from the environment,
+//! and no internal addresses except those in `settings.outgoing.allow`.
 
-use super::{
-    StepLog, StorageStep,
-    StorageTried::{self, Delete, List, Read, Secret, Write},
-    TEXT, ensure, name, sign, words,
-};
+mod error;
+mod explain;
+pub mod sign;
+
+pub use error::S3Error;
+
+use Operation::{Delete, List, Read, Write};
 use data_encoding::HEXLOWER;
 use reqwest::{
     Body, Client, ClientBuilder, Method, RequestBuilder, Response, StatusCode, Url,
     header::{CONTENT_LENGTH, DATE},
 };
 use sha2::{Digest as _, Sha256};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use watchkeep_base::{clock::now_unix_ms, http_client, redact};
-use watchkeep_egress::outgoing::Guard;
-use watchkeep_history::replicas::FILE_TIMEOUT;
+use watchkeep_egress::outgoing::{Guard, Lookup};
 use watchkeep_model::{
     UnixMs,
     spec::{S3Encryption, S3Place},
 };
-use watchkeep_web::deps::Deps;
 
 const TIMEOUT: Duration = Duration::from_secs(15);
+/// For uploading or downloading a whole object.
+const TRANSFER_TIMEOUT: Duration = Duration::from_mins(30);
+/// Of a response that is read as text.
 const MAX_BYTES: usize = 1 << 16;
 
 /// Services that need the bucket in the host name (virtual-hosted style). The others take it in the path.
@@ -30,79 +33,37 @@ const VIRTUAL_HOSTED: [&str; 4] =
     [".amazonaws.com", ".amazonaws.com.cn", ".aliyuncs.com", "storage.googleapis.com"];
 
 /// A bucket's settings, its secret key, and the guard for outgoing connections.
-pub(super) struct Access {
-    pub(super) place: S3Place,
-    pub(super) secret: redact::Secret<String>,
-    pub(super) guard: Guard,
+pub struct Access {
+    pub place: S3Place,
+    pub secret: redact::Secret<String>,
+    pub guard: Guard,
 }
 
-impl Access {
-    pub(super) fn of(deps: &Deps, place: &S3Place) -> Result<Self, String> {
-        let secret = (deps.secret_value)(&place.secret_key)?;
-        Ok(Self { place: place.clone(), secret, guard: Guard::of(&deps.unconfined_state()) })
-    }
-}
-
-pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let (mut log, began) = (StepLog::default(), Instant::now());
-    let access = Access::of(deps, place);
-    log.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
-    match access {
-        Ok(access) => attempt_with(deps, access, log).await,
-        Err(_) => log.0,
-    }
-}
-
-/// The steps after the secret key has been read.
-pub(super) async fn attempt_with(
-    deps: &Deps,
-    access: Access,
-    mut log: StepLog,
-) -> Vec<StorageStep> {
-    let began = Instant::now();
-    let bucket = match Bucket::new(deps, access) {
-        Ok(bucket) => bucket,
-        Err(why) => {
-            log.note(Write, began, Err(why));
-            return log.0;
-        }
-    };
-    let key = bucket.key(&name());
-    let written = bucket.ask(Write, Method::PUT, &key, "").await;
-    if !log.note(Write, began, written.map(drop)) {
-        return log.0;
-    }
-    let began = Instant::now();
-    let read = bucket.ask(Read, Method::GET, &key, "").await;
-    let read = read.and_then(|body| ensure(body == TEXT, "it gives back something else"));
-    if log.note(Read, began, read) {
-        let began = Instant::now();
-        let query = sign::query(&[("list-type", "2"), ("max-keys", "1"), ("prefix", &key)]);
-        let listed = bucket.ask(List, Method::GET, "", &query).await;
-        let entry = format!("<Key>{key}</Key>");
-        let listed = listed.and_then(|body| ensure(body.contains(&entry), "it does not list it"));
-        log.note(List, began, listed);
-    }
-    let began = Instant::now();
-    let deleted = bucket.ask(Delete, Method::DELETE, &key, "").await;
-    log.note(Delete, began, deleted.map(drop));
-    log.0
+/// What a request does, which decides the permission that it needs.
+#[derive(Debug, Clone, Copy)]
+enum Operation {
+    Read,
+    Write,
+    List,
+    Delete,
 }
 
 /// The body of a request, with what its signature needs.
-pub(crate) struct Payload {
-    pub(crate) body: Body,
-    pub(crate) sha256: String,
-    pub(crate) bytes: u64,
+pub struct Payload {
+    pub body: Body,
+    pub sha256: String,
+    pub bytes: u64,
 }
 
 impl Payload {
-    pub(crate) fn of(content: Vec<u8>) -> Self {
+    #[must_use]
+    pub fn of(content: Vec<u8>) -> Self {
         Self { sha256: sign::sum(&content), bytes: content.len() as u64, body: content.into() }
     }
 }
 
-pub(crate) struct Bucket {
+/// A client for one bucket.
+pub struct Bucket {
     place: S3Place,
     secret: redact::Secret<String>,
     client: Client,
@@ -111,16 +72,13 @@ pub(crate) struct Bucket {
 }
 
 impl Bucket {
-    pub(super) fn new(
-        deps: &Deps,
-        Access { place, secret, guard }: Access,
-    ) -> Result<Self, String> {
+    pub fn new(Access { place, secret, guard }: Access, lookup: &Lookup) -> Result<Self, S3Error> {
         let url = address(&place)?;
-        guard.check_literal_address(&url).map_err(|error| error.to_string())?;
-        let tls = place.ca.as_deref().map(http_client::config_for).transpose()?;
+        guard.check_literal_address(&url)?;
+        let tls =
+            place.ca.as_deref().map(http_client::config_for).transpose().map_err(S3Error::Ca)?;
         let set = |builder: ClientBuilder| builder.timeout(TIMEOUT);
-        let client = guard.client(&url, &deps.lookup, tls, set);
-        let client = client.map_err(|error| error.to_string())?;
+        let client = guard.client(&url, lookup, tls, set).map_err(S3Error::Client)?;
         Ok(Self { place, secret, client, url })
     }
 
@@ -132,13 +90,13 @@ impl Bucket {
     }
 
     /// Writes the object `path` below the prefix.
-    pub(crate) async fn put(&self, path: &str, payload: Payload) -> Result<(), String> {
+    pub async fn put(&self, path: &str, payload: Payload) -> Result<(), S3Error> {
         let request = self.request(Method::PUT, &self.key(path), "", payload);
-        self.text(Write, self.send(request.timeout(FILE_TIMEOUT)).await?).await.map(drop)
+        self.text(Write, self.send(request.timeout(TRANSFER_TIMEOUT)).await?).await.map(drop)
     }
 
     /// The size of the object `path` below the prefix, if there is one.
-    pub(crate) async fn size(&self, path: &str) -> Result<Option<u64>, String> {
+    pub async fn size(&self, path: &str) -> Result<Option<u64>, S3Error> {
         let request = self.request(Method::HEAD, &self.key(path), "", Payload::of(Vec::new()));
         let response = self.send(request).await?;
         if response.status() == StatusCode::NOT_FOUND {
@@ -150,45 +108,63 @@ impl Bucket {
     }
 
     /// The SHA-256 of the object `path` below the prefix, as it is read now.
-    pub(crate) async fn sha256(&self, path: &str) -> Result<String, String> {
+    pub async fn sha256(&self, path: &str) -> Result<String, S3Error> {
         let request = self.request(Method::GET, &self.key(path), "", Payload::of(Vec::new()));
-        let mut response = self.send(request.timeout(FILE_TIMEOUT)).await?;
+        let mut response = self.send(request.timeout(TRANSFER_TIMEOUT)).await?;
         if !response.status().is_success() {
             return self.text(Read, response).await;
         }
         let mut hasher = Sha256::new();
-        while let Some(chunk) = response.chunk().await.map_err(|error| self.lost(error))? {
+        while let Some(chunk) = response.chunk().await.map_err(|error| self.no_response(error))? {
             hasher.update(&chunk);
         }
         Ok(HEXLOWER.encode(&hasher.finalize()))
     }
 
     /// The first hundred objects below the prefix whose paths begin with `start`, sorted.
-    pub(crate) async fn list(&self, start: &str) -> Result<Vec<String>, String> {
+    pub async fn list(&self, start: &str) -> Result<Vec<String>, S3Error> {
         let prefix = self.key(start);
         let query = sign::query(&[("list-type", "2"), ("max-keys", "100"), ("prefix", &prefix)]);
-        let body = self.ask(List, Method::GET, "", &query).await?;
+        let body = self.call(List, Method::GET, "", &query, "").await?;
         let keys =
             body.split("<Key>").skip(1).filter_map(|rest| Some(rest.split_once("</Key>")?.0));
         Ok(keys.filter_map(|key| Some(format!("{start}{}", key.strip_prefix(&prefix)?))).collect())
     }
 
     /// Removes the object `path` below the prefix.
-    pub(crate) async fn delete(&self, path: &str) -> Result<(), String> {
-        self.ask(Delete, Method::DELETE, &self.key(path), "").await.map(drop)
+    pub async fn delete(&self, path: &str) -> Result<(), S3Error> {
+        self.call(Delete, Method::DELETE, &self.key(path), "", "").await.map(drop)
     }
 
-    /// One step of a trial.
-    async fn ask(
+    /// Writes a small object, with the short timeout.
+    pub async fn put_text(&self, path: &str, text: &str) -> Result<(), S3Error> {
+        self.call(Write, Method::PUT, &self.key(path), "", text).await.map(drop)
+    }
+
+    /// Reads a small object, with the short timeout.
+    pub async fn get_text(&self, path: &str) -> Result<String, S3Error> {
+        self.call(Read, Method::GET, &self.key(path), "", "").await
+    }
+
+    /// Whether a listing of the bucket shows the object `path`.
+    pub async fn is_listed(&self, path: &str) -> Result<bool, S3Error> {
+        let key = self.key(path);
+        let query = sign::query(&[("list-type", "2"), ("max-keys", "1"), ("prefix", &key)]);
+        let body = self.call(List, Method::GET, "", &query, "").await?;
+        Ok(body.contains(&format!("<Key>{key}</Key>")))
+    }
+
+    /// Sends a small request, and returns the body of the response.
+    async fn call(
         &self,
-        step: StorageTried,
+        operation: Operation,
         method: Method,
         key: &str,
         query: &str,
-    ) -> Result<String, String> {
-        let content = if method == Method::PUT { TEXT } else { "" };
+        content: &str,
+    ) -> Result<String, S3Error> {
         let request = self.request(method, key, query, Payload::of(content.into()));
-        self.text(step, self.send(request).await?).await
+        self.text(operation, self.send(request).await?).await
     }
 
     fn request(&self, method: Method, key: &str, query: &str, payload: Payload) -> RequestBuilder {
@@ -228,22 +204,23 @@ impl Bucket {
         request
     }
 
-    fn lost(&self, error: reqwest::Error) -> String {
-        words::lost(&self.place, &error.without_url())
+    fn no_response(&self, error: reqwest::Error) -> S3Error {
+        let source = error.without_url();
+        S3Error::NoResponse { message: explain::no_response(&self.place, &source), source }
     }
 
-    async fn send(&self, request: RequestBuilder) -> Result<Response, String> {
-        request.send().await.map_err(|error| self.lost(error))
+    async fn send(&self, request: RequestBuilder) -> Result<Response, S3Error> {
+        request.send().await.map_err(|error| self.no_response(error))
     }
 
-    /// The body of a successful response; else the reason, in words.
-    async fn text(&self, step: StorageTried, mut response: Response) -> Result<String, String> {
+    /// The body of a successful response.
+    async fn text(&self, operation: Operation, mut response: Response) -> Result<String, S3Error> {
         let status = response.status();
         let date = response.headers().get(DATE).and_then(|date| date.to_str().ok());
         let ahead_ms = date.map_or(0, |date| ahead_ms(date, now_unix_ms()));
         let mut body = Vec::new();
         while body.len() < MAX_BYTES
-            && let Some(chunk) = response.chunk().await.map_err(|error| self.lost(error))?
+            && let Some(chunk) = response.chunk().await.map_err(|error| self.no_response(error))?
         {
             body.extend_from_slice(&chunk);
         }
@@ -251,15 +228,17 @@ impl Bucket {
         if status.is_success() {
             return Ok(body);
         }
-        let refusal = words::Refusal { status: status.as_u16(), ahead_ms, body: &body };
-        Err(redact::scrub(&refusal.explain(step, &self.place), &[self.secret.expose().trim()]))
+        let refusal = explain::Refusal { status: status.as_u16(), ahead_ms, body: &body };
+        let message = refusal.explain(operation, &self.place);
+        let message = redact::scrub(&message, &[self.secret.expose().trim()]);
+        Err(S3Error::Refused { status, message })
     }
 }
 
-fn address(place: &S3Place) -> Result<Url, String> {
+fn address(place: &S3Place) -> Result<Url, S3Error> {
     let S3Place { endpoint, bucket, .. } = place;
     let scheme = if place.insecure { "http" } else { "https" };
-    let read = |text: String| Url::parse(&text).map_err(|error| format!("endpoint: {error}"));
+    let read = |text: String| Url::parse(&text).map_err(|error| S3Error::Endpoint(error.into()));
     let url = read(format!("{scheme}://{endpoint}/{bucket}/"))?;
     let host = url.host_str().unwrap_or_default();
     // A wildcard certificate covers only one label, so a bucket with a dot must go in the path.
@@ -297,8 +276,17 @@ fn ahead_ms(date: &str, now: u64) -> i64 {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::tests::place, *};
-    use serde_json::json;
+    use super::*;
+    use serde_json::{Value, json};
+
+    /// A bucket's settings, with the fields of `more`.
+    pub(crate) fn place(more: Value) -> S3Place {
+        let mut place = json!({
+            "endpoint": "s3.example:9000", "bucket": "metrics", "access_key": "AK", "secret_key": "s3",
+        });
+        place.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        serde_json::from_value(place).unwrap()
+    }
 
     #[test]
     fn the_bucket_is_in_the_path_or_the_host_as_the_service_needs() {

@@ -13,10 +13,11 @@ use std::{
     sync::{Arc, Mutex},
 };
 use watchkeep_model::{Kind, spec::S3Place};
+use watchkeep_s3::sign;
 use watchkeep_web::testing::site::{Site, bare_site};
 
 /// A bucket's settings, with the fields of `more`.
-pub(super) fn place(more: Value) -> S3Place {
+fn place(more: Value) -> S3Place {
     let mut place = json!({
         "endpoint": "s3.example:9000", "bucket": "metrics", "access_key": "AK", "secret_key": "s3",
     });

@@ -1,6 +1,6 @@
 //! Turns a service's errors into messages that say what to change.
 
-use super::StorageTried::{self, Delete, List, Read, Secret, Write};
+use crate::Operation::{self, Delete, List, Read, Write};
 use std::error::Error;
 use watchkeep_model::spec::S3Place;
 
@@ -10,15 +10,15 @@ const SKEW_MS: u64 = 15 * 60 * 1000;
 const MAX_CHARS: usize = 200;
 
 /// An error response.
-pub(super) struct Refusal<'a> {
-    pub(super) status: u16,
+pub(crate) struct Refusal<'a> {
+    pub(crate) status: u16,
     /// How far our clock is ahead of the service's.
-    pub(super) ahead_ms: i64,
-    pub(super) body: &'a str,
+    pub(crate) ahead_ms: i64,
+    pub(crate) body: &'a str,
 }
 
 impl Refusal<'_> {
-    pub(super) fn explain(&self, step: StorageTried, place: &S3Place) -> String {
+    pub(crate) fn explain(&self, operation: Operation, place: &S3Place) -> String {
         let S3Place { endpoint, bucket, region, access_key, secret_key, .. } = place;
         let code = self.element("Code").unwrap_or_default();
         if code == "RequestTimeTooSkewed" || self.ahead_ms.unsigned_abs() > SKEW_MS {
@@ -38,8 +38,10 @@ impl Refusal<'_> {
                 format!("{endpoint} has no space left for it")
             }
             "AccessDenied" | "AccessForbidden" => {
-                let (verb, permission) = permission(step);
-                format!("access key {access_key} may not {verb} there: give it the right {permission}")
+                let (verb, permission) = permission(operation);
+                format!(
+                    "access key {access_key} may not {verb} there: give it the right {permission}"
+                )
             }
             "SlowDown" | "ServiceUnavailable" | "InternalError" => {
                 format!("{endpoint} is busy or not well ({code}): try it again later")
@@ -87,9 +89,9 @@ impl Refusal<'_> {
 }
 
 /// The operation as a verb, and the permission that it needs.
-const fn permission(step: StorageTried) -> (&'static str, &'static str) {
-    match step {
-        Secret | Read => ("read", "s3:GetObject"),
+const fn permission(operation: Operation) -> (&'static str, &'static str) {
+    match operation {
+        Read => ("read", "s3:GetObject"),
         Write => ("write", "s3:PutObject"),
         List => ("list objects", "s3:ListBucket"),
         Delete => ("delete", "s3:DeleteObject"),
@@ -97,7 +99,10 @@ const fn permission(step: StorageTried) -> (&'static str, &'static str) {
 }
 
 /// Explains why there was no response.
-pub(super) fn lost(S3Place { endpoint, insecure, .. }: &S3Place, error: &reqwest::Error) -> String {
+pub(crate) fn no_response(
+    S3Place { endpoint, insecure, .. }: &S3Place,
+    error: &reqwest::Error,
+) -> String {
     if error.is_timeout() {
         return format!("{endpoint} does not answer in time");
     }
@@ -123,23 +128,24 @@ fn no_connection(endpoint: &str, insecure: bool, why: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::tests::place, *};
+    use super::*;
+    use crate::tests::place;
     use serde_json::json;
 
-    fn explain(step: StorageTried, status: u16, ahead_ms: i64, body: &str) -> String {
-        Refusal { status, ahead_ms, body }.explain(step, &place(json!({})))
+    fn explain(operation: Operation, status: u16, ahead_ms: i64, body: &str) -> String {
+        Refusal { status, ahead_ms, body }.explain(operation, &place(json!({})))
     }
 
-    fn coded(step: StorageTried, code: &str) -> String {
+    fn coded(operation: Operation, code: &str) -> String {
         let body = format!(
             "<?xml version=\"1.0\"?><Error><Code>{code}</Code><Message>No.</Message></Error>"
         );
-        explain(step, 403, 0, &body)
+        explain(operation, 403, 0, &body)
     }
 
     #[test]
     fn each_refusal_says_what_to_change() {
-        for (step, code, words) in [
+        for (operation, code, words) in [
             (Write, "InvalidAccessKeyId", "does not know the access key AK"),
             (Write, "SignatureDoesNotMatch", "the value of secret `s3` is not the key"),
             (Read, "ExpiredToken", "access key AK has expired: make a new one there"),
@@ -150,7 +156,7 @@ mod tests {
             (Write, "XMinioStorageFull", "no space left"),
             (Write, "Whatever", "refuses it: Whatever No."),
         ] {
-            let message = coded(step, code);
+            let message = coded(operation, code);
             assert!(message.contains(words), "{code}: {message}");
         }
     }
