@@ -1,13 +1,12 @@
 //! `/api/v1/backups`: lists the scheduled backups, and makes one on request.
 
-mod job;
-
-pub use job::run;
-
 use axum::http::StatusCode;
 use serde::Serialize;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_backup::schedule::{Backup, Schedule};
+use watchkeep_backup::{
+    job,
+    schedule::{Backup, Schedule},
+};
 use watchkeep_base::clock::now;
 use watchkeep_model::{audit::Verb, observed::Fault, spec::RoleName};
 use watchkeep_web::{
@@ -80,9 +79,10 @@ async fn back_up_now(
 ) -> Result<axum::Json<Backups>, Problem> {
     let note = identity.note(Verb::SnapshotSave);
     // A task of its own: a client that leaves must not end it between the copies and their record.
-    let outcome = tokio::spawn(async move { job::back_up(&deps, note).await }).await;
+    let outcome = tokio::spawn(async move { job::back_up(&deps.for_backups(), note).await }).await;
     let outcome = outcome.map_err(|error| Problem::internal(error.to_string()))?;
-    let schedule = outcome.map_err(|reason| Problem::new(StatusCode::CONFLICT, FAILED, reason))?;
+    let schedule =
+        outcome.map_err(|error| Problem::new(StatusCode::CONFLICT, FAILED, error.to_string()))?;
     Ok(axum::Json(schedule.into()))
 }
 

@@ -7,6 +7,7 @@ use axum::extract::State;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_backup::schedule::BACKED_UP_ROW;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
@@ -28,7 +29,6 @@ use watchkeep_web::{
 // Rows of `Space::Cluster` with the time of the event. Older binaries ignore them.
 const CLOSED: &str = "first_steps/closed";
 const ARRIVED: &str = "first_steps/arrived";
-const BACKED_UP: &str = "first_steps/backed_up";
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     let admin = Policy::Role(RoleName::Admin);
@@ -75,7 +75,7 @@ impl FirstSteps {
                 .filter(|_| routes_all(&declared, &tree))
                 .map(str::to_owned),
             arrived: exists(ARRIVED)?,
-            spare: has_other_admin(&declared, &settings) || exists(BACKED_UP)?,
+            spare: has_other_admin(&declared, &settings) || exists(BACKED_UP_ROW)?,
             elsewhere: state.settings().own_alertmanager,
         };
         let Self { named, monitored, arrived, spare, .. } = steps;
@@ -110,11 +110,6 @@ fn has_other_admin(state: &DeclaredState, settings: &Settings) -> bool {
     let mut groups = oidc.chain(settings.sign_in.ldap.iter().flat_map(|it| &it.grants));
     accounts.filter(is_admin).count() > 1
         || groups.any(|it| it.scope.is_empty() && it.role.built_in() == Some(RoleName::Admin))
-}
-
-/// Records that a backup was made.
-pub(super) fn backed_up() -> Change {
-    fact(BACKED_UP)
 }
 
 fn fact(row: &'static str) -> Change {

@@ -1,6 +1,6 @@
 //! Routes for the cluster itself: status, members, upgrades, backups, storage, shards and regions.
 
-pub mod backups;
+mod backups;
 mod events;
 mod faults;
 mod first_steps;

@@ -1,6 +1,5 @@
 //! `GET /api/v1/snapshot`: a backup of everything the cluster keeps, sealed with a passphrase.
 
-use super::first_steps;
 use axum::{
     body::{Body, Bytes},
     http::{HeaderMap, header},
@@ -11,8 +10,11 @@ use std::io::{self, Write};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_backup::file::{SHORTEST_PASSPHRASE, seal};
-use watchkeep_base::redact::Secret;
+use watchkeep_backup::{
+    file::{SHORTEST_PASSPHRASE, seal},
+    schedule::backed_up,
+};
+use watchkeep_base::{clock::now, redact::Secret};
 use watchkeep_model::{audit::Verb, spec::RoleName};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
@@ -40,7 +42,7 @@ async fn save(
     let index = deps.store.barrier(WRITE_DEADLINE).await?;
     // Written first, so that no backup goes unrecorded.
     let note = identity.note(Verb::SnapshotSave).about(format!("index {index}"));
-    let changes = vec![(&note).into(), first_steps::backed_up()];
+    let changes = vec![(&note).into(), backed_up(now())];
     deps.write(&identity.actor, "backup made", Vec::new(), changes).await?;
     let file = deps.store.backup().await?;
     tracing::info!(actor = identity.actor, index, "backup made");

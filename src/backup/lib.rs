@@ -1,4 +1,4 @@
-//! Backups: the sealed file, its copies on the nodes, and when the next one is due.
+//! Backups: the sealed file, its copies on the nodes, the schedule, and the job that follows it.
 //!
 //! ```text
 //! snapshot ─► sealed ─► opened again ─► copied, each copy read back ─► recorded ─► older ones removed
@@ -6,5 +6,9 @@
 //! A crash at any step leaves the earlier backups as they are, and the next one due.
 
 pub mod copies;
+mod error;
 pub mod file;
+pub mod job;
 pub mod schedule;
+
+pub use error::BackupError;

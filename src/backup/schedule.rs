@@ -14,6 +14,8 @@ use watchkeep_store::{
 
 /// Its key in [`Space::Cluster`]. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"backups";
+/// Exists once any backup has been made, also a downloaded one. The setup checklist reads it.
+pub const BACKED_UP_ROW: &str = "first_steps/backed_up";
 /// Delay before a retry after a failure.
 const RETRY_MS: u64 = 5 * 60 * 1000;
 
@@ -140,6 +142,13 @@ impl Schedule {
         let unchanged = Precondition::Row(Space::Cluster, key.clone(), self.revision);
         (unchanged, Change::PutRow(Space::Cluster, key, row.into()))
     }
+}
+
+/// Records that a backup was made, in [`BACKED_UP_ROW`].
+#[must_use]
+pub fn backed_up(at: UnixMs) -> Change {
+    let key = Bytes::from_static(BACKED_UP_ROW.as_bytes());
+    Change::PutRow(Space::Cluster, key, at.to_string().into())
 }
 
 #[cfg(test)]

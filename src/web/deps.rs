@@ -6,7 +6,7 @@ use futures_util::future::BoxFuture;
 use std::sync::Arc;
 use watchkeep_access::{self as access, Identity, Visibility};
 use watchkeep_admission::{Admission, authorize::Authorizer};
-use watchkeep_backup::copies::Copies;
+use watchkeep_backup::{copies::Copies, job::BackupDeps};
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
@@ -203,6 +203,20 @@ impl Deps {
     #[must_use]
     pub fn authorizer(&self, identity: &Identity) -> Authorizer {
         Authorizer::new(self.store.clone(), self.scope_cache.clone(), identity.clone())
+    }
+
+    /// The parts that making a backup needs.
+    #[must_use]
+    pub fn for_backups(&self) -> BackupDeps {
+        BackupDeps {
+            node: self.node,
+            store: self.store.clone(),
+            cluster: Arc::clone(&self.cluster),
+            copies: self.backups.clone(),
+            data_key: self.data_key.clone(),
+            secret_value: self.secret_value.clone(),
+            lookup: self.lookup.clone(),
+        }
     }
 
     /// `NUMBER:HASH` of the newest audit record on this node.

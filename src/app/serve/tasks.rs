@@ -210,7 +210,7 @@ impl Node {
         );
         // It checks the leadership itself, so that a backup outlasts a moment without it.
         runner.serve(every_node("backups"), move |stop| {
-            watchkeep_api_cluster::backups::run(deps.clone(), stop)
+            watchkeep_backup::job::run(deps.for_backups(), stop)
         });
     }
 

@@ -1,26 +1,28 @@
 //! Makes, stores and records a backup. The leader does so whenever one is due.
 
-use crate::{first_steps, storage_place};
+use crate::{
+    BackupError,
+    copies::{Copies, CopyRequest, PartialFile},
+    file::{self, SHORTEST_PASSPHRASE},
+    schedule::{Backup, Schedule, backed_up},
+};
 use futures_util::future::join_all;
-use std::{io, time::Duration};
+use std::{io, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 use tokio_util::io::ReaderStream;
-use watchkeep_backup::{
-    copies::{CopyRequest, PartialFile},
-    file::{self, SHORTEST_PASSPHRASE},
-    schedule::{Backup, Schedule},
-};
-use watchkeep_base::{clock::now, error_chain::ErrorChain, redact::Secret, shutdown::Shutdown};
+use watchkeep_access::{WRITE_DEADLINE, write};
+use watchkeep_base::{clock::now, redact::Secret, shutdown::Shutdown};
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{
-    Revision,
+    NodeId, Revision,
     audit::{Note, Verb},
     cluster::Member,
-    spec::BackupSettings,
+    spec::{BackupSettings, S3Place},
 };
-use watchkeep_s3::Payload;
-use watchkeep_store::command::Space;
+use watchkeep_peer::{cluster::Cluster, data_key::DataKey};
+use watchkeep_s3::{Access, Bucket, Payload};
+use watchkeep_store::{Store, command::Space};
 use watchkeep_telemetry::names::with_names;
-use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// After an attempt that could not even be recorded.
@@ -28,8 +30,20 @@ const RETRY_PAUSE: Duration = Duration::from_secs(60);
 /// A node that is silent for longer gets no copy, and that is no failure of the backup.
 const SILENT_MS: u64 = 10_000;
 
+/// What making a backup needs.
+pub struct BackupDeps {
+    /// This node.
+    pub node: NodeId,
+    pub store: Store,
+    pub cluster: Arc<dyn Cluster>,
+    pub copies: Copies,
+    pub data_key: DataKey,
+    pub secret_value: SecretValue,
+    pub lookup: Lookup,
+}
+
 /// Runs on every node until shutdown; acts on the leader.
-pub async fn run(deps: Deps, shutdown: Shutdown) {
+pub async fn run(deps: BackupDeps, shutdown: Shutdown) {
     let schedule = async {
         // What the last attempt was made with: once that is corrected, a failure is retried at once.
         let (mut attempted, mut not_before) = (None, tokio::time::Instant::now());
@@ -45,10 +59,10 @@ pub async fn run(deps: Deps, shutdown: Shutdown) {
                 && (inputs != attempted || tokio::time::Instant::now() >= not_before);
             if is_due || is_corrected {
                 attempted = inputs;
-                if let Err(reason) =
+                if let Err(error) =
                     back_up(&deps, Note::done(now(), "system", Verb::SnapshotSave)).await
                 {
-                    tracing::warn!(reason, "the scheduled backup failed");
+                    tracing::warn!(reason = error.to_string(), "the scheduled backup failed");
                     not_before = tokio::time::Instant::now() + RETRY_PAUSE;
                 }
             }
@@ -57,25 +71,25 @@ pub async fn run(deps: Deps, shutdown: Shutdown) {
     shutdown.run_until_cancelled(schedule).await;
 }
 
-fn inputs(deps: &Deps, settings: &BackupSettings) -> (BackupSettings, Vec<Option<Revision>>) {
+fn inputs(deps: &BackupDeps, settings: &BackupSettings) -> (BackupSettings, Vec<Option<Revision>>) {
     let secrets = settings.s3.iter().map(|s3| &s3.secret_key).chain([&settings.passphrase_secret]);
     let revision = |name: &String| Some(deps.store.row(Space::Secret, name.as_bytes()).ok()??.0);
     (settings.clone(), secrets.map(revision).collect())
 }
 
-/// The schedule with the new backup, or why there is none. Both are recorded.
-pub(super) async fn back_up(deps: &Deps, note: Note) -> Result<Schedule, String> {
+/// Makes a backup now, and returns the schedule with it. A failure is recorded too.
+pub async fn back_up(deps: &BackupDeps, note: Note) -> Result<Schedule, BackupError> {
     static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
     let _running = ONE_AT_A_TIME.lock().await;
-    deps.store.barrier(WRITE_DEADLINE).await.map_err(text)?;
+    deps.store.barrier(WRITE_DEADLINE).await?;
     let mut schedule = read(deps)?;
     let (backup, mut omissions) = match store(deps, &schedule.settings).await {
         Ok(stored) => stored,
-        Err(reason) => {
-            let reason = with_names(&format!("the backup failed: {reason}"));
+        Err(error) => {
+            let reason = with_names(&format!("the backup failed: {error}"));
             schedule.fail(now(), reason.clone());
             record(deps, &schedule, None).await?;
-            return Err(reason);
+            return Err(BackupError::Failed { reason, source: Box::new(error) });
         }
     };
     tracing::info!(name = backup.name, bytes = backup.bytes, "backup stored and read back");
@@ -84,7 +98,7 @@ pub(super) async fn back_up(deps: &Deps, note: Note) -> Result<Schedule, String>
     record(deps, &schedule, Some(note)).await?;
     omissions.extend(prune(deps, &schedule).await.err().map(|it| format!("older ones stay: {it}")));
     if !omissions.is_empty() {
-        deps.store.barrier(WRITE_DEADLINE).await.map_err(text)?;
+        deps.store.barrier(WRITE_DEADLINE).await?;
         schedule = read(deps)?;
         schedule
             .fail(now(), with_names(&format!("the backup was made, but {}", omissions.join("; "))));
@@ -93,38 +107,44 @@ pub(super) async fn back_up(deps: &Deps, note: Note) -> Result<Schedule, String>
     Ok(schedule)
 }
 
-fn read(deps: &Deps) -> Result<Schedule, String> {
-    let none = "no backups are scheduled: set `backups.passphrase_secret` in the settings";
-    Schedule::read(&deps.store).map_err(text)?.ok_or_else(|| none.to_owned())
+fn read(deps: &BackupDeps) -> Result<Schedule, BackupError> {
+    Schedule::read(&deps.store)?.ok_or(BackupError::NotScheduled)
 }
 
-async fn record(deps: &Deps, schedule: &Schedule, made: Option<Note>) -> Result<(), String> {
+async fn record(
+    deps: &BackupDeps,
+    schedule: &Schedule,
+    made: Option<Note>,
+) -> Result<(), BackupError> {
     let (unchanged, put) = schedule.write();
     let mut changes = vec![put];
-    changes.extend(made.iter().flat_map(|note| [note.into(), first_steps::backed_up()]));
-    deps.write("system", "backup", vec![unchanged], changes).await.map(drop).map_err(text)
+    changes.extend(made.iter().flat_map(|note| [note.into(), backed_up(now())]));
+    write(&deps.store, "system", "backup", vec![unchanged], changes).await?;
+    Ok(())
 }
 
 /// The backup, and the responding nodes that could not take a copy.
-async fn store(deps: &Deps, settings: &BackupSettings) -> Result<(Backup, Vec<String>), String> {
+async fn store(
+    deps: &BackupDeps,
+    settings: &BackupSettings,
+) -> Result<(Backup, Vec<String>), BackupError> {
     let at = now();
-    let name = file::name(&deps.unconfined_state().meta.cluster_id, at);
+    let name = file::name(&deps.store.state().meta.cluster_id, at);
     let (sealed, sha256, bytes) = seal(deps, &settings.passphrase_secret).await?;
     let mut backup = Backup { name: name.clone(), at, bytes, nodes: Vec::new() };
     if let Some(place) = &settings.s3 {
-        let bucket = storage_place::open(deps, place)?;
-        let content = tokio::fs::File::open(&sealed.0).await.map_err(text)?;
+        let bucket = open_bucket(deps, place)?;
+        let content = tokio::fs::File::open(&sealed.0).await?;
         let body = reqwest::Body::wrap_stream(ReaderStream::new(content));
-        bucket.put(&name, Payload { body, sha256: sha256.clone(), bytes }).await.map_err(|error| error.to_string())?;
-        if bucket.sha256(&name).await.map_err(|error| error.to_string())? != sha256 {
-            return Err("the object differs when it is read back".to_owned());
+        bucket.put(&name, Payload { body, sha256: sha256.clone(), bytes }).await?;
+        if bucket.sha256(&name).await? != sha256 {
+            return Err(BackupError::Corrupted);
         }
         return Ok((backup, Vec::new()));
     }
     let request = CopyRequest { directory: settings.directory.clone(), name, sha256 };
     let nodes = responding(deps);
-    let copies =
-        join_all(nodes.iter().map(|it| deps.backups.put(it.id, &request, &sealed.0))).await;
+    let copies = join_all(nodes.iter().map(|it| deps.copies.put(it.id, &request, &sealed.0))).await;
     let mut omissions = Vec::new();
     for (node, copy) in nodes.into_iter().zip(copies) {
         match copy {
@@ -132,21 +152,28 @@ async fn store(deps: &Deps, settings: &BackupSettings) -> Result<(Backup, Vec<St
             Err(reason) => omissions.push(format!("{} has no copy: {reason}", node.name)),
         }
     }
-    if backup.nodes.is_empty() { Err(omissions.join("; ")) } else { Ok((backup, omissions)) }
+    if backup.nodes.is_empty() {
+        return Err(BackupError::Copies(omissions.join("; ")));
+    }
+    Ok((backup, omissions))
+}
+
+fn open_bucket(deps: &BackupDeps, place: &S3Place) -> Result<Bucket, BackupError> {
+    let secret = (deps.secret_value)(&place.secret_key).map_err(BackupError::Secret)?;
+    let access = Access { place: place.clone(), secret, guard: Guard::of(&deps.store.state()) };
+    Ok(Bucket::new(access, &deps.lookup)?)
 }
 
 /// The sealed file, which has been opened again, with its sum and size.
-async fn seal(deps: &Deps, secret: &str) -> Result<(PartialFile, String, u64), String> {
+async fn seal(deps: &BackupDeps, secret: &str) -> Result<(PartialFile, String, u64), BackupError> {
     // As `snapshot restore` reads a file with it.
-    let passphrase = (deps.secret_value)(secret)?;
+    let passphrase = (deps.secret_value)(secret).map_err(BackupError::Secret)?;
     let passphrase = Secret::new(passphrase.expose().trim_end_matches(['\r', '\n']).to_owned());
     if passphrase.expose().chars().count() < SHORTEST_PASSPHRASE {
-        return Err(format!(
-            "secret `{secret}` must have at least {SHORTEST_PASSPHRASE} characters"
-        ));
+        return Err(BackupError::ShortPassphrase { secret: secret.to_owned() });
     }
-    let snapshot = deps.store.backup().await.map_err(text)?;
-    let (local, data_key) = (deps.backups.local.clone(), deps.data_key.clone());
+    let snapshot = deps.store.backup().await?;
+    let (local, data_key) = (deps.copies.local.clone(), deps.data_key.clone());
     let work = move || -> io::Result<_> {
         let (partial, to) = local.partial()?;
         file::seal(snapshot, &data_key.to_base64(), &passphrase, &to)?;
@@ -154,11 +181,11 @@ async fn seal(deps: &Deps, secret: &str) -> Result<(PartialFile, String, u64), S
         let sha256 = file::sha256(&partial.0)?;
         Ok((partial, sha256, to.metadata()?.len()))
     };
-    tokio::task::spawn_blocking(work).await.map_err(text)?.map_err(text)
+    Ok(tokio::task::spawn_blocking(work).await??)
 }
 
 /// Removes what is older than all in the record. A node that misses this catches up at the next backup.
-async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
+async fn prune(deps: &BackupDeps, schedule: &Schedule) -> Result<(), BackupError> {
     let backups = &schedule.record.backups;
     // Until the record is full, older files may be from before a change of the place and back.
     let is_full = backups.len() >= usize::from(schedule.settings.keep);
@@ -166,10 +193,10 @@ async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
         return Ok(());
     };
     if let Some(place) = &schedule.settings.s3 {
-        let bucket = storage_place::open(deps, place)?;
-        let names = bucket.list(&file::prefix(&deps.unconfined_state().meta.cluster_id)).await.map_err(|error| error.to_string())?;
+        let bucket = open_bucket(deps, place)?;
+        let names = bucket.list(&file::prefix(&deps.store.state().meta.cluster_id)).await?;
         for name in names.iter().filter(|name| file::is_expired(name, &oldest.name)) {
-            bucket.delete(name).await.map_err(|error| error.to_string())?;
+            bucket.delete(name).await?;
         }
         return Ok(());
     }
@@ -178,23 +205,20 @@ async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
     // One that could not take the newest keeps what it has.
     let mut nodes = responding(deps);
     nodes.retain(|node| newest.nodes.contains(&node.name));
-    join_all(nodes.iter().map(|node| deps.backups.prune(node.id, &request)))
+    join_all(nodes.iter().map(|node| deps.copies.prune(node.id, &request)))
         .await
         .into_iter()
-        .collect()
+        .collect::<Result<(), _>>()
+        .map_err(BackupError::Copies)
 }
 
 /// The members to copy to, by name. One that has not reported yet, as just after a start, is tried too.
-fn responding(deps: &Deps) -> Vec<Member> {
+fn responding(deps: &BackupDeps) -> Vec<Member> {
     let seen = deps.cluster.nodes();
     let is_silent =
         |member: &Member| seen.iter().any(|it| it.status.id == member.id && it.age_ms >= SILENT_MS);
-    let mut members: Vec<Member> = deps.unconfined_state().members.values().cloned().collect();
+    let mut members: Vec<Member> = deps.store.state().members.values().cloned().collect();
     members.retain(|member| member.id == deps.node || !is_silent(member));
     members.sort_by(|a, b| a.name.cmp(&b.name));
     members
-}
-
-fn text(error: impl std::error::Error + 'static) -> String {
-    ErrorChain(&error).to_string()
 }
