@@ -1,6 +1,5 @@
-//! What an account keeps for itself: private rows that no other account can read, of the account
-//! as it was made (one deleted and made anew under the same name begins with nothing). People from
-//! outside keep theirs for as long as they use it.
+//! Private data of an account, such as drafts and preferences, that no other account can read. An account that is
+//! deleted and created again under the same name starts with nothing. External users keep theirs while they use it.
 
 use super::{AccessError, Identity};
 use bytes::Bytes;
@@ -12,26 +11,26 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// Rows of people from outside go when they were not written for so long.
-const OUTSIDE_MS: u64 = 400 * 24 * 3_600_000;
-/// No account was made then: marks rows of people from outside.
-const NEVER: UnixMs = UnixMs(0);
+/// Rows of external users are removed when they have not been written for this long.
+const EXTERNAL_RETENTION_MS: u64 = 400 * 24 * 3_600_000;
+/// The creation time that marks the rows of external users, who have no account.
+const NO_ACCOUNT: UnixMs = UnixMs(0);
 
-/// An account that keeps something.
+/// The account that data belongs to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Owner {
     name: String,
-    made: UnixMs,
+    created: UnixMs,
 }
 
-/// One thing that is kept.
+/// A row of account data.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredValue<T> {
-    /// When the account was made.
+    /// When the account was created.
     made: UnixMs,
     /// When this was written.
     pub at: UnixMs,
-    /// Until when it is kept; `None` = as long as the account.
+    /// When it expires; `None` = with the account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<UnixMs>,
     pub value: T,
@@ -40,73 +39,67 @@ pub struct StoredValue<T> {
 impl Owner {
     /// The account behind an identity; `None` for a token or the node's own socket.
     pub fn of(state: &DeclaredState, identity: &Identity) -> Option<Self> {
-        if let Some(person) = &identity.outside {
-            // No name of an account begins so.
-            return Some(Self { name: format!("@{}", person.actor()), made: NEVER });
+        if let Some(person) = &identity.external {
+            // No account name starts with `@`.
+            return Some(Self { name: format!("@{}", person.actor()), created: NO_ACCOUNT });
         }
         let user = state.get(Kind::User, &identity.actor)?;
-        Some(Self { name: identity.actor.clone(), made: user.created })
+        Some(Self { name: identity.actor.clone(), created: user.created })
     }
 
-    /// As [`Owner::of`].
-    ///
-    /// # Errors
-    /// [`AccessError::NoAccount`].
-    pub fn must(state: &DeclaredState, identity: &Identity) -> Result<Self, AccessError> {
+    /// Like [`Owner::of`], but fails with [`AccessError::NoAccount`].
+    pub fn require(state: &DeclaredState, identity: &Identity) -> Result<Self, AccessError> {
         Self::of(state, identity)
             .ok_or_else(|| AccessError::NoAccount { actor: identity.actor.clone() })
     }
 
-    fn key(&self, what: &str) -> Bytes {
+    fn row_key(&self, key: &str) -> Bytes {
         // Neither names nor kinds have a slash.
-        format!("{}/{what}", self.name).into()
+        format!("{}/{key}", self.name).into()
     }
 
-    /// What is kept under `what`; what has ended or cannot be read counts as nothing.
-    ///
-    /// # Errors
-    /// The storage failed.
+    /// The value under `key`. One that has expired or cannot be parsed counts as missing.
     pub fn read<T: DeserializeOwned>(
         &self,
         store: &Store,
-        what: &str,
+        key: &str,
     ) -> Result<Option<StoredValue<T>>, StoreError> {
-        let row = store.row(Space::Account, &self.key(what))?;
-        let kept = row.and_then(|(_, row)| serde_json::from_slice::<StoredValue<T>>(&row).ok());
-        Ok(kept.filter(|kept| kept.made == self.made && !kept.is_over(now())))
+        let row = store.row(Space::Account, &self.row_key(key))?;
+        let stored = row.and_then(|(_, row)| serde_json::from_slice::<StoredValue<T>>(&row).ok());
+        Ok(stored.filter(|stored| stored.made == self.created && !stored.is_expired(now())))
     }
 
-    /// The change that keeps `value` for `keep_ms` milliseconds, or as long as the account.
-    pub fn put<T: Serialize>(&self, what: &str, value: T, keep_ms: Option<u64>) -> Change {
+    /// The change that stores `value` for `ttl_ms` milliseconds, or for as long as the account exists.
+    pub fn put<T: Serialize>(&self, key: &str, value: T, ttl_ms: Option<u64>) -> Change {
         let at = now();
-        let until = keep_ms.map(|keep| UnixMs(at.0 + keep));
-        let row = StoredValue { made: self.made, at, until, value };
+        let until = ttl_ms.map(|ttl| UnixMs(at.0 + ttl));
+        let row = StoredValue { made: self.created, at, until, value };
         let row = serde_json::to_vec(&row).unwrap_or_default();
-        Change::PutRow(Space::Account, self.key(what), row.into())
+        Change::PutRow(Space::Account, self.row_key(key), row.into())
     }
 
-    /// The change that forgets it.
-    pub fn forget(&self, what: &str) -> Change {
-        Change::DeleteRow(Space::Account, self.key(what))
+    /// The change that deletes the value under `key`.
+    pub fn delete(&self, key: &str) -> Change {
+        Change::DeleteRow(Space::Account, self.row_key(key))
     }
 }
 
 impl<T> StoredValue<T> {
-    fn is_over(&self, at: UnixMs) -> bool {
+    fn is_expired(&self, at: UnixMs) -> bool {
         self.until.is_some_and(|until| at >= until)
     }
 }
 
-/// Whether a row can go: its account is gone, or its time has passed.
+/// Whether a row can be removed: its account is gone, or it has expired.
 pub(super) fn has_ended(state: &DeclaredState, key: &[u8], row: &[u8], at: UnixMs) -> bool {
     let owner = key.split(|byte| *byte == b'/').next().unwrap_or_default();
     let owner = std::str::from_utf8(owner).unwrap_or_default();
-    let made = state.get(Kind::User, owner).map(|user| user.created);
-    let kept = serde_json::from_slice::<StoredValue<serde::de::IgnoredAny>>(row);
-    if let Ok(kept) = kept.as_ref()
-        && kept.made == NEVER
+    let created = state.get(Kind::User, owner).map(|user| user.created);
+    let stored = serde_json::from_slice::<StoredValue<serde::de::IgnoredAny>>(row);
+    if let Ok(stored) = stored.as_ref()
+        && stored.made == NO_ACCOUNT
     {
-        return kept.is_over(at) || at.since(kept.at) > OUTSIDE_MS;
+        return stored.is_expired(at) || at.since(stored.at) > EXTERNAL_RETENTION_MS;
     }
-    kept.map_or(true, |kept| made != Some(kept.made) || kept.is_over(at))
+    stored.map_or(true, |stored| created != Some(stored.made) || stored.is_expired(at))
 }

@@ -1,10 +1,10 @@
-//! Browsers that an account has signed in with before. They have counters of failed sign-ins of
-//! their own, so that whoever tries wrong passwords elsewhere does not lock the account's owner out.
+//! Browsers that an account has signed in with before. They have their own counters of failed sign-ins, so that an
+//! attacker who guesses passwords elsewhere does not lock the account's owner out.
 //!
-//! What says so is a cookie, sealed under the cluster's key: nothing is stored, every node can read
-//! it, and nobody but the cluster can make one. It is worth nothing by itself, and nothing at all
-//! for another account or after the password changed. An account has [`SLOTS`] such counters,
-//! however many browsers: its tries stay bounded, also for who got hold of every cookie.
+//! A cookie sealed with the cluster's data key marks such a browser: nothing is stored, every node can read it, and
+//! only the cluster can make one. It grants no access, and is invalid for another account or after a password change.
+//! An account has [`SLOTS`] counters however many browsers it has, so attempts are bounded even if every cookie is
+//! stolen.
 
 use super::AccessError;
 use serde::{Deserialize, Serialize};
@@ -16,16 +16,16 @@ use watchkeep_store::{Store, StoreError, command::Space};
 
 /// For how long a browser is known, in milliseconds.
 pub const LIFETIME_MS: u64 = 180 * 24 * 3_600_000;
-/// Counters of an account.
+/// Counters per account.
 const SLOTS: u8 = 8;
 const PURPOSE: &str = "device";
 
 #[derive(Serialize, Deserialize)]
 struct StoredDevice {
     v: u8,
-    /// As it was counted.
+    /// The user name under which attempts are counted.
     user: String,
-    /// Of the account; `None` = a directory vouched.
+    /// The revision of the account's password; `None` for an LDAP user.
     credential: Option<Revision>,
     slot: u8,
     until: UnixMs,
@@ -43,13 +43,10 @@ fn credential(store: &Store, user: &str) -> Result<Option<Revision>, StoreError>
     Ok(row.map(|(revision, _)| revision))
 }
 
-/// What the browser keeps after `user` has signed in, for the cookie.
-///
-/// # Errors
-/// The storage failed, or it cannot be sealed.
-pub fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessError> {
+/// The cookie's value for a browser with which `user` has just signed in.
+pub fn issue(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessError> {
     let [byte] = unguessable::bytes::<1>();
-    let kept = StoredDevice {
+    let device = StoredDevice {
         v: 1,
         user: user.to_owned(),
         credential: credential(store, user)?,
@@ -57,27 +54,24 @@ pub fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessEr
         until: UnixMs(now().0 + LIFETIME_MS),
     };
     let what = || format!("what a browser of {user} keeps");
-    let plain = serde_json::to_vec(&kept);
+    let plain = serde_json::to_vec(&device);
     let plain = plain.map_err(|error| AccessError::sealed(what(), error))?;
     key.seal(PURPOSE, &plain).map_err(|error| AccessError::sealed(what(), error))
 }
 
-/// Whether `user` has signed in before with the browser that shows `sealed`; whatever is wrong with
-/// it, it is as if there were none.
-///
-/// # Errors
-/// The storage failed.
-pub fn known(
+/// Whether `user` has signed in before with the browser that sent the cookie `sealed`. An invalid cookie is ignored.
+pub fn recognize(
     store: &Store,
     key: &DataKey,
     sealed: Option<&str>,
     user: &str,
 ) -> Result<Option<KnownDevice>, StoreError> {
     let plain = sealed.and_then(|sealed| key.unseal(PURPOSE, sealed).ok());
-    let kept = plain.and_then(|plain| serde_json::from_slice::<StoredDevice>(plain.expose()).ok());
-    let Some(kept) = kept.filter(|kept| kept.user == user && now() < kept.until) else {
+    let device =
+        plain.and_then(|plain| serde_json::from_slice::<StoredDevice>(plain.expose()).ok());
+    let Some(device) = device.filter(|device| device.user == user && now() < device.until) else {
         return Ok(None);
     };
-    let same = kept.credential == credential(store, user)?;
-    Ok(same.then_some(KnownDevice { slot: kept.slot % SLOTS }))
+    let same = device.credential == credential(store, user)?;
+    Ok(same.then_some(KnownDevice { slot: device.slot % SLOTS }))
 }

@@ -1,28 +1,26 @@
-//! Why somebody is refused, or nothing can be said of them.
+//! Errors of authentication and authorization.
 
 use std::error::Error;
 use watchkeep_store::{StoreError, WriteError};
 
-/// Why somebody is refused, or nothing can be said of them. The texts of refusals are for whoever asked.
+/// Why a client is refused, or could not be checked. The texts of refusals are shown to the client.
 #[derive(Debug, thiserror::Error)]
 pub enum AccessError {
-    /// A wrong secret, or an id that nobody has: not to be told apart.
+    /// A wrong secret or an unknown id; the client must not learn which.
     #[error("the token is not valid, or was revoked")]
     UnknownToken,
-    /// Right, but over.
     #[error("the token {id} has expired")]
     ExpiredToken { id: String },
-    /// The link of a screen, shown elsewhere than at its page.
+    /// A wall link, used for something other than its page.
     #[error("the link of a screen opens its own page and nothing else")]
     ScreenOnly,
-    /// Nowhere a role that is high enough.
+    /// The client does not have the role in any project.
     #[error("{what} needs the role {wanted}, {actor} is {highest}")]
     Role {
-        /// What was asked for.
+        /// The requested action.
         what: String,
-        /// Lowest role for it.
+        /// The lowest role that allows it.
         wanted: &'static str,
-        /// Who asked.
         actor: String,
         /// Their highest role, or `nothing`.
         highest: &'static str,
@@ -30,36 +28,30 @@ pub enum AccessError {
     /// The role is held for some projects, and is needed for all.
     #[error("{what} needs the role {wanted} everywhere, {actor} has it for some projects only")]
     NotEverywhere {
-        /// What was asked for.
+        /// The requested action.
         what: String,
-        /// Lowest role for it.
+        /// The lowest role that allows it.
         wanted: &'static str,
-        /// Who asked.
         actor: String,
     },
     /// A token or the node's own socket, where an account is needed.
     #[error("{actor} is not an account of this site and has no settings here")]
-    NoAccount {
-        /// Who asked.
-        actor: String,
-    },
+    NoAccount { actor: String },
     /// Too many wrong passwords or codes.
     #[error("too many failed sign-ins; try again in {seconds} s")]
-    TooManyTries {
-        /// Until the next try counts.
+    TooManyAttempts {
+        /// Until the next attempt is allowed.
         seconds: u64,
     },
-    /// What is kept sealed does not open, or cannot be sealed: a bug.
+    /// Sealing or unsealing failed, which is a bug.
     #[error("{what} cannot be used")]
     Sealed {
-        /// Whose, and what of it.
+        /// Describes the value and its owner.
         what: String,
         source: Box<dyn Error + Send + Sync>,
     },
-    /// The storage failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// What had to be written first was not.
     #[error(transparent)]
     Write(#[from] WriteError),
 }

@@ -1,9 +1,8 @@
-//! People whom somebody else vouches for: an OpenID provider, a directory.
+//! External users, whom an OpenID provider or an LDAP directory authenticates.
 //!
-//! They have no account here. Their session keeps who they are and those of their groups that
-//! were mapped when they signed in; what they may do is read anew from the settings for every
-//! request, so that a mapping that is taken away ends the access at once. History shows them as
-//! `oidc/NAME` and `ldap/NAME`: names of accounts have no slash, so nobody can take one's place.
+//! They have no account here. Their session stores who they are, and those of their groups that were mapped when they
+//! signed in. Their roles are read from the settings on every request, so removing a mapping ends their access at once.
+//! History shows them as `oidc/NAME` and `ldap/NAME`; account names have no slash, so the two cannot collide.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{
@@ -15,10 +14,10 @@ use watchkeep_scope::Access;
 
 /// Longest name, in bytes.
 const MAX_NAME: usize = 128;
-/// Longest text about somebody in the audit, in characters.
-const MAX_PROOF: usize = 300;
+/// Longest description of a user in the audit, in characters.
+const MAX_AUDIT_TEXT: usize = 300;
 
-/// Who vouches.
+/// Who authenticated the user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Provider {
@@ -29,7 +28,7 @@ pub enum Provider {
 }
 
 impl Provider {
-    /// Whether two names are of one group: directories do not tell `Shop` from `shop`.
+    /// Whether two names mean the same group. LDAP ignores case.
     fn is_same(self, one: &str, other: &str) -> bool {
         match self {
             Self::Oidc => one == other,
@@ -38,27 +37,27 @@ impl Provider {
     }
 }
 
-/// Somebody from outside, as a session keeps them.
+/// An external user, as stored in a session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     provider: Provider,
     /// The issuer, or the directory's address: a session ends when the settings name another.
     source: String,
-    /// What the provider calls them; never used again for another person.
+    /// The provider's id for them, which is never reused.
     subject: String,
     /// As history shows them, without the provider.
     name: String,
-    /// For people.
+    /// The display name.
     #[serde(default)]
     title: String,
     /// Those of their groups that the settings name.
     groups: Vec<String>,
-    /// Where one signs out at the provider.
+    /// The provider's sign-out URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     sign_out: Option<String>,
 }
 
-/// What a provider says of somebody.
+/// A user as the provider reports them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExternalIdentity {
     pub provider: Provider,
@@ -72,8 +71,9 @@ pub struct ExternalIdentity {
 
 impl Person {
     /// `None` when no group of theirs is mapped to a role.
-    pub fn of(settings: &SignInSettings, vouched: ExternalIdentity) -> Option<Self> {
-        let ExternalIdentity { provider, source, subject, name, title, groups, sign_out } = vouched;
+    pub fn of(settings: &SignInSettings, identity: ExternalIdentity) -> Option<Self> {
+        let ExternalIdentity { provider, source, subject, name, title, groups, sign_out } =
+            identity;
         let mut groups: Vec<String> = mapping(settings, provider, &source)
             .iter()
             .filter(|grant| groups.iter().any(|group| provider.is_same(group, &grant.group)))
@@ -93,29 +93,29 @@ impl Person {
         }
     }
 
-    /// For people; may be empty.
+    /// The display name; may be empty.
     pub fn title(&self) -> &str {
         &self.title
     }
 
-    /// Whether it is the same person: names may go from one to another.
+    /// Whether it is the same person. Names are not compared, since a provider may reassign them.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
-        let who = |it: &Self| (it.provider, it.source.clone(), it.subject.clone());
-        who(self) == who(other)
+        let id = |it: &Self| (it.provider, it.source.clone(), it.subject.clone());
+        id(self) == id(other)
     }
 
-    /// What the audit says of them besides their name.
-    pub fn proof(&self) -> String {
+    /// The subject and the source, for the audit.
+    pub fn audit_text(&self) -> String {
         let text = format!("subject {} of {}", self.subject, self.source);
-        text.chars().filter(|c| !c.is_control()).take(MAX_PROOF).collect()
+        text.chars().filter(|c| !c.is_control()).take(MAX_AUDIT_TEXT).collect()
     }
 
-    /// Where one signs out at the provider.
+    /// The provider's sign-out URL.
     pub fn sign_out(&self) -> Option<&str> {
         self.sign_out.as_deref()
     }
 
-    /// What they may do by the settings as they are; `None` when that is nothing any more.
+    /// Their access under the current settings; `None` if none of their groups is mapped any more.
     pub fn access(&self, state: &DeclaredState) -> Option<Access> {
         let settings = settings(state);
         let grants = mapping(&settings, self.provider, &self.source);
@@ -137,8 +137,7 @@ pub(crate) fn session_ms(state: &DeclaredState) -> u64 {
     u64::from(settings(state).session_hours) * 3_600_000
 }
 
-/// The one place that says which groups have which roles; nothing for another source than the
-/// declared one.
+/// The mapping from groups to roles. Empty unless `source` is the declared issuer or directory.
 fn mapping<'s>(settings: &'s SignInSettings, provider: Provider, source: &str) -> &'s [GroupGrant] {
     let declared = match provider {
         Provider::Oidc => settings.oidc.as_ref().map(|oidc| (&oidc.issuer, &oidc.grants)),
@@ -147,7 +146,7 @@ fn mapping<'s>(settings: &'s SignInSettings, provider: Provider, source: &str) -
     declared.filter(|(declared, _)| *declared == source).map_or(&[], |(_, grants)| grants)
 }
 
-/// Whether history can show a name: letters, digits and `._@+-`, which have one spelling only.
+/// Whether a name is safe to show in the history: only ASCII letters, digits and `._@+-`, so no look-alikes.
 pub fn is_name(text: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._@+-".contains(&byte);
     (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(allowed)

@@ -1,6 +1,5 @@
-//! Removes the rows of sessions that have ended, of counters whose window has passed and of what
-//! accounts kept that are gone, on the leader, so that they do not pile up where nobody signs in
-//! any more. What counts is decided when a row is read, so nothing depends on this but room.
+//! The leader's task that removes ended sessions, expired sign-in counters, the data of deleted accounts, and expired
+//! audit records. Validity is checked whenever a row is read, so this only saves space.
 
 use super::{account_data, audit, session, throttle, writes::write};
 use bytes::Bytes;
@@ -13,10 +12,8 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const EVERY: Duration = Duration::from_secs(10 * 60);
-/// Rows read, and deleted, at once.
-const STRIDE: usize = 500;
+const INTERVAL: Duration = Duration::from_secs(10 * 60);
+const BATCH_SIZE: usize = 500;
 
 pub struct Housekeeping(pub Store);
 
@@ -24,12 +21,12 @@ impl Task for Housekeeping {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        tokio::time::sleep(EVERY).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
         let (rows, records) =
-            (sweep(&self.0, now()).await, audit::keep::prune(&self.0, now()).await);
+            (sweep(&self.0, now()).await, audit::retention::prune(&self.0, now()).await);
         tracing::debug!(?rows, ?records, "expired rows and audit records removed");
         rows?;
         records?;
@@ -37,16 +34,15 @@ impl Task for Housekeeping {
     }
 }
 
-/// Removes what has ended at `at`; returns how many rows.
+/// Removes the rows that have expired at `at`, and returns how many.
 pub async fn sweep(store: &Store, at: UnixMs) -> Result<usize, StoreError> {
     let session_ended = |_: &Bytes, row: &Bytes| session::has_ended(store, row, at);
     let window_passed = |key: &Bytes, row: &Bytes| Ok(throttle::has_passed(key, row, at));
     let state = store.state();
-    let kept_too_long =
-        |key: &Bytes, row: &Bytes| Ok(account_data::has_ended(&state, key, row, at));
+    let data_expired = |key: &Bytes, row: &Bytes| Ok(account_data::has_ended(&state, key, row, at));
     Ok(sweep_space(store, Space::Session, session_ended).await?
         + sweep_space(store, Space::Login, window_passed).await?
-        + sweep_space(store, Space::Account, kept_too_long).await?)
+        + sweep_space(store, Space::Account, data_expired).await?)
 }
 
 async fn sweep_space(
@@ -56,13 +52,13 @@ async fn sweep_space(
 ) -> Result<usize, StoreError> {
     let (mut start, mut n_removed) = (Vec::new(), 0);
     loop {
-        let rows = store.rows(space, &start, STRIDE)?;
+        let rows = store.rows(space, &start, BATCH_SIZE)?;
         let Some((last, ..)) = rows.last() else { return Ok(n_removed) };
         start = [last, [0].as_slice()].concat();
         let (mut conditions, mut changes) = (Vec::new(), Vec::new());
         for (key, revision, row) in rows {
             if ended(&key, &row)? {
-                // Used meanwhile, on another node: then none of these go, and the next time all.
+                // If a row changes meanwhile, the whole batch is left for the next sweep.
                 conditions.push(Precondition::Row(space, key.clone(), Some(revision)));
                 changes.push(Change::DeleteRow(space, key));
             }

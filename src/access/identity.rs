@@ -1,8 +1,8 @@
-//! Somebody who is signed in, and what they are refused.
+//! An authenticated client, and checks of its roles.
 
 use super::{
     AccessError, Origin, external,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use std::sync::Arc;
 use watchkeep_model::{
@@ -12,7 +12,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Access;
 
-/// How somebody proved who they are.
+/// How a client authenticated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Via {
     /// Session cookie: changes need a proof of same origin.
@@ -23,25 +23,24 @@ pub enum Via {
     Socket,
 }
 
-/// Somebody who is signed in.
+/// An authenticated client.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
     /// As the history shows it: `alice`, `token/ci`, `local/0`.
     pub actor: String,
     /// What they may do where.
     pub access: Access,
-    /// How they proved it.
     pub via: Via,
-    /// Where the request comes from; put there by who reads it.
+    /// Where the request comes from. The web layer sets it.
     pub origin: Arc<Origin>,
-    /// Who vouched for somebody who has no account here.
-    pub outside: Option<Arc<external::Person>>,
+    /// Set for a user who signed in through OIDC or LDAP.
+    pub external: Option<Arc<external::Person>>,
 }
 
-/// Somebody, for as long as nothing about them changes.
-pub struct Holder {
+/// The result of checking a credential. It is valid until the declared state changes, or `until`.
+pub struct Authenticated {
     pub identity: Identity,
-    /// What they showed counts no longer then.
+    /// When the credential expires.
     pub until: Option<UnixMs>,
 }
 
@@ -52,24 +51,19 @@ pub fn account(state: &DeclaredState, name: &str) -> Option<spec::User> {
 }
 
 impl Identity {
-    /// Somebody who has proven who they are.
     #[must_use]
     pub fn new(actor: impl Into<String>, access: Access, via: Via) -> Self {
-        Self { actor: actor.into(), access, via, origin: Arc::default(), outside: None }
+        Self { actor: actor.into(), access, via, origin: Arc::default(), external: None }
     }
 
-    /// Somebody for whom a provider or a directory vouches.
     #[must_use]
-    pub fn vouched(self, outside: Option<Arc<external::Person>>) -> Self {
-        Self { outside, ..self }
+    pub fn with_external(self, external: Option<Arc<external::Person>>) -> Self {
+        Self { external, ..self }
     }
 }
 
 impl Identity {
-    /// Refuses those who do not have the role `wanted` everywhere.
-    ///
-    /// # Errors
-    /// [`AccessError::Role`], [`AccessError::NotEverywhere`].
+    /// Fails unless the client has the role `wanted` for all projects.
     pub fn must_be(&self, wanted: RoleName, what: &str) -> Result<(), AccessError> {
         if self.access.is_everywhere(wanted) {
             return Ok(());
@@ -82,11 +76,8 @@ impl Identity {
         })
     }
 
-    /// Refuses those who have the role `wanted` nowhere. A scope that selects no project yet is
-    /// somewhere: it is empty, not forbidden.
-    ///
-    /// # Errors
-    /// [`AccessError::Role`].
+    /// Fails unless the client has the role `wanted` in some scope. A scope that selects no project yet counts: it is
+    /// empty, not forbidden.
     pub fn must_be_somewhere(&self, wanted: RoleName, what: &str) -> Result<(), AccessError> {
         let highest = self.access.highest();
         if highest >= Some(wanted) {
@@ -100,32 +91,23 @@ impl Identity {
         })
     }
 
-    /// Refuses those who may change no object of a kind at all.
-    ///
-    /// # Errors
-    /// As [`Self::must_be`].
+    /// Fails unless the client may change some object of this kind.
     pub fn must_change(&self, kind: Kind, what: &str) -> Result<(), AccessError> {
         if policy::writes_somewhere(&self.access, kind) {
             return Ok(());
         }
-        self.must_have(policy::write_role(kind, Belonging::Projects), kind, what)
+        self.must_have(policy::write_role(kind, Ownership::Projects), kind, what)
     }
 
-    /// Refuses those who may see no object of a kind at all.
-    ///
-    /// # Errors
-    /// As [`Self::must_be`].
+    /// Fails unless the client may read some object of this kind.
     pub fn must_read(&self, kind: Kind, what: &str) -> Result<(), AccessError> {
         if policy::reads_somewhere(&self.access, kind) {
             return Ok(());
         }
-        self.must_have(policy::read_role(kind, Belonging::Projects), kind, what)
+        self.must_have(policy::read_role(kind, Ownership::Projects), kind, what)
     }
 
-    /// Refuses those who may change nothing at all.
-    ///
-    /// # Errors
-    /// [`AccessError::Role`].
+    /// Fails unless the client may change some object.
     pub fn must_change_something(&self, what: &str) -> Result<(), AccessError> {
         if Kind::ALL.iter().any(|kind| policy::writes_somewhere(&self.access, *kind)) {
             return Ok(());
@@ -133,7 +115,7 @@ impl Identity {
         self.must_be_somewhere(RoleName::Developer, what)
     }
 
-    /// The refusal of those who lack a role for a kind.
+    /// Requires `role` in some scope if the kind can be written within one, and otherwise everywhere.
     fn must_have(&self, role: RoleName, kind: Kind, what: &str) -> Result<(), AccessError> {
         if policy::is_written_in_scope(kind) {
             return self.must_be_somewhere(role, what);
@@ -142,7 +124,7 @@ impl Identity {
     }
 }
 
-/// A role as people write it.
+/// A role's name.
 #[must_use]
 pub const fn role_text(role: RoleName) -> &'static str {
     role.as_str()

@@ -1,15 +1,14 @@
-//! Who somebody is, what they may do, and what is remembered of it: accounts with their passwords, second
-//! factors, sessions and tokens as rows of the store, roles, the policies of routes, the audit.
+//! Authentication, authorization and the audit: passwords, second factors, sessions and tokens as rows of the store,
+//! roles, and the policies of routes.
 //!
 //! ```text
-//! what is shown ─► token, session ─► Identity ─► Policy: may they? ─► Visibility: what do they see?
+//! token or session ─► Identity ─► Policy: may they use the route? ─► Visibility: which objects do they see?
 //! ```
 //!
-//! Only hashes of secrets are stored. An identity is looked up anew for every request, so that a
-//! disabled account, a changed password or a revoked token counts at once on every node.
+//! Only hashes of secrets are stored. An identity is looked up again for every request, so a disabled account, a
+//! changed password or a revoked token takes effect at once on every node.
 //!
-//! Nothing here knows how it is asked: `web` reads headers and cookies, and makes answers of an
-//! [`AccessError`].
+//! Nothing here knows HTTP: `web` reads headers and cookies, and turns an [`AccessError`] into a response.
 
 pub mod account_data;
 pub mod audit;
@@ -33,7 +32,7 @@ mod writes;
 
 pub use audit::Origin;
 pub use error::AccessError;
-pub use identity::{Holder, account};
+pub use identity::{Authenticated, account};
 pub use identity::{Identity, Via, role_text};
 pub use policy::Policy;
 pub use visibility::Visibility;

@@ -9,58 +9,55 @@ use tokio::sync::Semaphore;
 use watchkeep_base::redact::Secret;
 
 /// Two at a time: each costs 19 MiB for some tens of milliseconds.
-static AT_ONCE: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(2));
+static HASHING_SLOTS: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(2));
 
 /// Matches no password and costs as much to check as a real one, so that unknown users take the
 /// same time as known ones.
-const NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$bm9ib2R5LW5vYm9keQ\
+const DECOY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$bm9ib2R5LW5vYm9keQ\
                       $AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/// Least characters of a password; the portal's forms are told with the page.
-pub const LEAST: usize = 10;
-/// Most characters: hashing must stay cheap.
-const MOST: usize = 1024;
-/// Least different characters: `aaaaaaaaaa` is long and no password.
-const LEAST_DIFFERENT: usize = 5;
+/// The shortest password, in characters. The portal's page passes it to the forms.
+pub const MIN_CHARS: usize = 10;
+/// The longest password, so that hashing stays cheap.
+const MAX_CHARS: usize = 1024;
+/// Rules out passwords like `aaaaaaaaaa`.
+const MIN_DISTINCT_CHARS: usize = 5;
 
-/// The first that guessers try, of at least [`LEAST`] characters, one a line in lower case.
+/// The most common passwords of at least [`MIN_CHARS`] characters, one per line, in lower case.
 const COMMON: &str = include_str!("common_passwords.txt");
 
-/// Why a password is not taken.
+/// Why a password is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TooWeak {
     /// Shorter than ten characters, or longer than 1024.
-    #[error("a password must have {LEAST} to {MOST} characters")]
+    #[error("a password must have {MIN_CHARS} to {MAX_CHARS} characters")]
     Length,
-    /// It holds the user's name, or is its part.
+    /// It is mostly the user's name.
     #[error("a password must not be made of the user's name")]
     Name,
     /// Few characters over and over.
-    #[error("a password must have at least {LEAST_DIFFERENT} different characters")]
+    #[error("a password must have at least {MIN_DISTINCT_CHARS} different characters")]
     Repeated,
-    /// Among the first that are guessed.
+    /// It is in the list of common passwords.
     #[error("this password is too common")]
     Common,
 }
 
-/// Whether a new password is good enough.
-///
-/// # Errors
-/// [`TooWeak`].
+/// Checks that a new password is strong enough.
 pub fn check_strength(user: &str, password: &Secret<String>) -> Result<(), TooWeak> {
     let text = password.expose();
     let n_chars = text.chars().count();
-    if !(LEAST..=MOST).contains(&n_chars) {
+    if !(MIN_CHARS..=MAX_CHARS).contains(&n_chars) {
         return Err(TooWeak::Length);
     }
-    // Secret as well: wiped when it goes.
+    // Also a secret, so that it is wiped on drop.
     let lower = Secret::new(text.to_lowercase());
     let lower = lower.expose().trim();
     let name = user.to_lowercase();
-    if is_of_name(&name, lower) {
+    if is_mostly_name(&name, lower) {
         return Err(TooWeak::Name);
     }
-    if text.chars().collect::<BTreeSet<char>>().len() < LEAST_DIFFERENT {
+    if text.chars().collect::<BTreeSet<char>>().len() < MIN_DISTINCT_CHARS {
         return Err(TooWeak::Repeated);
     }
     if COMMON.lines().any(|common| common == lower) {
@@ -69,22 +66,20 @@ pub fn check_strength(user: &str, password: &Secret<String>) -> Result<(), TooWe
     Ok(())
 }
 
-/// With a year or an exclamation mark in or behind it, it is still the name.
-fn is_of_name(name: &str, lower: &str) -> bool {
-    let little = |rest: &str| rest.chars().count() < LEAST / 2;
+/// Whether the password is the user's name with little added, such as a year or an exclamation mark.
+fn is_mostly_name(name: &str, lower: &str) -> bool {
+    let is_short = |rest: &str| rest.chars().count() < MIN_CHARS / 2;
     let letters = |text: &str| text.chars().filter(|c| c.is_alphabetic()).collect::<String>();
     let (bare, password) = (letters(name), Secret::new(letters(lower)));
     let password = password.expose();
-    // One or two letters are in everything.
-    let holds = bare.chars().count() > 2 && password.contains(&bare);
-    (!name.is_empty() && little(&lower.replace(name, "")))
-        || (holds && little(&password.replace(&bare, "")))
+    // A name of one or two letters would match almost anything.
+    let contains_name = bare.chars().count() > 2 && password.contains(&bare);
+    (!name.is_empty() && is_short(&lower.replace(name, "")))
+        || (contains_name && is_short(&password.replace(&bare, "")))
 }
 
-/// Hashes a password into a PHC string. Blocking: tens of milliseconds.
-///
-/// # Errors
-/// The hasher's words; only when the system has no memory or randomness.
+/// Hashes a password into a PHC string. Blocks for tens of milliseconds. Fails only when the system is out of memory or
+/// randomness.
 pub fn hash(password: &Secret<String>) -> Result<String, String> {
     let hash = Argon2::default()
         .hash_password(password.expose().as_bytes())
@@ -92,49 +87,43 @@ pub fn hash(password: &Secret<String>) -> Result<String, String> {
     Ok(hash.to_string())
 }
 
-/// Most memory that a hash may ask for, in KiB: it is asked for at every sign-in.
-const HASH_MOST_KIB: u32 = 256 << 10;
+/// The most memory that a hash may require, in KiB, since every sign-in allocates it.
+const MAX_HASH_KIB: u32 = 256 << 10;
 
-/// Why a text is no hash that somebody could sign in with.
+/// Why a text cannot be used as a password hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum NoHash {
-    /// Another algorithm, a part of one, or the password itself.
+pub enum InvalidHash {
+    /// Another algorithm, an incomplete hash, or the password itself.
     #[error("this is not an argon2id hash; `watchkeep user hash-password` makes one")]
     Malformed,
-    /// Each sign-in would take that much.
-    #[error("this hash takes more than {} MiB of memory at every sign-in", HASH_MOST_KIB >> 10)]
+    /// It requires too much memory.
+    #[error("this hash takes more than {} MiB of memory at every sign-in", MAX_HASH_KIB >> 10)]
     Costly,
 }
 
-/// Whether a text is a hash as [`hash`] makes them, whoever made it.
-///
-/// # Errors
-/// [`NoHash`], which does not repeat the text.
-pub fn check_hash(text: &str) -> Result<(), NoHash> {
-    let hash = PasswordHash::new(text).map_err(|_| NoHash::Malformed)?;
-    let is_whole = hash.algorithm.as_str() == "argon2id" && hash.salt.is_some();
-    let params = Params::try_from(&hash).map_err(|_| NoHash::Malformed)?;
-    if !is_whole || hash.hash.is_none() {
-        return Err(NoHash::Malformed);
+/// Checks that a text is a hash like those from [`hash`]. The error does not repeat the text.
+pub fn check_hash(text: &str) -> Result<(), InvalidHash> {
+    let hash = PasswordHash::new(text).map_err(|_| InvalidHash::Malformed)?;
+    let is_argon2id_with_salt = hash.algorithm.as_str() == "argon2id" && hash.salt.is_some();
+    let params = Params::try_from(&hash).map_err(|_| InvalidHash::Malformed)?;
+    if !is_argon2id_with_salt || hash.hash.is_none() {
+        return Err(InvalidHash::Malformed);
     }
-    if params.m_cost() > HASH_MOST_KIB { Err(NoHash::Costly) } else { Ok(()) }
+    if params.m_cost() > MAX_HASH_KIB { Err(InvalidHash::Costly) } else { Ok(()) }
 }
 
 /// [`hash`] on a thread for blocking work, a few at a time.
-///
-/// # Errors
-/// As [`hash`].
 pub async fn hash_off_thread(password: Secret<String>) -> Result<String, String> {
-    let _permit = AT_ONCE.acquire().await.map_err(|error| error.to_string())?;
+    let _permit = HASHING_SLOTS.acquire().await.map_err(|error| error.to_string())?;
     tokio::task::spawn_blocking(move || hash(&password)).await.map_err(|error| error.to_string())?
 }
 
-/// Whether the password belongs to the stored hash; the same work where there is none.
+/// Whether the password matches the stored hash. Takes as long when there is no hash.
 pub async fn verify(stored: Option<String>, password: Secret<String>) -> bool {
-    let Ok(_permit) = AT_ONCE.acquire().await else { return false };
+    let Ok(_permit) = HASHING_SLOTS.acquire().await else { return false };
     let known = stored.is_some();
     let checked = tokio::task::spawn_blocking(move || {
-        let text = stored.as_deref().unwrap_or(NOBODY);
+        let text = stored.as_deref().unwrap_or(DECOY_HASH);
         PasswordHash::new(text).is_ok_and(|hash| {
             Argon2::default().verify_password(password.expose().as_bytes(), &hash).is_ok()
         })
@@ -159,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_whole_argon2id_hash_is_one() {
+    fn only_a_complete_argon2id_hash_is_accepted() {
         assert_eq!(check_hash(&hash(&secret("correct horse battery")).unwrap()), Ok(()));
         for bad in [
             "",
@@ -168,20 +157,20 @@ mod tests {
             "$argon2id$v=19$m=19456,t=2,p=1",
             "$argon2i$v=19$m=19456,t=2,p=1$bm9ib2R5LW5vYm9keQ$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
         ] {
-            assert_eq!(check_hash(bad), Err(NoHash::Malformed), "{bad}");
+            assert_eq!(check_hash(bad), Err(InvalidHash::Malformed), "{bad}");
         }
-        let costly = NOBODY.replace("m=19456", "m=4194304");
-        assert_eq!(check_hash(&costly), Err(NoHash::Costly));
+        let costly = DECOY_HASH.replace("m=19456", "m=4194304");
+        assert_eq!(check_hash(&costly), Err(InvalidHash::Costly));
     }
 
     #[test]
-    fn the_stand_in_costs_what_a_real_hash_costs() {
+    fn the_decoy_costs_as_much_as_a_real_hash() {
         let real = hash(&secret("correct horse battery")).unwrap();
-        let (real, nobody) =
-            (PasswordHash::new(&real).unwrap(), PasswordHash::new(NOBODY).unwrap());
-        assert_eq!(real.params, nobody.params);
-        assert_eq!(real.algorithm, nobody.algorithm);
-        assert_eq!(real.hash.unwrap().len(), nobody.hash.unwrap().len());
+        let (real, decoy) =
+            (PasswordHash::new(&real).unwrap(), PasswordHash::new(DECOY_HASH).unwrap());
+        assert_eq!(real.params, decoy.params);
+        assert_eq!(real.algorithm, decoy.algorithm);
+        assert_eq!(real.hash.unwrap().len(), decoy.hash.unwrap().len());
     }
 
     #[test]
@@ -218,10 +207,10 @@ mod tests {
     }
 
     #[test]
-    fn the_list_of_common_passwords_is_small_and_in_the_form_it_is_compared_in() {
+    fn the_list_of_common_passwords_is_small_and_normalized() {
         assert!(COMMON.len() <= 10_000);
         for common in COMMON.lines() {
-            assert!(common.chars().count() >= LEAST, "{common}");
+            assert!(common.chars().count() >= MIN_CHARS, "{common}");
             assert_eq!(common, common.trim().to_lowercase());
         }
     }

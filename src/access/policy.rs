@@ -1,7 +1,7 @@
 //! Who may do what. Every route declares a [`Policy`]; the router cannot be built without one.
 //!
-//! What changing or reading an object needs depends on whose it is: people look after what is
-//! their project's, operators after what is shared.
+//! The role needed to read or change an object depends on its ownership: developers manage the objects of their
+//! projects, and operators the shared ones.
 
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_scope::{Access, Owner, Projects};
@@ -9,40 +9,37 @@ use watchkeep_scope::{Access, Owner, Projects};
 /// Who may use a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Policy {
-    /// Everybody: health, the sign-in page, signing in.
+    /// Anyone: health, the sign-in page, signing in.
     Open,
-    /// Whoever has a signed link, which says what it is good for. A session counts for nothing here,
-    /// so a plain form will do.
+    /// Anyone with a signed link, which states what it allows. A session is ignored, so a plain form needs no CSRF
+    /// protection.
     Link,
-    /// Whoever is signed in, whatever the role.
+    /// Any authenticated client, whatever its role.
     SignedIn,
     /// This role or a higher one, everywhere.
     Role(RoleName),
-    /// This role or a higher one in some project at least; the handler sees and changes only what
-    /// lies within the projects in which it is held.
+    /// This role or a higher one in at least one project. The handler reads and changes only the projects in which the
+    /// client has it.
     Within(RoleName),
-    /// Whoever may read objects of this kind somewhere; the handler shows those alone.
+    /// Clients that may read some objects of this kind. The handler returns only those.
     Read(Kind),
-    /// Whoever may change objects of this kind somewhere; the handler asks for each whether it is
-    /// one of them.
+    /// Clients that may change some objects of this kind. The handler checks each object.
     Write(Kind),
-    /// Whoever may change anything somewhere; the handler asks for each object.
+    /// Clients that may change some object. The handler checks each object.
     WriteSome,
     /// Only with a bearer token or over the node's own socket, never with a session cookie:
     /// programs that post to us.
     Program(RoleName),
 }
 
-/// Whose an object is, as far as roles ask.
+/// Whether an object belongs to projects, which decides the role that it needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Belonging {
-    /// It belongs to projects.
+pub enum Ownership {
     Projects,
-    /// It belongs to nobody in particular.
     Shared,
 }
 
-impl From<&Owner> for Belonging {
+impl From<&Owner> for Ownership {
     fn from(owner: &Owner) -> Self {
         match owner {
             Owner::Projects(_) => Self::Projects,
@@ -53,26 +50,26 @@ impl From<&Owner> for Belonging {
 
 /// Lowest role that may read objects of a kind.
 #[must_use]
-pub const fn read_role(kind: Kind, whose: Belonging) -> RoleName {
-    match (kind, whose) {
+pub const fn read_role(kind: Kind, ownership: Ownership) -> RoleName {
+    match (kind, ownership) {
         (Kind::User | Kind::Token | Kind::Role, _) => RoleName::Admin,
         // A channel's URL often holds the secret of a chat robot.
-        (Kind::Channel | Kind::Secret, Belonging::Shared) => RoleName::Operator,
-        (Kind::Channel | Kind::Secret, Belonging::Projects) => RoleName::Developer,
+        (Kind::Channel | Kind::Secret, Ownership::Shared) => RoleName::Operator,
+        (Kind::Channel | Kind::Secret, Ownership::Projects) => RoleName::Developer,
         _ => RoleName::Viewer,
     }
 }
 
 /// Lowest role that may change objects of a kind.
 #[must_use]
-pub const fn write_role(kind: Kind, whose: Belonging) -> RoleName {
-    match (kind, whose) {
+pub const fn write_role(kind: Kind, ownership: Ownership) -> RoleName {
+    match (kind, ownership) {
         (Kind::User | Kind::Token | Kind::Role | Kind::Settings | Kind::Region, _) => {
             RoleName::Admin
         }
         (Kind::RuleTest, _) => RoleName::Developer,
-        // Who is told, and what is held back, of one's own.
-        (kind, Belonging::Projects)
+        // Developers manage the notifications and silences of their own projects.
+        (kind, Ownership::Projects)
             if is_written_in_scope(kind) && !matches!(kind, Kind::Target) =>
         {
             RoleName::Developer
@@ -81,7 +78,7 @@ pub const fn write_role(kind: Kind, whose: Belonging) -> RoleName {
     }
 }
 
-/// Whether people with a scope may see some of the objects of a kind.
+/// Whether scoped users may see some objects of a kind.
 #[must_use]
 pub const fn is_scoped(kind: Kind) -> bool {
     !matches!(
@@ -97,7 +94,7 @@ pub const fn is_scoped(kind: Kind) -> bool {
     )
 }
 
-/// Whether people with a scope may change objects of a kind that lie within it.
+/// Whether scoped users may change objects of a kind within their scope.
 #[must_use]
 pub const fn is_written_in_scope(kind: Kind) -> bool {
     matches!(
@@ -121,49 +118,48 @@ pub const fn is_written_in_scope(kind: Kind) -> bool {
     )
 }
 
-/// Where somebody may change objects of a kind.
+/// The projects in which objects of a kind may be changed.
 #[must_use]
-pub fn writable(access: &Access, kind: Kind, whose: Belonging) -> Projects {
-    access.changing(kind, write_role(kind, whose))
+pub fn writable(access: &Access, kind: Kind, ownership: Ownership) -> Projects {
+    access.changing(kind, write_role(kind, ownership))
 }
 
-/// Where somebody may see objects of a kind: where the role to read is held, or they may be
-/// changed.
+/// The projects in which objects of a kind may be read. Permission to change includes permission to read.
 #[must_use]
-pub fn readable(access: &Access, kind: Kind, whose: Belonging) -> Projects {
-    access.within(read_role(kind, whose)).union(&writable(access, kind, whose))
+pub fn readable(access: &Access, kind: Kind, ownership: Ownership) -> Projects {
+    access.within(read_role(kind, ownership)).union(&writable(access, kind, ownership))
 }
 
-/// Whether somebody may change some object of a kind.
+/// Whether some object of a kind may be changed.
 #[must_use]
 pub fn writes_somewhere(access: &Access, kind: Kind) -> bool {
     if !is_written_in_scope(kind) {
-        return writable(access, kind, Belonging::Shared).is_all();
+        return writable(access, kind, Ownership::Shared).is_all();
     }
-    access.changes_somewhere(kind, write_role(kind, Belonging::Projects))
+    access.changes_somewhere(kind, write_role(kind, Ownership::Projects))
 }
 
-/// Whether somebody may see some object of a kind.
+/// Whether some object of a kind may be read.
 #[must_use]
 pub fn reads_somewhere(access: &Access, kind: Kind) -> bool {
     if !is_scoped(kind) {
-        return readable(access, kind, Belonging::Shared).is_all();
+        return readable(access, kind, Ownership::Shared).is_all();
     }
-    access.highest() >= Some(read_role(kind, Belonging::Projects)) || writes_somewhere(access, kind)
+    access.highest() >= Some(read_role(kind, Ownership::Projects)) || writes_somewhere(access, kind)
 }
 
-/// What a request is about at most.
+/// The projects that a request under `policy` may touch.
 #[must_use]
-pub fn seen(policy: Policy, access: &Access) -> Projects {
+pub fn visible_projects(policy: Policy, access: &Access) -> Projects {
     match policy {
         Policy::Within(role) => access.within(role),
-        Policy::Read(kind) => readable(access, kind, Belonging::Projects),
-        Policy::Write(kind) => writable(access, kind, Belonging::Projects),
+        Policy::Read(kind) => readable(access, kind, Ownership::Projects),
+        Policy::Write(kind) => writable(access, kind, Ownership::Projects),
         Policy::WriteSome => {
-            let all = Kind::ALL.iter().map(|kind| writable(access, *kind, Belonging::Projects));
+            let all = Kind::ALL.iter().map(|kind| writable(access, *kind, Ownership::Projects));
             all.fold(Projects::only::<&str>([]), |all, more| all.union(&more))
         }
-        // What is not for people with a scope is seen whole by those who pass.
+        // These policies do not narrow what the client can see.
         Policy::Open | Policy::Link | Policy::SignedIn | Policy::Role(_) | Policy::Program(_) => {
             access.visible()
         }
@@ -174,13 +170,13 @@ pub fn seen(policy: Policy, access: &Access) -> Projects {
 mod tests {
     use super::*;
 
-    const BOTH: [Belonging; 2] = [Belonging::Projects, Belonging::Shared];
+    const BOTH: [Ownership; 2] = [Ownership::Projects, Ownership::Shared];
 
     #[test]
     fn nobody_below_admin_reads_or_changes_accounts() {
         for kind in [Kind::User, Kind::Token, Kind::Role] {
-            for whose in BOTH {
-                let roles = (read_role(kind, whose), write_role(kind, whose));
+            for ownership in BOTH {
+                let roles = (read_role(kind, ownership), write_role(kind, ownership));
                 assert_eq!(roles, (RoleName::Admin, RoleName::Admin));
             }
         }
@@ -188,16 +184,16 @@ mod tests {
 
     #[test]
     fn viewers_change_nothing() {
-        let lowest = |kind: &Kind| BOTH.map(|whose| write_role(*kind, whose));
+        let lowest = |kind: &Kind| BOTH.map(|ownership| write_role(*kind, ownership));
         assert!(Kind::ALL.iter().flat_map(lowest).all(|role| role > RoleName::Viewer));
     }
 
     #[test]
-    fn what_is_shared_takes_no_lower_role_than_what_is_a_projects() {
+    fn shared_objects_need_at_least_the_role_that_project_objects_need() {
         for kind in Kind::ALL {
-            let [own, shared] = BOTH.map(|whose| write_role(*kind, whose));
+            let [own, shared] = BOTH.map(|ownership| write_role(*kind, ownership));
             assert!(own <= shared, "{kind}");
-            let [own, shared] = BOTH.map(|whose| read_role(*kind, whose));
+            let [own, shared] = BOTH.map(|ownership| read_role(*kind, ownership));
             assert!(own <= shared, "{kind}");
             assert!(is_scoped(*kind) || !is_written_in_scope(*kind), "{kind}");
         }

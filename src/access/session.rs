@@ -1,16 +1,16 @@
 //! Sessions: a random id in a cookie, its hash as the key of a replicated row.
 //!
-//! A session ends when it expires, is signed out, was idle for too long, or when the account's
-//! credential changes (which also covers an account deleted and made anew) or the account was
-//! disabled, also where it was enabled again. That of somebody from outside ends when the settings
-//! give them nothing any more, and after the hours that the settings say: nobody tells us who left.
+//! A session ends when it expires, is signed out or is idle for too long. It also ends when the account's password
+//! changes (which covers an account that is deleted and created again), or when the account is disabled, even if it is
+//! enabled again. An external user's session ends when the settings give them no role, and after `session_hours`,
+//! because the provider does not tell us who has left.
 
 mod list;
 
 pub use list::{Selection, SessionView, all, handle};
 
 use super::{
-    Holder, Identity, Origin, Via, account,
+    Authenticated, Identity, Origin, Via, account,
     external::{self, Person},
     writes::write,
 };
@@ -27,13 +27,13 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// A session lives at most so long.
+/// The longest lifetime of a session.
 pub const LIFETIME_MS: u64 = 7 * 24 * 3_600_000;
-/// Ends when unused for so long.
+/// A session ends when it is unused for this long.
 pub const IDLE_MS: u64 = 24 * 3_600_000;
-/// `last` is written again at most so often, so that reading pages does not fill the log.
+/// `last` is updated at most this often, so that reading pages does not fill the log.
 const TOUCH_MS: u64 = 30 * 60_000;
-/// …and so often where it is used from elsewhere.
+/// The same when the session is used from a new address.
 const MOVED_MS: u64 = 60_000;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Row {
@@ -43,24 +43,24 @@ struct Row {
     expires: UnixMs,
     #[serde(flatten)]
     grounds: Grounds,
-    /// Where it was opened, and what with.
+    /// The address and the user agent at sign-in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     from: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     agent: Option<String>,
-    /// Where it was used last, when that was elsewhere.
+    /// The address of the last use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     last_from: Option<String>,
-    /// Who vouched for somebody who has no account here. A release that does not know the field
-    /// finds no credential and takes the session for ended.
+    /// Set for an external user. A release that does not know the field finds no credential, and treats the session as
+    /// ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     outside: Option<Arc<Person>>,
 }
 
-/// What the session of an account stands on: when any of it changed, it has ended.
+/// The revisions of an account that its sessions depend on. When one changes, they end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grounds {
-    /// When the credential it was opened with last changed.
+    /// When the password last changed.
     pub credential: Revision,
     /// When the account was last disabled; `None` = never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -75,7 +75,7 @@ pub fn disabled_row(user: &str) -> Bytes {
 }
 
 impl Grounds {
-    /// Those of an account as it is; `None` = it has no credential.
+    /// The account's current revisions; `None` if it has no password.
     pub fn of(store: &Store, user: &str) -> Result<Option<Self>, StoreError> {
         let last = |row: Option<(Revision, Bytes)>| row.map(|(revision, _)| revision);
         let disabled = last(store.row(Space::Credential, &disabled_row(user))?);
@@ -83,14 +83,13 @@ impl Grounds {
         Ok(credential.map(|credential| Self { credential, disabled }))
     }
 
-    /// Of somebody from outside: none here.
+    /// For external users, who have no account.
     const NONE: Self = Self { credential: Revision(0), disabled: None };
 }
 
-/// How long a session of somebody from outside, or of an account, lives at most by the settings as
-/// they are.
-pub fn lifetime_ms(state: &DeclaredState, is_outside: bool) -> u64 {
-    if is_outside { external::session_ms(state).min(LIFETIME_MS) } else { LIFETIME_MS }
+/// The longest lifetime of a session under the current settings.
+pub fn lifetime_ms(state: &DeclaredState, is_external: bool) -> u64 {
+    if is_external { external::session_ms(state).min(LIFETIME_MS) } else { LIFETIME_MS }
 }
 
 impl Row {
@@ -100,19 +99,19 @@ impl Row {
         self.expires.min(UnixMs(self.created.0 + lifetime_ms(state, true)))
     }
 
-    fn is_over(&self, at: UnixMs, state: &DeclaredState) -> bool {
+    fn is_expired(&self, at: UnixMs, state: &DeclaredState) -> bool {
         at >= self.end(state) || at.since(self.last) > IDLE_MS
     }
 
-    /// Whether the account has another credential, or was disabled, since.
-    fn is_replaced(&self, store: &Store) -> Result<bool, StoreError> {
+    /// Whether the account's password has changed, or the account was disabled, since the sign-in.
+    fn is_revoked(&self, store: &Store) -> Result<bool, StoreError> {
         if self.outside.is_some() {
             return Ok(false);
         }
         Ok(Grounds::of(store, &self.user)? != Some(self.grounds))
     }
 
-    /// What the holder may do now; `None` = may not even be here.
+    /// The user's current access; `None` if they may not sign in any more.
     fn access(&self, state: &DeclaredState) -> Option<Access> {
         match &self.outside {
             Some(person) => person.access(state),
@@ -130,8 +129,8 @@ pub fn open(user: &str, grounds: Grounds, origin: &Origin) -> (String, Change) {
     open_as(user, grounds, None, origin)
 }
 
-/// As [`open`], for somebody from outside.
-pub fn open_outside(person: Arc<Person>, origin: &Origin) -> (String, Change) {
+/// Like [`open`], for an external user.
+pub fn open_external(person: Arc<Person>, origin: &Origin) -> (String, Change) {
     open_as(&person.actor(), Grounds::NONE, Some(person), origin)
 }
 
@@ -167,42 +166,47 @@ pub fn close(id: &str) -> Change {
     Change::DeleteRow(Space::Session, key(id))
 }
 
-/// Who holds a session; `None` when it ended.
-pub fn find(store: &Store, id: &str) -> Result<Option<Holder>, StoreError> {
+/// Authenticates a session id; `None` if the session has ended.
+pub fn find(store: &Store, id: &str) -> Result<Option<Authenticated>, StoreError> {
     let Some((_, row)) = read(store, id)? else { return Ok(None) };
     let state = store.state();
-    if row.is_over(now(), &state) || row.is_replaced(store)? {
+    if row.is_expired(now(), &state) || row.is_revoked(store)? {
         return Ok(None);
     }
     let Some(access) = row.access(&state) else { return Ok(None) };
     let until = row.end(&state).min(UnixMs(row.last.0 + IDLE_MS));
-    let identity = Identity::new(row.user, access, Via::Session).vouched(row.outside);
-    Ok(Some(Holder { identity, until: Some(until) }))
+    let identity = Identity::new(row.user, access, Via::Session).with_external(row.outside);
+    Ok(Some(Authenticated { identity, until: Some(until) }))
 }
 
 fn read(store: &Store, id: &str) -> Result<Option<(Revision, Row)>, StoreError> {
-    let Some((seen, bytes)) = store.row(Space::Session, &key(id))? else { return Ok(None) };
-    Ok(serde_json::from_slice(&bytes).ok().map(|row| (seen, row)))
+    let Some((revision, bytes)) = store.row(Space::Session, &key(id))? else { return Ok(None) };
+    Ok(serde_json::from_slice(&bytes).ok().map(|row| (revision, row)))
 }
 
-/// Takes note that a session that counts was used; returns at once.
-pub fn used(store: &Store, id: &str, from: Option<IpAddr>) -> Result<(), StoreError> {
-    let Some((seen, row)) = read(store, id)? else { return Ok(()) };
+/// Records the use of a valid session, in the background.
+pub fn record_use(store: &Store, id: &str, from: Option<IpAddr>) -> Result<(), StoreError> {
+    let Some((revision, row)) = read(store, id)? else { return Ok(()) };
     let at = now();
     let from = from.map(|address| address.to_canonical().to_string());
     let moved = from.is_some() && from != row.last_from.clone().or_else(|| row.from.clone());
     if at.since(row.last) > if moved { MOVED_MS } else { TOUCH_MS } {
         let last_from = from.or_else(|| row.last_from.clone());
-        // In the background: a page must not wait for a write.
-        tokio::spawn(touch(store.clone(), id.to_owned(), seen, Row { last: at, last_from, ..row }));
+        // A page must not wait for a write.
+        tokio::spawn(touch(
+            store.clone(),
+            id.to_owned(),
+            revision,
+            Row { last: at, last_from, ..row },
+        ));
     }
     Ok(())
 }
 
-/// Remembers the use of the row as it was `seen`. One that ended meanwhile, by this very request
-/// or on a node that is ahead of this one, must not come back.
-async fn touch(store: Store, id: String, seen: Revision, row: Row) {
-    let unchanged = Precondition::Row(Space::Session, key(&id), Some(seen));
+/// Writes the row only if it is still at `revision`. A session that has ended meanwhile, by this very request or on a
+/// node that is ahead of this one, must not come back.
+async fn touch(store: Store, id: String, revision: Revision, row: Row) {
+    let unchanged = Precondition::Row(Space::Session, key(&id), Some(revision));
     let changes = vec![put(&id, &row)];
     let written = write(&store, "system", "session used", vec![unchanged], changes).await;
     if let Err(error) = written {
@@ -210,10 +214,10 @@ async fn touch(store: Store, id: String, seen: Revision, row: Row) {
     }
 }
 
-/// Whether a session's row can go: nobody can use it any more.
+/// Whether a session can no longer be used, so that its row can be removed.
 pub(super) fn has_ended(store: &Store, row: &Bytes, at: UnixMs) -> Result<bool, StoreError> {
     let Ok(row) = serde_json::from_slice::<Row>(row) else { return Ok(true) };
-    Ok(row.is_over(at, &store.state()) || row.is_replaced(store)?)
+    Ok(row.is_expired(at, &store.state()) || row.is_revoked(store)?)
 }
 
 #[cfg(test)]
@@ -228,12 +232,12 @@ mod tests {
         let (id, open) = open("vera", Grounds::NONE, &Origin::default());
         write(&store, "vera", "signed in", Vec::new(), vec![open]).await.unwrap();
         let row = || store.row(Space::Session, &key(&id)).unwrap();
-        let (seen, bytes) = row().unwrap();
+        let (revision, bytes) = row().unwrap();
         let used = serde_json::from_slice::<Row>(&bytes).unwrap();
-        touch(store.clone(), id.clone(), seen, used.clone()).await;
-        let (seen, _) = row().filter(|(now, _)| *now > seen).expect("a use is recorded");
+        touch(store.clone(), id.clone(), revision, used.clone()).await;
+        let (revision, _) = row().filter(|(now, _)| *now > revision).expect("a use is recorded");
         write(&store, "vera", "signed out", Vec::new(), vec![close(&id)]).await.unwrap();
-        touch(store.clone(), id.clone(), seen, used).await;
+        touch(store.clone(), id.clone(), revision, used).await;
         assert_eq!(row(), None);
     }
 }

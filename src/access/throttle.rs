@@ -1,9 +1,9 @@
-//! Failed sign-ins, counted in the store so that tries through another node count too.
+//! Rate limits for sign-ins. The counters are in the store, so attempts through every node count.
 //!
-//! A try is counted *before* the password is looked at and given back when it was right: many
-//! tries at the same moment cannot slip through. Ten a minute for each account, for browsers it is
-//! known to use ([`super::device`]) and for each source address (an IPv6 /64 counts as one); codes of a second factor have a longer window of their
-//! own, since there are only a million of them.
+//! An attempt is counted *before* the password is checked, and refunded if it was right, so concurrent attempts cannot
+//! slip through. The limit is ten a minute for each account, for its known browsers ([`super::device`]), and for each
+//! source address (an IPv6 /64 counts as one). Second-factor codes have a longer window of their own, since there are
+//! only a million of them.
 
 use super::{AccessError, device::KnownDevice, writes::write};
 use bytes::Bytes;
@@ -17,9 +17,9 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Failed tries allowed within [`WINDOW_MS`].
+/// Failed attempts allowed within [`WINDOW_MS`].
 pub const LIMIT: u32 = 10;
-/// Length of the window, from its first try.
+/// Length of the window, from its first attempt.
 pub const WINDOW_MS: u64 = 60_000;
 /// The same for codes of a second factor.
 pub const CODE_WINDOW_MS: u64 = 3_600_000;
@@ -35,31 +35,30 @@ struct Count {
 pub struct CountedCode(Bytes);
 
 impl CountedCode {
-    /// The change that lets the account begin anew after the right code.
-    pub fn give_back(&self) -> Change {
+    /// The change that resets the counter after a correct code.
+    pub fn reset(&self) -> Change {
         Change::DeleteRow(Space::Login, self.0.clone())
     }
 }
 
-/// A try that has been counted.
+/// A sign-in attempt that has been counted.
 #[derive(Debug)]
 pub struct SignInAttempt {
     account: Bytes,
     source: Bytes,
-    /// Begin of the source's window that it was counted in.
+    /// The start of the source's window in which it was counted.
     window: UnixMs,
 }
 
 impl SignInAttempt {
-    /// The change that lets the account, or its browser, begin anew after the right password.
-    pub fn forgive(&self) -> Change {
+    /// The change that resets the counter of the account, or of its browser, after a correct password.
+    pub fn reset_account(&self) -> Change {
         Change::DeleteRow(Space::Login, self.account.clone())
     }
 
-    /// Gives the source its one try back after the right password: not more, else one good account
-    /// would free a guesser. What others counted meanwhile stays. Best effort: one that is lost
-    /// is a try less.
-    pub async fn give_back(&self, store: &Store) {
+    /// Refunds this one attempt to the source address after a correct password. A full reset would let an attacker with
+    /// one valid account guess without limit. Best effort: if the write is lost, the source has one attempt less.
+    pub async fn refund_source(&self, store: &Store) {
         for _ in 0..8 {
             let Ok(Some((before, row))) = store.row(Space::Login, &self.source) else {
                 return;
@@ -83,7 +82,7 @@ fn put(key: &Bytes, count: Count) -> Change {
     Change::PutRow(Space::Login, key.clone(), value.into())
 }
 
-/// Keys are hashes: names somebody tried do not end up in the store, and have one length.
+/// Keys are hashes, so that attempted names do not end up in the store, and have a fixed length.
 fn key(space: char, text: &str) -> Bytes {
     let digest = Sha256::digest(text.as_bytes());
     Bytes::from(format!("{space}/{}", data_encoding::HEXLOWER.encode(&digest[..16])))
@@ -99,11 +98,8 @@ fn source_text(address: IpAddr) -> String {
     }
 }
 
-/// Counts a try. One from a browser that the account is known to use counts for that browser, not
-/// for the account: others cannot use its tries up.
-///
-/// # Errors
-/// [`AccessError::TooManyTries`] beyond the limit, [`AccessError::Write`] without quorum.
+/// Counts an attempt. One from a known browser counts for that browser instead of the account, so that others cannot
+/// use up its attempts. Fails beyond the limit, and without a quorum.
 pub async fn count(
     store: &Store,
     user: &str,
@@ -126,18 +122,15 @@ pub async fn count(
         let changes = vec![put(&account, account_count), put(&source, source_count)];
         match write(store, "system", "sign-in tried", preconditions, changes).await {
             Ok(_) => return Ok(SignInAttempt { account, source, window: source_count.from }),
-            // Somebody else tried at the same moment: count on top of theirs.
+            // A concurrent attempt changed a counter: read it again.
             Err(WriteError::Precondition(_)) => {}
             Err(error) => return Err(error.into()),
         }
     }
-    Err(AccessError::TooManyTries { seconds: 1 })
+    Err(AccessError::TooManyAttempts { seconds: 1 })
 }
 
-/// Counts a code of a second factor, before it is looked at.
-///
-/// # Errors
-/// As [`count`].
+/// Counts a second-factor code before it is checked. Fails like [`count`].
 pub async fn count_code(store: &Store, user: &str) -> Result<CountedCode, AccessError> {
     let code = key(CODE, user);
     for _ in 0..8 {
@@ -150,7 +143,7 @@ pub async fn count_code(store: &Store, user: &str) -> Result<CountedCode, Access
             Err(error) => return Err(error.into()),
         }
     }
-    Err(AccessError::TooManyTries { seconds: 1 })
+    Err(AccessError::TooManyAttempts { seconds: 1 })
 }
 
 /// Marks the counters of codes.
@@ -170,13 +163,13 @@ fn next(store: &Store, key: &Bytes, at: UnixMs) -> Result<(Option<Revision>, Cou
         None => Ok((before, Count { n: 1, from: at })),
         Some(count) if count.n >= LIMIT => {
             let seconds = (window_ms - at.since(count.from)).div_ceil(1000);
-            Err(AccessError::TooManyTries { seconds })
+            Err(AccessError::TooManyAttempts { seconds })
         }
         Some(count) => Ok((before, Count { n: count.n + 1, ..count })),
     }
 }
 
-/// Whether a counter's row can go.
+/// Whether a counter's window has passed, so that its row can be removed.
 pub(super) fn has_passed(key: &Bytes, row: &Bytes, at: UnixMs) -> bool {
     let count = serde_json::from_slice::<Count>(row);
     count.map_or(true, |count| at.since(count.from) >= window_ms(key))
@@ -188,7 +181,7 @@ mod tests {
     use watchkeep_store::testing;
 
     #[tokio::test]
-    async fn what_one_good_account_gives_back_is_its_own_try_and_not_those_of_others() {
+    async fn a_correct_password_refunds_only_its_own_attempt() {
         let dir = tempfile::tempdir().unwrap();
         let store = &testing::single(dir.path()).await;
         let from = "10.0.0.9".parse().unwrap();
@@ -200,13 +193,13 @@ mod tests {
             let row = store.row(Space::Login, &key).unwrap();
             row.map(|(_, row)| serde_json::from_slice::<Count>(&row).unwrap().n)
         };
-        own.give_back(store).await;
+        own.refund_source(store).await;
         assert_eq!(n(own.source.clone()), Some(4));
-        write(store, "ann", "signed in", Vec::new(), vec![own.forgive()]).await.unwrap();
+        write(store, "ann", "signed in", Vec::new(), vec![own.reset_account()]).await.unwrap();
         assert_eq!((n(own.account.clone()), n(key('u', "bob"))), (None, Some(1)));
-        // Of a window that has passed nothing is given back.
+        // Nothing is refunded from an earlier window.
         let later = SignInAttempt { window: UnixMs(own.window.0 + 1), ..own };
-        later.give_back(store).await;
+        later.refund_source(store).await;
         assert_eq!(n(later.source), Some(4));
     }
 
@@ -218,7 +211,7 @@ mod tests {
         let full = put(&account, Count { n: LIMIT, from });
         write(store, "system", "sign-in tried", Vec::new(), vec![full]).await.unwrap();
         let behind = |ms| next(store, &account, UnixMs(from.0 - ms));
-        assert!(matches!(behind(500), Err(AccessError::TooManyTries { seconds: 60 })));
+        assert!(matches!(behind(500), Err(AccessError::TooManyAttempts { seconds: 60 })));
         // A clock that was set back must not lock the account until it has caught up.
         assert_eq!(behind(WINDOW_MS).unwrap().1.n, 1);
     }

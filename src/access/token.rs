@@ -2,7 +2,7 @@
 //! 256 random bits of which only the SHA-256 is stored. A slow hash would add nothing to a random
 //! secret of that length.
 
-use super::{AccessError, Holder, Identity, Via};
+use super::{AccessError, Authenticated, Identity, Via};
 use bytes::Bytes;
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
@@ -21,7 +21,7 @@ pub fn row_key(id: &str) -> Bytes {
     Bytes::from(format!("token/{id}"))
 }
 
-/// A new token: what its holder gets, and the change that stores its hash.
+/// A new token: its text, and the change that stores its hash.
 pub fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
     let secret = unguessable::text::<32>();
     let hash = Sha256::digest(secret.as_bytes());
@@ -30,7 +30,7 @@ pub fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
     (Secret::new(format!("{PREFIX}.{ca_hash}.{id}.{secret}")), change)
 }
 
-/// A token whose secret is right and whose time is not over.
+/// A token whose secret is right and that has not expired.
 pub struct VerifiedToken {
     pub id: String,
     pub spec: spec::Token,
@@ -38,27 +38,20 @@ pub struct VerifiedToken {
     pub until: Option<UnixMs>,
 }
 
-/// Who holds a token.
-///
-/// # Errors
-/// The token is not valid any more, or never was; [`AccessError::ScreenOnly`] for the link of a screen,
-/// which opens one page alone.
-pub fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
+/// Authenticates a token. A wall link is refused with [`AccessError::ScreenOnly`], since it opens only its own page.
+pub fn find(store: &Store, token: &str) -> Result<Authenticated, AccessError> {
     let state = store.state();
-    let VerifiedToken { id, spec, until } = proven(store, &state, token)?;
+    let VerifiedToken { id, spec, until } = verify(store, &state, token)?;
     if spec.wall.is_some() {
         return Err(AccessError::ScreenOnly);
     }
     let access = Access::of_token(&state, &spec);
     let identity = Identity::new(format!("token/{id}"), access, Via::Token);
-    Ok(Holder { identity, until })
+    Ok(Authenticated { identity, until })
 }
 
-/// Looks at a token, whatever it was made for.
-///
-/// # Errors
-/// [`AccessError::UnknownToken`], [`AccessError::ExpiredToken`].
-pub fn proven(
+/// Verifies a token's secret and expiry. It may be a wall link.
+pub fn verify(
     store: &Store,
     state: &DeclaredState,
     token: &str,
@@ -80,7 +73,7 @@ pub fn proven(
     Ok(VerifiedToken { id: id.to_owned(), spec, until })
 }
 
-/// When a token ends. A time that cannot be read counts as past: better refused than valid for ever.
+/// When a token expires. A time that cannot be parsed counts as past, so that the token is not valid for ever.
 pub(super) fn end(spec: &spec::Token) -> Option<UnixMs> {
     spec.expires.as_deref().map(|text| UnixMs::parse(text).unwrap_or(UnixMs(0)))
 }

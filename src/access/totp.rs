@@ -1,8 +1,7 @@
 //! One-time codes (RFC 6238: SHA-1, six digits, 30 seconds), what authenticator apps show.
 //!
-//! A code counts for its step and one before and after, and once: whoever looks over a shoulder
-//! cannot use it again, through no node. Written with the HMAC that is here anyway; the crate for
-//! it brings a second generation of hashes along.
+//! A code is valid in its time step and the adjacent ones, and only once in the whole cluster, so an onlooker cannot
+//! reuse it. Implemented with `ring`'s HMAC, since the TOTP crate would add a second version of the hash crates.
 
 use data_encoding::BASE32_NOPAD;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -16,7 +15,7 @@ const STEP_MS: u64 = 30_000;
 /// Bytes of a secret: as many as SHA-1 gives.
 const SECRET: usize = 20;
 
-/// A secret that an app shares with us.
+/// The secret shared with an authenticator app.
 #[derive(Debug, Clone)]
 pub struct TotpSecret(Secret<Vec<u8>>);
 
@@ -33,12 +32,12 @@ impl TotpSecret {
         self.0.expose()
     }
 
-    /// As people type it into an app.
+    /// The form that users type into an app.
     pub fn to_base32(&self) -> Secret<String> {
         Secret::new(BASE32_NOPAD.encode(self.0.expose()))
     }
 
-    /// As apps read it from a picture.
+    /// The URI for a QR code.
     pub fn uri(&self, issuer: &str, account: &str) -> Secret<String> {
         let text = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
         let (issuer, account, secret) = (text(issuer), text(account), self.to_base32());
@@ -46,8 +45,8 @@ impl TotpSecret {
         Secret::new(format!("otpauth://totp/{issuer}:{account}?secret={secret}&issuer={issuer}"))
     }
 
-    /// The step that `code` belongs to at `at`, when it is later than `last`: the number to keep.
-    /// All steps are compared whatever comes of it.
+    /// The time step of `code`, if it is valid at `at` and later than `last`. All steps are always compared, so that the
+    /// timing reveals nothing.
     pub fn step_of(&self, code: &str, at: UnixMs, last: Option<u64>) -> Option<u64> {
         let typed: String = code.chars().filter(|letter| !letter.is_whitespace()).collect();
         let step_now = at.0 / STEP_MS;
@@ -77,12 +76,12 @@ impl TotpSecret {
 mod tests {
     use super::*;
 
-    fn shared() -> TotpSecret {
+    fn secret() -> TotpSecret {
         TotpSecret::from_bytes(Secret::new(b"12345678901234567890".to_vec()))
     }
 
     #[test]
-    fn the_examples_of_the_standard_come_out() {
+    fn codes_match_the_examples_of_the_rfc() {
         // RFC 6238, appendix B: the last six of its eight digits.
         for (seconds, code) in [
             (59, "287082"),
@@ -92,14 +91,14 @@ mod tests {
             (2_000_000_000, "279037"),
             (20_000_000_000, "353130"),
         ] {
-            assert_eq!(shared().code(seconds / 30), code);
+            assert_eq!(secret().code(seconds / 30), code);
         }
     }
 
     #[test]
-    fn a_code_counts_one_step_around_its_own_and_only_once() {
-        let (shared, step) = (shared(), 41_152_263);
-        let code = shared.code(step);
+    fn a_code_is_valid_in_adjacent_steps_and_only_once() {
+        let (secret, step) = (secret(), 41_152_263);
+        let code = secret.code(step);
         let at = |step: u64| UnixMs(step * STEP_MS + 7);
         for (now, found) in [
             (step - 2, None),
@@ -108,25 +107,25 @@ mod tests {
             (step + 1, Some(step)),
             (step + 2, None),
         ] {
-            assert_eq!(shared.step_of(&code, at(now), None), found, "{now}");
+            assert_eq!(secret.step_of(&code, at(now), None), found, "{now}");
         }
-        assert_eq!(shared.step_of(&code, at(step), Some(step)), None);
-        assert_eq!(shared.step_of(&code, at(step), Some(step - 1)), Some(step));
+        assert_eq!(secret.step_of(&code, at(step), Some(step)), None);
+        assert_eq!(secret.step_of(&code, at(step), Some(step - 1)), Some(step));
         let spaced = format!(" {} {}", &code[..3], &code[3..]);
-        assert_eq!(shared.step_of(&spaced, at(step), None), Some(step));
+        assert_eq!(secret.step_of(&spaced, at(step), None), Some(step));
     }
 
     #[test]
-    fn what_is_no_code_never_fits() {
-        let shared = shared();
+    fn malformed_codes_are_rejected() {
+        let secret = secret();
         for bad in ["", "0", "12345", "1234567", "abcdef", "\u{ff11}23456"] {
-            assert_eq!(shared.step_of(bad, UnixMs(59_000), None), None, "{bad}");
+            assert_eq!(secret.step_of(bad, UnixMs(59_000), None), None, "{bad}");
         }
     }
 
     #[test]
-    fn an_app_gets_names_that_cannot_change_the_address() {
-        let uri = shared().uri("Mon & Co", "alice?x=1");
+    fn names_in_the_uri_are_escaped() {
+        let uri = secret().uri("Mon & Co", "alice?x=1");
         assert_eq!(
             uri.expose(),
             "otpauth://totp/Mon%20%26%20Co:alice%3Fx%3D1\

@@ -1,32 +1,31 @@
-//! What of the declared objects, present and past, somebody may see, kind by kind.
+//! Which declared objects, present and past, a client may see.
 
-use super::policy::{self, Belonging};
+use super::policy::{self, Ownership};
 use std::sync::Arc;
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, resource::Key};
 use watchkeep_scope::{Access, Owner, Projects, ScopeCache, declared, owner};
 
-/// As of when it was made.
+/// A client's view of one version of the declared state.
 #[derive(Clone)]
 pub struct Visibility {
     access: Access,
-    whole: Arc<DeclaredState>,
-    parts: ScopeCache,
+    state: Arc<DeclaredState>,
+    cache: ScopeCache,
 }
 
 impl Visibility {
-    /// `parts` are those of `whole` that were worked out lately.
-    pub fn new(access: Access, whole: Arc<DeclaredState>, parts: ScopeCache) -> Self {
-        Self { access, whole, parts }
+    pub fn new(access: Access, state: Arc<DeclaredState>, cache: ScopeCache) -> Self {
+        Self { access, state, cache }
     }
 
-    /// Where objects of a kind may be seen that belong to projects.
+    /// The projects whose objects of a kind may be seen.
     fn projects(&self, kind: Kind) -> Projects {
-        policy::readable(&self.access, kind, Belonging::Projects)
+        policy::readable(&self.access, kind, Ownership::Projects)
     }
 
-    /// Where what is shared may be seen that something there refers to.
+    /// The projects through which shared objects of a kind may be seen, if the project refers to them.
     fn shared(&self, kind: Kind) -> Projects {
-        policy::readable(&self.access, kind, Belonging::Shared)
+        policy::readable(&self.access, kind, Ownership::Shared)
     }
 
     /// Whether all objects of a kind may be seen.
@@ -34,19 +33,19 @@ impl Visibility {
         self.shared(kind).is_all()
     }
 
-    /// Whether an object is, or was, wholly within what may be seen of its kind.
+    /// Whether a present or past version of an object may be seen in full.
     pub fn sees(&self, object: &Resource) -> bool {
         let (kind, name) = (object.kind, object.name.as_str());
-        let is_told = owner::is_for_everybody(kind)
-            || Owner::of(kind, name, &object.spec, &self.whole) != Owner::Shared;
+        let is_public_or_owned = owner::is_for_everybody(kind)
+            || Owner::of(kind, name, &object.spec, &self.state) != Owner::Shared;
         self.sees_all(kind)
-            || is_told
-                && declared::is_shown(kind, name, &object.spec, &self.whole, &self.projects(kind))
+            || is_public_or_owned
+                && declared::is_shown(kind, name, &object.spec, &self.state, &self.projects(kind))
     }
 
     /// Whether there is such an object now, and it may be seen.
     pub fn sees_key(&self, key: &Key) -> bool {
-        let object = || self.whole.get(key.kind, key.name.as_str());
+        let object = || self.state.get(key.kind, key.name.as_str());
         self.sees_all(key.kind) || object().is_some_and(|object| self.sees(object))
     }
 
@@ -58,21 +57,21 @@ impl Visibility {
         }
     }
 
-    /// The declared state as far as its objects of one kind may be seen; the others are those
-    /// that may be seen by whoever may see these.
-    pub fn part(&self, kind: Kind) -> Arc<DeclaredState> {
+    /// The declared state, filtered to the visible objects of `kind`. Other kinds are filtered by the same projects, so
+    /// use it only for `kind`.
+    pub fn state_for(&self, kind: Kind) -> Arc<DeclaredState> {
         let (own, shared) = (self.projects(kind), self.shared(kind));
-        let part = self.parts.of(&self.whole, &own);
+        let filtered = self.cache.of(&self.state, &own);
         if own == shared {
-            return part;
+            return filtered;
         }
-        let referred = self.parts.of(&self.whole, &shared);
-        let hidden = part.of(kind).filter(|object| {
+        let referred = self.cache.of(&self.state, &shared);
+        let hidden = filtered.of(kind).filter(|object| {
             let name = object.name.as_str();
-            Owner::of(kind, name, &object.spec, &self.whole) == Owner::Shared
+            Owner::of(kind, name, &object.spec, &self.state) == Owner::Shared
                 && referred.get(kind, name).is_none()
         });
         let hidden: Vec<Key> = hidden.map(Resource::key).collect();
-        Arc::new(part.without(&hidden))
+        Arc::new(filtered.without(&hidden))
     }
 }

@@ -1,8 +1,8 @@
-//! Links of screens on a wall: tokens that open one page, for reading, and nothing else.
+//! Wall links: read-only tokens that open one page, for a screen on a wall.
 //!
-//! A screen sees what whoever made its link may show by now, within the scope that the link was given.
-//! So it ends with their account, their role and the mapping of their groups, at the next request.
-//! Every other way in refuses such a token (`super::token`).
+//! A screen sees what the link's creator may currently share, within the link's scope. So it stops working at the next
+//! request once the creator loses their account, role or group mapping. All other routes refuse such a token
+//! (`super::token`).
 
 use super::{account, external, token};
 use bytes::Bytes;
@@ -18,46 +18,43 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// What a link may show in the name of who made it; `None` = nothing. Whoever only reads lets nobody
-/// else look.
-pub fn lent(state: &DeclaredState, spec: &spec::Token, maker: &Access) -> Option<Projects> {
-    let own = maker.within(RoleName::Developer);
+/// The projects that a link may show with its creator's access; `None` = none. Viewers cannot share anything.
+pub fn shareable_projects(
+    state: &DeclaredState,
+    spec: &spec::Token,
+    creator: &Access,
+) -> Option<Projects> {
+    let own = creator.within(RoleName::Developer);
     let projects = Access::of_token(state, spec).visible().intersection(&own);
     Some(projects).filter(|projects| projects.names().is_none_or(|names| !names.is_empty()))
 }
 
-/// As [`lent`], by whoever made the link `id`.
-///
-/// # Errors
-/// The storage failed.
-pub fn shown(
+/// Like [`shareable_projects`], with the current access of the creator of the link `id`.
+pub fn visible_projects(
     store: &Store,
     state: &DeclaredState,
     id: &str,
     spec: &spec::Token,
     wall: &Wall,
 ) -> Result<Option<Projects>, StoreError> {
-    if made(state, &wall.maker) != wall.since {
+    if created_at(state, &wall.maker) != wall.since {
         return Ok(None);
     }
-    let maker = match wall.maker.split_once('/') {
+    let creator = match wall.maker.split_once('/') {
         None => account(state, &wall.maker).map(|user| Access::of_user(state, &user)),
         Some(("local", _)) => Some(Access::everywhere(RoleName::Admin)),
         Some(("token", name)) => {
             let token = state.get(Kind::Token, name);
             let token = token.and_then(|token| token.spec_as::<spec::Token>().ok());
-            let holds = |token: &spec::Token| token::end(token).is_none_or(|end| now() < end);
-            token.filter(holds).map(|token| Access::of_token(state, &token))
+            let is_valid = |token: &spec::Token| token::end(token).is_none_or(|end| now() < end);
+            token.filter(is_valid).map(|token| Access::of_token(state, &token))
         }
-        Some(_) => vouched(store, id)?.and_then(|person| person.access(state)),
+        Some(_) => external_creator(store, id)?.and_then(|person| person.access(state)),
     };
-    Ok(maker.and_then(|maker| lent(state, spec, &maker)))
+    Ok(creator.and_then(|creator| shareable_projects(state, spec, &creator)))
 }
 
 /// Whether a link still opens its page.
-///
-/// # Errors
-/// The storage failed.
 pub fn is_live(
     store: &Store,
     state: &DeclaredState,
@@ -65,12 +62,12 @@ pub fn is_live(
     spec: &spec::Token,
 ) -> Result<bool, StoreError> {
     let Some(wall) = &spec.wall else { return Ok(false) };
-    let in_time = token::end(spec).is_none_or(|end| now() < end);
-    Ok(in_time && shown(store, state, id, spec, wall)?.is_some())
+    let is_valid = token::end(spec).is_none_or(|end| now() < end);
+    Ok(is_valid && visible_projects(store, state, id, spec, wall)?.is_some())
 }
 
-/// When an account or a token was made; `None` for who has neither, or is gone.
-pub fn made(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
+/// When an account or a token was created; `None` for other actors, and if it is gone.
+pub fn created_at(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
     let object = match actor.split_once('/') {
         None => state.get(Kind::User, actor),
         Some(("token", name)) => state.get(Kind::Token, name),
@@ -79,18 +76,18 @@ pub fn made(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
     object.map(|object| object.created)
 }
 
-/// Row of the person from outside who made a link, within [`Space::Credential`].
+/// The row within [`Space::Credential`] for the external user who created a link.
 pub fn row_key(id: &str) -> Bytes {
     Bytes::from(format!("vouched/{id}"))
 }
 
-/// Keeps who made a link, where they have no account here.
-pub fn vouch(id: &str, person: &external::Person) -> Change {
+/// The change that stores the external user who created a link.
+pub fn put_external_creator(id: &str, person: &external::Person) -> Change {
     let row = serde_json::to_vec(person).unwrap_or_default();
     Change::PutRow(Space::Credential, row_key(id), row.into())
 }
 
-fn vouched(store: &Store, id: &str) -> Result<Option<external::Person>, StoreError> {
+fn external_creator(store: &Store, id: &str) -> Result<Option<external::Person>, StoreError> {
     let row = store.row(Space::Credential, &row_key(id))?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }

@@ -1,4 +1,4 @@
-//! Writes in somebody's name, or in that of the system.
+//! Writes to the store on behalf of a user or of the system.
 
 use std::time::Duration;
 use watchkeep_base::clock::now;
@@ -8,13 +8,10 @@ use watchkeep_store::{
     command::{Change, Command, Precondition, Written},
 };
 
-/// How long a write of somebody who waits for it may wait for a quorum.
+/// How long a write waits for a quorum while a client waits for it.
 pub const WRITE_DEADLINE: Duration = Duration::from_secs(8);
 
 /// Writes with a fresh request id.
-///
-/// # Errors
-/// As [`Store::write`].
 pub async fn write(
     store: &Store,
     actor: &str,

@@ -63,7 +63,8 @@ async fn begin_oidc(
         Ok(begun) => begun,
         Err(error) => return Ok(refused(&state, &error)),
     };
-    let sealed = pending.seal(&deps.data_key).map_err(|error| Problem::internal(error.to_string()))?;
+    let sealed =
+        pending.seal(&deps.data_key).map_err(|error| Problem::internal(error.to_string()))?;
     let name = state.settings().oidc_cookie_name();
     let cookie = set_named_cookie(&state, name, &sealed, oidc::LIFETIME_MS / 1000);
     Ok((cookie, see_other(&to)?).into_response())
@@ -105,8 +106,8 @@ async fn finish_oidc(
             return Ok(refused(&state, &error));
         }
     };
-    let (actor, proof) = (person.actor(), person.proof());
-    let (id, open) = session::open_outside(Arc::new(person), &origin);
+    let (actor, proof) = (person.actor(), person.audit_text());
+    let (id, open) = session::open_external(Arc::new(person), &origin);
     let note = Note { why: proof.clone(), ..signed_in(&origin, &actor, &id) };
     deps.write(&actor, "signed in", Vec::new(), vec![open, (&note).into()]).await?;
     tracing::info!(actor, proof, "signed in by the OpenID provider");

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::net::{IpAddr, Ipv4Addr};
 use watchkeep_access::{
     Identity, Policy, Via, account, device,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
     role_text, session,
 };
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
@@ -82,7 +82,7 @@ impl Session {
         let user = state.get(Kind::User, &identity.actor);
         let title = user.and_then(|user| user.spec_as::<spec::User>().ok()).map(|user| user.title);
         let Preferences { language, home } = Preferences::of(deps, identity);
-        let outside = identity.outside.as_deref();
+        let outside = identity.external.as_deref();
         let title = outside.map(|person| person.title().to_owned()).or(title);
         Self {
             user: identity.actor.clone(),
@@ -91,7 +91,7 @@ impl Session {
             declared_roles: declared_roles(&state, identity),
             changes: kinds(|kind| policy::writes_somewhere(&identity.access, kind)),
             changes_shared: kinds(|kind| {
-                policy::writable(&identity.access, kind, Belonging::Shared).is_all()
+                policy::writable(&identity.access, kind, Ownership::Shared).is_all()
             }),
             everywhere: identity.access.role_everywhere().map(|role| role_text(role).into()),
             projects: identity
@@ -156,8 +156,9 @@ async fn sign_in(
     let throttle_name = form.user.to_lowercase();
     let known = known_browser(&deps, &headers, &throttle_name)?;
     let has_no_code = form.totp.as_deref().is_none_or(str::is_empty);
-    let (identity, id) =
-        sign_in::open_session(&deps, form, (from, known), &origin).await.inspect_err(|problem| {
+    let (identity, id) = sign_in::open_session(&deps, form, (from, known), &origin)
+        .await
+        .inspect_err(|problem| {
             // Being asked for a code is not a refusal.
             if is_refusal(problem) && !(has_no_code && problem.code == CODE_NEEDED) {
                 let note = origin.note(&audited_name, Verb::SignIn);
@@ -165,7 +166,7 @@ async fn sign_in(
             }
         })?;
     let shown = axum::Json(Session::of(&deps, &identity));
-    let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), identity.outside.is_some());
+    let lifetime_ms = session::lifetime_ms(&deps.unconfined_state(), identity.external.is_some());
     let mut cookies = set_cookie(&state, &id, lifetime_ms / 1000);
     remember_browser(&state, &deps, &throttle_name, &mut cookies)?;
     Ok((StatusCode::CREATED, cookies, shown).into_response())
@@ -178,7 +179,7 @@ pub(super) fn known_browser(
     user: &str,
 ) -> Result<Option<device::KnownDevice>, Problem> {
     let sealed = cookie(headers, STRICT_DEVICE_COOKIE).or_else(|| cookie(headers, DEVICE_COOKIE));
-    Ok(device::known(&deps.store, &deps.data_key, sealed, user)?)
+    Ok(device::recognize(&deps.store, &deps.data_key, sealed, user)?)
 }
 
 /// Adds the device cookie, which marks the browser as known for this account.
@@ -189,7 +190,7 @@ pub(super) fn remember_browser(
     cookies: &mut HeaderMap,
 ) -> Result<(), Problem> {
     let (name, max_age) = (state.settings().device_cookie_name(), device::LIFETIME_MS / 1000);
-    let sealed = device::keep(&deps.store, &deps.data_key, user)?;
+    let sealed = device::issue(&deps.store, &deps.data_key, user)?;
     add_cookies(cookies, &set_named_cookie(state, name, &sealed, max_age));
     Ok(())
 }

@@ -71,11 +71,7 @@ impl SessionQuery {
             return Ok(session::Selection::Own(identity));
         };
         identity.must_be(RoleName::Admin, "other people's sessions")?;
-        Ok(if user == "*" {
-            session::Selection::Everybodys
-        } else {
-            session::Selection::Named(user)
-        })
+        Ok(if user == "*" { session::Selection::All } else { session::Selection::Named(user) })
     }
 }
 
@@ -123,7 +119,7 @@ async fn end_session(
 ) -> Result<StatusCode, Problem> {
     let is_admin = identity.access.is_everywhere(RoleName::Admin);
     let selection =
-        if is_admin { session::Selection::Everybodys } else { session::Selection::Own(&identity) };
+        if is_admin { session::Selection::All } else { session::Selection::Own(&identity) };
     let mut found = session::all(&deps.store, selection)?;
     found.retain(|session| session.handle == id);
     if found.is_empty() {

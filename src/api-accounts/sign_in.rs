@@ -84,13 +84,13 @@ async fn authenticate_user(
     let (unchanged, used) = second_factor(deps, &form.user, form.totp, &attempt).await?;
     let (id, open) = session::open(&form.user, grounds, origin);
     let note = signed_in(origin, &form.user, &id);
-    let changes = used.into_iter().chain([attempt.forgive(), open, (&note).into()]).collect();
+    let changes = used.into_iter().chain([attempt.reset_account(), open, (&note).into()]).collect();
     match deps.write(&form.user, "signed in", unchanged, changes).await {
         // A concurrent sign-in, on any node, has used the same code.
         Err(WriteError::Precondition(_)) => return Err(wrong_code()),
         written => written?,
     };
-    attempt.give_back(&deps.store).await;
+    attempt.refund_source(&deps.store).await;
     let access = Access::of_user(&deps.unconfined_state(), &user);
     Ok((Identity::new(form.user, access, Via::Session), id))
 }
@@ -112,18 +112,22 @@ async fn by_directory(
         }
         Err(error) => return Err(directory_unavailable(error)),
     };
-    let (id, open) = session::open_outside(Arc::clone(&person), origin);
+    let (id, open) = session::open_external(Arc::clone(&person), origin);
     let actor = person.actor();
-    let note = Note { why: person.proof(), ..signed_in(origin, &actor, &id) };
-    let changes = vec![attempt.forgive(), open, (&note).into()];
+    let note = Note { why: person.audit_text(), ..signed_in(origin, &actor, &id) };
+    let changes = vec![attempt.reset_account(), open, (&note).into()];
     deps.write(&actor, "signed in", Vec::new(), changes).await?;
-    attempt.give_back(&deps.store).await;
+    attempt.refund_source(&deps.store).await;
     let access = person.access(&deps.unconfined_state()).ok_or_else(wrong_password)?;
-    Ok((Identity::new(actor, access, Via::Session).vouched(Some(person)), id))
+    Ok((Identity::new(actor, access, Via::Session).with_external(Some(person)), id))
 }
 
 pub(super) fn directory(deps: &Deps) -> Directory {
-    Directory { state: deps.unconfined_state(), lookup: deps.lookup.clone(), secret_value: deps.secret_value.clone() }
+    Directory {
+        state: deps.unconfined_state(),
+        lookup: deps.lookup.clone(),
+        secret_value: deps.secret_value.clone(),
+    }
 }
 
 /// The audit note for a new session.
@@ -158,13 +162,13 @@ async fn second_factor(
     };
     let Some(code) = code.filter(|code| !code.is_empty()) else {
         // The password was right, so this attempt does not count against it. Codes are throttled separately.
-        deps.write(user, "code asked for", Vec::new(), vec![attempt.forgive()]).await?;
-        attempt.give_back(&deps.store).await;
+        deps.write(user, "code asked for", Vec::new(), vec![attempt.reset_account()]).await?;
+        attempt.refund_source(&deps.store).await;
         return Err(Problem::code_needed("the account requires the code of its second factor"));
     };
     let attempt = throttle::count_code(&deps.store, user).await?;
     let (unchanged, used) = second.take(&code).ok_or_else(wrong_code)?;
-    Ok((vec![unchanged], vec![used, attempt.give_back()]))
+    Ok((vec![unchanged], vec![used, attempt.reset()]))
 }
 
 fn wrong_code() -> Problem {

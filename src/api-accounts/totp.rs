@@ -122,7 +122,8 @@ async fn begin_second_factor(
     let settings = declared.get(Kind::Settings, "default");
     let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
     let site = settings.map(|settings| settings.site).filter(|site| !site.is_empty());
-    let uri = totp_secret.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
+    let uri =
+        totp_secret.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
     let (secret, uri) = (totp_secret.to_base32().expose().clone(), uri.expose().clone());
     Ok((StatusCode::CREATED, axum::Json(NewFactor { secret, uri })))
 }
@@ -154,7 +155,7 @@ async fn confirm_second_factor(
     let created = created.ok_or_else(|| Problem::missing(format!("user {user}")))?;
     let (unchanged, add) =
         second_factor::SecondFactor::add(&deps.store, &key, user, created, &totp_secret, last)?;
-    let changes = vec![add, owner.forget(DATA_KEY), attempt.give_back()];
+    let changes = vec![add, owner.delete(DATA_KEY), attempt.reset()];
     write(&deps, &identity, Verb::FactorSet, unchanged, changes).await
 }
 
@@ -182,7 +183,7 @@ async fn turn_off_second_factor(
         return Err(wrong_code());
     }
     let (unchanged, remove) = second.remove();
-    let changes = vec![remove, attempt.give_back()];
+    let changes = vec![remove, attempt.reset()];
     write(&deps, &identity, Verb::FactorRemove, unchanged, changes).await
 }
 
@@ -215,11 +216,11 @@ async fn reset_second_factor(
 
 /// Only a local account has a second factor, and manages it only in a session.
 fn account(deps: &Deps, identity: &Identity) -> Result<Owner, Problem> {
-    if identity.via != Via::Session || identity.outside.is_some() {
+    if identity.via != Via::Session || identity.external.is_some() {
         let detail = "a second factor belongs to an account of this site, signed in with a session";
         return Err(Problem::forbidden(detail));
     }
-    Ok(Owner::must(&deps.unconfined_state(), identity)?)
+    Ok(Owner::require(&deps.unconfined_state(), identity)?)
 }
 
 async fn read<T: DeserializeOwned>(request: Request) -> Result<(Parts, T), Problem> {

@@ -91,7 +91,8 @@ async fn set_password(
     })?;
     let response = match generated {
         Some(generated) => {
-            let generated = MadePassword { user: name.clone(), password: generated.expose().clone() };
+            let generated =
+                MadePassword { user: name.clone(), password: generated.expose().clone() };
             axum::Json(generated).into_response()
         }
         None => StatusCode::NO_CONTENT.into_response(),
@@ -131,8 +132,8 @@ pub(crate) async fn verify_current_password(
         let detail = "`current` is not the current password";
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2021", detail));
     }
-    deps.write(name, "password proven", Vec::new(), vec![attempt.forgive()]).await?;
-    attempt.give_back(&deps.store).await;
+    deps.write(name, "password proven", Vec::new(), vec![attempt.reset_account()]).await?;
+    attempt.refund_source(&deps.store).await;
     Ok(())
 }
 

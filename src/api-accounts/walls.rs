@@ -152,7 +152,7 @@ async fn make_wall_link(
 ) -> Result<(StatusCode, axum::Json<MadeWallLink>), Problem> {
     let state = deps.unconfined_state();
     let maker = identity.actor.clone();
-    let wall = Wall { page: new.page, since: wall::made(&state, &maker), maker };
+    let wall = Wall { page: new.page, since: wall::created_at(&state, &maker), maker };
     let spec = spec::Token {
         title: new.title.trim().to_owned(),
         role: RoleName::Viewer.into(),
@@ -175,7 +175,9 @@ async fn make_wall_link(
         spec: serde_json::to_value(spec).map_err(|e| Problem::internal(e.to_string()))?,
     };
     let mut changes = vec![put, store_hash, (&identity.note(Verb::TokenMake)).into()];
-    changes.extend(identity.outside.as_deref().map(|person| wall::vouch(&name, person)));
+    changes.extend(
+        identity.external.as_deref().map(|person| wall::put_external_creator(&name, person)),
+    );
     let absent = vec![Precondition::Absent(key)];
     deps.write(&identity.actor, "link of a screen made", absent, changes).await?;
     let settings = state.get(Kind::Settings, "default");
@@ -252,7 +254,7 @@ fn may_end<'t>(
     identity: &Identity,
 ) -> Option<(&'t Resource, spec::Token, Wall)> {
     let is_admin = identity.access.is_everywhere(RoleName::Admin);
-    let made = wall::made(state, &identity.actor);
+    let made = wall::created_at(state, &identity.actor);
     link(token)
         .filter(|(.., wall)| is_admin || (wall.maker == identity.actor && wall.since == made))
 }
@@ -282,7 +284,7 @@ fn validate(
             add(&format!("scope/{at}"), "WK-1021", error.to_string());
         }
     }
-    match wall::lent(state, spec, &identity.access) {
+    match wall::shareable_projects(state, spec, &identity.access) {
         Some(projects) if shows(deps, state, page, &projects) => {}
         Some(_) => add("page", "WK-1010", "there is no such dashboard in this scope".to_owned()),
         // The invalid selector is already reported.

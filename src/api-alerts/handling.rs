@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_base::clock::now;
 use watchkeep_health::alert::KnownAlert;
@@ -207,14 +207,14 @@ const fn verb(request: &ActionRequest) -> Verb {
 fn may_acknowledge(identity: &Identity, labels: &Labels) -> bool {
     let writable = |belonging| policy::writable(&identity.access, Kind::Silence, belonging);
     let is_owned = labels.get("project").is_some_and(|project| !project.is_empty());
-    is_owned && writable(Belonging::Projects).holds_labels(labels)
-        || writable(Belonging::Shared).is_all()
+    is_owned && writable(Ownership::Projects).holds_labels(labels)
+        || writable(Ownership::Shared).is_all()
 }
 
 /// Resolves the name of an assignee. Of an account, only its existence is revealed.
 fn assignee(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Problem> {
     let name = name.strip_prefix("contact/").unwrap_or(name);
-    if deps.visibility(identity).part(Kind::Contact).get(Kind::Contact, name).is_some() {
+    if deps.visibility(identity).state_for(Kind::Contact).get(Kind::Contact, name).is_some() {
         return Ok(contact(&deps.unconfined_state(), name));
     }
     let account = deps.unconfined_state().get(Kind::User, name).cloned();

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_admission::{Expect, Put};
 use watchkeep_base::clock::now;
@@ -291,7 +291,7 @@ async fn preview_maintenance(
     })?;
     let (all, names) = (visible_monitors(&deps), &spec.monitors);
     let may_cross =
-        policy::writable(&identity.access, Kind::Maintenance, Belonging::Shared).is_all();
+        policy::writable(&identity.access, Kind::Maintenance, Ownership::Shared).is_all();
     // An operator's maintenance of a machine also covers other projects' probes of it.
     let selected = if may_cross { all.covered(None, names) } else { all.select(None, names) };
     let project = spec.project.as_deref().or_else(|| sole_project(&selected));

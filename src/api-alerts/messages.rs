@@ -100,7 +100,7 @@ async fn push_message(
 ) -> Result<(StatusCode, axum::Json<PushedMessage>), Problem> {
     let key = change::header_text(&headers, "idempotency-key")?.map(str::to_owned);
     let receiver = Key { kind: Kind::Receiver, name: parse_name(Kind::Receiver, &form.receiver)? };
-    let visible = deps.visibility(&identity).part(Kind::Receiver);
+    let visible = deps.visibility(&identity).state_for(Kind::Receiver);
     if visible.get(Kind::Receiver, receiver.name.as_str()).is_none() {
         return Err(Problem::missing(format!("receiver `{}`", form.receiver)));
     }
@@ -226,7 +226,10 @@ fn check(form: &NewMessage) -> Vec<ProblemItem> {
         let uri = link.url.parse::<Uri>().ok().filter(|uri| uri.host().is_some());
         let is_web = uri.is_some_and(|uri| matches!(uri.scheme_str(), Some("https" | "http")));
         if !is_web || link.url.len() > LINK_MAX {
-            add_error(format!("links/{position}/url"), "must be an address as https://wiki.example/page");
+            add_error(
+                format!("links/{position}/url"),
+                "must be an address as https://wiki.example/page",
+            );
         }
         if link.title.chars().count() > TITLE_MAX {
             add_error(format!("links/{position}/title"), "must have at most 200 characters");

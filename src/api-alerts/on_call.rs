@@ -132,7 +132,7 @@ async fn on_call_list(
         }
     };
     let days = query.days()?;
-    let state = deps.visibility(&identity).part(Kind::Rotation);
+    let state = deps.visibility(&identity).state_for(Kind::Rotation);
     let rotation = |object: &Resource| {
         let read = on_call::read(&state, object.name.as_str())?;
         let Rotation { title, project, .. } = object.spec_as().ok()?;

@@ -107,17 +107,18 @@ async fn send_test(
     };
     let key = Key { kind, name: parse_name(kind, name)? };
     let visibility = deps.visibility(identity);
-    if visibility.part(kind).get(kind, key.name.as_str()).is_none() {
+    if visibility.state_for(kind).get(kind, key.name.as_str()).is_none() {
         return Err(Problem::missing(format!("{kind} `{name}`")));
     }
     may_touch(&deps.unconfined_state(), &key, identity)?;
-    let results = deps.notify.test(attempt, &identity.actor).await.map_err(|error| match error {
-        TestError::Missing(what) => Problem::missing(what),
-        other => {
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", other.to_string()).retry(2)
-        }
-    })?;
-    let channels = visibility.part(Kind::Channel);
+    let results =
+        deps.notify.test(attempt, &identity.actor).await.map_err(|error| match error {
+            TestError::Missing(what) => Problem::missing(what),
+            other => {
+                Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", other.to_string()).retry(2)
+            }
+        })?;
+    let channels = visibility.state_for(Kind::Channel);
     let confined = |result: TestResult| {
         let is_visible = channels.get(Kind::Channel, &result.channel).is_some();
         Answered::from(result).confined(is_visible)

@@ -34,13 +34,15 @@ async fn dismiss_fault(
     Json(body): Json<Dismissed>,
 ) -> Result<StatusCode, Problem> {
     let (standing, settled) = kept_fault::all(&deps.store)?;
-    let is_requested = |fault: &kept_fault::KeptFault| fault.code == code && fault.object == body.object;
+    let is_requested =
+        |fault: &kept_fault::KeptFault| fault.code == code && fault.object == body.object;
     if !standing.iter().chain(&settled).any(is_requested) {
         return Err(Problem::missing(format!("fault {code} on {} to dismiss", body.object)));
     }
     let change = kept_fault::remove(&code, &body.object);
     let note = identity.note(Verb::FaultDismiss);
-    let note = note.about(format!("{} on {}", audit::cut(&code), audit::cut(&body.object)));
+    let note =
+        note.about(format!("{} on {}", audit::sanitize(&code), audit::sanitize(&body.object)));
     let changes = vec![change, (&note).into()];
     deps.write(&identity.actor, "fault dismissed", Vec::new(), changes).await?;
     tracing::info!(code, object = body.object, by = identity.actor, "fault dismissed");

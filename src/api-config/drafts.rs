@@ -68,7 +68,7 @@ async fn draft(
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<Response, Problem> {
-    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
+    let owner = Owner::require(&deps.unconfined_state(), &identity)?;
     let Some(stored) = owner.read::<DraftContent>(&deps.store, &data_key(&kind)?)? else {
         return Ok(StatusCode::NO_CONTENT.into_response());
     };
@@ -86,7 +86,7 @@ async fn put_draft(
     Path(kind): Path<String>,
     Json(draft): Json<DraftContent>,
 ) -> Result<StatusCode, Problem> {
-    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
+    let owner = Owner::require(&deps.unconfined_state(), &identity)?;
     let put = owner.put(&data_key(&kind)?, draft, Some(KEEP_MS));
     deps.write(&identity.actor, "draft kept", Vec::new(), vec![put]).await?;
     Ok(StatusCode::NO_CONTENT)
@@ -101,10 +101,10 @@ async fn delete_draft(
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let owner = Owner::must(&deps.unconfined_state(), &identity)?;
+    let owner = Owner::require(&deps.unconfined_state(), &identity)?;
     let key = data_key(&kind)?;
     if owner.read::<DraftContent>(&deps.store, &key)?.is_some() {
-        let delete = owner.forget(&key);
+        let delete = owner.delete(&key);
         deps.write(&identity.actor, "draft forgotten", Vec::new(), vec![delete]).await?;
     }
     Ok(StatusCode::NO_CONTENT)

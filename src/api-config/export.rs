@@ -51,7 +51,7 @@ async fn export(
     let (state, visibility) = (deps.unconfined_state(), deps.visibility(&identity));
     let readable = |kind: &&Kind| **kind != Kind::Token && visibility.sees_some(**kind);
     // The client may be allowed to read each kind in different projects.
-    let parts = kinds.iter().filter(readable).map(|kind| (*kind, visibility.part(*kind)));
+    let parts = kinds.iter().filter(readable).map(|kind| (*kind, visibility.state_for(*kind)));
     let parts: Vec<_> = parts.collect();
     let objects = parts.iter().flat_map(|(kind, part)| part.of(*kind));
     let selected = objects.filter(|object| selector.holds(&object.labels));

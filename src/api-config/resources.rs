@@ -35,9 +35,8 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
     for kind in Kind::ALL.iter().copied() {
         let reader = Policy::Read(kind);
         let many = format!("/api/v1/{}", kind.plural());
-        let list = move |state, deps, identity, query| {
-            list_objects(kind, state, deps, identity, query)
-        };
+        let list =
+            move |state, deps, identity, query| list_objects(kind, state, deps, identity, query);
         let operation = move || crate::operations::list_operation(kind);
         router = router.add(reader, by_hand(HttpMethod::Get, &many, operation, get(list)));
 
@@ -51,15 +50,14 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
         let writer = Policy::Write(kind);
         // A token without its secret is of no use: it is made by `POST /api/v1/tokens`.
         if kind != Kind::Token {
-            let write = move |state, opened: deps, identity, path, request| {
+            let write = move |state, deps, identity, path, request| {
                 put_object(kind, state, deps, identity, path, request)
             };
             let operation = move || crate::operations::put_operation(kind);
             router = router.add(writer, by_hand(HttpMethod::Put, &one, operation, put(write)));
         }
-        let remove = move |deps, identity, path, request| {
-            delete_object(kind, deps, identity, path, request)
-        };
+        let remove =
+            move |deps, identity, path, request| delete_object(kind, deps, identity, path, request);
         let operation = move || crate::operations::delete_operation(kind);
         router = router.add(writer, by_hand(HttpMethod::Delete, &one, operation, delete(remove)));
     }
@@ -73,7 +71,7 @@ async fn list_objects(
     identity: Identity,
     Query(query): Query<ListQuery>,
 ) -> Result<Response, Problem> {
-    let declared = deps.visibility(&identity).part(kind);
+    let declared = deps.visibility(&identity).state_for(kind);
     let window = query.window()?;
     let mut found = select(&declared, kind, &query)?;
     list::sort(&mut found, query.sort.as_deref())?;
@@ -124,7 +122,7 @@ async fn read_object(
     Path(name): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let declared = deps.visibility(&identity).part(kind);
+    let declared = deps.visibility(&identity).state_for(kind);
     let name = parse_name(kind, &name)?;
     let object =
         declared.get(kind, name.as_str()).ok_or_else(|| missing(&deps, kind, name.as_str()))?;

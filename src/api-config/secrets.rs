@@ -97,7 +97,11 @@ pub(super) fn may_set(
         Ok(()) => Ok((key, object.revision)),
         // Another project's secret is reported as missing.
         Err(_)
-            if deps.visibility(identity).part(Kind::Secret).get(Kind::Secret, name).is_none() =>
+            if deps
+                .visibility(identity)
+                .state_for(Kind::Secret)
+                .get(Kind::Secret, name)
+                .is_none() =>
         {
             Err(missing())
         }

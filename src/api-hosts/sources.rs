@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_admission::{
     Put,
@@ -188,12 +188,13 @@ async fn sync(
     let Large(list) = Large::<SaidList>::from_request(request, &state).await?;
     // The source's last list may have been sent to another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let own = policy::writable(&author.identity.access, kind, Belonging::Projects);
+    let own = policy::writable(&author.identity.access, kind, Ownership::Projects);
     let compare = {
         let (deps, source) = (deps.clone(), source.clone());
         move || Comparison::new(&deps, (&source, kind), &own, list, prune)
     };
-    let Comparison { scope_suffix, total, changes, mut rows, jobs } = off_runtime(compare).await??;
+    let Comparison { scope_suffix, total, changes, mut rows, jobs } =
+        off_runtime(compare).await??;
     let about = format!("{} of {source}{scope_suffix}", kind.plural());
     let max_removed = query.max_removed.unwrap_or(Source::MAX_REMOVED);
     if !may_remove(changes.left_out, total, max_removed) {

@@ -121,7 +121,7 @@ async fn dashboard_list(
         owner: query.owner,
         environment: query.environment,
     };
-    let state = deps.visibility(&identity).part(Kind::Dashboard);
+    let state = deps.visibility(&identity).state_for(Kind::Dashboard);
     let in_scope = |object: &&Resource| {
         list::dimensions(&state, object).is_none_or(|labels| scope.holds(&labels))
     };

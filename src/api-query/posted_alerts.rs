@@ -17,7 +17,7 @@ use tokio::time::timeout;
 use utoipa::openapi::{HttpMethod, path::Operation};
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_health::replica;
 use watchkeep_model::{
@@ -81,13 +81,13 @@ fn admit(labels: &mut Labels, access: &Access, state: &DeclaredState) -> Result<
     if heartbeat::is_beat(labels) {
         return Err(Problem::malformed(format!("the alert name {} is reserved", heartbeat::ALERT)));
     }
-    let is_unconfined = policy::writable(access, Kind::RuleGroup, Belonging::Shared).is_all();
+    let is_unconfined = policy::writable(access, Kind::RuleGroup, Ownership::Shared).is_all();
     let Some(project) = labels.get(PROJECT).filter(|name| !name.is_empty()).cloned() else {
         let detail =
             "every alert needs the label `project`; only operators for all projects may omit it";
         return if is_unconfined { Ok(()) } else { Err(Problem::malformed(detail)) };
     };
-    if !policy::writable(access, Kind::RuleGroup, Belonging::Projects).holds(&project) {
+    if !policy::writable(access, Kind::RuleGroup, Ownership::Projects).holds(&project) {
         return Err(Problem::forbidden(format!("you may not post alerts of project {project}")));
     }
     let dimensions = state.project_labels(&project);

@@ -117,7 +117,7 @@ fn boot(state: &AppState, session: Option<&Session>) -> String {
         "site": settings.site,
         "sign_in": { "contact": settings.sign_in.contact, "oidc": oidc },
         "session": session,
-        "password_least": password::LEAST,
+        "password_least": password::MIN_CHARS,
         "scrape_ms": scrape_ms,
         "grafana": state.deps().is_ok_and(grafana::is_available),
     });

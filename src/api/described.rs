@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use utoipa::{OpenApi as _, openapi::OpenApi};
 use watchkeep_access::{
     Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
     role_text,
 };
 use watchkeep_api_config::operations::pascal;
@@ -109,7 +109,7 @@ fn policy_text(policy: Policy) -> String {
         Policy::Role(role) => role_text(role).into(),
         Policy::Within(role) => format!("{} (in scope)", role_text(role)),
         Policy::Read(kind) => {
-            let role = policy::read_role(kind, Belonging::Projects);
+            let role = policy::read_role(kind, Ownership::Projects);
             policy_text(if policy::is_scoped(kind) {
                 Policy::Within(role)
             } else {
@@ -117,7 +117,7 @@ fn policy_text(policy: Policy) -> String {
             })
         }
         Policy::Write(kind) => {
-            let role = policy::write_role(kind, Belonging::Projects);
+            let role = policy::write_role(kind, Ownership::Projects);
             policy_text(if policy::is_written_in_scope(kind) {
                 Policy::Within(role)
             } else {

@@ -188,7 +188,7 @@ impl From<AccessError> for Problem {
             | AccessError::Role { .. }
             | AccessError::NotEverywhere { .. }
             | AccessError::NoAccount { .. } => Self::forbidden(error.to_string()),
-            AccessError::TooManyTries { seconds } => {
+            AccessError::TooManyAttempts { seconds } => {
                 Self::new(StatusCode::TOO_MANY_REQUESTS, "WK-2024", error.to_string())
                     .retry(seconds)
             }

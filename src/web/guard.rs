@@ -40,7 +40,9 @@ pub(crate) async fn guard(
             authenticated = identity.is_some();
             if let Some(mut identity) = identity {
                 identity.origin = Arc::clone(&origin);
-                parts.extensions.insert(VisibleProjects(policy::seen(policy, &identity.access)));
+                parts
+                    .extensions
+                    .insert(VisibleProjects(policy::visible_projects(policy, &identity.access)));
                 parts.extensions.insert(identity);
             }
             let body = match (authenticated, parts.extensions.get::<AnonymousBodyTimeout>()) {

@@ -3,7 +3,7 @@
 use super::auth::{RemoteAddress, SocketPeer};
 use axum::http::{header, request::Parts};
 use std::sync::Arc;
-use watchkeep_access::{Origin, audit::cut};
+use watchkeep_access::{Origin, audit::sanitize};
 
 /// Id of the request; put there by `super::context` only.
 #[derive(Debug, Clone)]
@@ -17,8 +17,8 @@ pub fn of(parts: &Parts) -> Origin {
     let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok());
     Origin {
         from: peer.or(remote),
-        agent: agent.map(cut).filter(|agent| !agent.is_empty()),
+        agent: agent.map(sanitize).filter(|agent| !agent.is_empty()),
         request: parts.extensions.get::<RequestId>().map(|RequestId(id)| id.to_string()),
-        route: cut(&format!("{} {}", parts.method, parts.uri.path())),
+        route: sanitize(&format!("{} {}", parts.method, parts.uri.path())),
     }
 }

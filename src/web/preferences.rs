@@ -56,7 +56,7 @@ impl Preferences {
         why: &str,
         change: impl FnOnce(&mut Self),
     ) -> Result<StatusCode, Problem> {
-        let owner = Owner::must(&deps.unconfined_state(), identity)?;
+        let owner = Owner::require(&deps.unconfined_state(), identity)?;
         let stored = owner.read::<Self>(&deps.store, DATA_KEY)?;
         let mut preferences = stored.map(|stored| stored.value).unwrap_or_default();
         change(&mut preferences);

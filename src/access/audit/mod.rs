@@ -1,12 +1,11 @@
-//! What is said for the audit: who asked, from where, in which request.
+//! Audit notes: who made a request, and from where.
 //!
-//! A change carries its note in its own command, so neither is without the other; what was refused
-//! goes through [`refusals`], which merges floods. A note never holds what was sent, but for the
-//! reason somebody gave.
+//! A change and its note are in the same command, so neither is stored without the other. Refused requests go through
+//! [`refusals`], which merges floods. A note never holds the request's body, except for a reason that the user gave.
 
-pub mod keep;
 pub mod refusals;
 pub mod repeats;
+pub mod retention;
 
 use super::{Identity, Via};
 use watchkeep_base::clock::now;
@@ -20,16 +19,16 @@ const TEXT_MAX: usize = 200;
 pub struct Origin {
     /// Source address, or `uid N` on the node's own socket.
     pub from: Option<String>,
-    /// What the client says it is.
+    /// The client's user agent.
     pub agent: Option<String>,
-    /// As in the answer and in the log.
+    /// The request id, as in the response and in the log.
     pub request: Option<String>,
     /// Method and path.
     pub route: String,
 }
 
 impl Origin {
-    /// A note of what was done from here.
+    /// A note of an action from this origin.
     #[must_use]
     pub fn note(&self, actor: &str, verb: Verb) -> Note {
         let Self { from, agent, request, route } = self.clone();
@@ -38,8 +37,8 @@ impl Origin {
     }
 }
 
-/// Text of somebody else's as it may be kept: short, and without control characters.
-pub fn cut(text: &str) -> String {
+/// Makes a client's text safe to store: truncated, and without control characters.
+pub fn sanitize(text: &str) -> String {
     text.chars().filter(|c| !c.is_control()).take(TEXT_MAX).collect()
 }
 
@@ -51,7 +50,7 @@ impl Identity {
     }
 }
 
-/// How somebody proved who they are, as the audit says it.
+/// The audit's name for an authentication method.
 pub const fn via_text(via: Via) -> &'static str {
     match via {
         Via::Session => "session",

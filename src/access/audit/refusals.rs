@@ -1,14 +1,13 @@
-//! Refusals on their way into the audit: merged, so that whoever tries a thousand times a second
-//! makes one record a minute, and bounded, so that whoever does so under a thousand names does not
-//! push everything else out of it.
+//! Records refused requests in the audit. Identical refusals are merged, so a flood makes one record a minute. Distinct
+//! ones are rate limited, so a flood under many names cannot push everything else out of the audit.
 //!
 //! ```text
-//! refused ─► window of (who, from where, what, why): first record at once, one a minute after
-//!              └► no room, or too many of them: counted in one record for all
+//! refusal ─► window for (actor, address, verb, code, route): the first is recorded at once, repeats once a minute
+//!              └► over the rate limit: counted in one overflow record
 //! ```
 //!
-//! A refusal changes nothing, so it may wait some seconds in memory; killed in between, a node
-//! forgets those. Written by one task ([`run`]).
+//! A refusal changes nothing, so it may wait in memory for some seconds; a node that is killed loses those.
+//! [`RefusalWriter`] writes them.
 
 use crate::writes::write;
 use std::{
@@ -29,18 +28,17 @@ use watchkeep_model::{
 use watchkeep_store::{Store, WriteError, command::Change};
 use watchkeep_task::{RoundResult, Task};
 
-/// The same refusal again within so long only counts.
+/// Repeats of a refusal within this time are only counted.
 const WINDOW_MS: u64 = 60_000;
-/// Different refusals that are told apart at once…
+/// The size of the token bucket for distinct refusals.
 const BURST: u32 = 100;
-/// …and one more is, each time so much has passed: some 8,600 a day.
+/// The time to refill one token: about 8,600 a day.
 const REFILL_MS: u64 = 10_000;
-/// Records that wait for a quorum; beyond, the newest are counted only.
-const WAITING: usize = 200;
-/// Between two writes.
-const TICK: Duration = Duration::from_secs(1);
-/// What a node that stops gives the last of them.
-const AT_THE_END: Duration = Duration::from_secs(1);
+/// The most records that wait for a quorum. Further refusals go into the overflow record.
+const MAX_READY: usize = 200;
+const FLUSH_INTERVAL: Duration = Duration::from_secs(1);
+/// For the last flush at shutdown.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
@@ -48,13 +46,13 @@ struct Key {
     from: Option<String>,
     verb: Verb,
     code: Option<String>,
-    /// Route as it is declared: paths are somebody else's.
+    /// The route's pattern, since the client controls the actual path.
     route: String,
 }
 
 struct Window {
     since: UnixMs,
-    /// Of what is not written yet.
+    /// The first refusal that is not written yet.
     note: Note,
     count: u32,
 }
@@ -63,11 +61,11 @@ struct Window {
 struct Pending {
     windows: BTreeMap<Key, Window>,
     ready: Vec<Note>,
-    /// Told apart since `refilled`.
+    /// Tokens taken from the bucket and not yet refilled.
     spent: u32,
     refilled: UnixMs,
-    /// More than were told apart.
-    others: Option<Window>,
+    /// The refusals over the rate limit.
+    overflow: Option<Window>,
 }
 
 /// Collects refusals.
@@ -75,19 +73,19 @@ struct Pending {
 pub struct Refusals {
     pending: Mutex<Pending>,
     wake: Notify,
-    strangers: Arc<AtomicU64>,
+    auth_failures: Arc<AtomicU64>,
 }
 
-/// Somebody is known, and may not do it.
-const NO_RIGHT: &str = "WK-2022";
+/// The code for an authenticated client that lacks a permission.
+const FORBIDDEN: &str = "WK-2022";
 
 impl Refusals {
-    /// Notes a refusal of a request on the declared route `route`.
+    /// Records a refused request. `route` is the route's pattern.
     pub fn add(&self, mut note: Note, code: &str, route: &str) {
         note.outcome = Ending::Refused;
         note.code = Some(code.to_owned());
-        if code != NO_RIGHT {
-            self.strangers.fetch_add(1, Ordering::Relaxed);
+        if code != FORBIDDEN {
+            self.auth_failures.fetch_add(1, Ordering::Relaxed);
         }
         self.pending().add(note, route);
         self.wake.notify_one();
@@ -95,18 +93,15 @@ impl Refusals {
 
     /// How often a password, token or certificate was refused since this process began.
     #[must_use]
-    pub fn strangers(&self) -> Arc<AtomicU64> {
-        Arc::clone(&self.strangers)
+    pub fn auth_failures(&self) -> Arc<AtomicU64> {
+        Arc::clone(&self.auth_failures)
     }
 
     fn pending(&self) -> MutexGuard<'_, Pending> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Writes what is due at `at`; `all`: what is not due yet, too.
-    ///
-    /// # Errors
-    /// As [`Store::write`]; what was not written waits for the next time.
+    /// Writes the records that are due at `at`, or all of them if `all` is set. On failure they stay queued.
     pub async fn flush(&self, store: &Store, at: UnixMs, all: bool) -> Result<(), WriteError> {
         let notes = self.pending().take(at, all);
         let level = store.state().meta.feature_level;
@@ -123,7 +118,7 @@ impl Refusals {
 
     fn is_empty(&self) -> bool {
         let pending = self.pending();
-        pending.windows.is_empty() && pending.ready.is_empty() && pending.others.is_none()
+        pending.windows.is_empty() && pending.ready.is_empty() && pending.overflow.is_none()
     }
 }
 
@@ -138,48 +133,48 @@ impl Pending {
             route: route.to_owned(),
         };
         if let Some(window) = self.windows.get_mut(&key) {
-            return window.again(note);
+            return window.add_repeat(note);
         }
-        if self.may_tell_apart(at) {
+        if self.take_token(at) {
             self.ready.push(note.clone());
             self.windows.insert(key, Window { since: at, note, count: 0 });
             return;
         }
-        match &mut self.others {
-            Some(others) => others.again(note),
+        match &mut self.overflow {
+            Some(overflow) => overflow.add_repeat(note),
             None => {
                 let why = "refusals beyond those that are recorded one by one".to_owned();
                 let code = note.code;
                 let note = Note { why, ..Note::done(at, "", Verb::Request) };
                 let note = Note { outcome: Ending::Refused, code, ..note };
-                self.others = Some(Window { since: at, note, count: 1 });
+                self.overflow = Some(Window { since: at, note, count: 1 });
             }
         }
     }
 
-    fn may_tell_apart(&mut self, at: UnixMs) -> bool {
+    fn take_token(&mut self, at: UnixMs) -> bool {
         let n = u32::try_from(at.since(self.refilled) / REFILL_MS).unwrap_or(u32::MAX);
         if n > 0 {
             self.spent = self.spent.saturating_sub(n);
             self.refilled = at;
         }
-        let room = self.spent < BURST && self.ready.len() < WAITING;
-        self.spent += u32::from(room);
-        room
+        let is_allowed = self.spent < BURST && self.ready.len() < MAX_READY;
+        self.spent += u32::from(is_allowed);
+        is_allowed
     }
 
     fn take(&mut self, at: UnixMs, all: bool) -> Vec<Note> {
         let mut due = std::mem::take(&mut self.ready);
-        let over = |window: &Window| all || at.since(window.since) >= WINDOW_MS;
+        let is_due = |window: &Window| all || at.since(window.since) >= WINDOW_MS;
         self.windows.retain(|_, window| {
-            let over = over(window);
-            if over {
-                due.extend(window.told());
+            let is_due = is_due(window);
+            if is_due {
+                due.extend(window.summary());
             }
-            !over
+            !is_due
         });
-        if self.others.as_ref().is_some_and(over) {
-            due.extend(self.others.take().and_then(|window| window.told()));
+        if self.overflow.as_ref().is_some_and(is_due) {
+            due.extend(self.overflow.take().and_then(|window| window.summary()));
         }
         due
     }
@@ -190,7 +185,7 @@ impl Pending {
 }
 
 impl Window {
-    fn again(&mut self, note: Note) {
+    fn add_repeat(&mut self, note: Note) {
         if self.count == 0 {
             self.note = note;
         } else {
@@ -199,7 +194,7 @@ impl Window {
         self.count = self.count.saturating_add(1);
     }
 
-    fn told(&self) -> Option<Note> {
+    fn summary(&self) -> Option<Note> {
         (self.count > 0).then(|| Note { count: self.count, ..self.note.clone() })
     }
 }
@@ -217,7 +212,7 @@ impl Task for RefusalWriter {
         if self.refusals.is_empty() {
             self.refusals.wake.notified().await;
         }
-        tokio::time::sleep(TICK).await;
+        tokio::time::sleep(FLUSH_INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
@@ -228,7 +223,8 @@ impl Task for RefusalWriter {
     async fn stop(&mut self, _: ()) {
         // A node that stops without a quorum does not wait for one.
         let _ =
-            tokio::time::timeout(AT_THE_END, self.refusals.flush(&self.store, now(), true)).await;
+            tokio::time::timeout(SHUTDOWN_TIMEOUT, self.refusals.flush(&self.store, now(), true))
+                .await;
     }
 }
 

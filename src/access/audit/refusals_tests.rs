@@ -6,7 +6,7 @@ fn refused(actor: &str, at: u64) -> Note {
 }
 
 #[test]
-fn a_thousand_of_the_same_in_a_minute_are_two_records_that_count_them_all() {
+fn identical_refusals_within_a_minute_make_two_records_that_count_them_all() {
     let mut pending = Pending::default();
     (0..1000).for_each(|n| pending.add(refused("ann", 1_000_000 + n), "r"));
     let first = pending.take(UnixMs(1_001_000), false);
@@ -19,19 +19,19 @@ fn a_thousand_of_the_same_in_a_minute_are_two_records_that_count_them_all() {
 }
 
 #[test]
-fn a_thousand_names_are_a_bounded_number_of_records_and_none_is_uncounted() {
+fn distinct_refusals_make_a_bounded_number_of_records_that_count_them_all() {
     let mut pending = Pending::default();
     (0..1000).for_each(|n| pending.add(refused(&format!("u{n}"), 1_000_000), "r"));
-    let told = pending.take(UnixMs(2_000_000), false);
-    assert_eq!(told.len(), BURST as usize + 1);
-    assert_eq!(told.iter().map(|note| note.count).sum::<u32>(), 1000);
-    // Told apart again only bit by bit.
+    let records = pending.take(UnixMs(2_000_000), false);
+    assert_eq!(records.len(), BURST as usize + 1);
+    assert_eq!(records.iter().map(|note| note.count).sum::<u32>(), 1000);
+    // The budget for separate records refills slowly.
     (0..1000).for_each(|n| pending.add(refused(&format!("v{n}"), 1_000_000 + 30_000), "r"));
     assert_eq!(pending.ready.len(), 3);
 }
 
 #[test]
-fn what_could_not_be_written_comes_first_the_next_time() {
+fn records_that_could_not_be_written_come_first_the_next_time() {
     let mut pending = Pending::default();
     pending.add(refused("ann", 1), "r");
     let notes = pending.take(UnixMs(2), true);
@@ -43,10 +43,10 @@ fn what_could_not_be_written_comes_first_the_next_time() {
 }
 
 #[test]
-fn who_shows_a_wrong_password_or_token_is_counted_and_who_lacks_a_right_is_not() {
+fn wrong_credentials_are_counted_but_missing_permissions_are_not() {
     let refusals = Refusals::default();
     for code in ["WK-2020", "WK-2021", "WK-2022", "WK-3030"] {
         refusals.add(refused("ann", 1), code, "r");
     }
-    assert_eq!(refusals.strangers().load(Ordering::Relaxed), 3);
+    assert_eq!(refusals.auth_failures().load(Ordering::Relaxed), 3);
 }

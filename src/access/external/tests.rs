@@ -15,7 +15,7 @@ fn state(grants: serde_json::Value) -> DeclaredState {
     ])
 }
 
-fn vouched(groups: &[&str]) -> ExternalIdentity {
+fn identity(groups: &[&str]) -> ExternalIdentity {
     ExternalIdentity {
         provider: Provider::Oidc,
         source: ISSUER.into(),
@@ -35,38 +35,38 @@ fn groups_give_the_roles_they_are_mapped_to_and_no_others() {
         {"group": "root", "role": "admin"},
     ]));
     let settings = settings(&state);
-    let person = Person::of(&settings, vouched(&["everyone", "shop", "chess"])).unwrap();
+    let person = Person::of(&settings, identity(&["everyone", "shop", "chess"])).unwrap();
     assert_eq!(person.actor(), "oidc/alice");
     assert_eq!(person.groups, ["everyone", "shop"]);
     let access = person.access(&state).unwrap();
     assert_eq!(access.visible(), Projects::only(["bank", "shop"]));
     assert_eq!(access.within(RoleName::Developer), Projects::only(["shop"]));
     assert_eq!(access.highest(), Some(RoleName::Developer));
-    let root = Person::of(&settings, vouched(&["root"])).unwrap();
+    let root = Person::of(&settings, identity(&["root"])).unwrap();
     assert!(root.access(&state).unwrap().is_everywhere(RoleName::Admin));
 }
 
 #[test]
-fn who_is_in_no_mapped_group_is_nobody() {
+fn a_user_without_a_mapped_group_is_rejected() {
     let state = state(json!([{"group": "shop", "role": "developer"}]));
     for groups in [&[][..], &["Shop"], &["shop "], &["chess"]] {
-        assert_eq!(Person::of(&settings(&state), vouched(groups)), None, "{groups:?}");
+        assert_eq!(Person::of(&settings(&state), identity(groups)), None, "{groups:?}");
     }
 }
 
 #[test]
-fn a_mapping_that_is_taken_away_ends_the_access_and_another_issuer_never_had_it() {
+fn access_needs_a_current_mapping_and_the_declared_issuer() {
     let mapped = state(json!([{"group": "shop", "role": "developer"}]));
-    let person = Person::of(&settings(&mapped), vouched(&["shop"])).unwrap();
+    let person = Person::of(&settings(&mapped), identity(&["shop"])).unwrap();
     assert!(person.access(&mapped).is_some());
     assert_eq!(person.access(&state(json!([{"group": "bank", "role": "admin"}]))), None);
     assert_eq!(person.access(&testing::state(&[])), None);
-    let other = ExternalIdentity { source: "https://evil.example".into(), ..vouched(&["shop"]) };
+    let other = ExternalIdentity { source: "https://evil.example".into(), ..identity(&["shop"]) };
     assert_eq!(Person::of(&settings(&mapped), other), None);
 }
 
 #[test]
-fn a_name_has_one_spelling_and_cannot_pass_for_something_else() {
+fn names_are_limited_to_unambiguous_characters() {
     for good in ["alice", "Alice.B", "a@b.example", "x-1_y+z"] {
         assert!(is_name(good), "{good}");
     }

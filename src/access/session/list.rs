@@ -1,5 +1,4 @@
-//! Sessions as people see them: listed, named by a handle, and ended. A cookie cannot be told from
-//! any of it.
+//! Lists and ends sessions. They are named by a handle, from which the cookie cannot be derived.
 
 use super::{Row, has_ended, key};
 use crate::Identity;
@@ -13,9 +12,9 @@ use watchkeep_store::{
 };
 
 /// Rows read at once.
-const STRIDE: usize = 500;
+const BATCH_SIZE: usize = 500;
 
-/// A session as people see it; the cookie cannot be told from it.
+/// A session as it is listed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionView {
     /// Names it in requests: 20 hexadecimal digits.
@@ -28,7 +27,7 @@ pub struct SessionView {
     pub from: Option<String>,
     pub last_from: Option<String>,
     pub agent: Option<String>,
-    /// The change that ends it.
+    /// The key of its row.
     key: Bytes,
 }
 
@@ -40,10 +39,10 @@ impl SessionView {
 }
 
 impl Row {
-    fn shown(self, key: Bytes, state: &DeclaredState) -> SessionView {
+    fn into_view(self, key: Bytes, state: &DeclaredState) -> SessionView {
         let expires = self.end(state);
         SessionView {
-            handle: HEXLOWER.encode(&key[..HANDLE.min(key.len())]),
+            handle: HEXLOWER.encode(&key[..HANDLE_BYTES.min(key.len())]),
             user: self.user,
             created: self.created,
             last: self.last,
@@ -56,33 +55,31 @@ impl Row {
     }
 }
 
-/// Bytes of a row's key that name the session to people: guessing others from them is as hard as
-/// guessing a cookie.
-const HANDLE: usize = 10;
+/// How many bytes of a row's key make the handle. The key is a hash, so they do not help to guess the cookie.
+const HANDLE_BYTES: usize = 10;
 
-/// What names the session of a cookie to people.
+/// The handle of the session with the id from a cookie.
 pub fn handle(id: &str) -> String {
-    HEXLOWER.encode(&key(id)[..HANDLE])
+    HEXLOWER.encode(&key(id)[..HANDLE_BYTES])
 }
 
-/// Whose sessions are meant.
+/// Whose sessions to list.
 #[derive(Debug, Clone, Copy)]
 pub enum Selection<'a> {
-    /// Of all.
-    Everybodys,
-    /// Of this name, whoever has it.
+    All,
+    /// Those with this user name, whichever person had it.
     Named(&'a str),
-    /// Of whoever asks: a provider may give the name of somebody who left to somebody else.
+    /// The client's own. Matching by name is not enough, since a provider may reassign a name.
     Own(&'a Identity),
 }
 
 impl Selection<'_> {
-    fn has(self, row: &Row) -> bool {
+    fn matches(self, row: &Row) -> bool {
         match self {
-            Self::Everybodys => true,
+            Self::All => true,
             Self::Named(user) => row.user == user,
             Self::Own(identity) => {
-                let same = match (&row.outside, &identity.outside) {
+                let same = match (&row.outside, &identity.external) {
                     (None, None) => true,
                     (Some(one), Some(other)) => one.is_same(other),
                     _ => false,
@@ -93,12 +90,12 @@ impl Selection<'_> {
     }
 }
 
-/// Sessions that count now, newest first.
-pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<SessionView>, StoreError> {
-    let (at, mut shown, mut start) = (now(), Vec::new(), Vec::new());
+/// The valid sessions, most recently used first.
+pub fn all(store: &Store, selection: Selection<'_>) -> Result<Vec<SessionView>, StoreError> {
+    let (at, mut sessions, mut start) = (now(), Vec::new(), Vec::new());
     let state = store.state();
     loop {
-        let rows = store.rows(Space::Session, &start, STRIDE)?;
+        let rows = store.rows(Space::Session, &start, BATCH_SIZE)?;
         let Some((last, ..)) = rows.last() else { break };
         start = [last, [0].as_slice()].concat();
         for (key, _, bytes) in rows {
@@ -106,26 +103,26 @@ pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<SessionView>, Stor
                 continue;
             }
             let Ok(row) = serde_json::from_slice::<Row>(&bytes) else { continue };
-            if whose.has(&row) {
-                shown.push(row.shown(key, &state));
+            if selection.matches(&row) {
+                sessions.push(row.into_view(key, &state));
             }
         }
     }
-    shown.sort_by(|a, b| b.last.cmp(&a.last).then_with(|| a.handle.cmp(&b.handle)));
-    Ok(shown)
+    sessions.sort_by(|a, b| b.last.cmp(&a.last).then_with(|| a.handle.cmp(&b.handle)));
+    Ok(sessions)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Origin, Via, external::Person, session::open_outside, write};
+    use crate::{Origin, Via, external::Person, session::open_external, write};
     use serde_json::json;
     use std::sync::Arc;
     use watchkeep_model::{Kind, label::Labels};
     use watchkeep_store::testing;
 
     fn find(store: &Store, id: &str) -> Option<Identity> {
-        super::super::find(store, id).unwrap().map(|held| held.identity)
+        super::super::find(store, id).unwrap().map(|found| found.identity)
     }
 
     fn ann(subject: &str) -> Arc<Person> {
@@ -147,13 +144,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_got_a_name_of_somebody_else_from_the_provider_does_not_get_their_sessions() {
+    async fn a_reassigned_name_does_not_give_access_to_the_previous_users_sessions() {
         let dir = tempfile::tempdir().unwrap();
         let store = &testing::single(dir.path()).await;
         declare(store, 12).await;
         let mut ids = Vec::new();
         for person in [ann("one"), ann("two")] {
-            let (id, open) = open_outside(person, &Origin::default());
+            let (id, open) = open_external(person, &Origin::default());
             write(store, "test", "signed in", Vec::new(), vec![open]).await.unwrap();
             ids.push(id);
         }
@@ -172,11 +169,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn people_from_outside_sign_in_again_after_the_hours_that_the_settings_say() {
+    async fn external_sessions_end_after_session_hours() {
         let dir = tempfile::tempdir().unwrap();
         let store = &testing::single(dir.path()).await;
         declare(store, 12).await;
-        let (id, open) = open_outside(ann("one"), &Origin::default());
+        let (id, open) = open_external(ann("one"), &Origin::default());
         write(store, "test", "signed in", Vec::new(), vec![open]).await.unwrap();
         let (_, row) = store.row(Space::Session, &key(&id)).unwrap().unwrap();
         let mut earlier: Row = serde_json::from_slice(&row).unwrap();
@@ -184,9 +181,9 @@ mod tests {
         let earlier = super::super::put(&id, &earlier);
         write(store, "test", "13 hours later", Vec::new(), vec![earlier]).await.unwrap();
         assert_eq!(find(store, &id), None);
-        assert!(all(store, Selection::Everybodys).unwrap().is_empty());
+        assert!(all(store, Selection::All).unwrap().is_empty());
         declare(store, 14).await;
-        let found = all(store, Selection::Everybodys).unwrap().remove(0);
+        let found = all(store, Selection::All).unwrap().remove(0);
         assert_eq!(found.expires.since(found.created), 14 * 3_600_000);
         assert!(find(store, &id).is_some());
     }

@@ -125,7 +125,7 @@ impl Authorizer {
         let Delete { key, expect } = delete;
         may_change_some(key.kind, &self.identity)?;
         if depends_on_owner(key.kind, &self.identity) {
-            let visible = visibility.part(key.kind);
+            let visible = visibility.state_for(key.kind);
             match (visible.get(key.kind, key.name.as_str()), &*expect) {
                 (None, &Expect::Revision(expected)) => {
                     return Err(Denial::Changed { key: key.clone(), expected, found: None });

@@ -5,7 +5,7 @@ use crate::project_hint;
 use serde_json::Value;
 use watchkeep_access::{
     Identity,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
     role_text,
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
@@ -13,7 +13,7 @@ use watchkeep_scope::{Owner, Projects, declared};
 
 /// The projects in which an author may write objects of a kind.
 pub(super) fn own_projects(kind: Kind, identity: &Identity) -> Projects {
-    policy::writable(&identity.access, kind, Belonging::Projects)
+    policy::writable(&identity.access, kind, Ownership::Projects)
 }
 
 /// Whether an author may write objects of a kind in some projects only.
@@ -23,7 +23,7 @@ pub fn is_confined(kind: Kind, identity: &Identity) -> bool {
 
 /// Whether an author's right to write an object of a kind depends on who owns it.
 pub(super) fn depends_on_owner(kind: Kind, identity: &Identity) -> bool {
-    !policy::writable(&identity.access, kind, Belonging::Shared).is_all()
+    !policy::writable(&identity.access, kind, Ownership::Shared).is_all()
 }
 
 /// Whether the author may change the object that is stored under `key`, if there is one.
@@ -50,17 +50,17 @@ pub(super) fn may_change(
     identity: &Identity,
 ) -> Result<(), Denial> {
     may_change_some(kind, identity)?;
-    let writable = |belonging| policy::writable(&identity.access, kind, belonging);
-    if writable(Belonging::Shared).is_all() {
+    let writable = |ownership| policy::writable(&identity.access, kind, ownership);
+    if writable(Ownership::Shared).is_all() {
         return Ok(());
     }
-    let own = writable(Belonging::Projects);
+    let own = writable(Ownership::Projects);
     let is_shared = Owner::of(kind, name, spec, state) == Owner::Shared;
     if !is_shared && declared::lies_within(kind, name, spec, state, &own) {
         return Ok(());
     }
     if is_shared && own.is_all() {
-        let role = role_text(policy::write_role(kind, Belonging::Shared));
+        let role = role_text(policy::write_role(kind, Ownership::Shared));
         let detail = format!(
             "{kind}/{name} belongs to no project: changing it requires the role {role} \
              everywhere{}",

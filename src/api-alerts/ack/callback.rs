@@ -2,7 +2,7 @@
 //! key, and when a message could not be delivered. Each service signs its calls in its own way (`channel::callback`).
 
 use super::{
-    LinkedAlert, NoAlert, read_error, resolve_link, linked_alert,
+    LinkedAlert, NoAlert, linked_alert, read_error, resolve_link,
     words::{held_by_other, words},
 };
 use axum::{
@@ -12,7 +12,7 @@ use axum::{
 };
 use bytes::Bytes;
 use std::{sync::Arc, time::Duration};
-use watchkeep_access::{Origin, Policy, audit::cut};
+use watchkeep_access::{Origin, Policy, audit::sanitize};
 use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::callback::{
@@ -64,7 +64,9 @@ async fn call_back(
     let portal = portal(&state, deps.node).unwrap_or_default();
     let url = format!("{portal}/callback/{name}{query}");
     let call = CallbackRequest { url: &url, headers: &headers, body: &body, now: now() };
-    let acknowledgement = match callback::parse_callback(&channel, secret.expose(), &call).map_err(callback_problem)? {
+    let acknowledgement = match callback::parse_callback(&channel, secret.expose(), &call)
+        .map_err(callback_problem)?
+    {
         CallbackEvent::Other => return Ok(StatusCode::OK.into_response()),
         CallbackEvent::RespondOnly(response) => return Ok(callback_response(response)),
         CallbackEvent::Undelivered { tracking_id, reason, response } => {
@@ -74,7 +76,8 @@ async fn call_back(
         CallbackEvent::Acknowledged(acknowledgement) => acknowledgement,
     };
     let outcome = acknowledge(&deps, &origin, &name, &channel, &acknowledgement).await;
-    let (response, later) = acknowledgement.reply.respond(&reply_text(outcome, callback::language(&channel)));
+    let (response, later) =
+        acknowledgement.reply.respond(&reply_text(outcome, callback::language(&channel)));
     if let Some((url, body)) = later
         && !send_response(&state, &deps.lookup, &url, body).await
     {
@@ -164,7 +167,7 @@ async fn acknowledge(
         }
     };
     let by = acknowledgement.by.as_ref().map_or(recipient, |(id, display_name)| {
-        let (id, display_name) = (cut(id), cut(display_name));
+        let (id, display_name) = (sanitize(id), sanitize(display_name));
         let display_name = if display_name.is_empty() { id.clone() } else { display_name };
         Person { id: format!("{}/{id}", channel.kind().as_str()), name: display_name }
     });
@@ -173,12 +176,12 @@ async fn acknowledge(
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());
     let (fingerprint, began) = (episode.alert.fingerprint, began(&episode.span));
-    let held_by = match watchkeep_web::alert_action::put(deps, fingerprint, began, &act, note).await {
+    let held_by = match watchkeep_web::alert_action::put(deps, fingerprint, began, &act, note).await
+    {
         Ok(held_by) => held_by,
         // Somebody else acknowledged it first.
-        Err(problem) if problem.code == "WK-5001" => {
-            holder(&deps.store, fingerprint, began).map_err(|error| read_error(error.to_string()))?
-        }
+        Err(problem) if problem.code == "WK-5001" => holder(&deps.store, fingerprint, began)
+            .map_err(|error| read_error(error.to_string()))?,
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken in a chat");

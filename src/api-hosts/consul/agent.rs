@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::RoleName};
@@ -225,7 +225,7 @@ fn find(
     identity: &Identity,
     id: &str,
 ) -> Result<Option<(String, Check)>, Problem> {
-    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
     let (declared, hints) =
         (deps.unconfined_state(), &state.cache::<crate::consul::hints::Hints>());
     let is_own = |name: &str| declared.get(Kind::Target, name).is_some_and(|it| is_of(it, &own));

@@ -16,7 +16,7 @@ use serde_json::{Map, Value, json};
 use std::{net::IpAddr, time::Duration};
 use watchkeep_access::{
     Identity, Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_admission::{Delete, Expect, Put, Request, authorize::plain_jobs};
 use watchkeep_base::clock::now;
@@ -89,7 +89,7 @@ async fn register_service(
     request: axum::extract::Request,
 ) -> Result<StatusCode, Problem> {
     let (parts, body) = request.into_parts();
-    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
     let mut author = Author::of(identity, &parts)?;
     let from = parts.extensions.get::<RemoteAddress>().map(|RemoteAddress(address)| *address);
     let request = axum::extract::Request::from_parts(parts, body);
@@ -148,7 +148,7 @@ async fn deregister_service(
     request: axum::extract::Request,
 ) -> Result<StatusCode, Problem> {
     let (parts, _) = request.into_parts();
-    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let own = policy::writable(&identity.access, Kind::Target, Ownership::Projects);
     let author = Author::of(identity, &parts)?;
     deps.store.barrier(WRITE_DEADLINE).await?;
     let state = deps.unconfined_state();
@@ -225,7 +225,8 @@ pub(super) fn service(
     let mut labels = meta;
     fitting(&mut labels, &state.project_labels(&project));
     let targets = vec![format!("{host}:{port}")];
-    let existing = registered(state, &id, own).min_by_key(|existing| existing.spec["project"] != project);
+    let existing =
+        registered(state, &id, own).min_by_key(|existing| existing.spec["project"] != project);
     let spec = Target {
         title: String::new(),
         job: job.to_string(),
@@ -301,7 +302,8 @@ impl Registration {
             let check = lower(check);
             let text = |field: &str| check[field].as_str().filter(|text| !text.is_empty());
             let Some(ttl) = text("ttl") else { continue };
-            let default_id = if is_one { format!("service:{id}") } else { format!("service:{id}:{n}") };
+            let default_id =
+                if is_one { format!("service:{id}") } else { format!("service:{id}:{n}") };
             let check_id = text("checkid").or_else(|| text("id")).map_or(default_id, str::to_owned);
             let ttl = parse_duration(ttl).unwrap_or(FALLBACK_TTL).as_millis();
             let ttl_ms = u64::try_from(ttl).unwrap_or(u64::MAX);

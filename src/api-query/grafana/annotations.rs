@@ -4,7 +4,7 @@
 use super::{call::Call, visibility::Visibility};
 use axum::{extract::State, response::Response};
 use serde::{Deserialize, Serialize};
-use watchkeep_access::policy::{self, Belonging};
+use watchkeep_access::policy::{self, Ownership};
 use watchkeep_dashboard::uid::uids;
 use watchkeep_model::Kind;
 use watchkeep_scope::params;
@@ -49,10 +49,11 @@ pub(super) async fn create(
     let declared = state.deps()?.unconfined_state();
     let name = uids(declared.of(Kind::Dashboard)).remove(&annotation.dashboard);
     let dashboard = name.and_then(|name| declared.get(Kind::Dashboard, name.as_str()));
-    let writable = |belonging| policy::writable(&call.visitor.identity.access, Kind::Dashboard, belonging);
+    let writable =
+        |belonging| policy::writable(&call.visitor.identity.access, Kind::Dashboard, belonging);
     let may_write = match dashboard.and_then(|it| it.spec.get("project")?.as_str()) {
-        Some(project) => writable(Belonging::Projects).holds(project),
-        None => writable(Belonging::Shared).is_all(),
+        Some(project) => writable(Ownership::Projects).holds(project),
+        None => writable(Ownership::Shared).is_all(),
     };
     if !may_write {
         return Err(Problem::forbidden("you can annotate the dashboards that you may change"));

@@ -32,9 +32,10 @@ pub fn redirect(state: &AppState, parts: &Parts) -> Option<Response> {
     let named = |prefix| path.strip_prefix(prefix);
     let path = match (named("/by-name/"), named("/built-in/")) {
         (Some(name), _) => {
-            let visible = deps.visibility(&identity).part(Kind::Dashboard);
-            let is_wanted =
-                |known: &Name| known.as_str() == name && visible.get(Kind::Dashboard, name).is_some();
+            let visible = deps.visibility(&identity).state_for(Kind::Dashboard);
+            let is_wanted = |known: &Name| {
+                known.as_str() == name && visible.get(Kind::Dashboard, name).is_some()
+            };
             let uid = uids(deps.unconfined_state().of(Kind::Dashboard))
                 .into_iter()
                 .find(|(_, it)| is_wanted(it));
@@ -75,7 +76,11 @@ fn portal(state: &AppState, parts: &Parts) -> Option<String> {
 }
 
 /// This node's origin with the host name that the client used, and another port: `https://mon1:8430`.
-fn origin_with_port(state: &AppState, parts: &Parts, port: impl Fn(&Ports) -> u16) -> Option<String> {
+fn origin_with_port(
+    state: &AppState,
+    parts: &Parts,
+    port: impl Fn(&Ports) -> u16,
+) -> Option<String> {
     let deps = state.deps().ok()?;
     let port = port(&deps.unconfined_state().members.get(&deps.node)?.ports);
     let scheme = parts.extensions.get::<Scheme>().copied();

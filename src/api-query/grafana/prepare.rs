@@ -8,7 +8,7 @@ use super::call::Call;
 use axum::http::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use watchkeep_access::policy::{self, Belonging};
+use watchkeep_access::policy::{self, Ownership};
 use watchkeep_dashboard::uid;
 use watchkeep_model::Kind;
 use watchkeep_web::{AppState, error::Problem, extract};
@@ -39,7 +39,7 @@ async fn create_folders(state: &AppState, call: &Call) -> Result<(), Problem> {
         declared.of(Kind::Dashboard).filter_map(|dashboard| dashboard.spec.get("project"));
     let present: BTreeSet<&str> = titles.chain(with_files).filter_map(Value::as_str).collect();
     let writable =
-        policy::writable(&call.visitor.identity.access, Kind::Dashboard, Belonging::Projects);
+        policy::writable(&call.visitor.identity.access, Kind::Dashboard, Ownership::Projects);
     let projects = declared.of(Kind::Project).map(|project| project.name.as_str());
     let missing = projects.filter(|name| writable.holds(name) && !present.contains(name));
     for project in missing.take(MAX_NEW_FOLDERS).collect::<Vec<_>>() {

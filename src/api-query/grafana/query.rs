@@ -37,7 +37,7 @@ async fn run(state: &AppState, request: Request) -> Result<Response, Problem> {
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
     let identity = delegation::open(state, cookie)?;
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
-    let seen = policy::seen(Policy::Within(RoleName::Viewer), &identity.access);
+    let seen = policy::visible_projects(Policy::Within(RoleName::Viewer), &identity.access);
     let deps = state.deps()?.clone().confined(seen);
     let (uri, method) = (request.uri().clone(), request.method().clone());
     let headers = request.headers().clone();

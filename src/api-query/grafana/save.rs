@@ -101,7 +101,8 @@ pub(super) async fn resource(
 ) -> Result<Response, Problem> {
     let mut resource: Resource = extract::json(&call.body)?;
     let annotations = resource.metadata.get("annotations").and_then(Value::as_object);
-    let annotations = |name: &str| annotations.map(|annotations| text(annotations, name)).unwrap_or_default();
+    let annotations =
+        |name: &str| annotations.map(|annotations| text(annotations, name)).unwrap_or_default();
     let (folder, why) = (annotations(FOLDER), annotations(MESSAGE));
     let uid = if path.uid.is_empty() { text(&resource.metadata, "name") } else { path.uid };
     let dashboard = json!({
@@ -166,7 +167,7 @@ async fn declare(state: &AppState, call: &Call, saved: SaveRequest) -> Result<St
     let why = Some(reason(&saved.why)).filter(|why| !why.is_empty());
     let why = why.unwrap_or_else(|| "saved in Grafana".to_owned());
     let request = admission::Request { puts: vec![Put::new(declared)], ..author.request(&why) };
-    let seen = policy::seen(Policy::Write(Kind::Dashboard), &identity.access);
+    let seen = policy::visible_projects(Policy::Write(Kind::Dashboard), &identity.access);
     change::submit(&deps.clone().confined(seen), &author, request).await?;
     Ok(uid)
 }

@@ -38,10 +38,11 @@ impl Visibility {
         if visibility.sees_all(Kind::Dashboard) {
             return Self::All;
         }
-        let (whole, state) = (deps.unconfined_state(), visibility.part(Kind::Dashboard));
+        let (whole, state) = (deps.unconfined_state(), visibility.state_for(Kind::Dashboard));
         let declared = uids(whole.of(Kind::Dashboard));
         let built_in_uids = built_in::all().iter().map(|it| of_built_in(it.name));
-        let built_in_uids = built_in_uids.filter(|uid| !declared.contains_key(uid)).collect::<Vec<_>>();
+        let built_in_uids =
+            built_in_uids.filter(|uid| !declared.contains_key(uid)).collect::<Vec<_>>();
         let visible = declared
             .into_iter()
             .filter(|(_, name)| state.get(Kind::Dashboard, name.as_str()).is_some());

@@ -80,7 +80,7 @@ impl Node {
         source: &StatusSource,
     ) -> anyhow::Result<(OwnMetrics, ScrapePort)> {
         let machine = metrics::Machine::new(&self.data.path, &self.options.public);
-        let strangers = self.front.refusals().strangers();
+        let strangers = self.front.refusals().auth_failures();
         let metrics = metrics::of(source, machine, strangers, &self.public_side.latency);
         let identity = &self.formed.identity;
         let store = self.store.clone();

@@ -55,5 +55,5 @@ pub fn open(state: &AppState, sealed: &str) -> Result<Identity, Problem> {
         SESSION => Credential::Session(secret),
         _ => return Err(invalid()),
     };
-    proof.holder(state)?.map(|holder| holder.identity).ok_or_else(invalid)
+    proof.verify(state)?.map(|holder| holder.identity).ok_or_else(invalid)
 }

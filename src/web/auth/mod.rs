@@ -9,7 +9,7 @@ pub(crate) mod wall;
 use super::{AppState, error::Problem};
 use axum::http::{HeaderMap, Method, StatusCode, header, request::Parts};
 pub use same_origin::{own_origin, same_origin};
-use watchkeep_access::{Holder, Identity, Via, session, token, token_use};
+use watchkeep_access::{Authenticated, Identity, Via, session, token, token_use};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_scope::Access;
@@ -64,13 +64,13 @@ impl Credential {
     }
 
     /// Resolves the credential without recording its use. `None` if the session has ended.
-    fn holder(&self, state: &AppState) -> Result<Option<Holder>, Problem> {
+    fn verify(&self, state: &AppState) -> Result<Option<Authenticated>, Problem> {
         match self {
             Self::Socket(peer) if peer.uid == 0 || peer.uid == state.settings().own_uid => {
                 let actor = format!("local/{}", peer.uid);
                 let access = Access::everywhere(RoleName::Admin);
                 let identity = Identity::new(actor, access, Via::Socket);
-                Ok(Some(Holder { identity, until: None }))
+                Ok(Some(Authenticated { identity, until: None }))
             }
             Self::Socket(peer) => {
                 Err(Problem::forbidden(format!("user id {} may not use this socket", peer.uid)))
@@ -87,16 +87,16 @@ impl Credential {
 /// 401 for an invalid bearer token, 503 while the store is not open.
 pub fn identify(state: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
     let Some(credential) = Credential::of(state, parts)? else { return Ok(None) };
-    let Some(Holder { identity, .. }) = credential.holder(state)? else { return Ok(None) };
+    let Some(Authenticated { identity, .. }) = credential.verify(state)? else { return Ok(None) };
     match &credential {
         Credential::Socket(_) => {}
         Credential::Token(_) => {
-            token_use::seen(&state.deps()?.store, &identity.actor, &crate::origin::of(parts));
+            token_use::record(&state.deps()?.store, &identity.actor, &crate::origin::of(parts));
         }
         Credential::Session(id) => {
             let from = parts.extensions.get::<RemoteAddress>();
             let from = from.map(|RemoteAddress(address)| *address);
-            session::used(&state.deps()?.store, id.expose(), from)?;
+            session::record_use(&state.deps()?.store, id.expose(), from)?;
         }
     }
     Ok(Some(identity))

@@ -6,7 +6,7 @@ use crate::{AppState, error::Problem};
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
 use tokio::sync::mpsc;
-use watchkeep_access::{Holder, Identity};
+use watchkeep_access::{Authenticated, Identity};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs};
 use watchkeep_store::{Event, command::Space};
@@ -45,12 +45,13 @@ impl StreamAuth {
         if self.state.deps().is_err() {
             return false;
         }
-        let Ok(Some(Holder { identity, until })) = self.credential.holder(&self.state) else {
+        let Ok(Some(Authenticated { identity, until })) = self.credential.verify(&self.state)
+        else {
             return false;
         };
         self.until = until;
-        let current = (&identity.actor, &identity.access, &identity.outside);
-        current == (&self.identity.actor, &self.identity.access, &self.identity.outside)
+        let current = (&identity.actor, &identity.access, &identity.external);
+        current == (&self.identity.actor, &self.identity.access, &self.identity.external)
     }
 
     /// Whether the stream may go on, given these changes and the current time.

@@ -12,7 +12,7 @@ use watchkeep_access::{
     AccessError, Identity, Via,
     token::{self, VerifiedToken},
     token_use,
-    wall::shown,
+    wall::visible_projects,
 };
 use watchkeep_dashboard::{Metrics, built_in};
 use watchkeep_model::{Kind, cluster::DeclaredState, language::Language, spec::WallPage};
@@ -36,9 +36,9 @@ pub(crate) fn identify(state: &AppState, parts: &Parts) -> Result<Option<Identit
     if declared_token.is_none_or(|token| token.spec.get("wall").is_none()) {
         return Ok(None);
     }
-    let VerifiedToken { id, spec, .. } = token::proven(&deps.store, &declared, secret.expose())?;
+    let VerifiedToken { id, spec, .. } = token::verify(&deps.store, &declared, secret.expose())?;
     let Some(wall) = &spec.wall else { return Ok(None) };
-    let Some(projects) = shown(&deps.store, &declared, &id, &spec, wall)? else {
+    let Some(projects) = visible_projects(&deps.store, &declared, &id, &spec, wall)? else {
         let detail = format!("whoever made the link {id} may not show this any more");
         return Err(Problem::sign_in(detail));
     };
@@ -46,7 +46,7 @@ pub(crate) fn identify(state: &AppState, parts: &Parts) -> Result<Option<Identit
         return Err(AccessError::ScreenOnly.into());
     }
     let actor = format!("token/{id}");
-    token_use::seen(&deps.store, &actor, &crate::origin::of(parts));
+    token_use::record(&deps.store, &actor, &crate::origin::of(parts));
     Ok(Some(Identity::new(actor, Access::reading(projects), Via::Token)))
 }
 

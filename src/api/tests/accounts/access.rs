@@ -5,7 +5,7 @@ use crate::tests::*;
 use serde_json::json;
 use watchkeep_access::{
     Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_web::{auth::SocketPeer, testing::site::*};
 
@@ -197,8 +197,8 @@ async fn every_route_refuses_those_below_its_policy() {
             Policy::Open | Policy::Link => continue,
             Policy::SignedIn => watchkeep_model::spec::RoleName::Viewer,
             Policy::Role(role) | Policy::Within(role) | Policy::Program(role) => role,
-            Policy::Read(kind) => policy::read_role(kind, Belonging::Projects),
-            Policy::Write(kind) => policy::write_role(kind, Belonging::Projects),
+            Policy::Read(kind) => policy::read_role(kind, Ownership::Projects),
+            Policy::Write(kind) => policy::write_role(kind, Ownership::Projects),
             Policy::WriteSome => watchkeep_model::spec::RoleName::Developer,
         };
         let nobody = Request::builder().method(route.method.as_str()).uri(&path);

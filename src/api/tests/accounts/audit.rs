@@ -198,7 +198,7 @@ async fn the_chain_is_verified_exported_and_its_head_is_shown() {
 
 #[tokio::test]
 async fn records_past_their_time_go_and_what_is_left_is_a_chain() {
-    use watchkeep_access::audit::keep::prune;
+    use watchkeep_access::audit::retention::prune;
     let site = site().await;
     let admin = site.cookie("admin").await;
     site.put(Kind::Settings, "default", json!({"audit": {"days": 30, "records": 1000}})).await;

@@ -5,7 +5,7 @@ use crate::tests::{tenants::*, *};
 use serde_json::json;
 use watchkeep_access::{
     Policy,
-    policy::{self, Belonging},
+    policy::{self, Ownership},
 };
 use watchkeep_model::{
     Kind,
@@ -149,7 +149,7 @@ async fn a_role_opens_the_routes_of_its_kinds_and_no_others() {
         for route in declared.iter().filter(|route| route.method != "GET") {
             let path = route.path.replace(['{', '}', '*'], "");
             let (opens, lowest) = match route.policy {
-                Policy::Write(of) => (of == kind, policy::write_role(of, Belonging::Projects)),
+                Policy::Write(of) => (of == kind, policy::write_role(of, Ownership::Projects)),
                 Policy::WriteSome => (true, RoleName::Developer),
                 Policy::Role(role) => (false, role),
                 _ => continue,

@@ -1,5 +1,5 @@
-//! How long records are kept: `settings.audit` says, the leader removes what is past it, in its own
-//! command and recorded itself. What is left is still a chain, from the anchor on.
+//! Retention of audit records. The leader removes those beyond the limits of `settings.audit`, and records that it
+//! did. The remaining records still form a hash chain, which starts at the anchor.
 
 use crate::write;
 use watchkeep_model::{
@@ -19,23 +19,21 @@ fn settings(store: &Store) -> AuditSettings {
     settings.unwrap_or_default().audit
 }
 
-/// Removes what is past its time at `at`; returns how many records.
-///
-/// # Errors
-/// Reading failed; what cannot be written is left for the next time.
+/// Removes the records that have expired at `at`, and returns how many. If the write fails, they are left for the next
+/// run.
 pub async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
     let level = store.state().meta.feature_level;
     if (1..AUDIT_LEVEL).contains(&level) {
         return Ok(0);
     }
-    let began = store.audit_ends()?.anchor.seq;
-    let Some(below) = due(store, &settings(store), at)? else { return Ok(0) };
+    let first_anchor = store.audit_ends()?.anchor.seq;
+    let Some(below) = cutoff(store, &settings(store), at)? else { return Ok(0) };
     loop {
         let before = store.audit_ends()?.anchor.seq;
         let note =
             Note::done(at, "system", Verb::AuditPrune).about(format!("records below {below}"));
         let mut changes = vec![Change::PruneAudit(below)];
-        if before == began {
+        if before == first_anchor {
             changes.push((&note).into());
         }
         if let Err(error) = write(store, "system", "audit pruned", Vec::new(), changes).await {
@@ -43,19 +41,20 @@ pub async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
         }
         let now = store.audit_ends()?.anchor.seq;
         if now == before || now + 1 >= below {
-            return Ok(now - began);
+            return Ok(now - first_anchor);
         }
     }
 }
 
-/// Below which number records go; none while so few would that it is not worth a record.
-fn due(store: &Store, keep: &AuditSettings, at: UnixMs) -> Result<Option<u64>, StoreError> {
+/// The sequence number below which records are removed. `None` while too few have expired to be worth an audit record.
+fn cutoff(store: &Store, limits: &AuditSettings, at: UnixMs) -> Result<Option<u64>, StoreError> {
     let ends = store.audit_ends()?;
     let n_kept = ends.head.seq - ends.anchor.seq;
-    let most = u64::from(keep.records);
-    let too_many = (n_kept > most + most / 100).then(|| ends.head.seq + 1 - most);
+    let max_records = u64::from(limits.records);
+    let too_many =
+        (n_kept > max_records + max_records / 100).then(|| ends.head.seq + 1 - max_records);
     let limit = |days: u64| UnixMs(at.0.saturating_sub(days * DAY_MS));
-    let days = u64::from(keep.days);
+    let days = u64::from(limits.days);
     let too_old = if is_older(store, ends.anchor.seq + 1, limit(days + 1))? {
         Some(first_since(store, (ends.anchor.seq + 1, ends.head.seq), limit(days))?)
     } else {
