@@ -11,7 +11,7 @@ use serde::Serialize;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::html::escape;
 use watchkeep_model::language::Language;
-use watchkeep_protocol::codes::{self, Words};
+use watchkeep_protocol::codes::{self, PageText};
 use watchkeep_web::{
     AppState,
     error::Problem,
@@ -89,7 +89,7 @@ fn all(product: &str, language: Language) -> Response {
 }
 
 fn body(page: &codes::Page, language: Language) -> String {
-    let Words { title, meaning, advice } = page.of(language);
+    let PageText { title, meaning, advice } = page.of(language);
     let (colon, means, to_do) = match language {
         Language::En => (": ", "What it means", "What to do"),
         Language::Zh => ("：", "含义", "处理办法"),

@@ -121,7 +121,7 @@ fn text(topic: &str, language: Language) -> Result<String, Stop> {
         return Ok(pack.manual.of(language).to_owned());
     }
     if let Some(page) = codes::page(&topic.to_uppercase()) {
-        let (code, codes::Words { title, meaning, advice }) = (page.code, page.of(language));
+        let (code, codes::PageText { title, meaning, advice }) = (page.code, page.of(language));
         return Ok(match language {
             Language::En => format!("{code}: {title}\n\n{meaning}\n\nWhat to do: {advice}"),
             Language::Zh => format!("{code}：{title}\n\n{meaning}\n\n处理办法：{advice}"),

@@ -1,4 +1,4 @@
-//! How much one import takes. Clients check sizes before they read a file, the server before it reads a body.
+//! Size limits of an import. Clients check them before they read a file, the server before it reads a body.
 
 /// All files together.
 pub const MAX_BYTES: u64 = 16 << 20;
@@ -15,10 +15,7 @@ pub struct UploadSize {
 }
 
 impl UploadSize {
-    /// Counts a file.
-    ///
-    /// # Errors
-    /// The limit that this file exceeds, with its name.
+    /// Counts a file. The error names the file and the limit that it exceeds.
     pub fn add(&mut self, name: &str, bytes: u64) -> Result<(), String> {
         self.files += 1;
         self.bytes = self.bytes.saturating_add(bytes);

@@ -2,16 +2,16 @@
 
 use serde::{Deserialize, Serialize};
 
-/// One thing wrong in what was declared.
+/// One error in a declared object.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct ProblemItem {
     /// Where: `rule-group/web/spec/rules/0/expr`.
     pub path: String,
     /// Stable code, `WK-1234`.
     pub code: String,
-    /// What is wrong there.
+    /// What is wrong.
     pub message: String,
-    /// Line in the text that was sent, from 1, where that is known.
+    /// Line in the submitted text, from 1, if known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
     /// Column in that line, from 1.
@@ -20,7 +20,7 @@ pub struct ProblemItem {
 }
 
 impl ProblemItem {
-    /// An item without a place in a text.
+    /// An item without a line and column.
     #[must_use]
     pub fn new(path: impl Into<String>, code: &str, message: impl Into<String>) -> Self {
         let (path, message) = (path.into(), message.into());
@@ -28,7 +28,7 @@ impl ProblemItem {
     }
 }
 
-/// What a client sees of a problem (RFC 9457).
+/// The body of an error response (RFC 9457).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[schema(as = Problem)]
 pub struct ProblemBody {
@@ -39,7 +39,7 @@ pub struct ProblemBody {
     pub title: String,
     /// HTTP status.
     pub status: u16,
-    /// What happened this time.
+    /// What went wrong with this request.
     pub detail: String,
     /// Path of the request.
     pub instance: String,
@@ -47,9 +47,9 @@ pub struct ProblemBody {
     pub code: String,
     /// What to do about it; in the language of `Accept-Language`.
     pub hint: String,
-    /// The single faults, where there are several.
+    /// The individual errors, if there are several.
     #[serde(default)]
     pub errors: Vec<ProblemItem>,
-    /// The log lines of this request carry it.
+    /// Identifies this request in the log.
     pub request_id: String,
 }

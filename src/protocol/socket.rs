@@ -3,16 +3,16 @@
 use sha2::{Digest as _, Sha256};
 use std::path::{Path, PathBuf};
 
-/// Longest path the kernel takes for a socket.
+/// The longest socket path that the kernel accepts.
 const PATH_MAX: usize = 107;
 
-/// Where the socket of a data directory is: in it, or in the run folder where the path would be
-/// too long. Both ends ask this function.
+/// The socket's path for a data directory: inside it, or in the run folder if that would be too long. The server and
+/// its clients both call this.
 #[must_use]
 pub fn path_for(data_dir: &Path, own_uid: u32) -> PathBuf {
-    let beside = data_dir.join("api.sock");
-    if beside.as_os_str().len() <= PATH_MAX {
-        return beside;
+    let inside = data_dir.join("api.sock");
+    if inside.as_os_str().len() <= PATH_MAX {
+        return inside;
     }
     let digest = Sha256::digest(data_dir.as_os_str().as_encoded_bytes());
     let name = format!("{}.sock", data_encoding::HEXLOWER.encode(&digest[..12]));

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::language::Language;
-use watchkeep_protocol::codes::{Words, pages};
+use watchkeep_protocol::codes::{PageText, pages};
 
 fn read(dir: &Path, into: &mut String) {
     for entry in std::fs::read_dir(dir).unwrap() {
@@ -37,7 +37,7 @@ fn pages_are_sorted_and_unique() {
 }
 
 /// What is typed, between backticks.
-fn typed(words: &Words) -> BTreeSet<&'static str> {
+fn typed(words: &PageText) -> BTreeSet<&'static str> {
     let texts = [words.title, words.meaning, words.advice];
     texts.into_iter().flat_map(|text| text.split('`').skip(1).step_by(2)).collect()
 }

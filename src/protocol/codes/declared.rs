@@ -1,4 +1,4 @@
-//! 1xxx: what is declared.
+//! 1xxx: declared objects.
 
 use super::{Page, p};
 

@@ -1,9 +1,7 @@
-//! Every `WK-…` code with its help page, in both languages: `p(…)` holds the English texts, `.zh(…)` behind it
-//! the Chinese ones. A code that is used anywhere in the sources and has no page here fails a test, and so
-//! does a page without its Chinese half.
+//! The help page of every `WK-…` code: `p(…)` holds the English text and `.zh(…)` the Chinese one. A test fails if the
+//! sources use a code that has no page, or if a page has no Chinese text.
 //!
-//! Ranges: 1xxx what is declared, 2xxx the API, 3xxx the cluster, 4xxx components,
-//! 5xxx alerts.
+//! Ranges: 1xxx declared objects, 2xxx the API, 3xxx the cluster, 4xxx components, 5xxx alerts.
 
 mod alerts;
 mod cluster;
@@ -19,13 +17,13 @@ use watchkeep_model::language::Language;
 pub struct Page {
     /// `WK-1234`
     pub code: &'static str,
-    en: Words,
-    zh: Words,
+    en: PageText,
+    zh: PageText,
 }
 
-/// What a page says in one language.
+/// A page in one language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Words {
+pub struct PageText {
     /// One line.
     pub title: &'static str,
     /// What it means.
@@ -37,7 +35,7 @@ pub struct Words {
 impl Page {
     /// In one language.
     #[must_use]
-    pub const fn of(&self, language: Language) -> &Words {
+    pub const fn of(&self, language: Language) -> &PageText {
         match language {
             Language::En => &self.en,
             Language::Zh => &self.zh,
@@ -50,7 +48,7 @@ impl Page {
         meaning: &'static str,
         advice: &'static str,
     ) -> Self {
-        self.zh = Words { title, meaning, advice };
+        self.zh = PageText { title, meaning, advice };
         self
     }
 }
@@ -74,6 +72,6 @@ const fn p(
     meaning: &'static str,
     advice: &'static str,
 ) -> Page {
-    let none = Words { title: "", meaning: "", advice: "" };
-    Page { code, en: Words { title, meaning, advice }, zh: none }
+    let none = PageText { title: "", meaning: "", advice: "" };
+    Page { code, en: PageText { title, meaning, advice }, zh: none }
 }

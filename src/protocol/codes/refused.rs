@@ -1,4 +1,4 @@
-//! 203x to 205x: a good request that this node, the cluster or a program does not fulfil.
+//! 203x to 205x: a valid request that this node, the cluster or a program cannot fulfil.
 
 use super::{Page, p};
 

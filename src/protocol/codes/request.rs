@@ -1,4 +1,4 @@
-//! 200x and 201x: the request itself.
+//! 200x and 201x: invalid requests.
 
 use super::{Page, p};
 

@@ -1,4 +1,4 @@
-//! 202x: who sends it, and what they may.
+//! 202x: authentication and authorization.
 
 use super::{Page, p};
 
