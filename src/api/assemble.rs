@@ -1,4 +1,4 @@
-//! Puts the routes of all subjects together.
+//! Combines the routes of all `api-*` crates.
 
 use crate::assets;
 use axum::{
@@ -15,7 +15,7 @@ use watchkeep_web::{
 /// Builds the server.
 #[must_use]
 pub fn build(state: &AppState) -> ApiRouter {
-    let subjects = [
+    let route_groups = [
         watchkeep_api_accounts::routes,
         watchkeep_api_alerts::routes,
         watchkeep_api_cluster::routes,
@@ -29,7 +29,7 @@ pub fn build(state: &AppState) -> ApiRouter {
         crate::help::routes,
         assets::routes,
     ];
-    GuardedRouter::new(state).add_all(&subjects).finish(fallback)
+    GuardedRouter::new(state).add_all(&route_groups).finish(fallback)
 }
 
 async fn fallback(
@@ -39,9 +39,9 @@ async fn fallback(
     request: Request,
 ) -> Response {
     let path = uri.path();
-    // None of the portal's own addresses looks like a way around something.
-    let odd = !path.starts_with('/') || path.contains("//") || path.contains([';', '\\']);
-    if !is_own(path) && !odd && matches!(method, Method::GET | Method::HEAD) {
+    // No path of the portal looks like an attempt to bypass a check.
+    let is_suspicious = !path.starts_with('/') || path.contains("//") || path.contains([';', '\\']);
+    if !is_own(path) && !is_suspicious && matches!(method, Method::GET | Method::HEAD) {
         let (parts, body) = request.into_parts();
         return match grafana::redirect(&state, &parts) {
             Some(redirect) => redirect,
@@ -49,7 +49,7 @@ async fn fallback(
         };
     }
     let mut problem = no_such_path(path);
-    // Consul's clients take 404 for an empty result. That is true of keys alone: there are none.
+    // Consul clients read 404 as an empty result. That is only correct for the key-value store, which is empty here.
     if path.starts_with(consul_compat::PREFIX) && !path.starts_with("/v1/kv/") {
         problem.status = StatusCode::NOT_IMPLEMENTED;
     }

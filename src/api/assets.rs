@@ -1,10 +1,9 @@
-//! The portal: its build is embedded, its page is a template filled for every answer.
+//! Serves the portal: its build is embedded, and its page is a template that is filled for every response.
 //!
-//! Files come compressed out of the build (`.gz`), which every browser takes; brotli, which browsers take over TLS
-//! alone, would have each of them in the binary twice. Only `assets/*` has hashed
-//! names and may be kept for ever. A missing file is a 404 and never the page, since an old tab
-//! would take the page for a script. Files lie at the top and below `assets`: in other paths a dot is a part of an
-//! object's name, as in `/hosts/web-1.example.com`.
+//! The build compresses files with gzip, which every browser accepts. Brotli is only accepted over TLS, so it would put
+//! every file in the binary twice. Only `assets/*` has hashed names and may be cached for ever. A missing file is a 404
+//! and never the page, since an old tab would run the page as a script. Files are at the top level or below `assets`; in
+//! other paths a dot is part of an object's name, as in `/hosts/web-1.example.com`.
 
 use axum::{
     extract::{OriginalUri, Request},
@@ -33,8 +32,8 @@ use watchkeep_web::{
 #[exclude = ".stamp"]
 struct Dist;
 
-const FOR_EVER: &str = "public, max-age=31536000, immutable";
-const AN_HOUR: &str = "public, max-age=3600";
+const CACHE_FOREVER: &str = "public, max-age=31536000, immutable";
+const CACHE_ONE_HOUR: &str = "public, max-age=3600";
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(asset))
@@ -47,20 +46,21 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 async fn asset(OriginalUri(uri): OriginalUri, headers: HeaderMap) -> Response {
     let path = uri.path();
     let name = path.find("/assets/").map_or("", |at| &path[at + 1..]);
-    file(name, &headers, FOR_EVER).unwrap_or_else(|| no_such_path(path).into_response())
+    file(name, &headers, CACHE_FOREVER).unwrap_or_else(|| no_such_path(path).into_response())
 }
 
-/// Everything that no route takes: the page for people, a file of the build, or 404.
+/// The fallback for paths without a route: the portal's page, a file of its build, or 404.
 pub(crate) async fn page_or_file(state: &AppState, request: Request) -> Response {
     let (parts, _) = request.into_parts();
     let path = parts.uri.path().to_owned();
     let name = path.trim_start_matches('/');
     if name.contains('.') && !name.contains('/') && name != "index.html" {
-        return file(name, &parts.headers, AN_HOUR)
+        return file(name, &parts.headers, CACHE_ONE_HOUR)
             .unwrap_or_else(|| no_such_path(&path).into_response());
     }
-    let html = parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
-    if html.is_some_and(|accept| !accept.contains("text/html") && !accept.contains("*/*")) {
+    let accept_header = parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
+    if accept_header.is_some_and(|accept| !accept.contains("text/html") && !accept.contains("*/*"))
+    {
         return no_such_path(&path).into_response();
     }
     page(state, &parts)
@@ -72,14 +72,14 @@ fn page(state: &AppState, parts: &axum::http::request::Parts) -> Response {
         return Problem::internal("the portal's build has no index.html").into_response();
     };
     let text = fill(&String::from_utf8_lossy(&template.data), &nonce, state, parts);
-    let mut answer = Html(text).into_response();
-    let headers = answer.headers_mut();
+    let mut response = Html(text).into_response();
+    let headers = response.headers_mut();
     for (name, value) in page_headers(&nonce) {
         if let Ok(value) = HeaderValue::from_str(&value) {
             headers.insert(name, value);
         }
     }
-    answer
+    response
 }
 
 fn fill(
@@ -88,8 +88,9 @@ fn fill(
     state: &AppState,
     parts: &axum::http::request::Parts,
 ) -> String {
-    let identity = auth::identify(state, parts).ok().flatten();
-    let session = identity.zip(state.deps().ok()).map(|(who, deps)| Session::of(deps, &who));
+    let client = auth::identify(state, parts).ok().flatten();
+    let session =
+        client.zip(state.deps().ok()).map(|(identity, deps)| Session::of(deps, &identity));
     let chosen = session.as_ref().and_then(|session| session.language);
     let site = state.deps().ok().and_then(language::of_site);
     let template = state.settings().brand.link(template);
@@ -101,7 +102,7 @@ fn fill(
         .replace("__WK_BOOT__", &boot(state, session.as_ref()))
 }
 
-/// What the portal would ask for first: saves it a round trip.
+/// The data that the portal needs first. Embedding it saves a round trip.
 fn boot(state: &AppState, session: Option<&Session>) -> String {
     let settings = state.deps().ok().and_then(|deps| {
         deps.unconfined_state().get(Kind::Settings, "default")?.spec_as::<spec::Settings>().ok()
@@ -131,58 +132,58 @@ fn page_headers(nonce: &str) -> [(header::HeaderName, String); 6] {
          manifest-src 'self'; frame-src 'self'; base-uri 'self'; form-action 'self'; \
          frame-ancestors 'none'"
     );
-    let nothing = "accelerometer=(), camera=(), geolocation=(), gyroscope=(), magnetometer=(), \
+    let permissions = "accelerometer=(), camera=(), geolocation=(), gyroscope=(), magnetometer=(), \
                    microphone=(), payment=(), usb=()";
     [
         (header::CONTENT_SECURITY_POLICY, policy),
         (header::CACHE_CONTROL, "no-cache".into()),
         (header::REFERRER_POLICY, "same-origin".into()),
         (header::HeaderName::from_static("cross-origin-opener-policy"), "same-origin".into()),
-        (header::HeaderName::from_static("permissions-policy"), nothing.into()),
+        (header::HeaderName::from_static("permissions-policy"), permissions.into()),
         (header::VARY, "Accept-Encoding, Accept-Language, Cookie".into()),
     ]
 }
 
-/// A file of the build, compressed if the client takes that.
+/// A file of the build, compressed if the client accepts that.
 fn file(name: &str, headers: &HeaderMap, cache: &'static str) -> Option<Response> {
     // `.gz` is an encoding of a file, not a file.
     if name.ends_with(".gz") || name == "index.html" {
         return None;
     }
     let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok());
-    let takes_gzip = accepted.is_some_and(|text| text.split(',').any(is_gzip));
-    let packed = takes_gzip.then(|| Dist::get(&format!("{name}.gz"))).flatten();
-    let is_packed = packed.is_some();
-    let bytes = match packed {
+    let accepts_gzip = accepted.is_some_and(|text| text.split(',').any(is_gzip));
+    let compressed = accepts_gzip.then(|| Dist::get(&format!("{name}.gz"))).flatten();
+    let is_compressed = compressed.is_some();
+    let bytes = match compressed {
         Some(found) => found.data.into_owned(),
         None => plain(name)?,
     };
-    let mut answer = (StatusCode::OK, bytes).into_response();
-    let out = answer.headers_mut();
+    let mut response = (StatusCode::OK, bytes).into_response();
+    let out = response.headers_mut();
     out.insert(header::CONTENT_TYPE, HeaderValue::from_static(mime(name)));
     out.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
     out.insert(header::VARY, HeaderValue::from_static("Accept-Encoding"));
-    if is_packed {
+    if is_compressed {
         out.insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     }
-    Some(answer)
+    Some(response)
 }
 
-/// Whether this part of `Accept-Encoding` takes gzip.
+/// Whether this entry of `Accept-Encoding` accepts gzip.
 fn is_gzip(part: &str) -> bool {
     let mut pieces = part.trim().split(';');
     pieces.next().is_some_and(|name| name.trim().eq_ignore_ascii_case("gzip"))
         && !pieces.any(|q| matches!(q.trim(), "q=0" | "q=0.0"))
 }
 
-/// The file itself, or its gzip form unpacked for the rare client that takes no encoding.
+/// The uncompressed file, for the rare client that does not accept gzip.
 fn plain(name: &str) -> Option<Vec<u8>> {
     if let Some(found) = Dist::get(name) {
         return Some(found.data.into_owned());
     }
-    let packed = Dist::get(&format!("{name}.gz"))?;
+    let compressed = Dist::get(&format!("{name}.gz"))?;
     let mut bytes = Vec::new();
-    flate2::read::GzDecoder::new(&*packed.data).read_to_end(&mut bytes).ok()?;
+    flate2::read::GzDecoder::new(&*compressed.data).read_to_end(&mut bytes).ok()?;
     Some(bytes)
 }
 
@@ -207,16 +208,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gzip_is_taken_by_name_and_not_with_zero_weight() {
+    fn gzip_is_accepted_unless_its_weight_is_zero() {
         assert!(is_gzip(" gzip;q=0.9") && is_gzip("GZIP"));
         assert!(!is_gzip("gzip;q=0") && !is_gzip("br"));
     }
 
     #[test]
-    fn paths_that_climb_out_find_nothing() {
+    fn path_traversal_finds_nothing() {
         let none = HeaderMap::new();
         for name in ["../Cargo.toml", "assets/../../Cargo.toml", "/etc/passwd", "index.html"] {
-            assert!(file(name, &none, AN_HOUR).is_none(), "{name}");
+            assert!(file(name, &none, CACHE_ONE_HOUR).is_none(), "{name}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Packs the committed OpenAPI document and the schemas of the kinds, which are embedded. Builds the portal if the
+//! Compresses the committed OpenAPI document and kind schemas for embedding. Builds the portal if the
 //! scripts have not, as with `cargo install`: no binary is made without it.
 
 use std::{
@@ -10,12 +10,12 @@ use std::{
     process::Command,
 };
 
-/// Committed, and held against the code by tests.
+/// Committed; tests compare them with the code.
 const DOCUMENTS: [&str; 2] = ["openapi.json", "schemas.json"];
 const PORTAL: &str = "../../assets/ui";
-/// Written last by whoever has built the portal.
+/// Written at the end of every build of the portal.
 const PORTAL_DONE: &str = "../../assets/dist/.stamp";
-const NODE_LEAST: u32 = 20;
+const MIN_NODE_VERSION: u32 = 20;
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
@@ -45,39 +45,40 @@ fn pack(name: &str) -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// As `build_portal` of `scripts/lib.sh` does, which builds it again when its sources change.
+/// Does what `build_portal` in `scripts/lib.sh` does, but only that one rebuilds when the sources change.
 fn build_portal() -> Result<(), String> {
     let version = run("node", &["--version"])?;
     let major = version.trim().trim_start_matches('v').split('.').next().map(str::parse::<u32>);
-    if !matches!(major, Some(Ok(NODE_LEAST..))) {
+    if !matches!(major, Some(Ok(MIN_NODE_VERSION..))) {
         let version = version.trim();
-        return Err(format!("Node.js {version} is too old for the portal: {}", wanted()));
+        return Err(format!("Node.js {version} is too old for the portal: {}", install_hint()));
     }
     run("npm", &["install", "--no-save", "--no-audit", "--no-fund", "--loglevel=error"])?;
     run("npm", &["run", "build"])?;
-    let noted =
+    let stamped =
         fs::File::create(PORTAL_DONE).and_then(|mut file| file.write_all(b"built by cargo"));
-    noted.map_err(|error| format!("{PORTAL_DONE}: {error}"))
+    stamped.map_err(|error| format!("{PORTAL_DONE}: {error}"))
 }
 
-fn wanted() -> String {
-    format!("install {NODE_LEAST} or newer from https://nodejs.org (only needed to build)")
+fn install_hint() -> String {
+    format!("install {MIN_NODE_VERSION} or newer from https://nodejs.org (only needed to build)")
 }
 
-/// Runs a program in the portal's folder; returns what it says.
+/// Runs a program in the portal's folder, and returns its standard output.
 #[expect(clippy::disallowed_methods, reason = "src/supervise is not there yet")]
 fn run(program: &str, args: &[&str]) -> Result<String, String> {
     let line = format!("{program} {}", args.join(" "));
-    let ended = Command::new(program).args(args).current_dir(PORTAL).output().map_err(|error| {
-        format!(
-            "the portal needs Node.js with npm, and `{line}` does not run ({error}): {}",
-            wanted()
-        )
-    })?;
-    let said = String::from_utf8_lossy(&ended.stdout).into_owned();
-    if ended.status.success() {
-        return Ok(said);
+    let output =
+        Command::new(program).args(args).current_dir(PORTAL).output().map_err(|error| {
+            format!(
+                "the portal needs Node.js with npm, and `{line}` does not run ({error}): {}",
+                install_hint()
+            )
+        })?;
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    if output.status.success() {
+        return Ok(stdout);
     }
-    let complaint = String::from_utf8_lossy(&ended.stderr);
-    Err(format!("the portal is not built: `{line}` failed\n{said}{complaint}"))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    Err(format!("the portal is not built: `{line}` failed\n{stdout}{stderr}"))
 }

@@ -1,5 +1,5 @@
-//! The OpenAPI document as the code says it: of the routes' descriptions, completed with the kinds'
-//! own schemas and each route's policy. Tests only: they hold the committed document against it.
+//! Generates the OpenAPI document from the routes' annotations, the kinds' schemas and each route's policy. Only for
+//! tests, which compare the committed document with it.
 
 use schemars::{SchemaGenerator, generate::SchemaSettings};
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ use watchkeep_web::{error_format::ErrorFormat, router::RoutePolicy};
 )]
 struct Api;
 
-/// The document before any route.
+/// The document without any routes.
 pub(crate) fn frame() -> OpenApi {
     let mut api = Api::openapi();
     // The version of the contract, not of the binary: the document changes with the contract only.
@@ -39,7 +39,7 @@ pub(crate) fn frame() -> OpenApi {
     api
 }
 
-/// Adds what the routes' types do not say: the kinds, the policies, the problem answer.
+/// Adds what the routes' types do not describe: the kinds, the policies and the error responses.
 pub(crate) fn complete(api: &OpenApi, declared: &[RoutePolicy]) -> Value {
     let mut document = serde_json::to_value(api).unwrap_or_default();
     add_kinds(&mut document);
@@ -67,19 +67,18 @@ pub(crate) fn complete(api: &OpenApi, declared: &[RoutePolicy]) -> Value {
     document
 }
 
-/// What every route may answer instead: the client's fault, or not now. Anything else is a bug,
-/// and so not in the document.
+/// Adds the errors that every route may return: 4XX and 503. Any other is a bug, and so is not documented.
 fn add_problems(responses: &mut Value) {
     let problem = json!({"schema": {"$ref": "#/components/schemas/Problem"}});
     for (status, description) in [
         ("4XX", "A problem: the request cannot be done"),
         ("503", "A problem: not now; repeat it after `Retry-After`"),
     ] {
-        let answer = &mut responses[status];
-        if answer.is_null() {
-            *answer = json!({ "description": description });
+        let response = &mut responses[status];
+        if response.is_null() {
+            *response = json!({ "description": description });
         }
-        answer["content"]["application/problem+json"] = problem.clone();
+        response["content"]["application/problem+json"] = problem.clone();
     }
 }
 
@@ -249,7 +248,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
     }
 }
 
-/// The document as the code says it.
+/// The generated document.
 pub(crate) fn document(built: watchkeep_web::router::ApiRouter) -> Value {
     let mut api = frame();
     built.descriptions.into_iter().for_each(|describe| describe(&mut api));

@@ -1,6 +1,6 @@
 //! The OpenAPI document and the schemas of the kinds.
 //!
-//! What is served are the committed documents, which tests hold against the code.
+//! The committed documents are served; tests compare them with the code.
 
 use axum::{http::header, response::IntoResponse};
 use flate2::read::GzDecoder;

@@ -1,5 +1,5 @@
-//! `/help`: the manual, which is a page of the portal. `/help/WK-1234`: one short page a code, embedded,
-//! in plain HTML, so that it can be read where the portal fails. `/api/v1/codes`: their titles.
+//! `/help`: the manual, which is a page of the portal. `/help/WK-1234`: a short page for each code, in plain HTML, so
+//! that it can be read when the portal fails. `/api/v1/codes`: their titles.
 
 use super::assets;
 use axum::{
@@ -68,7 +68,7 @@ async fn help(
     Ok(document(page.code, &body(page, language), product, language))
 }
 
-/// The manual. Whoever is not signed in signs in there.
+/// The manual. The page asks for a sign-in if necessary.
 #[utoipa::path(get, path = "/help", tag = "document",
     responses((status = 200, description = "The portal's page", body = String, content_type = "text/html")))]
 async fn index(State(state): State<AppState>, request: Request) -> Response {
@@ -103,7 +103,7 @@ fn body(page: &codes::Page, language: Language) -> String {
     )
 }
 
-/// Escaped, with what is between backticks set as code.
+/// Escapes the text, and wraps what is between backticks in `<code>`.
 fn with_code(text: &str) -> String {
     let part = |(at, part): (usize, &str)| match at % 2 {
         0 => escape(part),

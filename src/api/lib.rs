@@ -1,5 +1,5 @@
-//! The whole public server: the routes of all subjects, the portal, the help pages and the OpenAPI document. Its
-//! tests drive the API as a client does, in one folder for each subject.
+//! The whole public server: the routes of all `api-*` crates, the portal, the help pages and the OpenAPI document. Its
+//! tests use the API as a client does, with one folder for each of those crates.
 
 mod assemble;
 mod assets;

@@ -1,5 +1,4 @@
-//! The wildcards of the proxy in the document, written out: every path that passes, with every
-//! parameter that does, from the list that lets them pass.
+//! Expands the proxies' wildcard routes in the OpenAPI document to the paths and parameters of their allow lists.
 
 use crate::described::set_error_format;
 use serde_json::{Map, Value, json};
@@ -7,7 +6,6 @@ use watchkeep_render::{ALERTMANAGER, PROMETHEUS};
 use watchkeep_scope::paths::{ParameterKind, Path};
 use watchkeep_web::error_format::ErrorFormat;
 
-/// What a form is sent as.
 const FORM: &str = "application/x-www-form-urlencoded";
 
 /// Replaces each program's wildcard; operations that are in the document already stay as they are.
@@ -15,14 +13,14 @@ pub(crate) fn expand(document: &mut Value) {
     let Some(all) = document["paths"].as_object_mut() else { return };
     for program in [&PROMETHEUS, &ALERTMANAGER] {
         let component = program.name();
-        let Some(wild) = all.remove(&format!("/{component}/{{*path}}")) else { continue };
+        let Some(wildcard) = all.remove(&format!("/{component}/{{*path}}")) else { continue };
         for entry in program.api {
             let path = format!("/{component}{}", entry.path);
             let format = ErrorFormat::of(&path);
             let item = all.entry(path).or_insert_with(|| json!({}));
-            for (method, wild) in wild.as_object().into_iter().flatten() {
+            for (method, wildcard) in wildcard.as_object().into_iter().flatten() {
                 if (entry.form || method == "get") && item.get(method).is_none() {
-                    item[method] = operation(method, wild, entry);
+                    item[method] = operation(method, wildcard, entry);
                     set_error_format(&mut item[method]["responses"], format);
                 }
             }
@@ -30,28 +28,29 @@ pub(crate) fn expand(document: &mut Value) {
     }
 }
 
-fn operation(method: &str, wild: &Value, entry: &Path) -> Value {
-    let mut operation = wild.clone();
+fn operation(method: &str, wildcard: &Value, entry: &Path) -> Value {
+    let mut operation = wildcard.clone();
     let words: Vec<&str> = entry.path.split(|c: char| !c.is_ascii_alphanumeric()).collect();
     let words: Vec<&str> = words.into_iter().filter(|word| !word.is_empty()).collect();
-    let id = wild["operationId"].as_str().unwrap_or_default();
+    let id = wildcard["operationId"].as_str().unwrap_or_default();
     operation["operationId"] = format!("{id}_{}", words.join("_")).into();
     let mut parameters: Vec<Value> = in_path(entry.path).collect();
     if method == "post" {
         operation["requestBody"] = form(entry);
     } else {
-        parameters.extend(entry.parameters.iter().map(|(name, what)| {
-            json!({"name": name, "in": "query", "required": is_needed(*what), "schema": schema(*what)})
+        parameters.extend(entry.parameters.iter().map(|(name, kind)| {
+            json!({"name": name, "in": "query", "required": is_required(*kind), "schema": schema(*kind)})
         }));
     }
     operation["parameters"] = parameters.into();
-    let kind = if entry.path == "/federate" { "text/plain" } else { "application/json" };
+    let media_type = if entry.path == "/federate" { "text/plain" } else { "application/json" };
     let responses = &mut operation["responses"];
-    responses["200"] = json!({"description": "As the program answers", "content": {kind: {}}});
+    responses["200"] =
+        json!({"description": "As the program answers", "content": {media_type: {}}});
     for status in ["4XX", "503"] {
         responses[status]["description"] = "A problem, or the program's own words".into();
-        // Prometheus refuses in JSON on its API, and in words elsewhere.
-        responses[status]["content"][kind] = json!({});
+        // Prometheus returns errors as JSON on its API, and as plain text elsewhere.
+        responses[status]["content"][media_type] = json!({});
     }
     operation
 }
@@ -67,19 +66,19 @@ fn in_path(path: &str) -> impl Iterator<Item = Value> + '_ {
 fn form(entry: &Path) -> Value {
     let fields = entry.parameters.iter();
     let properties: Map<String, Value> =
-        fields.clone().map(|(name, what)| ((*name).to_owned(), schema(*what))).collect();
-    let needed: Vec<&str> =
-        fields.filter(|(_, what)| is_needed(*what)).map(|(name, _)| *name).collect();
-    let schema = json!({"type": "object", "properties": properties, "required": needed});
-    json!({"required": !needed.is_empty(), "content": {FORM: {"schema": schema}}})
+        fields.clone().map(|(name, kind)| ((*name).to_owned(), schema(*kind))).collect();
+    let required: Vec<&str> =
+        fields.filter(|(_, kind)| is_required(*kind)).map(|(name, _)| *name).collect();
+    let schema = json!({"type": "object", "properties": properties, "required": required});
+    json!({"required": !required.is_empty(), "content": {FORM: {"schema": schema}}})
 }
 
-const fn is_needed(what: ParameterKind) -> bool {
-    matches!(what, ParameterKind::Expression | ParameterKind::SelectorsNeeded)
+const fn is_required(kind: ParameterKind) -> bool {
+    matches!(kind, ParameterKind::Expression | ParameterKind::SelectorsNeeded)
 }
 
-fn schema(what: ParameterKind) -> Value {
-    match what {
+fn schema(kind: ParameterKind) -> Value {
+    match kind {
         ParameterKind::Expression | ParameterKind::Once => json!({"type": "string"}),
         ParameterKind::Selectors | ParameterKind::Often => {
             json!({"type": "array", "items": {"type": "string"}})
@@ -95,8 +94,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_path_that_passes_is_in_the_document_with_what_it_takes() {
-        let wild = |methods: &[&str]| {
+    fn every_allowed_path_is_documented_with_its_parameters() {
+        let wildcard = |methods: &[&str]| {
             let one = |method: &&str| {
                 (
                     (*method).to_owned(),
@@ -106,8 +105,8 @@ mod tests {
             Value::Object(methods.iter().map(one).collect())
         };
         let mut document = json!({"paths": {
-            "/prometheus/{*path}": wild(&["get", "post"]),
-            "/alertmanager/{*path}": wild(&["get"]),
+            "/prometheus/{*path}": wildcard(&["get", "post"]),
+            "/alertmanager/{*path}": wildcard(&["get"]),
             "/alertmanager/api/v2/silences": {"get": "as it was"},
         }});
         expand(&mut document);

@@ -20,7 +20,7 @@ fn the_document_has_every_declared_route_with_its_policy() {
             assert!(!id.is_empty() && documented.insert(id.clone()), "{method} {path}: id {id}");
         }
     }
-    // The proxy's wildcards are written out, path by path.
+    // The proxy's wildcards are expanded to single paths.
     let is_wild = |route: &&watchkeep_web::router::RoutePolicy| route.path.contains("{*path}");
     let (wild, plain): (Vec<_>, Vec<_>) = built.declared.iter().partition(is_wild);
     for route in plain {
@@ -39,22 +39,25 @@ fn the_document_has_every_declared_route_with_its_policy() {
 }
 
 #[test]
-fn no_answer_is_documented_as_anything_at_all() {
+fn every_operation_documents_its_responses() {
     let document = crate::described::document(crate::build(&closed()));
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {
-            let answers = operation["responses"].as_object().unwrap();
-            let good = answers.keys().filter(|status| status.starts_with(['2', '3']));
-            assert!(good.count() > 0, "{method} {path} never succeeds");
+            let responses = operation["responses"].as_object().unwrap();
+            let successes = responses.keys().filter(|status| status.starts_with(['2', '3']));
+            assert!(successes.count() > 0, "{method} {path} never succeeds");
             let known = |status: &String| status == "503" || !status.starts_with(['5', 'd']);
-            assert!(answers.keys().all(known), "{method} {path} may answer anything");
-            assert!(answers.contains_key("4XX") && answers.contains_key("503"), "{method} {path}");
+            assert!(responses.keys().all(known), "{method} {path} may answer anything");
+            assert!(
+                responses.contains_key("4XX") && responses.contains_key("503"),
+                "{method} {path}"
+            );
         }
     }
 }
 
 #[test]
-fn references_within_the_document_lead_somewhere() {
+fn references_within_the_document_resolve() {
     fn walk(value: &Value, root: &Value, dangling: &mut BTreeSet<String>) {
         match value {
             Value::Object(fields) => {
@@ -77,18 +80,18 @@ fn references_within_the_document_lead_somewhere() {
 }
 
 #[test]
-fn the_committed_document_is_what_the_code_says() {
-    hold("openapi.json", &crate::described::document(crate::build(&closed())));
+fn the_committed_document_matches_the_code() {
+    assert_committed("openapi.json", &crate::described::document(crate::build(&closed())));
 }
 
 #[test]
-fn the_committed_schemas_are_what_the_code_says() {
+fn the_committed_schemas_match_the_code() {
     let schemas = Kind::ALL.iter().map(|kind| (kind.singular().to_owned(), schema(*kind)));
-    hold("schemas.json", &Value::Object(schemas.collect()));
+    assert_committed("schemas.json", &Value::Object(schemas.collect()));
 }
 
-/// Fails unless `name` in `tests/golden` says what the code does.
-fn hold(name: &str, document: &Value) {
+/// Fails unless the file `name` in `assets/api` equals `document`.
+fn assert_committed(name: &str, document: &Value) {
     let path = watchkeep_base::testing::repository_path("assets/api").join(name);
     let text = format!("{}\n", serde_json::to_string_pretty(document).unwrap());
     if std::env::var_os("BLESS").is_some() {

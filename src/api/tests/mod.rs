@@ -2,8 +2,8 @@
 
 mod accounts;
 mod alerts;
+mod base_path;
 mod before_formation;
-mod behind;
 mod cluster;
 mod codes;
 mod config;

@@ -1,5 +1,4 @@
-//! Who a request is from, behind a proxy that is listed (10.77.0.0/16) and one that is not; and
-//! what is told to whoever shows nothing.
+//! The client's address behind a trusted proxy (10.77.0.0/16) and an untrusted one, and what anonymous clients learn.
 
 use super::*;
 use crate::testing::site;
@@ -33,10 +32,10 @@ async fn sign_in(
     send(&site.router, from(peer, request, Body::from(body))).await
 }
 
-/// Where the newest session was opened, as people see it.
-async fn opened_from(site: &Site, answer: &TestResponse) -> String {
-    assert_eq!(answer.status, StatusCode::CREATED);
-    let cookie = answer.header("set-cookie").split(';').next().unwrap().to_owned();
+/// The source address that the session list shows for a new session.
+async fn opened_from(site: &Site, response: &TestResponse) -> String {
+    assert_eq!(response.status, StatusCode::CREATED);
+    let cookie = response.header("set-cookie").split(';').next().unwrap().to_owned();
     let all = site.call(&cookie, "GET", "/api/v1/sessions", Value::Null).await;
     let all = all.json();
     let own = all["items"].as_array().unwrap().iter().find(|item| item["current"] == true);
@@ -44,7 +43,7 @@ async fn opened_from(site: &Site, answer: &TestResponse) -> String {
 }
 
 #[tokio::test]
-async fn a_session_is_from_whom_a_listed_proxy_says_and_from_the_peer_else() {
+async fn the_source_is_the_forwarded_address_only_behind_a_trusted_proxy() {
     let site = site().await;
     for (peer, lines, expected) in [
         (PROXY, &["198.51.100.1"][..], "198.51.100.1"),
@@ -54,14 +53,14 @@ async fn a_session_is_from_whom_a_listed_proxy_says_and_from_the_peer_else() {
         (PROXY, &[], PROXY),
         ("203.0.113.9", &["198.51.100.1"], "203.0.113.9"),
     ] {
-        let answer = sign_in(&site, peer, lines, &[]).await;
-        assert_eq!(opened_from(&site, &answer).await, expected, "{peer} {lines:?}");
+        let response = sign_in(&site, peer, lines, &[]).await;
+        assert_eq!(opened_from(&site, &response).await, expected, "{peer} {lines:?}");
         site.clear_failed_sign_ins().await;
     }
 }
 
 #[tokio::test]
-async fn a_guesser_behind_a_proxy_locks_nobody_else_out() {
+async fn failed_sign_ins_behind_a_proxy_do_not_lock_out_other_clients() {
     let site = site().await;
     let wrong = json!({"user": "nobody", "password": "wrong wrong wrong"}).to_string();
     let guess = |source: &str| {
@@ -81,7 +80,7 @@ async fn a_guesser_behind_a_proxy_locks_nobody_else_out() {
 }
 
 #[tokio::test]
-async fn the_scheme_of_the_origin_is_compared_with_that_the_proxy_saw() {
+async fn the_origins_scheme_is_compared_with_the_forwarded_one() {
     let site = site().await;
     let own = [("host", "mon.example.org"), ("origin", "https://mon.example.org")];
     let with = |more: &[(&'static str, &'static str)]| [&own[..], more].concat();
@@ -92,25 +91,25 @@ async fn the_scheme_of_the_origin_is_compared_with_that_the_proxy_saw() {
         ("203.0.113.9", with(&[("x-forwarded-proto", "https")]), StatusCode::FORBIDDEN),
         ("203.0.113.9", with(&[("sec-fetch-site", "same-origin")]), StatusCode::CREATED),
     ] {
-        let answer = sign_in(&site, peer, &[], &headers).await;
-        assert_eq!(answer.status, expected, "{peer} {headers:?}");
+        let response = sign_in(&site, peer, &[], &headers).await;
+        assert_eq!(response.status, expected, "{peer} {headers:?}");
     }
 }
 
 #[tokio::test]
-async fn strangers_are_answered_at_once_and_learn_no_index() {
+async fn anonymous_clients_cannot_wait_for_an_index_or_learn_it() {
     let site = site().await;
-    let far = |request: Builder| {
+    let with_future_index = |request: Builder| {
         request.header("x-wk-min-index", "99999999999").body(Body::empty()).unwrap()
     };
     for path in ["/api/v1/status", "/api/v1/session/oidc", "/v1/notify/x"] {
-        let answer = send(&site.router, far(Request::get(path))).await;
-        assert!(answer.headers.get("x-wk-index").is_none(), "{path} {}", answer.status);
-        // So whoever has waited in vain is answered.
-        assert!(!String::from_utf8_lossy(&answer.body).contains("WK-2032"), "{path}");
+        let response = send(&site.router, with_future_index(Request::get(path))).await;
+        assert!(response.headers.get("x-wk-index").is_none(), "{path} {}", response.status);
+        // That is the error after waiting for the index in vain.
+        assert!(!String::from_utf8_lossy(&response.body).contains("WK-2032"), "{path}");
     }
     let bad = Request::get("/api/v1/status").header("authorization", "Bearer x");
-    assert_eq!(send(&site.router, far(bad)).await.status, StatusCode::UNAUTHORIZED);
+    assert_eq!(send(&site.router, with_future_index(bad)).await.status, StatusCode::UNAUTHORIZED);
     let vera = site.cookie("vera").await;
     let request = Request::get("/api/v1/status").header("cookie", vera);
     let known = request.header("x-wk-min-index", "1").body(Body::empty()).unwrap();
@@ -120,16 +119,16 @@ async fn strangers_are_answered_at_once_and_learn_no_index() {
 }
 
 #[tokio::test]
-async fn of_two_hosts_none_is_taken() {
+async fn two_host_headers_are_rejected() {
     let site = site().await;
     let request = Request::get("/-/healthy").header("host", "a").header("host", "b");
-    let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
-    assert_eq!(answer.status, StatusCode::BAD_REQUEST);
-    assert_eq!(answer.json()["code"], "WK-2001");
+    let response = send(&site.router, request.body(Body::empty()).unwrap()).await;
+    assert_eq!(response.status, StatusCode::BAD_REQUEST);
+    assert_eq!(response.json()["code"], "WK-2001");
 }
 
 #[test]
-fn only_a_server_with_a_certificate_of_its_own_asks_for_tls_for_good() {
+fn hsts_is_sent_only_when_it_is_enabled() {
     let state = |hsts| {
         let (_, waiting) = watch::channel(String::new());
         AppState::new(Settings { hsts, ..settings() }, waiting)
@@ -137,8 +136,8 @@ fn only_a_server_with_a_certificate_of_its_own_asks_for_tls_for_good() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
         for (hsts, expected) in [(true, "max-age=15552000"), (false, "")] {
-            let answer = get(&service(&state(hsts)), "/-/healthy").await;
-            assert_eq!(answer.header("strict-transport-security"), expected);
+            let response = get(&service(&state(hsts)), "/-/healthy").await;
+            assert_eq!(response.header("strict-transport-security"), expected);
         }
     });
 }

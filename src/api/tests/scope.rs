@@ -1,33 +1,33 @@
-//! Two tenants on one site: neither learns of the other, whatever is asked.
+//! Two tenants on one site: no request reveals one to the other.
 
 use super::{tenants::*, *};
 use serde_json::json;
 use watchkeep_access::{Policy, policy};
 use watchkeep_model::{Kind, spec::RoleName};
 
-/// An answer without a trace of the other tenant.
-fn clean(path: &str, answer: &TestResponse) {
-    let text = String::from_utf8_lossy(&answer.body);
-    let told = match answer.status {
-        // The name that was asked for comes back, as that of anything that does not exist.
+/// Asserts that a response has no trace of the other tenant.
+fn assert_no_leak(path: &str, response: &TestResponse) {
+    let text = String::from_utf8_lossy(&response.body);
+    let remaining = match response.status {
+        // The requested name is echoed, as for any object that does not exist.
         StatusCode::NOT_FOUND | StatusCode::FORBIDDEN | StatusCode::BAD_REQUEST => {
-            let asked = path.split(['/', '?']).find(|part| part.contains(CANARY));
-            text.replace(asked.unwrap_or(" "), "")
+            let requested = path.split(['/', '?']).find(|part| part.contains(CANARY));
+            text.replace(requested.unwrap_or(" "), "")
         }
         _ => text.clone().into_owned(),
     };
-    assert!(!told.contains(CANARY), "{path}: {} {text}", answer.status);
-    assert!(answer.status.as_u16() < 500 || answer.status == 503, "{path}: {text}");
+    assert!(!remaining.contains(CANARY), "{path}: {} {text}", response.status);
+    assert!(response.status.as_u16() < 500 || response.status == 503, "{path}: {text}");
 }
 
 #[tokio::test]
 async fn no_read_of_the_whole_interface_shows_anything_of_the_other_tenant() {
     let tenants = Tenants::new().await;
     let built = crate::build(&tenants.site.state);
-    let mut asked = 0;
+    let mut n_requests = 0;
     for route in built.declared.iter().filter(|route| route.method == "GET") {
-        // The stream does not end, and the portal's page names the site, as it does for everybody. The
-        // proxies have a proof of their own, with real programs.
+        // The event stream never ends, and the portal's page shows the site's name to everyone. The proxies have their own
+        // test, with real programs.
         let is_proxy = route.path.contains("{*") && !route.path.starts_with("/v1/");
         if ["/api/v1/events", "/help"].contains(&&*route.path) || is_proxy {
             continue;
@@ -39,12 +39,12 @@ async fn no_read_of_the_whole_interface_shows_anything_of_the_other_tenant() {
             let name = kind.map_or_else(String::new, |kind| named(*kind, mark));
             let path = filled(&route.path, &name);
             for path in [path.clone(), format!("{path}?q=canary"), format!("{path}?project=bank")] {
-                clean(&path, &tenants.get(&path).await);
-                asked += 1;
+                assert_no_leak(&path, &tenants.get(&path).await);
+                n_requests += 1;
             }
         }
     }
-    assert!(asked > 150, "{asked}");
+    assert!(n_requests > 150, "{n_requests}");
 }
 
 fn filled(path: &str, name: &str) -> String {
@@ -60,9 +60,9 @@ fn filled(path: &str, name: &str) -> String {
 }
 
 #[tokio::test]
-async fn what_is_in_scope_is_there() {
+async fn objects_in_scope_are_visible() {
     let tenants = Tenants::new().await;
-    for (path, wanted) in [
+    for (path, expected) in [
         ("/api/v1/projects", "of-shop title"),
         ("/api/v1/departments", "of-shop-dept"),
         ("/api/v1/contacts", "of-shop@example.org"),
@@ -95,9 +95,9 @@ async fn what_is_in_scope_is_there() {
         ("/api/v1/rules/export", "of-shop-Down"),
         ("/api/v1/session", "\"shop\""),
     ] {
-        let answer = tenants.get(path).await;
-        let text = String::from_utf8_lossy(&answer.body).into_owned();
-        assert!(answer.status.is_success() && text.contains(wanted), "{path}: {text}");
+        let response = tenants.get(path).await;
+        let text = String::from_utf8_lossy(&response.body).into_owned();
+        assert!(response.status.is_success() && text.contains(expected), "{path}: {text}");
         assert!(!text.contains(CANARY), "{path}: {text}");
     }
     let alerts = tenants.get("/api/v1/alerts").await.json();
@@ -150,25 +150,25 @@ async fn a_monitor_of_another_project_does_not_exist_on_any_route() {
 }
 
 #[tokio::test]
-async fn what_is_for_everybody_together_needs_a_role_everywhere() {
+async fn cluster_wide_routes_need_an_unscoped_role() {
     let tenants = Tenants::new().await;
-    let operator = made_token(&tenants.site, "op", RoleName::Admin, &[MATCHER]).await;
+    let operator = create_token(&tenants.site, "op", RoleName::Admin, &[MATCHER]).await;
     let built = crate::build(&tenants.site.state);
     let mut refused = 0;
     for route in &built.declared {
-        let is_whole = match route.policy {
+        let is_cluster_wide = match route.policy {
             Policy::Role(_) => true,
             Policy::Read(kind) => !policy::is_scoped(kind),
             Policy::Write(kind) => !policy::is_written_in_scope(kind),
             _ => false,
         };
-        if !is_whole {
+        if !is_cluster_wide {
             continue;
         }
         let path = filled(&route.path, "x");
-        let answer = tenants.site.bearer(&operator, &route.method, &path, json!({})).await;
-        assert_eq!(answer.status, StatusCode::FORBIDDEN, "{} {path}", route.method);
-        clean(&path, &answer);
+        let response = tenants.site.bearer(&operator, &route.method, &path, json!({})).await;
+        assert_eq!(response.status, StatusCode::FORBIDDEN, "{} {path}", route.method);
+        assert_no_leak(&path, &response);
         refused += 1;
     }
     assert!(refused > 30, "{refused}");
@@ -178,24 +178,24 @@ async fn what_is_for_everybody_together_needs_a_role_everywhere() {
 async fn a_role_held_in_one_project_shows_nothing_of_the_next() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    // Sees everything, and operates one project: what only operators see is seen of that one.
+    // She views all projects and operates one, so she sees operators' objects only for that one.
     let also = json!([{"role": "operator", "scope": [MATCHER]}]);
     site.put(Kind::User, "vera", json!({"role": "viewer", "also": also})).await;
     let vera = site.cookie("vera").await;
     for path in ["/api/v1/channels", "/api/v1/export?kind=channel,secret", "/api/v1/secrets"] {
-        let answer = site.call(&vera, "GET", path, Value::Null).await;
-        let text = String::from_utf8_lossy(&answer.body).into_owned();
-        assert!(answer.status.is_success() && !text.contains(CANARY), "{path}: {text}");
+        let response = site.call(&vera, "GET", path, Value::Null).await;
+        let text = String::from_utf8_lossy(&response.body).into_owned();
+        assert!(response.status.is_success() && !text.contains(CANARY), "{path}: {text}");
         assert!(text.contains("of-shop") || path.contains("secrets"), "{path}: {text}");
     }
-    // Nor does a route of their own lead there.
+    // Nor can her own route refer to the other tenant's receiver.
     let spec = json!({"project": "shop", "receiver": named(Kind::Receiver, CANARY)});
-    let answer = site.call(&vera, "PUT", "/api/v1/routes/x", json!({ "spec": spec })).await;
-    assert_eq!(answer.status, 422, "{}", String::from_utf8_lossy(&answer.body));
+    let response = site.call(&vera, "PUT", "/api/v1/routes/x", json!({ "spec": spec })).await;
+    assert_eq!(response.status, 422, "{}", String::from_utf8_lossy(&response.body));
 }
 
 #[tokio::test]
-async fn questions_that_are_posted_tell_nothing_of_the_other_tenant() {
+async fn post_requests_reveal_nothing_of_the_other_tenant() {
     let tenants = Tenants::new().await;
     let dimensions = json!({"project": "", "department": "", "owner": "", "system": ""});
     let finance = named(Kind::Department, CANARY);
@@ -212,7 +212,7 @@ async fn questions_that_are_posted_tell_nothing_of_the_other_tenant() {
         ("/api/v1/alerts/why", json!({"labels": {"project": "shop", "department": finance}})),
         ("/api/v1/alerts/why", json!({"labels": {"alertname": "A", "project": "bank"}})),
         (
-            // A rule test of both projects stands against it.
+            // A rule test of both projects blocks the deletion.
             "/api/v1/routes/explain",
             json!({"labels": {"project": "shop"}, "changes": [
                 {"kind": "rule-group", "name": "of-shop-rules", "delete": true}]}),
@@ -226,10 +226,10 @@ async fn questions_that_are_posted_tell_nothing_of_the_other_tenant() {
             json!([{"kind": "rule-group", "name": "of-shop-rules", "delete": true}]),
         ),
     ] {
-        let answer = tenants.site.bearer(&tenants.developer, "POST", path, body).await;
-        let text = String::from_utf8_lossy(&answer.body).replace(&finance, "");
-        assert!(!text.contains(CANARY), "{path}: {} {text}", answer.status);
-        assert!(answer.status.as_u16() < 500, "{path}: {text}");
+        let response = tenants.site.bearer(&tenants.developer, "POST", path, body).await;
+        let text = String::from_utf8_lossy(&response.body).replace(&finance, "");
+        assert!(!text.contains(CANARY), "{path}: {} {text}", response.status);
+        assert!(response.status.as_u16() < 500, "{path}: {text}");
     }
     let history =
         format!("/api/v1/history?kind=target&name={}&limit=1", named(Kind::Target, CANARY));

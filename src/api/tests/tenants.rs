@@ -1,4 +1,4 @@
-//! Two projects on one site, each with everything there is, and somebody who has one of them.
+//! A fixture: two projects with objects of every kind, and a developer who is confined to one of them.
 
 use super::*;
 use crate::testing::site;
@@ -8,7 +8,7 @@ use watchkeep_access::token;
 use watchkeep_model::{Kind, observed::ProcessState, spec::RoleName};
 use watchkeep_web::testing::site::*;
 
-/// Stands in every object of the other tenant, so in no answer.
+/// Appears in every object of the other tenant, and so must appear in no response.
 pub(crate) const CANARY: &str = "canary-7f3a";
 
 pub(crate) const MATCHER: &str = r#"project="shop""#;
@@ -23,7 +23,9 @@ impl Tenants {
     pub(crate) async fn new() -> Self {
         let site = site().await;
         for (tenant, mark) in [("shop", "of-shop"), ("bank", CANARY)] {
-            for (kind, name, spec) in monitored(tenant, mark).into_iter().chain(told(tenant, mark))
+            for (kind, name, spec) in monitoring_objects(tenant, mark)
+                .into_iter()
+                .chain(notifications_and_accounts(tenant, mark))
             {
                 site.put(kind, &name, spec).await;
             }
@@ -32,19 +34,24 @@ impl Tenants {
         let (mine, theirs) = (named(Kind::RuleGroup, "of-shop"), named(Kind::RuleGroup, CANARY));
         let test = json!({"rule_groups": [mine, theirs], "tests": [{}]});
         site.put(Kind::RuleTest, &both, test).await;
-        // Who is told of one's own alerts may be known, by whatever that is decided.
+        // A tenant may know who is notified of its alerts, even if a hidden policy decides that.
         let receiver = named(Kind::Receiver, "of-shop");
         let policy = json!({"title": both, "projects": ["shop", "bank"], "receiver": receiver});
         site.put(Kind::Policy, &both, policy).await;
         site.put(Kind::Settings, "default", json!({"site": format!("{CANARY} site")})).await;
-        let developer = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+        let developer = create_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
         let alerts = json!([alert("shop", "of-shop"), alert("bank", CANARY), alert("", CANARY)]);
         site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
         site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
-        let held = json!({"id": "1", "status": {"state": "active"}, "comment": CANARY,
+        let silence_in_alertmanager = json!({"id": "1", "status": {"state": "active"}, "comment": CANARY,
             "matchers": [{"name": "project", "value": "bank", "isRegex": false, "isEqual": true}]});
-        site.cluster.set_response(1, "alertmanager", "/api/v2/silence/1", &held);
-        site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!([held]));
+        site.cluster.set_response(1, "alertmanager", "/api/v2/silence/1", &silence_in_alertmanager);
+        site.cluster.set_response(
+            1,
+            "alertmanager",
+            "/api/v2/silences",
+            &json!([silence_in_alertmanager]),
+        );
         Self { site, developer }
     }
 
@@ -57,8 +64,8 @@ impl Tenants {
     }
 }
 
-/// What a project has that is monitored, and who its people are.
-fn monitored(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
+/// A project with its people and the objects that monitor it.
+fn monitoring_objects(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
     let named = |what: &str| format!("{mark}-{what}");
     let title = json!(format!("{mark} title"));
     vec![
@@ -134,8 +141,8 @@ fn monitored(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
     ]
 }
 
-/// Who is told of its alerts, and who may see what.
-fn told(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
+/// A project's notification objects and accounts.
+fn notifications_and_accounts(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
     let named = |what: &str| format!("{mark}-{what}");
     let title = json!(format!("{mark} title"));
     vec![
@@ -200,7 +207,12 @@ pub(crate) fn alert(project: &str, mark: &str) -> Value {
         "labels": {"alertname": mark, "project": project}, "annotations": {"summary": mark}})
 }
 
-pub(crate) async fn made_token(site: &Site, name: &str, role: RoleName, scope: &[&str]) -> String {
+pub(crate) async fn create_token(
+    site: &Site,
+    name: &str,
+    role: RoleName,
+    scope: &[&str],
+) -> String {
     let role = serde_json::to_value(role).unwrap();
     site.put(Kind::Token, name, json!({ "role": role, "scope": scope })).await;
     let (secret, change) = token::mint("cahash", name);
@@ -233,7 +245,7 @@ pub(crate) fn silence(matchers: Value) -> Value {
 }
 
 /// All objects with their revisions.
-pub(crate) fn whole(tenants: &Tenants) -> BTreeSet<String> {
+pub(crate) fn all_objects(tenants: &Tenants) -> BTreeSet<String> {
     let state = tenants.site.store.state();
     let all = state.resources.values().flat_map(|of_kind| of_kind.values());
     all.map(|it| format!("{}/{} {} {}", it.kind, it.name, it.revision, it.spec)).collect()

@@ -1,4 +1,4 @@
-//! Who gets in, and what they may do.
+//! Authentication, and the policies of routes.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -10,12 +10,12 @@ use watchkeep_access::{
 use watchkeep_web::{auth::SocketPeer, testing::site::*};
 
 #[tokio::test]
-async fn signing_in_and_out_works_and_the_cookie_is_closed_to_scripts() {
+async fn signing_in_and_out_works_and_the_cookie_is_http_only() {
     let site = site().await;
-    let answer = site.sign_in("vera", PASSWORD, "10.0.0.1").await;
-    assert_eq!(answer.status, StatusCode::CREATED);
-    assert_eq!(answer.json()["role"], "viewer");
-    let set = answer.header("set-cookie");
+    let response = site.sign_in("vera", PASSWORD, "10.0.0.1").await;
+    assert_eq!(response.status, StatusCode::CREATED);
+    assert_eq!(response.json()["role"], "viewer");
+    let set = response.header("set-cookie");
     for part in ["wk_session=", "HttpOnly", "SameSite=Lax", "Path=/"] {
         assert!(set.contains(part), "{set}");
     }
@@ -32,21 +32,21 @@ async fn signing_in_and_out_works_and_the_cookie_is_closed_to_scripts() {
 }
 
 #[tokio::test]
-async fn wrong_password_and_unknown_user_get_the_same_answer() {
+async fn wrong_password_and_unknown_user_get_the_same_response() {
     let site = site().await;
     let wrong = site.sign_in("vera", "not the password", "10.0.0.1").await;
     let unknown = site.sign_in("nobody", "not the password", "10.0.0.1").await;
-    let strange = site.sign_in("token/x", "not the password", "10.0.0.1").await;
-    for answer in [&wrong, &unknown, &strange] {
-        assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
-        assert_eq!(answer.json()["code"], "WK-2021");
-        assert_eq!(answer.json()["detail"], wrong.json()["detail"]);
-        assert_eq!(answer.header("set-cookie"), "");
+    let malformed = site.sign_in("token/x", "not the password", "10.0.0.1").await;
+    for response in [&wrong, &unknown, &malformed] {
+        assert_eq!(response.status, StatusCode::UNAUTHORIZED);
+        assert_eq!(response.json()["code"], "WK-2021");
+        assert_eq!(response.json()["detail"], wrong.json()["detail"]);
+        assert_eq!(response.header("set-cookie"), "");
     }
 }
 
 #[tokio::test]
-async fn a_new_password_ends_the_sessions_but_the_one_that_set_it() {
+async fn a_new_password_ends_all_sessions_and_renews_the_one_that_set_it() {
     let site = site().await;
     let (one, other) = (site.cookie("vera").await, site.cookie("vera").await);
     let path = "/api/v1/users/vera/password";
@@ -64,47 +64,47 @@ async fn a_new_password_ends_the_sessions_but_the_one_that_set_it() {
         (&other, StatusCode::UNAUTHORIZED),
         (&renewed, StatusCode::OK),
     ] {
-        let answer = site.call(cookie, "GET", "/api/v1/session", Value::Null).await;
-        assert_eq!(answer.status, status);
+        let response = site.call(cookie, "GET", "/api/v1/session", Value::Null).await;
+        assert_eq!(response.status, status);
     }
     assert_eq!(site.sign_in("vera", PASSWORD, "10.0.0.1").await.status, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
-async fn nobody_but_an_admin_sets_another_ones_password() {
+async fn only_an_admin_sets_another_users_password() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let path = "/api/v1/users/vera/password";
     let refused = site.call(&olga, "POST", path, json!({"password": "a new long password"})).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
     let admin = site.cookie("admin").await;
-    let made = site.call(&admin, "POST", path, json!({})).await;
-    assert_eq!(made.status, StatusCode::OK);
-    let password = made.json()["password"].as_str().unwrap().to_owned();
+    let created = site.call(&admin, "POST", path, json!({})).await;
+    assert_eq!(created.status, StatusCode::OK);
+    let password = created.json()["password"].as_str().unwrap().to_owned();
     assert_eq!(site.sign_in("vera", &password, "10.0.0.1").await.status, StatusCode::CREATED);
     let nobody = site.call(&admin, "POST", "/api/v1/users/nobody/password", json!({})).await;
     assert_eq!(nobody.status, StatusCode::NOT_FOUND);
 }
 
 #[tokio::test]
-async fn a_disabled_account_is_out_at_once() {
+async fn a_disabled_account_loses_access_at_once() {
     let site = site().await;
     let cookie = site.cookie("olga").await;
     site.put(watchkeep_model::Kind::User, "olga", json!({"role": "operator", "disabled": true}))
         .await;
-    let answer = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
-    assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
+    let response = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(response.status, StatusCode::UNAUTHORIZED);
     assert_eq!(site.sign_in("olga", PASSWORD, "10.0.0.1").await.status, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
-async fn a_token_works_until_it_is_revoked_and_its_secret_is_nowhere_to_be_read() {
+async fn a_token_works_until_it_is_revoked_and_its_secret_cannot_be_read() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let new = json!({"name": "ci", "role": "viewer"});
-    let made = site.call(&admin, "POST", "/api/v1/tokens", new.clone()).await;
-    assert_eq!(made.status, StatusCode::CREATED);
-    let token = made.json()["token"].as_str().unwrap().to_owned();
+    let created = site.call(&admin, "POST", "/api/v1/tokens", new.clone()).await;
+    assert_eq!(created.status, StatusCode::CREATED);
+    let token = created.json()["token"].as_str().unwrap().to_owned();
     assert!(token.starts_with("wka1.cahash.ci."));
     let again = site.call(&admin, "POST", "/api/v1/tokens", new).await;
     assert_eq!(
@@ -115,13 +115,13 @@ async fn a_token_works_until_it_is_revoked_and_its_secret_is_nowhere_to_be_read(
     assert_eq!(me.json()["user"], "token/ci");
     let secret = token.rsplit('.').next().unwrap();
     for path in ["/api/v1/tokens", "/api/v1/tokens/ci", "/api/v1/history"] {
-        let answer = site.call(&admin, "GET", path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::OK, "{path}");
-        assert!(!String::from_utf8_lossy(&answer.body).contains(secret), "{path}");
+        let response = site.call(&admin, "GET", path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::OK, "{path}");
+        assert!(!String::from_utf8_lossy(&response.body).contains(secret), "{path}");
     }
     for bad in [&token[..token.len() - 1], "wka1.cahash.other.x", "nonsense"] {
-        let answer = site.bearer(bad, "GET", "/api/v1/status", Value::Null).await;
-        assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "{bad}");
+        let response = site.bearer(bad, "GET", "/api/v1/status", Value::Null).await;
+        assert_eq!(response.status, StatusCode::UNAUTHORIZED, "{bad}");
     }
     let gone = watchkeep_model::resource::Key {
         kind: watchkeep_model::Kind::Token,
@@ -135,7 +135,7 @@ async fn a_token_works_until_it_is_revoked_and_its_secret_is_nowhere_to_be_read(
 }
 
 #[tokio::test]
-async fn an_expired_token_says_so_and_one_that_ends_in_the_past_is_not_made() {
+async fn an_expired_token_is_refused_and_none_can_be_created_with_a_past_expiry() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     for (expires, status) in [
@@ -144,15 +144,15 @@ async fn an_expired_token_says_so_and_one_that_ends_in_the_past_is_not_made() {
         ("2999-01-01T00:00:00Z", StatusCode::CREATED),
     ] {
         let new = json!({"name": "t", "role": "viewer", "expires": expires});
-        let made = site.call(&admin, "POST", "/api/v1/tokens", new).await;
-        assert_eq!(made.status, status, "{expires}");
-        if made.status == StatusCode::CREATED {
-            let token = made.json()["token"].as_str().unwrap().to_owned();
+        let created = site.call(&admin, "POST", "/api/v1/tokens", new).await;
+        assert_eq!(created.status, status, "{expires}");
+        if created.status == StatusCode::CREATED {
+            let token = created.json()["token"].as_str().unwrap().to_owned();
             let past = json!({"role": "viewer", "expires": "2001-01-01T00:00:00Z"});
             site.put(watchkeep_model::Kind::Token, "t", past).await;
-            let answer = site.bearer(&token, "GET", "/api/v1/status", Value::Null).await;
-            assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
-            assert!(answer.json()["detail"].as_str().unwrap().contains("expired"));
+            let response = site.bearer(&token, "GET", "/api/v1/status", Value::Null).await;
+            assert_eq!(response.status, StatusCode::UNAUTHORIZED);
+            assert!(response.json()["detail"].as_str().unwrap().contains("expired"));
         }
     }
 }
@@ -173,17 +173,17 @@ async fn a_change_with_a_cookie_from_another_site_is_refused() {
         for (name, value) in &headers {
             request = request.header(*name, *value);
         }
-        let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
-        assert_eq!(answer.status, StatusCode::FORBIDDEN, "{headers:?}");
-        assert_eq!(answer.json()["code"], "WK-2023");
+        let response = send(&site.router, request.body(Body::empty()).unwrap()).await;
+        assert_eq!(response.status, StatusCode::FORBIDDEN, "{headers:?}");
+        assert_eq!(response.json()["code"], "WK-2023");
     }
     let still = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
     assert_eq!(still.status, StatusCode::OK);
 }
 
-/// The whole matrix: every declared route × nobody, viewer, operator, admin.
+/// Every declared route × anonymous, viewer and operator.
 #[tokio::test]
-async fn every_route_refuses_those_below_its_policy() {
+async fn every_route_refuses_roles_below_its_policy() {
     let site = site().await;
     let declared = crate::build(&site.state).declared;
     let cookies = [
@@ -202,15 +202,20 @@ async fn every_route_refuses_those_below_its_policy() {
             Policy::WriteSome => watchkeep_model::spec::RoleName::Developer,
         };
         let nobody = Request::builder().method(route.method.as_str()).uri(&path);
-        let answer = send(&site.router, nobody.body(Body::empty()).unwrap()).await;
-        // Clients of Consul know no other word for it.
+        let response = send(&site.router, nobody.body(Body::empty()).unwrap()).await;
+        // Consul clients expect 403.
         let refused =
             if path.starts_with("/v1/") { StatusCode::FORBIDDEN } else { StatusCode::UNAUTHORIZED };
-        assert_eq!(answer.status, refused, "{} {path}", route.method);
+        assert_eq!(response.status, refused, "{} {path}", route.method);
         for (name, cookie, role) in &cookies {
             if *role < lowest || matches!(route.policy, Policy::Program(_)) {
-                let answer = site.call(cookie, &route.method, &path, Value::Null).await;
-                assert_eq!(answer.status, StatusCode::FORBIDDEN, "{name} {} {path}", route.method);
+                let response = site.call(cookie, &route.method, &path, Value::Null).await;
+                assert_eq!(
+                    response.status,
+                    StatusCode::FORBIDDEN,
+                    "{name} {} {path}",
+                    route.method
+                );
                 n_refused += 1;
             }
         }
@@ -219,7 +224,7 @@ async fn every_route_refuses_those_below_its_policy() {
 }
 
 #[tokio::test]
-async fn the_socket_makes_root_and_the_own_user_admin_and_nobody_else() {
+async fn the_socket_grants_admin_only_to_root_and_the_nodes_own_user() {
     let site = site().await;
     let own = rustix::process::getuid().as_raw();
     let cases = [(0, StatusCode::OK), (own, StatusCode::OK), (own + 77, StatusCode::FORBIDDEN)];
@@ -231,7 +236,7 @@ async fn the_socket_makes_root_and_the_own_user_admin_and_nobody_else() {
 }
 
 #[test]
-fn the_strict_cookie_name_is_used_where_browsers_take_it() {
+fn the_strict_cookie_name_is_used_where_browsers_accept_it() {
     let name = |tls, base_path: &str| {
         Settings { tls, base_path: base_path.into(), ..settings() }.cookie_name()
     };
@@ -240,7 +245,7 @@ fn the_strict_cookie_name_is_used_where_browsers_take_it() {
 }
 
 #[tokio::test]
-async fn what_has_ended_is_swept_and_what_counts_stays() {
+async fn the_sweep_removes_only_ended_sessions_and_counters() {
     use watchkeep_access::housekeeping::sweep;
     use watchkeep_store::command::Space;
     let site = site().await;
@@ -254,8 +259,8 @@ async fn what_has_ended_is_swept_and_what_counts_stays() {
 
     // A new password ends the sessions that were opened with the old one.
     let changed = json!({"password": "another horse battery"});
-    let answer = site.call(&admin, "POST", "/api/v1/users/vera/password", changed).await;
-    assert!(answer.status.is_success(), "{}", String::from_utf8_lossy(&answer.body));
+    let response = site.call(&admin, "POST", "/api/v1/users/vera/password", changed).await;
+    assert!(response.status.is_success(), "{}", String::from_utf8_lossy(&response.body));
     sweep(&site.store, now).await.unwrap();
     assert_eq!(rows(Space::Session), 1);
     let me = site.call(&admin, "GET", "/api/v1/session", Value::Null).await;
@@ -287,19 +292,20 @@ async fn an_account_that_is_enabled_again_does_not_get_its_old_sessions_back() {
 }
 
 #[tokio::test]
-async fn of_two_authorization_headers_none_counts() {
+async fn two_authorization_headers_are_rejected() {
     let site = site().await;
     let admin = site.cookie("admin").await;
-    let made = site.call(&admin, "POST", "/api/v1/tokens", json!({"name": "t", "role": "viewer"}));
-    let token = format!("Bearer {}", made.await.json()["token"].as_str().unwrap());
+    let created =
+        site.call(&admin, "POST", "/api/v1/tokens", json!({"name": "t", "role": "viewer"}));
+    let token = format!("Bearer {}", created.await.json()["token"].as_str().unwrap());
     for others in [&[][..], &["Bearer x"], &[token.as_str()]] {
         let mut request = Request::get("/api/v1/session").header("authorization", &token);
         for other in others {
             request = request.header("authorization", *other);
         }
-        let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
-        let wanted = if others.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-        assert_eq!(answer.status, wanted, "{others:?}");
+        let response = send(&site.router, request.body(Body::empty()).unwrap()).await;
+        let expected = if others.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+        assert_eq!(response.status, expected, "{others:?}");
     }
 }
 
@@ -312,8 +318,8 @@ async fn over_socket(site: &Site, method: &str, path: &str) -> TestResponse {
 async fn admin_token(site: &Site, name: &str) -> String {
     let admin = site.cookie("admin").await;
     let new = json!({"name": name, "role": "admin"});
-    let made = site.call(&admin, "POST", "/api/v1/tokens", new).await;
-    made.json()["token"].as_str().unwrap().to_owned()
+    let created = site.call(&admin, "POST", "/api/v1/tokens", new).await;
+    created.json()["token"].as_str().unwrap().to_owned()
 }
 
 #[tokio::test]
@@ -324,13 +330,13 @@ async fn the_last_admin_who_can_sign_in_is_not_deleted_by_token_or_socket() {
     let delete = async || {
         let by_token = site.bearer(&token, "DELETE", path, Value::Null).await;
         let by_socket = over_socket(&site, "DELETE", path).await;
-        for answer in [by_token, by_socket] {
-            assert_eq!(answer.status, StatusCode::UNPROCESSABLE_ENTITY);
-            assert_eq!(answer.json()["errors"][0]["path"], "user/admin");
+        for response in [by_token, by_socket] {
+            assert_eq!(response.status, StatusCode::UNPROCESSABLE_ENTITY);
+            assert_eq!(response.json()["errors"][0]["path"], "user/admin");
         }
     };
     delete().await;
-    // Who has no password cannot set things right.
+    // An admin without a password cannot sign in.
     site.put(watchkeep_model::Kind::User, "ann", json!({"role": "admin"})).await;
     delete().await;
     let set = json!({"password": "a new long password"});

@@ -1,5 +1,4 @@
-//! The audit as people meet it: everything that is done or refused, who may read what of it, and
-//! that it is one chain.
+//! The audit: actions and refusals are recorded, readers see only their part, and the records form one chain.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -8,12 +7,12 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs};
 use watchkeep_web::testing::site::*;
 
-/// The newest records first, as `cookie` sees them; what is on its way is written before.
+/// The records that `cookie` may see, newest first. Pending refusals are flushed first.
 async fn audit(site: &Site, cookie: &str, query: &str) -> Vec<Value> {
     site.state.refusals().flush(&site.store, now(), true).await.unwrap();
-    let answer = site.call(cookie, "GET", &format!("/api/v1/audit{query}"), Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    answer.json()["items"].as_array().unwrap().clone()
+    let response = site.call(cookie, "GET", &format!("/api/v1/audit{query}"), Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    response.json()["items"].as_array().unwrap().clone()
 }
 
 fn verbs(records: &[Value]) -> Vec<&str> {
@@ -21,7 +20,7 @@ fn verbs(records: &[Value]) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn everything_that_is_done_is_recorded_with_who_from_where_and_what_it_changed() {
+async fn every_action_is_recorded_with_its_actor_origin_and_changes() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let project = json!({"spec": {"title": "Shop"}});
@@ -77,14 +76,14 @@ async fn everything_that_is_done_is_recorded_with_who_from_where_and_what_it_cha
 }
 
 #[tokio::test]
-async fn what_is_refused_is_recorded_and_a_flood_of_it_is_counted() {
+async fn refusals_are_recorded_and_floods_are_merged() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     for _ in 0..50 {
         let denied = site.call(&vera, "GET", "/api/v1/users", Value::Null).await;
         assert_eq!(denied.status, StatusCode::FORBIDDEN);
     }
-    // No table of accounts is made of tried names; a secret in the wrong field is not kept.
+    // Unknown names are not recorded: one may be a password that was typed into the wrong field.
     site.sign_in("hunter2-is-my-password", "x", "10.9.9.9").await;
     for _ in 0..12 {
         site.sign_in("olga", "wrong", "10.9.9.8").await;
@@ -93,15 +92,15 @@ async fn what_is_refused_is_recorded_and_a_flood_of_it_is_counted() {
     let admin = site.cookie("admin").await;
     site.call(&admin, "POST", "/api/v1/tokens", body).await;
     for bad in ["wka1.cahash.ci.wrong", "wka1.cahash.nobody.wrong", "nonsense"] {
-        let answer = site.bearer(bad, "GET", "/api/v1/status", Value::Null).await;
-        assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
+        let response = site.bearer(bad, "GET", "/api/v1/status", Value::Null).await;
+        assert_eq!(response.status, StatusCode::UNAUTHORIZED);
     }
-    // Who says nothing at all is not somebody who was refused.
+    // A request without credentials does not count as a refusal.
     get(&site.router, "/api/v1/status").await;
 
     let refused = audit(&site, &admin, "?outcome=refused").await;
-    let count = |wanted: &dyn Fn(&Value) -> bool| -> u64 {
-        let some = refused.iter().filter(|it| wanted(it));
+    let count = |expected: &dyn Fn(&Value) -> bool| -> u64 {
+        let some = refused.iter().filter(|it| expected(it));
         some.map(|it| it["count"].as_u64().unwrap()).sum()
     };
     assert_eq!(count(&|it| it["actor"] == "vera" && it["code"] == "WK-2022"), 50);
@@ -116,7 +115,7 @@ async fn what_is_refused_is_recorded_and_a_flood_of_it_is_counted() {
 }
 
 #[tokio::test]
-async fn people_see_of_others_only_what_they_did_to_objects_in_their_sight() {
+async fn scoped_users_see_only_changes_to_objects_in_their_scope() {
     let site = site().await;
     site.put(Kind::Project, "shop", json!({})).await;
     site.put(Kind::Project, "bank", json!({})).await;
@@ -144,10 +143,10 @@ async fn people_see_of_others_only_what_they_did_to_objects_in_their_sight() {
     let changed: Vec<_> = items.iter().filter(|it| it["verb"] == "change").collect();
     assert_eq!(changed.len(), 2);
     assert!(changed.iter().all(|it| it["n_objects"] == 1 && it["objects"][0]["name"] == "of-shop"));
-    // A filter must not tell of what is not shown.
+    // A filter must not reveal hidden records.
     let path = "/api/v1/audit?q=of-bank";
     assert_eq!(site.bearer(&token, "GET", path, Value::Null).await.json()["items"], json!([]));
-    // One's own sign-in is one's own; others' are for admins.
+    // Users see their own sign-ins; only admins see those of others.
     let vera = site.cookie("vera").await;
     let seen = audit(&site, &vera, "?verb=sign-in").await;
     assert!(!seen.is_empty() && seen.iter().all(|it| it["actor"] == "vera"), "{seen:?}");
@@ -197,7 +196,7 @@ async fn the_chain_is_verified_exported_and_its_head_is_shown() {
 }
 
 #[tokio::test]
-async fn records_past_their_time_go_and_what_is_left_is_a_chain() {
+async fn expired_records_are_pruned_and_the_rest_is_still_a_chain() {
     use watchkeep_access::audit::retention::prune;
     let site = site().await;
     let admin = site.cookie("admin").await;
@@ -209,7 +208,7 @@ async fn records_past_their_time_go_and_what_is_left_is_a_chain() {
     }
     let later = UnixMs(now().0 + 32 * 24 * 3_600_000);
     let n_before = audit(&site, &admin, "").await.len() as u64;
-    // The newest one always stays, and that they went is a record.
+    // The newest record always stays, and the pruning is recorded.
     assert_eq!(prune(&site.store, later).await.unwrap(), n_before - 1);
     let left = audit(&site, &admin, "").await;
     assert_eq!(verbs(&left)[0], "audit-prune");
@@ -223,8 +222,8 @@ async fn a_token_that_comes_from_a_new_address_is_recorded_once() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let body = json!({"name": "ci", "role": "viewer"});
-    let made = site.call(&admin, "POST", "/api/v1/tokens", body).await.json();
-    let token = made["token"].as_str().unwrap();
+    let created = site.call(&admin, "POST", "/api/v1/tokens", body).await.json();
+    let token = created["token"].as_str().unwrap();
     let uses = || async {
         let uses = site.call(&admin, "GET", "/api/v1/token-uses", Value::Null).await.json();
         uses["items"][0].clone()

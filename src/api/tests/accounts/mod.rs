@@ -1,13 +1,14 @@
 //! The routes of `watchkeep-api-accounts`.
 
 mod access;
+mod account_data;
 mod audit;
-mod handed;
+mod delegation;
 mod oidc;
-mod own;
 mod provider;
 mod roles;
 mod sessions;
 mod sign_in_check;
+mod throttle;
 mod totp;
 mod walls;

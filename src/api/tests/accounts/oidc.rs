@@ -1,12 +1,12 @@
-//! Signing in by an OpenID provider, one that lies included.
+//! Signing in through an OpenID provider, including one that misbehaves.
 
 use super::provider::Provider;
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use std::collections::HashMap;
-use watchkeep_oidc::signer::Signer;
 use watchkeep_model::Kind;
+use watchkeep_oidc::signer::Signer;
 use watchkeep_web::testing::site::*;
 
 const CALLBACK: &str = "/api/v1/session/oidc/callback";
@@ -16,8 +16,8 @@ struct Case {
     provider: Provider,
 }
 
-/// A sign-in that has begun in one browser.
-struct Begun {
+/// A sign-in that one browser has started.
+struct PendingSignIn {
     cookie: String,
     location: String,
 }
@@ -44,17 +44,17 @@ impl Case {
         self.site.put(Kind::Settings, "default", settings).await;
     }
 
-    async fn begin(&self, next: &str) -> Begun {
+    async fn begin(&self, next: &str) -> PendingSignIn {
         let path = format!("/api/v1/session/oidc?next={next}");
         let request = Request::get(path).header("host", "mon1:8420").body(Body::empty()).unwrap();
-        let answer = send(&self.site.router, request).await;
-        assert_eq!(answer.status, StatusCode::SEE_OTHER);
-        let cookie = answer.header("set-cookie").split(';').next().unwrap().to_owned();
-        Begun { cookie, location: answer.header("location").to_owned() }
+        let response = send(&self.site.router, request).await;
+        assert_eq!(response.status, StatusCode::SEE_OTHER);
+        let cookie = response.header("set-cookie").split(';').next().unwrap().to_owned();
+        PendingSignIn { cookie, location: response.header("location").to_owned() }
     }
 
-    /// The browser comes back with `query`.
-    async fn back(
+    /// The browser returns to the callback with `query`.
+    async fn callback(
         &self,
         router: &Router,
         cookie: &str,
@@ -67,45 +67,45 @@ impl Case {
         send(router, request.body(Body::empty()).unwrap()).await
     }
 
-    /// All the way; the answer of the callback.
+    /// The whole flow; returns the callback's response.
     async fn sign_in(&self) -> TestResponse {
-        let begun = self.begin("/").await;
-        let query = self.provider.vouch(&begun.location, "c1");
-        self.back(&self.site.router, &begun.cookie, &query).await
+        let pending = self.begin("/").await;
+        let query = self.provider.authorize(&pending.location, "c1");
+        self.callback(&self.site.router, &pending.cookie, &query).await
     }
 
-    fn says(&self, change: impl FnOnce(&mut super::provider::Says)) {
-        change(&mut self.provider.default_responses.lock().unwrap());
+    fn configure(&self, change: impl FnOnce(&mut super::provider::Behavior)) {
+        change(&mut self.provider.behavior.lock().unwrap());
     }
 }
 
-/// The session cookie of an answer; none was set where it is `None`.
-fn session(answer: &TestResponse) -> Option<String> {
-    let all = answer.headers.get_all("set-cookie").iter();
+/// The session cookie that a response sets, if any.
+fn session(response: &TestResponse) -> Option<String> {
+    let all = response.headers.get_all("set-cookie").iter();
     let text = |value: &axum::http::HeaderValue| value.to_str().unwrap().to_owned();
     let set = all.map(text).find(|set| set.starts_with("wk_session="))?;
     assert!(set.contains("HttpOnly") && set.contains("SameSite=Lax"), "{set}");
     Some(set.split(';').next().unwrap().to_owned())
 }
 
-fn assert_refused(answer: &TestResponse, code: &str, why: &str) {
-    assert_eq!(answer.status, StatusCode::SEE_OTHER, "{why}");
-    assert_eq!(answer.header("location"), format!("/?refused={code}"), "{why}");
-    assert_eq!(session(answer), None, "{why}");
-    assert!(answer.header("set-cookie").starts_with("wk_oidc=;"), "{why}");
+fn assert_refused(response: &TestResponse, code: &str, why: &str) {
+    assert_eq!(response.status, StatusCode::SEE_OTHER, "{why}");
+    assert_eq!(response.header("location"), format!("/?refused={code}"), "{why}");
+    assert_eq!(session(response), None, "{why}");
+    assert!(response.header("set-cookie").starts_with("wk_oidc=;"), "{why}");
 }
 
 #[tokio::test]
-async fn somebody_of_a_mapped_group_is_signed_in_within_its_scope() {
+async fn a_member_of_a_mapped_group_is_signed_in_within_its_scope() {
     let case = case().await;
-    let begun = case.begin("/targets%3Fq=a").await;
+    let pending = case.begin("/targets%3Fq=a").await;
     for part in ["scope=openid+profile+email", "response_type=code", "kept=1", "S256"] {
-        assert!(begun.location.contains(part), "{}", begun.location);
+        assert!(pending.location.contains(part), "{}", pending.location);
     }
-    let query = case.provider.vouch(&begun.location, "c1");
-    let answer = case.back(&case.site.router, &begun.cookie, &query).await;
-    assert_eq!(answer.header("location"), "/targets?q=a");
-    let cookie = session(&answer).unwrap();
+    let query = case.provider.authorize(&pending.location, "c1");
+    let response = case.callback(&case.site.router, &pending.cookie, &query).await;
+    assert_eq!(response.header("location"), "/targets?q=a");
+    let cookie = session(&response).unwrap();
     let me = case.site.call(&cookie, "GET", "/api/v1/session", Value::Null).await.json();
     assert_eq!(me["user"], "oidc/alice");
     assert_eq!(me["title"], "Alice Liddell");
@@ -121,30 +121,30 @@ async fn somebody_of_a_mapped_group_is_signed_in_within_its_scope() {
 }
 
 #[tokio::test]
-async fn who_is_in_no_mapped_group_is_refused() {
+async fn a_user_without_a_mapped_group_is_refused() {
     let case = case().await;
     for groups in [json!(["chess"]), json!([]), json!("shop"), json!({"shop-developers": true})] {
-        case.says(|says| says.claims = json!({"groups": groups.clone()}));
+        case.configure(|behavior| behavior.claims = json!({"groups": groups.clone()}));
         assert_refused(&case.sign_in().await, "WK-2027", &groups.to_string());
     }
 }
 
 #[tokio::test]
-async fn any_node_takes_the_answer() {
+async fn any_node_accepts_the_callback() {
     let case = case().await;
     let other = closed();
     other.open(case.site.state.deps().unwrap().clone());
-    let begun = case.begin("/").await;
-    let query = case.provider.vouch(&begun.location, "c1");
-    let answer = case.back(&service(&other), &begun.cookie, &query).await;
-    assert!(session(&answer).is_some(), "{:?}", answer.headers);
+    let pending = case.begin("/").await;
+    let query = case.provider.authorize(&pending.location, "c1");
+    let response = case.callback(&service(&other), &pending.cookie, &query).await;
+    assert!(session(&response).is_some(), "{:?}", response.headers);
 }
 
 #[tokio::test]
-async fn an_answer_that_this_browser_did_not_ask_for_signs_nobody_in() {
+async fn a_callback_that_this_browser_did_not_start_is_refused() {
     let case = case().await;
-    let begun = case.begin("/").await;
-    let query = case.provider.vouch(&begun.location, "c1");
+    let pending = case.begin("/").await;
+    let query = case.provider.authorize(&pending.location, "c1");
     let with = |name: &str, value: &str| {
         let mut query = query.clone();
         query.insert(name.to_owned(), value.to_owned());
@@ -162,28 +162,28 @@ async fn an_answer_that_this_browser_did_not_ask_for_signs_nobody_in() {
         ("login CSRF: no cookie", "", query.clone()),
         ("a cookie of another sign-in", attackers.cookie.as_str(), query.clone()),
         ("a forged cookie", "wk_oidc=e30=", query.clone()),
-        ("another state", &begun.cookie, with("state", "guessed")),
-        ("no state", &begun.cookie, without("state")),
-        ("mix-up: another issuer", &begun.cookie, issuer_of_another),
-        ("no issuer where one is promised", &begun.cookie, without("iss")),
-        ("no code", &begun.cookie, without("code")),
-        ("refused by the provider", &begun.cookie, with("error", "access_denied")),
+        ("another state", &pending.cookie, with("state", "guessed")),
+        ("no state", &pending.cookie, without("state")),
+        ("mix-up: another issuer", &pending.cookie, issuer_of_another),
+        ("no issuer where one is promised", &pending.cookie, without("iss")),
+        ("no code", &pending.cookie, without("code")),
+        ("refused by the provider", &pending.cookie, with("error", "access_denied")),
     ] {
-        assert_refused(&case.back(router, cookie, &query).await, "WK-2029", why);
+        assert_refused(&case.callback(router, cookie, &query).await, "WK-2029", why);
     }
     let double = format!("{CALLBACK}?code=a&code=b");
-    let request = Request::get(double).header("cookie", &begun.cookie);
-    let answer = send(router, request.body(Body::empty()).unwrap()).await;
-    assert_refused(&answer, "WK-2029", "a parameter twice");
-    // The same answer, whole, is good all the same, and good once.
-    let answer = case.back(router, &begun.cookie, &query).await;
-    assert!(session(&answer).is_some());
-    let replayed = case.back(router, &begun.cookie, &query).await;
+    let request = Request::get(double).header("cookie", &pending.cookie);
+    let response = send(router, request.body(Body::empty()).unwrap()).await;
+    assert_refused(&response, "WK-2029", "a parameter twice");
+    // The unmodified callback still works, but only once.
+    let response = case.callback(router, &pending.cookie, &query).await;
+    assert!(session(&response).is_some());
+    let replayed = case.callback(router, &pending.cookie, &query).await;
     assert_refused(&replayed, "WK-2028", "a code for the second time");
 }
 
 #[tokio::test]
-async fn a_token_that_is_not_of_this_sign_in_is_refused() {
+async fn an_invalid_id_token_is_refused() {
     let case = case().await;
     for claims in [
         json!({"nonce": "of another sign-in"}),
@@ -195,13 +195,13 @@ async fn a_token_that_is_not_of_this_sign_in_is_refused() {
         json!({"preferred_username": "admin/../x"}),
         json!({"preferred_username": 7}),
     ] {
-        case.says(|says| says.claims = claims.clone());
+        case.configure(|behavior| behavior.claims = claims.clone());
         assert_refused(&case.sign_in().await, "WK-2028", &claims.to_string());
     }
-    case.says(|says| {
-        says.claims = json!({});
-        // The same name of the key, another key.
-        says.signer = Signer::p256("one");
+    case.configure(|behavior| {
+        behavior.claims = json!({});
+        // Another key with the same key id.
+        behavior.signer = Signer::p256("one");
     });
     assert_refused(&case.sign_in().await, "WK-2028", "a wrong signature");
 }
@@ -210,40 +210,40 @@ async fn a_token_that_is_not_of_this_sign_in_is_refused() {
 async fn keys_that_the_provider_changed_are_read_again_but_not_for_every_bad_token() {
     let case = case().await;
     assert!(session(&case.sign_in().await).is_some());
-    case.says(|says| {
-        says.signer = Signer::ed25519("two");
-        says.published = vec![says.signer.jwk()];
+    case.configure(|behavior| {
+        behavior.signer = Signer::ed25519("two");
+        behavior.published = vec![behavior.signer.jwk()];
     });
     assert!(session(&case.sign_in().await).is_some());
-    case.says(|says| says.signer = Signer::ed25519("three"));
+    case.configure(|behavior| behavior.signer = Signer::ed25519("three"));
     for _ in 0..3 {
         assert_refused(&case.sign_in().await, "WK-2028", "a key that is not published");
     }
-    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
+    assert_eq!(case.provider.behavior.lock().unwrap().n_keys_read, 2);
 }
 
 #[tokio::test]
-async fn a_key_without_a_name_or_that_keeps_it_is_read_again_when_signatures_fail() {
+async fn keys_are_read_again_when_a_signature_fails_and_the_key_id_is_missing_or_unchanged() {
     for named in [true, false] {
         let case = case().await;
-        let publish = |says: &mut super::provider::Says| {
-            says.signer = Signer::p256("one");
-            let mut key = says.signer.jwk();
+        let publish = |behavior: &mut super::provider::Behavior| {
+            behavior.signer = Signer::p256("one");
+            let mut key = behavior.signer.jwk();
             if !named {
                 key.as_object_mut().unwrap().remove("kid");
             }
-            says.published = vec![key];
+            behavior.published = vec![key];
         };
-        case.says(publish);
+        case.configure(publish);
         assert!(session(&case.sign_in().await).is_some());
-        case.says(publish);
+        case.configure(publish);
         assert!(session(&case.sign_in().await).is_some(), "named: {named}");
-        assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
+        assert_eq!(case.provider.behavior.lock().unwrap().n_keys_read, 2);
     }
 }
 
 #[tokio::test]
-async fn a_mapping_that_changes_counts_at_the_next_request() {
+async fn a_changed_mapping_applies_to_the_next_request() {
     let case = case().await;
     let cookie = session(&case.sign_in().await).unwrap();
     let me = || case.site.call(&cookie, "GET", "/api/v1/session", Value::Null);
@@ -256,31 +256,33 @@ async fn a_mapping_that_changes_counts_at_the_next_request() {
 }
 
 #[tokio::test]
-async fn groups_that_only_userinfo_tells_count_for_the_same_person() {
+async fn groups_from_userinfo_count_only_for_the_same_subject() {
     let case = case().await;
-    case.says(|says| {
-        says.claims = json!({"groups": null});
-        says.userinfo = json!({"sub": "248289761001", "groups": ["shop-developers"]});
+    case.configure(|behavior| {
+        behavior.claims = json!({"groups": null});
+        behavior.userinfo = json!({"sub": "248289761001", "groups": ["shop-developers"]});
     });
     assert!(session(&case.sign_in().await).is_some());
-    case.says(|says| says.userinfo = json!({"sub": "1", "groups": ["shop-developers"]}));
+    case.configure(|behavior| {
+        behavior.userinfo = json!({"sub": "1", "groups": ["shop-developers"]})
+    });
     assert_refused(&case.sign_in().await, "WK-2028", "of somebody else");
 }
 
 #[tokio::test]
-async fn nobody_is_led_to_another_site() {
+async fn the_callback_never_redirects_to_another_site() {
     let case = case().await;
     for next in ["//evil.example", "https:%2F%2Fevil.example", "/%5Cevil.example", "/%0d%0aX:y"] {
-        let begun = case.begin(next).await;
-        let query = case.provider.vouch(&begun.location, "c1");
-        let answer = case.back(&case.site.router, &begun.cookie, &query).await;
-        assert!(session(&answer).is_some());
-        assert_eq!(answer.header("location"), "/", "{next}");
+        let pending = case.begin(next).await;
+        let query = case.provider.authorize(&pending.location, "c1");
+        let response = case.callback(&case.site.router, &pending.cookie, &query).await;
+        assert!(session(&response).is_some());
+        assert_eq!(response.header("location"), "/", "{next}");
     }
 }
 
 #[tokio::test]
-async fn without_the_provider_accounts_of_the_site_sign_in_all_the_same() {
+async fn local_accounts_sign_in_while_the_provider_is_unavailable() {
     let case = case().await;
     let address = "127.0.0.1:1";
     let issuer = format!("http://{address}");
@@ -292,18 +294,18 @@ async fn without_the_provider_accounts_of_the_site_sign_in_all_the_same() {
     };
     for allow in [&[address.to_owned()][..], &[]] {
         case.site.put(Kind::Settings, "default", settings(allow)).await;
-        let answer = get(&case.site.router, "/api/v1/session/oidc").await;
-        assert_refused(&answer, "WK-2028", "nobody listens, or the address is not listed");
+        let response = get(&case.site.router, "/api/v1/session/oidc").await;
+        assert_refused(&response, "WK-2028", "nobody listens, or the address is not listed");
     }
     case.site.put(Kind::Settings, "default", json!({})).await;
-    let answer = get(&case.site.router, "/api/v1/session/oidc").await;
-    assert_refused(&answer, "WK-2028", "none is declared");
-    let answer = case.site.sign_in("vera", PASSWORD, "10.0.0.1").await;
-    assert_eq!(answer.status, StatusCode::CREATED);
+    let response = get(&case.site.router, "/api/v1/session/oidc").await;
+    assert_refused(&response, "WK-2028", "none is declared");
+    let response = case.site.sign_in("vera", PASSWORD, "10.0.0.1").await;
+    assert_eq!(response.status, StatusCode::CREATED);
 }
 
 #[tokio::test]
-async fn somebody_from_outside_keeps_own_things_apart_from_an_account_of_that_name() {
+async fn an_external_user_has_preferences_but_no_access_to_an_account_of_the_same_name() {
     let case = case().await;
     let cookie = session(&case.sign_in().await).unwrap();
     let path = "/api/v1/session/language";

@@ -1,5 +1,4 @@
-//! A provider that can be made to lie. What an honest one does is shown with a real one in
-//! `tests/it`.
+//! A fake OpenID provider that can be made to misbehave. `tests/it` tests against a real one.
 
 use axum::{
     Form, Json, Router,
@@ -20,47 +19,47 @@ use std::{
 };
 use watchkeep_oidc::signer::Signer;
 
-/// What it says next; each test changes what it is about.
-pub(super) struct Says {
+/// How the provider responds; tests change it.
+pub(super) struct Behavior {
     pub(super) signer: Signer,
     pub(super) published: Vec<Value>,
-    /// Put over the claims of an honest token; null takes one away.
+    /// Overrides the claims of a valid token; null removes one.
     pub(super) claims: Value,
     pub(super) userinfo: Value,
-    /// Whether answers name the provider.
-    pub(super) names_itself: bool,
-    codes: BTreeMap<String, Asked>,
-    /// How often keys were asked for.
+    /// Whether it promises the `iss` parameter in callbacks.
+    pub(super) supports_iss: bool,
+    codes: BTreeMap<String, AuthorizationRequest>,
+    /// How often the keys were requested.
     pub(super) n_keys_read: usize,
 }
 
-/// What a sign-in asked for.
+/// The parameters of an authorization request.
 #[derive(Clone)]
-pub(super) struct Asked {
+pub(super) struct AuthorizationRequest {
     pub(super) params: HashMap<String, String>,
 }
 
 #[derive(Clone)]
 pub(super) struct Provider {
     pub(super) address: SocketAddr,
-    pub(super) says: Arc<Mutex<Says>>,
+    pub(super) behavior: Arc<Mutex<Behavior>>,
 }
 
 impl Provider {
     pub(super) async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let signer = Signer::p256("one");
-        let says = Says {
+        let behavior = Behavior {
             published: vec![Signer::ed25519("other").jwk(), signer.jwk()],
             signer,
             claims: json!({}),
             userinfo: Value::Null,
-            names_itself: true,
+            supports_iss: true,
             codes: BTreeMap::new(),
             n_keys_read: 0,
         };
-        let says = Arc::new(Mutex::new(says));
-        let provider = Self { address: listener.local_addr().unwrap(), says };
+        let behavior = Arc::new(Mutex::new(behavior));
+        let provider = Self { address: listener.local_addr().unwrap(), behavior };
         let router = Router::new()
             .route("/.well-known/openid-configuration", get(document))
             .route("/jwks", get(keys))
@@ -75,14 +74,18 @@ impl Provider {
         format!("http://{}", self.address)
     }
 
-    /// Somebody signs in at its page: the query that the browser comes back with.
-    pub(super) fn vouch(&self, location: &str, code: &str) -> HashMap<String, String> {
+    /// Simulates a sign-in at the provider's page, and returns the query of the callback.
+    pub(super) fn authorize(&self, location: &str, code: &str) -> HashMap<String, String> {
         let url = reqwest::Url::parse(location).unwrap();
         let params: HashMap<String, String> = url.query_pairs().into_owned().collect();
-        let back = [("code", code), ("state", &params["state"]), ("iss", &self.issuer())]
+        let query = [("code", code), ("state", &params["state"]), ("iss", &self.issuer())]
             .map(|(name, value)| (name.to_owned(), value.to_owned()));
-        self.default_responses.lock().unwrap().codes.insert(code.to_owned(), Asked { params });
-        back.into()
+        self.behavior
+            .lock()
+            .unwrap()
+            .codes
+            .insert(code.to_owned(), AuthorizationRequest { params });
+        query.into()
     }
 }
 
@@ -96,19 +99,19 @@ async fn document(State(provider): State<Provider>) -> Json<Value> {
         "userinfo_endpoint": format!("{issuer}/userinfo"),
         "end_session_endpoint": format!("{issuer}/end"),
         "authorization_response_iss_parameter_supported":
-            provider.default_responses.lock().unwrap().names_itself,
+            provider.behavior.lock().unwrap().supports_iss,
     }))
 }
 
 async fn keys(State(provider): State<Provider>) -> Json<Value> {
-    let mut says = provider.default_responses.lock().unwrap();
-    says.n_keys_read += 1;
-    Json(json!({ "keys": says.published }))
+    let mut behavior = provider.behavior.lock().unwrap();
+    behavior.n_keys_read += 1;
+    Json(json!({ "keys": behavior.published }))
 }
 
 async fn userinfo(State(provider): State<Provider>, headers: HeaderMap) -> Json<Value> {
     assert_eq!(headers["authorization"], "Bearer at");
-    Json(provider.default_responses.lock().unwrap().userinfo.clone())
+    Json(provider.behavior.lock().unwrap().userinfo.clone())
 }
 
 async fn token(
@@ -121,23 +124,25 @@ async fn token(
     if headers.get("authorization").is_none_or(|value| value != basic.as_str()) {
         return refused("invalid_client");
     }
-    let mut says = provider.default_responses.lock().unwrap();
-    // A code is good once.
-    let Some(asked) = says.codes.remove(&form["code"]) else { return refused("invalid_grant") };
+    let mut behavior = provider.behavior.lock().unwrap();
+    // A code works only once.
+    let Some(request) = behavior.codes.remove(&form["code"]) else {
+        return refused("invalid_grant");
+    };
     let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(form["code_verifier"].as_bytes()));
-    let fits = asked.params["code_challenge"] == challenge
-        && asked.params["code_challenge_method"] == "S256"
-        && asked.params["redirect_uri"] == form["redirect_uri"]
+    let is_valid = request.params["code_challenge"] == challenge
+        && request.params["code_challenge_method"] == "S256"
+        && request.params["redirect_uri"] == form["redirect_uri"]
         && form["grant_type"] == "authorization_code";
-    if !fits {
+    if !is_valid {
         return refused("invalid_grant");
     }
     let at = watchkeep_base::clock::now_unix_ms() / 1000;
     let mut claims: Map<String, Value> = [
         ("iss", json!(provider.issuer())),
-        ("aud", json!(asked.params["client_id"])),
+        ("aud", json!(request.params["client_id"])),
         ("sub", json!("248289761001")),
-        ("nonce", json!(asked.params["nonce"])),
+        ("nonce", json!(request.params["nonce"])),
         ("exp", json!(at + 300)),
         ("iat", json!(at)),
         ("preferred_username", json!("alice")),
@@ -147,13 +152,13 @@ async fn token(
     .map(|(name, value)| (name.to_owned(), value))
     .into_iter()
     .collect();
-    for (name, value) in says.claims.as_object().unwrap() {
+    for (name, value) in behavior.claims.as_object().unwrap() {
         match value {
             Value::Null => claims.remove(name),
             value => claims.insert(name.clone(), value.clone()),
         };
     }
-    let id_token = says.signer.sign(&Value::Object(claims));
-    let answer = json!({"id_token": id_token, "access_token": "at", "token_type": "Bearer"});
-    (StatusCode::OK, Json(answer))
+    let id_token = behavior.signer.sign(&Value::Object(claims));
+    let response = json!({"id_token": id_token, "access_token": "at", "token_type": "Bearer"});
+    (StatusCode::OK, Json(response))
 }

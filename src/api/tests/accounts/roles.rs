@@ -1,4 +1,4 @@
-//! Declared roles: what their base may do and the kinds they name, no more, where they are held.
+//! Declared roles allow what their base role allows, plus changes to the kinds that they name, within their scope.
 
 use crate::testing::site;
 use crate::tests::{tenants::*, *};
@@ -13,8 +13,8 @@ use watchkeep_model::{
 };
 use watchkeep_web::testing::site::*;
 
-fn said(answer: &TestResponse) -> String {
-    format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
+fn describe(response: &TestResponse) -> String {
+    format!("{} {}", response.status, String::from_utf8_lossy(&response.body))
 }
 
 async fn put(site: &Site, cookie: &str, path: &str, spec: Value) -> TestResponse {
@@ -22,7 +22,7 @@ async fn put(site: &Site, cookie: &str, path: &str, spec: Value) -> TestResponse
 }
 
 #[tokio::test]
-async fn a_role_is_declared_given_and_kept_while_somebody_has_it() {
+async fn a_role_is_validated_assigned_and_cannot_be_deleted_while_in_use() {
     let site = site().await;
     let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
     let role = json!({"title": "Night shift", "base": "viewer", "write": ["silence"]});
@@ -34,7 +34,7 @@ async fn a_role_is_declared_given_and_kept_while_somebody_has_it() {
         ("x", json!({"base": "boss"}), "spec/base"),
         ("x", json!({"base": "viewer", "write": ["user"]}), "spec/write/0"),
         ("x", json!({"base": "viewer", "write": ["route", "secret"]}), "spec/write/1"),
-        // What would say where a role holds, or who is shown a password.
+        // Kinds that decide a role's scope, or where a password is sent.
         ("x", json!({"base": "viewer", "write": ["project"]}), "spec/write/0"),
         ("x", json!({"base": "viewer", "write": ["channel"]}), "spec/write/0"),
         ("x", json!({"base": "viewer", "write": ["pack-definition"]}), "spec/write/0"),
@@ -42,27 +42,27 @@ async fn a_role_is_declared_given_and_kept_while_somebody_has_it() {
         ("x", json!({"base": "viewer", "write": ["routes of all"]}), "spec/write/0"),
     ] {
         let refused = put(&site, &admin, &format!("roles/{name}"), bad).await;
-        assert_eq!(refused.status, 422, "{at}: {}", said(&refused));
+        assert_eq!(refused.status, 422, "{at}: {}", describe(&refused));
         assert!(refused.json()["errors"][0]["path"].as_str().unwrap().ends_with(at), "{at}");
     }
     let unknown = put(&site, &admin, "users/vera", json!({"role": "nightly"})).await;
     assert_eq!(unknown.status, 422);
     let roles = "there is no role `nightly`; roles are viewer, developer, operator, admin, night";
-    assert_eq!(unknown.json()["errors"][0]["message"], roles, "{}", said(&unknown));
+    assert_eq!(unknown.json()["errors"][0]["message"], roles, "{}", describe(&unknown));
     let token = json!({"name": "t", "role": "nightly"});
     let unknown = site.call(&admin, "POST", "/api/v1/tokens", token).await;
-    assert_eq!(unknown.json()["errors"][0]["message"], roles, "{}", said(&unknown));
+    assert_eq!(unknown.json()["errors"][0]["message"], roles, "{}", describe(&unknown));
     let also = json!([{"role": "night", "scope": [MATCHER]}]);
-    let given = put(&site, &admin, "users/vera", json!({"role": "viewer", "also": also})).await;
-    assert_eq!(given.status, 200, "{}", said(&given));
+    let assigned = put(&site, &admin, "users/vera", json!({"role": "viewer", "also": also})).await;
+    assert_eq!(assigned.status, 200, "{}", describe(&assigned));
     let token = json!({"name": "t", "role": "night"});
     assert_eq!(site.call(&admin, "POST", "/api/v1/tokens", token).await.status, 201);
-    let held = site.call(&admin, "DELETE", "/api/v1/roles/night", Value::Null).await;
-    assert_eq!((held.status.as_u16(), &held.json()["code"]), (409, &json!("WK-1011")));
+    let in_use = site.call(&admin, "DELETE", "/api/v1/roles/night", Value::Null).await;
+    assert_eq!((in_use.status.as_u16(), &in_use.json()["code"]), (409, &json!("WK-1011")));
 }
 
 #[tokio::test]
-async fn a_viewer_who_may_silence_silences_where_the_role_is_held() {
+async fn a_viewer_with_the_right_to_silence_does_so_only_within_the_scope() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     site.put(
@@ -82,17 +82,17 @@ async fn a_viewer_who_may_silence_silences_where_the_role_is_held() {
         ("routes/y", json!({"project": "shop", "receiver": "of-shop-ops"}), 403),
         ("contacts/y", json!({}), 403),
     ] {
-        let answer = put(site, &vera, path, spec).await;
-        assert_eq!(answer.status, status, "{path}: {}", said(&answer));
+        let response = put(site, &vera, path, spec).await;
+        assert_eq!(response.status, status, "{path}: {}", describe(&response));
     }
     // What they write is confined like a developer's.
     let spec = json!({"project": "shop", "rules": [{"alert": "A", "expr": "up"}]});
-    let made = put(site, &vera, "rule-groups/x", spec).await;
+    let created = put(site, &vera, "rule-groups/x", spec).await;
     assert_eq!(
-        made.json()["spec"]["rules"][0]["expr"],
+        created.json()["spec"]["rules"][0]["expr"],
         r#"up{project=~"shop"}"#,
         "{}",
-        said(&made)
+        describe(&created)
     );
     let path = "/api/v1/silences/x/expire";
     assert_eq!(site.call(&vera, "POST", path, Value::Null).await.status, 204);
@@ -105,7 +105,7 @@ async fn a_viewer_who_may_silence_silences_where_the_role_is_held() {
         (&me["changes_shared"], &me["declared_roles"]),
         (&json!([]), &json!(["Night shift"]))
     );
-    // With the role goes what it gave, at once; the account may still sign in and see nothing.
+    // Without the role its rights are gone at once. The account can still sign in, but sees nothing.
     site.put(Kind::User, "vera", json!({"role": "gone"})).await;
     let me = site.call(&vera, "GET", "/api/v1/session", Value::Null).await.json();
     assert_eq!((&me["role"], &me["projects"]), (&json!("none"), &json!([])), "{me}");
@@ -120,7 +120,7 @@ async fn a_viewer_who_may_silence_silences_where_the_role_is_held() {
 }
 
 #[tokio::test]
-async fn the_session_says_what_may_be_changed() {
+async fn the_session_lists_the_kinds_that_may_be_changed() {
     let site = site().await;
     for (user, own, shared) in [
         ("vera", 0, 0),
@@ -134,8 +134,7 @@ async fn the_session_says_what_may_be_changed() {
     }
 }
 
-/// Every declared route that changes objects of a kind × a role that adds just that kind: it lets
-/// those in whose role names the kind, and turns away those whose role names all others.
+/// Every route that changes objects × every role that adds one kind: only the routes of that kind are allowed.
 #[tokio::test]
 async fn a_role_opens_the_routes_of_its_kinds_and_no_others() {
     let site = site().await;
@@ -157,9 +156,15 @@ async fn a_role_opens_the_routes_of_its_kinds_and_no_others() {
             if lowest <= RoleName::Viewer {
                 continue;
             }
-            let answer = site.call(&vera, &route.method, &path, Value::Null).await;
-            let is_refused = answer.status == 403;
-            assert_eq!(is_refused, !opens, "{kind}: {} {path}: {}", route.method, said(&answer));
+            let response = site.call(&vera, &route.method, &path, Value::Null).await;
+            let is_refused = response.status == 403;
+            assert_eq!(
+                is_refused,
+                !opens,
+                "{kind}: {} {path}: {}",
+                route.method,
+                describe(&response)
+            );
             n_opened += usize::from(opens);
         }
     }

@@ -1,4 +1,4 @@
-//! Who is signed in where, and the end of it.
+//! Listing and ending sessions.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -7,17 +7,17 @@ use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
 async fn sessions(site: &Site, cookie: &str, query: &str) -> Vec<Value> {
-    let answer = site.call(cookie, "GET", &format!("/api/v1/sessions{query}"), Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    answer.json()["items"].as_array().unwrap().clone()
+    let response = site.call(cookie, "GET", &format!("/api/v1/sessions{query}"), Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    response.json()["items"].as_array().unwrap().clone()
 }
 
-async fn counts(site: &Site, cookie: &str) -> bool {
+async fn is_valid(site: &Site, cookie: &str) -> bool {
     site.call(cookie, "GET", "/api/v1/session", Value::Null).await.status == StatusCode::OK
 }
 
 #[tokio::test]
-async fn people_see_and_end_their_own_sessions_and_nobody_elses() {
+async fn users_list_and_end_only_their_own_sessions() {
     let site = site().await;
     let (here, there) = (site.cookie("vera").await, site.cookie("vera").await);
     let olga = site.cookie("olga").await;
@@ -25,43 +25,43 @@ async fn people_see_and_end_their_own_sessions_and_nobody_elses() {
     assert_eq!(mine.len(), 2);
     assert_eq!(mine.iter().filter(|it| it["current"] == true).count(), 1);
     assert!(mine.iter().all(|it| it["user"] == "vera" && it["from"] == "10.0.0.1"));
-    // What names a session opens none.
+    // The list does not contain the cookie.
     let text = serde_json::to_string(&mine).unwrap();
     let secret = there.split_once('=').unwrap().1;
     assert!(!text.contains(secret));
 
     for path in ["/api/v1/sessions?user=olga", "/api/v1/sessions?user=*"] {
         for method in ["GET", "DELETE"] {
-            let answer = site.call(&here, method, path, Value::Null).await;
-            assert_eq!(answer.status, StatusCode::FORBIDDEN, "{method} {path}");
+            let response = site.call(&here, method, path, Value::Null).await;
+            assert_eq!(response.status, StatusCode::FORBIDDEN, "{method} {path}");
         }
     }
     let hers = sessions(&site, &olga, "").await[0]["id"].as_str().unwrap().to_owned();
     let path = format!("/api/v1/sessions/{hers}");
     let denied = site.call(&here, "DELETE", &path, Value::Null).await;
     assert_eq!(denied.status, StatusCode::NOT_FOUND, "not told that it exists");
-    assert!(counts(&site, &olga).await);
+    assert!(is_valid(&site, &olga).await);
 
     let other = mine.iter().find(|it| it["current"] == false).unwrap();
     let path = format!("/api/v1/sessions/{}", other["id"].as_str().unwrap());
     let ended = site.call(&here, "DELETE", &path, Value::Null).await;
     assert_eq!(ended.status, StatusCode::NO_CONTENT);
-    assert!(counts(&site, &here).await && !counts(&site, &there).await);
+    assert!(is_valid(&site, &here).await && !is_valid(&site, &there).await);
 }
 
 #[tokio::test]
-async fn signing_out_everywhere_leaves_the_session_that_asks() {
+async fn signing_out_everywhere_keeps_the_current_session() {
     let site = site().await;
     let cookies = [site.cookie("vera").await, site.cookie("vera").await, site.cookie("vera").await];
     let ended = site.call(&cookies[1], "DELETE", "/api/v1/sessions", Value::Null).await;
     assert_eq!(ended.json(), json!({"n_ended": 2}));
     for (at, cookie) in cookies.iter().enumerate() {
-        assert_eq!(counts(&site, cookie).await, at == 1);
+        assert_eq!(is_valid(&site, cookie).await, at == 1);
     }
 }
 
 #[tokio::test]
-async fn admins_see_and_end_the_sessions_of_all_and_a_new_password_ends_the_old_ones() {
+async fn admins_list_and_end_all_sessions_and_a_new_password_ends_the_old_ones() {
     let site = site().await;
     let (admin, vera, olga) =
         (site.cookie("admin").await, site.cookie("vera").await, site.cookie("olga").await);
@@ -69,21 +69,21 @@ async fn admins_see_and_end_the_sessions_of_all_and_a_new_password_ends_the_old_
     assert_eq!(sessions(&site, &admin, "?user=vera").await.len(), 1);
     let id = sessions(&site, &admin, "?user=olga").await[0]["id"].as_str().unwrap().to_owned();
     site.call(&admin, "DELETE", &format!("/api/v1/sessions/{id}"), Value::Null).await;
-    assert!(!counts(&site, &olga).await);
+    assert!(!is_valid(&site, &olga).await);
 
     let second = site.cookie("vera").await;
     let body = json!({"current": PASSWORD, "password": "another horse battery"});
     let changed = site.call(&vera, "POST", "/api/v1/users/vera/password", body).await;
     assert_eq!(changed.status, StatusCode::NO_CONTENT);
-    assert!(!counts(&site, &second).await && !counts(&site, &vera).await);
+    assert!(!is_valid(&site, &second).await && !is_valid(&site, &vera).await);
     let renewed = changed.header("set-cookie").split(';').next().unwrap().to_owned();
-    assert!(counts(&site, &renewed).await);
+    assert!(is_valid(&site, &renewed).await);
     let left = sessions(&site, &admin, "?user=vera").await;
     assert_eq!(left.len(), 1);
 }
 
 #[tokio::test]
-async fn a_session_of_an_older_binary_is_listed_without_what_that_did_not_keep() {
+async fn a_session_of_an_older_binary_is_listed_without_the_newer_fields() {
     let site = site().await;
     let cookie = site.cookie("vera").await;
     let deps = site.state.deps().unwrap();
@@ -99,7 +99,7 @@ async fn a_session_of_an_older_binary_is_listed_without_what_that_did_not_keep()
     assert_eq!((mine.len(), &mine[0]["from"]), (1, &Value::Null));
 }
 
-/// Makes every session one that was last used so long ago.
+/// Moves the last use of every session back by `minutes`.
 async fn unused_for(site: &Site, minutes: u64) {
     let rows = site.store.rows(Space::Session, b"", 100).unwrap();
     let earlier = rows.into_iter().map(|(key, _, row)| {
@@ -112,7 +112,7 @@ async fn unused_for(site: &Site, minutes: u64) {
     deps.write("test", "later", Vec::new(), earlier.collect()).await.unwrap();
 }
 
-/// Waits until no more tasks live than before.
+/// Waits until the tasks that were spawned since have ended.
 async fn settle(n_before: usize) {
     let metrics = tokio::runtime::Handle::current().metrics();
     let settled = async {
@@ -139,7 +139,10 @@ async fn signing_out_ends_a_session_whose_last_use_is_recorded_meanwhile() {
             let out = site.call_from(from, &cookie, "DELETE", &path).await;
             assert_eq!(out.status, StatusCode::NO_CONTENT);
             settle(n_before).await;
-            assert!(!counts(&site, &cookie).await, "DELETE {path} after {minutes} min from {from}");
+            assert!(
+                !is_valid(&site, &cookie).await,
+                "DELETE {path} after {minutes} min from {from}"
+            );
         }
     }
 }

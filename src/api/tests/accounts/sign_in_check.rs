@@ -1,11 +1,11 @@
-//! Trying a provider before anybody signs in by it.
+//! The connection test of a sign-in provider.
 
 use super::provider::Provider;
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
-use watchkeep_oidc::signer::Signer;
 use watchkeep_model::Kind;
+use watchkeep_oidc::signer::Signer;
 use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/sign-in/check";
@@ -29,11 +29,11 @@ impl Case {
         self.site.call(&self.admin, "POST", PATH, settings).await
     }
 
-    /// Each step with how it went, and all reasons in one.
+    /// The result of each step, and all reasons concatenated.
     async fn steps(&self, settings: Value) -> (Vec<String>, String) {
-        let answer = self.check(settings).await;
-        assert_eq!(answer.status, StatusCode::OK, "{}", answer.json());
-        let steps = answer.json()["steps"].as_array().unwrap().clone();
+        let response = self.check(settings).await;
+        assert_eq!(response.status, StatusCode::OK, "{}", response.json());
+        let steps = response.json()["steps"].as_array().unwrap().clone();
         let text = |value: &Value| value.as_str().unwrap().to_owned();
         let line = |it: &Value| [&it["provider"], &it["step"], &it["went"]].map(text).join(" ");
         let why: Vec<String> = steps.iter().map(|it| text(&it["why"])).collect();
@@ -48,7 +48,7 @@ impl Case {
 }
 
 #[tokio::test]
-async fn a_provider_is_tried_before_it_is_declared_and_nothing_is_written() {
+async fn a_provider_is_tested_before_it_is_declared_and_nothing_is_written() {
     let case = case().await;
     let before = case.site.state.deps().unwrap().unconfined_state().index;
     let (steps, why) = case.steps(case.oidc(json!({"client_secret": "oidc"}))).await;
@@ -59,7 +59,7 @@ async fn a_provider_is_tried_before_it_is_declared_and_nothing_is_written() {
 }
 
 #[tokio::test]
-async fn what_would_keep_people_out_is_said() {
+async fn errors_in_the_settings_are_explained() {
     let case = case().await;
     let other = format!("{}/", case.provider.issuer());
     let (steps, why) = case.steps(case.oidc(json!({ "issuer": other }))).await;
@@ -73,13 +73,13 @@ async fn what_would_keep_people_out_is_said() {
 }
 
 #[tokio::test]
-async fn nothing_inside_is_asked_unless_it_is_listed() {
+async fn an_internal_address_is_not_requested_unless_it_is_allowed() {
     let case = case().await;
     case.site.put(Kind::Settings, "default", json!({})).await;
     let (steps, why) = case.steps(case.oidc(json!({}))).await;
     assert_eq!(steps, ["oidc document bad"]);
     assert!(why.contains("outgoing.allow"), "{why}");
-    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 0);
+    assert_eq!(case.provider.behavior.lock().unwrap().n_keys_read, 0);
     for url in ["ldaps://127.0.0.1:1", "ldap://[::1]:1", "ldapi://%2Fvar", "http://127.0.0.1:1"] {
         let (steps, why) = case.steps(json!({"ldap": {"url": url, "base": "dc=example"}})).await;
         assert_eq!(steps, ["ldap connect bad"], "{url}: {why}");
@@ -88,7 +88,7 @@ async fn nothing_inside_is_asked_unless_it_is_listed() {
 }
 
 #[tokio::test]
-async fn a_draft_never_takes_the_place_of_what_sign_ins_use() {
+async fn a_test_does_not_use_the_cache_of_real_sign_ins() {
     let case = case().await;
     let declared = json!({
         "outgoing": {"allow": [case.provider.address.to_string()]},
@@ -97,20 +97,20 @@ async fn a_draft_never_takes_the_place_of_what_sign_ins_use() {
     case.site.put(Kind::Settings, "default", declared).await;
     let (steps, why) = case.steps(case.oidc(json!({"client_id": "draft"}))).await;
     assert_eq!(steps.len(), 2, "{why}");
-    case.provider.default_responses.lock().unwrap().published = vec![Signer::p256("two").jwk()];
+    case.provider.behavior.lock().unwrap().published = vec![Signer::p256("two").jwk()];
     let (steps, why) = case.steps(case.oidc(json!({}))).await;
     assert_eq!(steps, ["oidc document good", "oidc keys good"], "{why}");
-    assert_eq!(case.provider.default_responses.lock().unwrap().n_keys_read, 2);
+    assert_eq!(case.provider.behavior.lock().unwrap().n_keys_read, 2);
 }
 
 #[tokio::test]
-async fn only_an_admin_tries_and_only_what_settings_can_hold() {
+async fn a_test_needs_an_admin_and_valid_settings() {
     let case = case().await;
     for user in ["vera", "olga"] {
         let cookie = case.site.cookie(user).await;
-        let answer = case.site.call(&cookie, "POST", PATH, json!({})).await;
-        assert_eq!(answer.status, StatusCode::FORBIDDEN, "{user}");
+        let response = case.site.call(&cookie, "POST", PATH, json!({})).await;
+        assert_eq!(response.status, StatusCode::FORBIDDEN, "{user}");
     }
-    let answer = case.check(json!({"saml": {}})).await;
-    assert_eq!(answer.status, StatusCode::BAD_REQUEST);
+    let response = case.check(json!({"saml": {}})).await;
+    assert_eq!(response.status, StatusCode::BAD_REQUEST);
 }

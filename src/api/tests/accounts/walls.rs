@@ -1,4 +1,4 @@
-//! Links of screens on a wall: what they open, what they never open, and when they end.
+//! Wall links: what they allow, what they refuse, and when they end.
 
 use crate::testing::site;
 use crate::tests::{tenants::*, *};
@@ -21,11 +21,11 @@ fn new(page: &str, scope: &[&str]) -> Value {
     json!({"title": "Hall", "page": page, "scope": scope, "expires": LATER})
 }
 
-/// Name and token of a link that somebody with a session made.
-async fn made(site: &Site, cookie: &str, new: Value) -> (String, String) {
-    let made = site.call(cookie, "POST", LINKS, new).await;
-    assert_eq!(made.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&made.body));
-    let text = |field: &str| made.json()[field].as_str().unwrap().to_owned();
+/// Creates a link, and returns its name and token.
+async fn create(site: &Site, cookie: &str, new: Value) -> (String, String) {
+    let created = site.call(cookie, "POST", LINKS, new).await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&created.body));
+    let text = |field: &str| created.json()[field].as_str().unwrap().to_owned();
     (text("name"), text("token"))
 }
 
@@ -35,28 +35,28 @@ async fn status(site: &Site, token: &str, path: &str) -> StatusCode {
 
 /// How many projects a link of the overview shows; `None` = it has ended.
 async fn projects(site: &Site, token: &str) -> Option<u64> {
-    let answer = site.bearer(token, "GET", "/api/v1/overview", Value::Null).await;
-    match answer.status {
+    let response = site.bearer(token, "GET", "/api/v1/overview", Value::Null).await;
+    match response.status {
         StatusCode::UNAUTHORIZED => None,
         status => {
-            assert_eq!(status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-            answer.json()["total"].as_u64()
+            assert_eq!(status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+            response.json()["total"].as_u64()
         }
     }
 }
 
 #[tokio::test]
-async fn a_link_of_the_overview_shows_its_makers_projects_and_opens_nothing_else() {
+async fn an_overview_link_shows_its_creators_projects_and_opens_nothing_else() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let answer = site.bearer(&tenants.developer, "POST", LINKS, new("overview", &[])).await;
-    assert_eq!(answer.status, StatusCode::CREATED);
-    let token = answer.json()["token"].as_str().unwrap().to_owned();
+    let response = site.bearer(&tenants.developer, "POST", LINKS, new("overview", &[])).await;
+    assert_eq!(response.status, StatusCode::CREATED);
+    let token = response.json()["token"].as_str().unwrap().to_owned();
     let own = ["/api/v1/wall", "/api/v1/overview", "/api/v1/alerts"];
-    for (path, wanted) in own.iter().zip(["Hall", "of-shop title", "of-shop"]) {
-        let answer = site.bearer(&token, "GET", path, Value::Null).await;
-        let text = String::from_utf8_lossy(&answer.body);
-        assert!(answer.status == StatusCode::OK && text.contains(wanted), "{path}: {text}");
+    for (path, expected) in own.iter().zip(["Hall", "of-shop title", "of-shop"]) {
+        let response = site.bearer(&token, "GET", path, Value::Null).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert!(response.status == StatusCode::OK && text.contains(expected), "{path}: {text}");
         assert!(!text.contains(CANARY), "{path}: {text}");
     }
     let mut refused = 0;
@@ -67,15 +67,15 @@ async fn a_link_of_the_overview_shows_its_makers_projects_and_opens_nothing_else
             continue;
         }
         let path = route.path.replace(['{', '}', '*'], "");
-        let answer = site.bearer(&token, &route.method, &path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::FORBIDDEN, "{} {path}", route.method);
+        let response = site.bearer(&token, &route.method, &path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::FORBIDDEN, "{} {path}", route.method);
         refused += 1;
     }
     assert!(refused > 100, "{refused}");
 }
 
 #[tokio::test]
-async fn a_link_of_a_dashboard_asks_for_its_metrics_within_its_scope() {
+async fn a_dashboard_link_queries_only_its_metrics_within_its_scope() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let prometheus = Some((200, json!({"status": "success"}).to_string()));
@@ -84,8 +84,8 @@ async fn a_link_of_a_dashboard_asks_for_its_metrics_within_its_scope() {
     let model = json!({"title": "Hits", "panels": panels});
     site.put(Kind::Dashboard, "hits", model).await;
     let admin = site.cookie("admin").await;
-    let (_, token) = made(site, &admin, new("dashboard/hits", &[MATCHER])).await;
-    for (path, wanted) in [
+    let (_, token) = create(site, &admin, new("dashboard/hits", &[MATCHER])).await;
+    for (path, expected) in [
         ("/api/v1/wall", 200),
         ("/api/v1/dashboards/hits", 200),
         ("/api/v1/dashboards/of-shop-dashboard", 403),
@@ -94,7 +94,7 @@ async fn a_link_of_a_dashboard_asks_for_its_metrics_within_its_scope() {
         ("/prometheus/api/v1/query?query=secrets_total", 403),
         ("/prometheus/api/v1/query?query=hits_total", 200),
     ] {
-        assert_eq!(status(site, &token, path).await, wanted, "{path}");
+        assert_eq!(status(site, &token, path).await, expected, "{path}");
     }
     let asked = site.cluster.last.lock().unwrap().take().unwrap();
     let asked = String::from_utf8_lossy(asked.body()).into_owned();
@@ -106,7 +106,7 @@ async fn a_link_of_a_dashboard_asks_for_its_metrics_within_its_scope() {
 }
 
 #[tokio::test]
-async fn a_link_is_not_made_for_more_than_its_maker_may_show() {
+async fn a_link_cannot_show_more_than_its_creator_may_share() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let dashboard = |mark: &str| format!("dashboard/{}", named(Kind::Dashboard, mark));
@@ -126,26 +126,26 @@ async fn a_link_is_not_made_for_more_than_its_maker_may_show() {
             "expires",
         ),
     ] {
-        let answer = site.bearer(&tenants.developer, "POST", LINKS, new.clone()).await;
-        let said = String::from_utf8_lossy(&answer.body);
-        assert_eq!(answer.status, status, "{new}: {said}");
+        let response = site.bearer(&tenants.developer, "POST", LINKS, new.clone()).await;
+        let body = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, status, "{new}: {body}");
         if !at.is_empty() {
-            let errors = answer.json()["errors"].clone();
+            let errors = response.json()["errors"].clone();
             assert_eq!((&errors[0]["path"], errors.as_array().unwrap().len()), (&json!(at), 1));
         }
     }
-    // Whoever only reads lets nobody else look.
+    // Viewers cannot create links.
     let vera = site.cookie("vera").await;
     let refused = site.call(&vera, "POST", LINKS, new("overview", &[])).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
 }
 
 #[tokio::test]
-async fn a_link_is_listed_with_its_use_and_ended_by_who_made_it_or_an_admin() {
+async fn a_link_is_listed_with_its_last_use_and_deleted_by_its_creator_or_an_admin() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
-    let (name, token) = made(site, &olga, new("overview", &[])).await;
+    let (name, token) = create(site, &olga, new("overview", &[])).await;
     let list = async |cookie: &str| site.call(cookie, "GET", LINKS, Value::Null).await.json();
     let line = list(&olga).await["items"][0].clone();
     assert_eq!((&line["name"], &line["by"]), (&json!(name), &json!("olga")), "{line}");
@@ -170,55 +170,55 @@ async fn a_link_is_listed_with_its_use_and_ended_by_who_made_it_or_an_admin() {
     assert_eq!(status(site, &token, "/api/v1/wall").await, StatusCode::UNAUTHORIZED);
     let again = site.call(&olga, "DELETE", &path, Value::Null).await;
     assert_eq!(again.status, StatusCode::NOT_FOUND);
-    // It is a token like others.
-    let (name, token) = made(site, &olga, new("overview", &[])).await;
+    // It can also be revoked like any other token.
+    let (name, token) = create(site, &olga, new("overview", &[])).await;
     let path = format!("/api/v1/tokens/{name}");
     assert_eq!(site.call(&admin, "DELETE", &path, Value::Null).await.status, 204);
     assert_eq!(status(site, &token, "/api/v1/wall").await, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
-async fn a_link_shows_what_its_maker_may_show_by_now() {
+async fn a_link_follows_its_creators_current_access() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let olga = site.cookie("olga").await;
-    let (_, whole) = made(site, &olga, new("overview", &[])).await;
-    let (_, bank) = made(site, &olga, new("overview", &[r#"project="bank""#])).await;
-    assert_eq!((projects(site, &whole).await, projects(site, &bank).await), (Some(2), Some(1)));
-    for (spec, wanted) in [
+    let (_, unscoped) = create(site, &olga, new("overview", &[])).await;
+    let (_, bank) = create(site, &olga, new("overview", &[r#"project="bank""#])).await;
+    assert_eq!((projects(site, &unscoped).await, projects(site, &bank).await), (Some(2), Some(1)));
+    for (spec, expected) in [
         (json!({"role": "developer", "scope": [MATCHER]}), (Some(1), None)),
         (json!({"role": "viewer"}), (None, None)),
         (json!({"role": "operator", "disabled": true}), (None, None)),
         (json!({"role": "operator"}), (Some(2), Some(1))),
     ] {
         site.put(Kind::User, "olga", spec.clone()).await;
-        let found = (projects(site, &whole).await, projects(site, &bank).await);
-        assert_eq!(found, wanted, "{spec}");
+        let found = (projects(site, &unscoped).await, projects(site, &bank).await);
+        assert_eq!(found, expected, "{spec}");
     }
-    // Somebody else of the same name has not made it.
+    // A new account with the same name does not revive the link.
     let account = Key { kind: Kind::User, name: "olga".parse().unwrap() };
     let deps = site.state.deps().unwrap();
     deps.write("system", "gone", Vec::new(), vec![Change::Delete(account)]).await.unwrap();
-    assert_eq!(projects(site, &whole).await, None);
+    assert_eq!(projects(site, &unscoped).await, None);
     site.put(Kind::User, "olga", json!({"role": "admin"})).await;
-    assert_eq!(projects(site, &whole).await, None);
+    assert_eq!(projects(site, &unscoped).await, None);
 }
 
 #[tokio::test]
-async fn a_link_ends_in_time_and_with_the_token_that_made_it() {
+async fn a_link_ends_when_it_expires_or_the_token_that_created_it_is_revoked() {
     let site = site().await;
     site.put(Kind::Project, "shop", json!({})).await;
-    let program = made_token(&site, "ci", RoleName::Developer, &[]).await;
-    let answer = site.bearer(&program, "POST", LINKS, new("overview", &[])).await;
-    let text = |field: &str| answer.json()[field].as_str().unwrap().to_owned();
+    let program = create_token(&site, "ci", RoleName::Developer, &[]).await;
+    let response = site.bearer(&program, "POST", LINKS, new("overview", &[])).await;
+    let text = |field: &str| response.json()[field].as_str().unwrap().to_owned();
     let (name, token) = (text("name"), text("token"));
     assert_eq!(projects(&site, &token).await, Some(1));
     let stored = site.state.deps().unwrap().unconfined_state();
     let spec: Token = stored.get(Kind::Token, &name).unwrap().spec_as().unwrap();
-    for (expires, wanted) in [("2001-01-01T00:00:00Z", None), (LATER, Some(1))] {
+    for (expires, expected) in [("2001-01-01T00:00:00Z", None), (LATER, Some(1))] {
         let spec = Token { expires: Some(expires.into()), ..spec.clone() };
         site.put(Kind::Token, &name, serde_json::to_value(spec).unwrap()).await;
-        assert_eq!(projects(&site, &token).await, wanted, "{expires}");
+        assert_eq!(projects(&site, &token).await, expected, "{expires}");
     }
     let admin = site.cookie("admin").await;
     let revoked = site.call(&admin, "DELETE", "/api/v1/tokens/ci", Value::Null).await;

@@ -1,4 +1,4 @@
-//! The link in a message: who may do what with it, and what it shows.
+//! The acknowledgement link in a message: what it shows and what it allows.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -12,8 +12,8 @@ use watchkeep_notify::{
 };
 use watchkeep_web::testing::site::*;
 
-/// Of an alert that fires, told to ops@example.org.
-const FIRES: u64 = 0xfa;
+/// The fingerprint of a firing alert, of which ops@example.org was notified.
+const FIRING: u64 = 0xfa;
 
 pub(super) fn link(site: &Site, fingerprint: u64, episode: u32) -> String {
     let key = site.state.deps().unwrap().data_key.clone();
@@ -30,35 +30,35 @@ async fn open(site: &Site, method: &str, path: &str, headers: &[(&str, &str)]) -
     send(&site.router, request.body(Body::empty()).unwrap()).await
 }
 
-fn text(answer: &TestResponse) -> String {
-    String::from_utf8(answer.body.clone()).unwrap()
+fn text(response: &TestResponse) -> String {
+    String::from_utf8(response.body.clone()).unwrap()
 }
 
 fn holder(site: &Site) -> Option<String> {
     let deps = site.state.deps().unwrap();
-    let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
+    let holder = handling::holder(&deps.store, Fingerprint(FIRING), UnixMs(0)).unwrap();
     holder.map(|holder| holder.person.id)
 }
 
 #[tokio::test]
-async fn opening_a_link_changes_nothing_and_its_button_takes_the_alert_without_signing_in() {
+async fn opening_a_link_changes_nothing_and_its_button_acknowledges_without_a_sign_in() {
     let site = site().await;
     site.put(Kind::Contact, "cho", json!({"title": "Cho Min", "mail": "OPS@example.org"})).await;
-    let path = link(&site, FIRES, 1);
+    let path = link(&site, FIRING, 1);
     for method in ["GET", "HEAD", "GET"] {
         let page = open(&site, method, &path, &[]).await;
         assert_eq!(page.status, StatusCode::OK);
         assert_eq!(holder(&site), None, "{method}");
     }
     let page = open(&site, "GET", &path, &[]).await;
-    let said = text(&page);
+    let body = text(&page);
     for part in ["DiskFull", "&lt;b&gt;db-01&lt;/b&gt; is full", "Cho Min", "<form method=\"post\""]
     {
-        assert!(said.contains(part), "{part}: {said}");
+        assert!(body.contains(part), "{part}: {body}");
     }
     let policy = page.header("content-security-policy");
     assert!(policy.starts_with("default-src 'none'") && policy.contains("frame-ancestors 'none'"));
-    // Also in a browser that is signed in, whose cookie alone would not do.
+    // This also works in a signed-in browser, although the request has no CSRF header.
     let cookie = site.cookie("olga").await;
     let done = open(&site, "POST", &path, &[("cookie", &cookie)]).await;
     assert_eq!((done.status, done.header("location")), (StatusCode::SEE_OTHER, &path[4..]));
@@ -73,10 +73,10 @@ async fn opening_a_link_changes_nothing_and_its_button_takes_the_alert_without_s
 }
 
 #[tokio::test]
-async fn whoever_was_told_silences_this_alert_alone_and_the_audit_says_who() {
+async fn a_recipient_silences_only_this_alert_and_is_named_in_the_audit() {
     let site = site().await;
     site.put(Kind::Contact, "cho", json!({"title": "Cho Min", "mail": "OPS@example.org"})).await;
-    let path = link(&site, FIRES, 1);
+    let path = link(&site, FIRING, 1);
     let silences = || {
         let state = site.state.deps().unwrap().unconfined_state();
         state.of(Kind::Silence).cloned().collect::<Vec<_>>()
@@ -108,16 +108,16 @@ async fn whoever_was_told_silences_this_alert_alone_and_the_audit_says_who() {
 }
 
 #[tokio::test]
-async fn who_was_faster_keeps_the_alert_unless_it_is_taken_over() {
+async fn the_first_to_acknowledge_keeps_the_alert_unless_it_is_taken_over() {
     let site = site().await;
-    let path = link(&site, FIRES, 1);
+    let path = link(&site, FIRING, 1);
     let deps = site.state.deps().unwrap();
     let ann = handling::Person { id: "ann".into(), name: "Ann <Li>".into() };
-    let wish = handling::ActionRequest::Take { over: false };
-    let act = handling::Act { by: ann, at: now(), wish, text: String::new() };
-    let mut care = handling::Handling::of(None, now(), now());
-    care.act(&act).unwrap();
-    let (condition, change) = care.write(Fingerprint(FIRES), None);
+    let request = handling::ActionRequest::Take { over: false };
+    let act = handling::Act { by: ann, at: now(), wish: request, text: String::new() };
+    let mut row = handling::Handling::of(None, now(), now());
+    row.act(&act).unwrap();
+    let (condition, change) = row.write(Fingerprint(FIRING), None);
     deps.write("ann", "", vec![condition], vec![change]).await.unwrap();
     assert_eq!(open(&site, "POST", &path, &[]).await.status, StatusCode::SEE_OTHER);
     assert_eq!(holder(&site).as_deref(), Some("ann"));
@@ -132,21 +132,21 @@ async fn who_was_faster_keeps_the_alert_unless_it_is_taken_over() {
 }
 
 #[tokio::test]
-async fn a_link_is_worth_nothing_bent_or_for_another_firing_and_tells_nothing_then() {
+async fn a_tampered_or_outdated_link_does_nothing_and_reveals_nothing() {
     let site = site().await;
-    let good = link(&site, FIRES, 1);
+    let good = link(&site, FIRING, 1);
     for (path, status) in [
         ("/ack".to_owned(), StatusCode::NOT_FOUND),
         ("/ack?t=%3Cb%3E".to_owned(), StatusCode::NOT_FOUND),
         (good[..good.len() - 1].to_owned(), StatusCode::NOT_FOUND),
-        (link(&site, FIRES, 2), StatusCode::GONE),
+        (link(&site, FIRING, 2), StatusCode::GONE),
         (link(&site, 0xf9, 1), StatusCode::GONE),
         (link(&site, 0xf8, 1), StatusCode::GONE),
     ] {
         for method in ["GET", "POST"] {
-            let answer = open(&site, method, &path, &[]).await;
-            assert_eq!(answer.status, status, "{method} {path}");
-            assert!(!text(&answer).contains("DiskFull"), "{path}");
+            let response = open(&site, method, &path, &[]).await;
+            assert_eq!(response.status, status, "{method} {path}");
+            assert!(!text(&response).contains("DiskFull"), "{path}");
         }
     }
     assert_eq!(holder(&site), None);

@@ -1,4 +1,4 @@
-//! Taking an alert where its message stands: what services say, and who is believed.
+//! Acknowledging an alert with a button in a chat, and how the callback is authenticated.
 
 use super::ack::link;
 use crate::testing::site;
@@ -8,32 +8,32 @@ use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::record::handling;
 use watchkeep_web::testing::site::*;
 
-/// Of an alert that fires.
-const FIRES: u64 = 0xfa;
-/// What the site's secrets say to a service that knows it.
-const KNOWN: &str = "client secret";
+/// The fingerprint of a firing alert.
+const FIRING: u64 = 0xfa;
+/// The value of the secret `oidc` on the test node.
+const SECRET: &str = "client secret";
 
-async fn press(site: &Site, channel: &str, known: &str, link: &str, who: &str) -> TestResponse {
+async fn press(site: &Site, channel: &str, secret: &str, link: &str, name: &str) -> TestResponse {
     let ticket = link.strip_prefix("/ack?t=").unwrap();
     let update = json!({"callback_query": {"id": "q1", "data": format!("a:{ticket}"),
-        "from": {"id": 42, "first_name": who}}});
+        "from": {"id": 42, "first_name": name}}});
     let request = Request::builder()
         .method("POST")
         .uri(format!("/callback/{channel}"))
         .header("host", "mon1:8420")
         .header("content-type", "application/json")
-        .header("x-telegram-bot-api-secret-token", known);
+        .header("x-telegram-bot-api-secret-token", secret);
     send(&site.router, request.body(Body::from(update.to_string())).unwrap()).await
 }
 
 fn holder(site: &Site) -> Option<String> {
     let deps = site.state.deps().unwrap();
-    let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
+    let holder = handling::holder(&deps.store, Fingerprint(FIRING), UnixMs(0)).unwrap();
     holder.map(|holder| format!("{} {}", holder.person.id, holder.person.name))
 }
 
 #[tokio::test]
-async fn a_button_in_a_chat_takes_its_alert_once_and_says_who_has_it() {
+async fn a_chat_button_acknowledges_its_alert_once_and_reports_who_has_it() {
     let site = site().await;
     let bot = |more: Value| {
         let mut spec = json!({"type": "telegram", "token_secret": "t", "chat": "-1"});
@@ -42,26 +42,26 @@ async fn a_button_in_a_chat_takes_its_alert_once_and_says_who_has_it() {
     };
     site.put(Kind::Channel, "chat", bot(json!({"callback_secret": "oidc"}))).await;
     site.put(Kind::Channel, "mute", bot(json!({}))).await;
-    let path = link(&site, FIRES, 1);
+    let path = link(&site, FIRING, 1);
 
     assert_eq!(press(&site, "chat", "other", &path, "Eve").await.status, StatusCode::UNAUTHORIZED);
-    for nobody in ["mute", "gone"] {
-        let answer = press(&site, nobody, KNOWN, &path, "Eve").await;
-        assert_eq!(answer.status, StatusCode::NOT_FOUND, "{nobody}");
+    for channel in ["mute", "gone"] {
+        let response = press(&site, channel, SECRET, &path, "Eve").await;
+        assert_eq!(response.status, StatusCode::NOT_FOUND, "{channel}");
     }
-    let (whole, last) = path.split_at(path.len() - 1);
-    let bent = format!("{whole}{}", if last == "A" { "B" } else { "A" });
-    let said = press(&site, "chat", KNOWN, &bent, "Eve").await.json();
-    assert_eq!((&said["text"], holder(&site)), (&json!("This link is not valid"), None));
+    let (start, last) = path.split_at(path.len() - 1);
+    let tampered = format!("{start}{}", if last == "A" { "B" } else { "A" });
+    let reply = press(&site, "chat", SECRET, &tampered, "Eve").await.json();
+    assert_eq!((&reply["text"], holder(&site)), (&json!("This link is not valid"), None));
 
-    let mine = press(&site, "chat", KNOWN, &path, "Ann").await;
+    let mine = press(&site, "chat", SECRET, &path, "Ann").await;
     assert_eq!(mine.status, StatusCode::OK);
     assert_eq!(mine.json()["method"], "answerCallbackQuery");
     assert_eq!(holder(&site).as_deref(), Some("telegram/42 Ann"));
-    let again = press(&site, "chat", KNOWN, &path, "Ann").await.json();
+    let again = press(&site, "chat", SECRET, &path, "Ann").await.json();
     assert_eq!(again["text"], mine.json()["text"], "pressed twice");
-    let over = press(&site, "chat", KNOWN, &link(&site, 0xf9, 1), "Ann").await.json();
-    assert_eq!(over["text"], "This alert is resolved");
+    let resolved = press(&site, "chat", SECRET, &link(&site, 0xf9, 1), "Ann").await.json();
+    assert_eq!(resolved["text"], "This alert is resolved");
     let admin = site.cookie("admin").await;
     let path = "/api/v1/audit?verb=alert-acknowledge";
     let records = site.call(&admin, "GET", path, Value::Null).await.json()["items"].clone();

@@ -2,7 +2,7 @@
 
 use crate::testing::site;
 use crate::tests::{
-    tenants::{MATCHER, made_token},
+    tenants::{MATCHER, create_token},
     *,
 };
 use serde_json::json;
@@ -56,15 +56,15 @@ async fn a_maintenance_is_in_effect_once_alertmanager_has_it_and_recurs_after_an
         json!([list["items"][0]["state"], list["items"][0]["in_effect"]])
     };
     assert_eq!(state().await, json!(["active", false]));
-    let held: Vec<Value> = silences(&site.store.state(), now())
+    let posted: Vec<Value> = silences(&site.store.state(), now())
         .iter()
         .map(|silence| {
-            let mut held = json!(PostableSilence::of(silence, None, now()));
-            (held["id"], held["status"]) = (json!("a"), json!({"state": "active"}));
-            held
+            let mut posted = json!(PostableSilence::of(silence, None, now()));
+            (posted["id"], posted["status"]) = (json!("a"), json!({"state": "active"}));
+            posted
         })
         .collect();
-    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!(held));
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &json!(posted));
     assert_eq!(state().await, json!(["active", true]));
     let alerts = site.call(&vera, "GET", "/api/v1/alerts?sort=project", Value::Null).await.json();
     assert_eq!(alerts["items"][0]["maintenance"], Value::Null, "the bank's");
@@ -84,7 +84,7 @@ async fn a_maintenance_is_in_effect_once_alertmanager_has_it_and_recurs_after_an
 async fn only_an_operator_for_all_projects_maintains_or_links_across_them() {
     let site = seeded().await;
     let olga = site.cookie("olga").await;
-    let developer = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    let developer = create_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
     let (preview, draft) = ("/api/v1/maintenances/preview", json!({"spec": weekly(None)}));
     let wide = site.call(&olga, "POST", preview, draft.clone()).await.json();
     assert_eq!((&wide["project"], &wide["covered"]), (&Value::Null, &json!(2)), "{wide}");
@@ -128,12 +128,12 @@ async fn chained() -> (Site, String) {
         .await;
     let own = json!({"project": "shop", "parent": "web:9100", "monitors": ["app:80"]});
     site.put(Kind::Dependency, "own", own).await;
-    let developer = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    let developer = create_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
     (site, developer)
 }
 
 #[tokio::test]
-async fn a_confined_user_sees_what_covers_their_monitors_and_nothing_else_of_it() {
+async fn a_confined_user_sees_that_their_monitors_are_covered_but_no_details() {
     let (site, developer) = chained().await;
     let get = async |path: &str| site.bearer(&developer, "GET", path, Value::Null).await.json();
     let draft = json!({"spec": weekly(None)});
@@ -163,7 +163,7 @@ async fn a_confined_user_sees_what_covers_their_monitors_and_nothing_else_of_it(
 }
 
 #[tokio::test]
-async fn a_monitor_says_what_kind_of_thing_holds_its_alerts_back() {
+async fn a_monitor_reports_why_its_alerts_are_held_back() {
     let (site, developer) = chained().await;
     let id = |n: u8| format!("{n:016x}");
     let alert = |n: u8,
@@ -203,8 +203,8 @@ async fn the_history_of_a_shared_object_names_no_monitor_of_another_project() {
     let (site, developer) = chained().await;
     let olga = site.cookie("olga").await;
     let form = json!({"name": "vault", "values": {"project": "bank"}});
-    let made = site.call(&olga, "POST", "/api/v1/packs/job/services", form).await;
-    assert!(made.status.is_success(), "{}", made.json());
+    let created = site.call(&olga, "POST", "/api/v1/packs/job/services", form).await;
+    assert!(created.status.is_success(), "{}", created.json());
     let all = site.call(&olga, "GET", "/api/v1/history", Value::Null).await.json();
     assert_eq!(all["items"][0]["why"], "monitors vault");
     let revision = format!("/api/v1/history/{}", all["items"][0]["revision"].as_str().unwrap());

@@ -1,8 +1,8 @@
-//! Messages of programs: who may send them to whom, and what they may say.
+//! Messages that programs send: who may send them to whom, and their validation.
 
 use crate::testing::site;
 use crate::tests::{
-    tenants::{MATCHER, made_token},
+    tenants::{MATCHER, create_token},
     *,
 };
 use serde_json::json;
@@ -27,26 +27,26 @@ async fn with_receivers() -> Site {
 }
 
 #[tokio::test]
-async fn a_program_tells_the_receivers_that_it_may_test() {
+async fn a_program_may_send_to_the_receivers_that_it_may_test() {
     let site = with_receivers().await;
-    let dev = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
-    let op = made_token(&site, "op", RoleName::Operator, &[]).await;
-    let viewer = made_token(&site, "viewer", RoleName::Viewer, &[]).await;
-    for (who, receiver, status) in [
+    let dev = create_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    let op = create_token(&site, "op", RoleName::Operator, &[]).await;
+    let viewer = create_token(&site, "viewer", RoleName::Viewer, &[]).await;
+    for (token, receiver, status) in [
         (&dev, "shop", StatusCode::ACCEPTED),
         (&dev, "ops", StatusCode::NOT_FOUND),
         (&op, "ops", StatusCode::ACCEPTED),
         (&op, "none", StatusCode::NOT_FOUND),
         (&viewer, "ops", StatusCode::FORBIDDEN),
     ] {
-        let answer = site.bearer(who, "POST", PATH, message(receiver)).await;
-        let said = String::from_utf8_lossy(&answer.body);
-        assert_eq!(answer.status, status, "{receiver}: {said}");
+        let response = site.bearer(token, "POST", PATH, message(receiver)).await;
+        let body = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, status, "{receiver}: {body}");
     }
 }
 
 #[tokio::test]
-async fn a_message_says_something_and_leads_to_pages_alone() {
+async fn a_message_needs_a_title_and_only_links_to_web_pages() {
     let site = with_receivers().await;
     let olga = site.cookie("olga").await;
     for (field, bad, at) in [
@@ -63,9 +63,9 @@ async fn a_message_says_something_and_leads_to_pages_alone() {
         assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY, "{at}");
         assert_eq!(refused.json()["errors"][0]["path"], at);
     }
-    let mut loud = message("ops");
-    loud["severity"] = json!("page");
-    assert_eq!(site.call(&olga, "POST", PATH, loud).await.status, StatusCode::BAD_REQUEST);
+    let mut with_severity = message("ops");
+    with_severity["severity"] = json!("page");
+    assert_eq!(site.call(&olga, "POST", PATH, with_severity).await.status, StatusCode::BAD_REQUEST);
     let mut reused = message("ops");
     reused["title"] = json!("reused");
     let refused = site.call(&olga, "POST", PATH, reused).await;
@@ -76,34 +76,35 @@ async fn a_message_says_something_and_leads_to_pages_alone() {
 }
 
 #[tokio::test]
-async fn a_message_is_known_by_its_key() {
+async fn a_repeated_message_is_recognized_by_its_idempotency_key() {
     let site = with_receivers().await;
-    let op = made_token(&site, "op", RoleName::Operator, &[]).await;
+    let op = create_token(&site, "op", RoleName::Operator, &[]).await;
     for (key, repeated) in [("first", false), ("again", true)] {
         let request = Request::post(PATH)
             .header("authorization", format!("Bearer {op}"))
             .header("content-type", "application/json")
             .header("idempotency-key", key);
         let request = request.body(Body::from(message("ops").to_string())).unwrap();
-        let answer = send(&site.router, request).await.json();
-        assert_eq!(answer, json!({"id": "00000000000000fb", "repeated": repeated}), "{key}");
+        let response = send(&site.router, request).await.json();
+        assert_eq!(response, json!({"id": "00000000000000fb", "repeated": repeated}), "{key}");
     }
 }
 
 #[tokio::test]
-async fn a_template_is_tried_before_it_is_saved() {
+async fn a_template_is_previewed_before_it_is_saved() {
     let site = with_receivers().await;
     let olga = site.cookie("olga").await;
     let path = "/api/v1/messages/preview";
-    let tried = async |form: Value| site.call(&olga, "POST", path, form).await.json();
-    let shown = tried(json!({"template": "{{ labels.instance }} is {{ status }}"})).await;
-    assert_eq!(shown, json!({"text": "db-1:9100 is firing", "error": null}));
+    let preview = async |form: Value| site.call(&olga, "POST", path, form).await.json();
+    let rendered = preview(json!({"template": "{{ labels.instance }} is {{ status }}"})).await;
+    assert_eq!(rendered, json!({"text": "db-1:9100 is firing", "error": null}));
     let alert = json!({"labels": {"job": "node"}, "resolved": true});
-    let shown = tried(json!({"template": "{{ labels.job }} {{ status }}", "alert": alert})).await;
-    assert_eq!(shown["text"], "node resolved");
-    let shown = tried(json!({"template": "a\n{{ labels.job }}"})).await;
-    assert_eq!((&shown["text"], &shown["error"]["line"]), (&json!(""), &json!(2)));
-    let silent = tried(json!({"template": "{% if labels.job %}x{% endif %}"})).await;
+    let rendered =
+        preview(json!({"template": "{{ labels.job }} {{ status }}", "alert": alert})).await;
+    assert_eq!(rendered["text"], "node resolved");
+    let rendered = preview(json!({"template": "a\n{{ labels.job }}"})).await;
+    assert_eq!((&rendered["text"], &rendered["error"]["line"]), (&json!(""), &json!(2)));
+    let silent = preview(json!({"template": "{% if labels.job %}x{% endif %}"})).await;
     assert_eq!(silent["error"]["message"], "it says nothing", "messages have the usual text then");
     let loops = json!({"channels": ["hook"], "template": "{% for a in labels %}{% endfor %}"});
     let refused = site.call(&olga, "PUT", "/api/v1/receivers/ops", json!({"spec": loops})).await;

@@ -2,12 +2,11 @@
 
 mod ack;
 mod ack_callback;
-mod care;
+mod handling;
 mod maintenance;
 mod messages;
 mod notifications;
 mod on_call;
+mod project_notifications;
 mod routing;
-mod told;
-mod tries;
 mod unrouted;

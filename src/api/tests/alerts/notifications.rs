@@ -1,4 +1,4 @@
-//! Silences, tests of channels, secrets, and the life of one alert.
+//! Silences, channel tests, secrets, and the timeline of an alert.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -19,8 +19,8 @@ fn silence(project: &str, ends: &str) -> Value {
            "startsAt": "2026-01-01T00:00:00Z", "endsAt": ends})
 }
 
-/// As an Alertmanager has it that was given it.
-fn held(id: &str, name: &str, project: &str, ends: &str) -> Value {
+/// A declared silence as Alertmanager returns it.
+fn in_alertmanager(id: &str, name: &str, project: &str, ends: &str) -> Value {
     json!({"id": id, "status": {"state": "active"}, "createdBy": "system",
            "comment": format!("planned work [watchkeep silence/{name}]"),
            "startsAt": "2026-01-01T00:00:01Z", "endsAt": ends, "updatedAt": "2026-01-01T00:00:01Z",
@@ -30,14 +30,14 @@ fn held(id: &str, name: &str, project: &str, ends: &str) -> Value {
 const LATER: &str = "2999-01-01T00:00:00Z";
 
 #[tokio::test]
-async fn a_preview_counts_what_is_hidden_and_warns_of_critical_ones_elsewhere() {
+async fn a_preview_counts_the_hidden_alerts_and_warns_of_critical_ones_in_other_projects() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let mut alerts: Vec<Value> = (0..30).map(|n| alert(n, "shop", "warning", &[])).collect();
     alerts.push(alert(30, "crm", "critical", &[]));
     alerts.push(alert(31, "shop", "critical", &[]));
-    let says = Some((200, json!(alerts).to_string()));
-    site.cluster.component(1, "alertmanager", ProcessState::Ready, says);
+    let default_response = Some((200, json!(alerts).to_string()));
+    site.cluster.component(1, "alertmanager", ProcessState::Ready, default_response);
     let preview = |matchers: Value| {
         let (site, vera) = (&site, vera.clone());
         let body = json!({ "matchers": matchers });
@@ -68,30 +68,33 @@ async fn silences_show_what_they_hide_and_which_alertmanager_lacks_them() {
     })
     .await;
     let alerts = json!([alert(1, "shop", "critical", &["a"]), alert(2, "lab", "critical", &[])]);
-    let silences = json!([held("a", "kept", "shop", LATER)]);
+    let silences = json!([in_alertmanager("a", "kept", "shop", LATER)]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
     site.cluster.set_response(1, "alertmanager", "/api/v2/alerts", &alerts);
     site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &silences);
-    let seen = site.call(&vera, "GET", "/api/v1/observed/silences", Value::Null).await.json();
-    let items = seen["items"].as_array().unwrap();
-    let brief = |item: &Value| {
+    let observed = site.call(&vera, "GET", "/api/v1/observed/silences", Value::Null).await.json();
+    let items = observed["items"].as_array().unwrap();
+    let summary = |item: &Value| {
         let text = |field: &str| item[field].as_str().unwrap_or("-").to_owned();
         (text("name"), text("state"), item["hides"].as_u64().unwrap(), text("error"))
     };
     let none = "no Alertmanager has it yet";
-    let briefs: Vec<_> = items.iter().map(brief).collect();
-    let wanted = [
+    let summaries: Vec<_> = items.iter().map(summary).collect();
+    let expected = [
         ("kept", "active", 1, "-"),
         ("lost", "active", 0, none),
         ("later", "pending", 0, none),
         ("over", "expired", 0, "-"),
     ];
-    let wanted: Vec<_> = wanted
+    let expected: Vec<_> = expected
         .iter()
         .map(|(n, s, h, e)| (n.to_string(), s.to_string(), *h, e.to_string()))
         .collect();
-    assert_eq!(briefs, wanted);
-    assert_eq!((items[1]["missing_on"].clone(), seen["active"].as_u64()), (json!(["1"]), Some(2)));
+    assert_eq!(summaries, expected);
+    assert_eq!(
+        (items[1]["missing_on"].clone(), observed["active"].as_u64()),
+        (json!(["1"]), Some(2))
+    );
 }
 
 #[tokio::test]
@@ -115,7 +118,7 @@ async fn ending_a_silence_is_a_change_with_an_author_and_happens_once() {
 }
 
 #[tokio::test]
-async fn a_silence_posted_as_to_alertmanager_becomes_an_object_and_is_ended_by_its_id() {
+async fn a_silence_posted_to_the_alertmanager_api_becomes_an_object_and_is_expired_by_its_id() {
     let site = site().await;
     let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
     let path = "/alertmanager/api/v2/silences";
@@ -133,11 +136,11 @@ async fn a_silence_posted_as_to_alertmanager_becomes_an_object_and_is_ended_by_i
         (&json!("olga"), &json!("by amtool"))
     );
 
-    // Once an Alertmanager has it, it goes by that one's id.
+    // Once an Alertmanager has it, it is addressed by Alertmanager's id.
     let id = "0a1b2c3d-0000-4000-8000-000000000001";
-    let has = json!([held(id, &name, "shop", LATER)]);
+    let posted_silences = json!([in_alertmanager(id, &name, "shop", LATER)]);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
-    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &has);
+    site.cluster.set_response(1, "alertmanager", "/api/v2/silences", &posted_silences);
     let mut longer = body;
     longer["id"] = id.into();
     longer["comment"] = "longer".into();
@@ -158,12 +161,12 @@ async fn a_silence_posted_as_to_alertmanager_becomes_an_object_and_is_ended_by_i
 }
 
 #[tokio::test]
-async fn a_channel_is_tried_with_its_answer_by_operators_only() {
+async fn only_operators_test_a_channel_and_get_its_response() {
     let site = site().await;
     let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
     site.put(Kind::Channel, "mail", json!({"type": "mail"})).await;
-    let tried = site.call(&olga, "POST", "/api/v1/channels/mail/test", Value::Null).await;
-    let result = tried.json()["results"][0].clone();
+    let tested = site.call(&olga, "POST", "/api/v1/channels/mail/test", Value::Null).await;
+    let result = tested.json()["results"][0].clone();
     assert_eq!(
         result,
         json!({"channel": "mail", "type": "mail", "to": "ops@example.org", "ok": false,
@@ -187,26 +190,26 @@ async fn a_secret_is_set_and_never_read_back() {
     site.put(Kind::Secret, "smtp", json!({"title": "Mail"})).await;
     assert_eq!(site.call(&olga, "POST", path, body.clone()).await.status, StatusCode::NO_CONTENT);
     assert!(site.store.row(Space::Secret, b"smtp").unwrap().is_some());
-    let shown = site.call(&olga, "GET", "/api/v1/secrets/smtp", Value::Null).await;
-    assert_eq!(shown.json()["spec"], json!({"title": "Mail"}));
+    let secret = site.call(&olga, "GET", "/api/v1/secrets/smtp", Value::Null).await;
+    assert_eq!(secret.json()["spec"], json!({"title": "Mail"}));
     assert_eq!(site.call(&vera, "POST", path, body).await.status, StatusCode::FORBIDDEN);
     let empty = site.call(&olga, "POST", path, json!({"value": ""})).await;
     assert_eq!(empty.status, StatusCode::UNPROCESSABLE_ENTITY);
     for read in ["/api/v1/secrets/smtp/value", "/api/v1/secrets/smtp/value/"] {
-        let answer = site.call(&olga, "GET", read, Value::Null).await;
-        assert!(answer.status.is_client_error(), "{read}");
+        let response = site.call(&olga, "GET", read, Value::Null).await;
+        assert!(response.status.is_client_error(), "{read}");
     }
 }
 
 #[tokio::test]
-async fn an_alert_that_is_over_is_told_from_memory_with_its_timeline() {
+async fn a_resolved_alert_is_served_from_the_notifier_with_its_timeline() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
-    let answer = site.call(&vera, "GET", "/api/v1/alerts/00000000000000f9", Value::Null).await;
-    let alert = answer.json();
+    let response = site.call(&vera, "GET", "/api/v1/alerts/00000000000000f9", Value::Null).await;
+    let alert = response.json();
     assert_eq!((&alert["state"], &alert["project"]), (&json!("resolved"), &json!("shop")));
-    let whats: Vec<_> = alert["timeline"].as_array().unwrap().iter().map(|e| &e["what"]).collect();
-    assert_eq!(whats, ["firing", "received", "queued", "sent", "delivered", "resolved"]);
+    let events: Vec<_> = alert["timeline"].as_array().unwrap().iter().map(|e| &e["what"]).collect();
+    assert_eq!(events, ["firing", "received", "queued", "sent", "delivered", "resolved"]);
     assert_eq!(alert["receipts"][0]["state"], "accepted");
 }

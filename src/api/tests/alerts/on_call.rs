@@ -1,4 +1,4 @@
-//! Who is on call, and who is told for it.
+//! Who is on call, and who is notified.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -6,7 +6,7 @@ use serde_json::json;
 use watchkeep_model::Kind;
 use watchkeep_web::testing::site::*;
 
-/// Ann's week is from Monday, 5 January; Bo, who has no channel, is next.
+/// Ann's week starts on Monday, 5 January. Bo, who has no channel, is next.
 async fn seed(site: &Site) {
     let hook =
         json!({"type": "webhook", "title": "Ann's phone", "url": "https://push.example/SECRET"});
@@ -37,31 +37,31 @@ async fn read(site: &Site, cookie: &str, query: &str) -> TestResponse {
 }
 
 #[tokio::test]
-async fn everybody_sees_who_is_on_call_and_who_takes_which_day() {
+async fn a_viewer_sees_who_is_on_call_on_each_day() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
-    let answer = read(&site, &vera, "at=2026-01-05T09:00:00Z&first=2026-01-06&days=2").await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    let night = &answer.json()["items"][0];
+    let response = read(&site, &vera, "at=2026-01-05T09:00:00Z&first=2026-01-06&days=2").await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    let night = &response.json()["items"][0];
     assert_eq!((&night["name"], &night["title"]), (&json!("night"), &json!("Nights")));
     let now = json!({"contact": "ann", "title": "Ann Li", "until": "2026-01-07T09:00:00.000Z"});
     assert_eq!((&night["now"], &night["unreachable"]), (&now, &json!(false)));
     assert_eq!(night["next"]["contact"], "bo");
     let days: Vec<Value> = night["days"].as_array().unwrap().clone();
-    let said = days
+    let rows = days
         .iter()
         .map(|day| (day["date"].clone(), day["title"].clone(), day["instead_of"].clone()));
     assert_eq!(
-        said.collect::<Vec<_>>(),
+        rows.collect::<Vec<_>>(),
         [
             (json!("2026-01-06"), json!("Ann Li"), Value::Null),
             (json!("2026-01-07"), json!("bo"), json!("Ann Li")),
         ]
     );
-    let taken = read(&site, &vera, "at=2026-01-07T12:00:00Z&days=0").await.json();
+    let swapped = read(&site, &vera, "at=2026-01-07T12:00:00Z&days=0").await.json();
     assert_eq!(
-        (&taken["items"][0]["unreachable"], &taken["items"][0]["days"]),
+        (&swapped["items"][0]["unreachable"], &swapped["items"][0]["days"]),
         (&json!(true), &json!([]))
     );
     for bad in ["at=noon", "first=2026-1-5", "days=93", "days=-1", "day=1"] {
@@ -70,31 +70,31 @@ async fn everybody_sees_who_is_on_call_and_who_takes_which_day() {
 }
 
 #[tokio::test]
-async fn who_would_be_told_names_the_person_and_their_channel() {
+async fn the_explanation_names_the_person_on_call_and_their_channel() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
-    let ask = async |at: &str| {
-        let question = json!({"labels": {"severity": "critical"}, "at": at});
-        site.call(&vera, "POST", "/api/v1/routes/explain", question).await.json()
+    let explain = async |at: &str| {
+        let request = json!({"labels": {"severity": "critical"}, "at": at});
+        site.call(&vera, "POST", "/api/v1/routes/explain", request).await.json()
     };
-    let answer = ask("2026-01-05T12:00:00Z").await;
-    let told = &answer["told"][0];
+    let response = explain("2026-01-05T12:00:00Z").await;
+    let notified = &response["told"][0];
     let ann = json!({"rotation": "night", "name": "ann", "title": "Ann Li", "until": "2026-01-07T09:00:00.000Z"});
-    assert_eq!(told["on_call"], ann, "{answer}");
-    assert_eq!(told["people"], json!([{"name": "ann", "title": "Ann Li"}]));
-    assert_eq!(told["channels"][0]["to"], json!(["https://push.example/…"]));
-    let step = &told["steps"][0];
+    assert_eq!(notified["on_call"], ann, "{response}");
+    assert_eq!(notified["people"], json!([{"name": "ann", "title": "Ann Li"}]));
+    assert_eq!(notified["channels"][0]["to"], json!(["https://push.example/…"]));
+    let step = &notified["steps"][0];
     let names = (&step["receiver"], &step["receiver_title"], &step["on_call"]);
     assert_eq!(names, (&json!("rotation/night"), &json!("Nights"), &ann));
-    // Bo cannot be reached: Ann is told on his day, too.
-    let answer = ask("2026-01-07T12:00:00Z").await;
-    let told = &answer["told"][0]["on_call"];
-    assert_eq!((&told["name"], &told["until"]), (&json!("ann"), &Value::Null));
+    // Bo has no channel, so Ann is notified on his day too.
+    let response = explain("2026-01-07T12:00:00Z").await;
+    let notified = &response["told"][0]["on_call"];
+    assert_eq!((&notified["name"], &notified["until"]), (&json!("ann"), &Value::Null));
 }
 
 #[tokio::test]
-async fn whoever_is_on_call_and_cannot_be_told_is_a_fault() {
+async fn an_unreachable_person_on_call_is_a_fault() {
     let site = site().await;
     site.put(Kind::Contact, "bo", json!({"title": "Bo"})).await;
     site.put(Kind::Rotation, "day", json!({"contacts": ["bo"], "starts": "2026-01-05"})).await;

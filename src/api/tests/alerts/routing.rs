@@ -1,4 +1,4 @@
-//! Who is told: the tree, and questions about it with and without unsaved changes.
+//! The routing tree, and explanations of who is notified, with and without unsaved changes.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -41,42 +41,42 @@ async fn seed(site: &Site) {
     }
 }
 
-async fn explain(site: &Site, cookie: &str, question: Value) -> TestResponse {
-    site.call(cookie, "POST", "/api/v1/routes/explain", question).await
+async fn explain(site: &Site, cookie: &str, request: Value) -> TestResponse {
+    site.call(cookie, "POST", "/api/v1/routes/explain", request).await
 }
 
 #[tokio::test]
-async fn a_viewer_sees_who_would_be_told_and_over_what_without_secrets() {
+async fn a_viewer_sees_who_would_be_notified_and_how_but_no_secrets() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
     let labels = json!({"project": "shop", "severity": "critical"});
-    let answer = explain(&site, &vera, json!({ "labels": labels })).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", answer.json());
-    assert!(!String::from_utf8_lossy(&answer.body).contains("SECRET"));
-    let json = answer.json();
+    let response = explain(&site, &vera, json!({ "labels": labels })).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", response.json());
+    assert!(!String::from_utf8_lossy(&response.body).contains("SECRET"));
+    let json = response.json();
     assert_eq!(json["labels"]["department"], "retail", "the project's labels are added");
     assert_eq!(json["nobody"], false);
-    let told = &json["told"][0];
-    assert_eq!(told["words"], "policy Retail → line Critical → receiver on-call");
-    assert_eq!(told["from"], json!({"kind": "policy", "name": "retail"}));
-    assert_eq!(told["receiver_title"], "On call");
-    assert_eq!(told["people"], json!([{"name": "li-na", "title": "Li Na"}]));
-    assert_eq!(told["channels"][0]["to"], json!(["https://chat.example/…"]));
-    assert_eq!(told["channels"][1]["to"], json!(["o***@shop.example", "l***@shop.example"]));
-    let line = &told["path"][1];
+    let notified = &json["told"][0];
+    assert_eq!(notified["words"], "policy Retail → line Critical → receiver on-call");
+    assert_eq!(notified["from"], json!({"kind": "policy", "name": "retail"}));
+    assert_eq!(notified["receiver_title"], "On call");
+    assert_eq!(notified["people"], json!([{"name": "li-na", "title": "Li Na"}]));
+    assert_eq!(notified["channels"][0]["to"], json!(["https://chat.example/…"]));
+    assert_eq!(notified["channels"][1]["to"], json!(["o***@shop.example", "l***@shop.example"]));
+    let line = &notified["path"][1];
     assert_eq!(
         (&line["what"], &line["line"], &line["words"]),
         (&json!("line"), &json!(0), &json!("line Critical"))
     );
     assert_eq!(line["matchers"][0], json!({"name": "severity", "op": "=", "value": "critical"}));
-    assert_eq!(told["path"][0]["matchers"][1]["any_of"], json!(["critical", "warning"]));
-    assert_eq!((&told["active"], &told["repeat_interval"]), (&json!(true), &json!("4h")));
+    assert_eq!(notified["path"][0]["matchers"][1]["any_of"], json!(["critical", "warning"]));
+    assert_eq!((&notified["active"], &notified["repeat_interval"]), (&json!(true), &json!("4h")));
     let info =
         explain(&site, &vera, json!({"labels": {"project": "shop", "severity": "info"}})).await;
-    let told = &info.json()["told"][0];
-    assert_eq!(told["words"], "team Shop (project shop) → receiver team");
-    assert_eq!(told["people"], json!([{"name": "sam", "title": ""}]));
+    let notified = &info.json()["told"][0];
+    assert_eq!(notified["words"], "team Shop (project shop) → receiver team");
+    assert_eq!(notified["people"], json!([{"name": "sam", "title": ""}]));
     let nobody = explain(&site, &vera, json!({"labels": {}})).await;
     assert_eq!(
         (&nobody.json()["nobody"], &nobody.json()["words"]),
@@ -85,43 +85,43 @@ async fn a_viewer_sees_who_would_be_told_and_over_what_without_secrets() {
 }
 
 #[tokio::test]
-async fn unsaved_changes_are_thought_to_be_written_and_are_not() {
+async fn unsaved_changes_are_explained_but_not_written() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
     let olga = site.cookie("olga").await;
     let before = site.store.state().index;
-    let ask = |changes: Value| {
+    let request_with = |changes: Value| {
         json!({
             "labels": {"project": "shop", "severity": "critical"}, "at": "2026-11-22T03:00:00Z", "changes": changes,
         })
     };
     let words =
-        |answer: &TestResponse| answer.json()["words"].as_str().unwrap_or_default().to_owned();
+        |response: &TestResponse| response.json()["words"].as_str().unwrap_or_default().to_owned();
     let sundays = json!([
         {"kind": "time-interval", "name": "sundays", "spec": {"time_intervals": [{"weekdays": ["sunday"]}]}},
         {"kind": "route", "name": "quiet", "spec": {"receiver": "team", "order": 1, "mute_time_intervals": ["sundays"]}},
     ]);
-    let answer = explain(&site, &olga, ask(sundays)).await;
-    assert_eq!(words(&answer), "route quiet → receiver team (muted: sundays)");
-    assert_eq!(answer.json()["nobody"], true);
-    assert_eq!(answer.json()["at"], "2026-11-22T03:00:00.000Z");
-    let without = ask(json!([{"kind": "policy", "name": "retail", "delete": true}]));
+    let response = explain(&site, &olga, request_with(sundays)).await;
+    assert_eq!(words(&response), "route quiet → receiver team (muted: sundays)");
+    assert_eq!(response.json()["nobody"], true);
+    assert_eq!(response.json()["at"], "2026-11-22T03:00:00.000Z");
+    let without = request_with(json!([{"kind": "policy", "name": "retail", "delete": true}]));
     assert_eq!(
         words(&explain(&site, &olga, without).await),
         "team Shop (project shop) → receiver team"
     );
-    let broken = ask(
+    let broken = request_with(
         json!([{"kind": "route", "name": "r", "spec": {"receiver": "no-one", "matchers": ["a"]}}]),
     );
     let refused = explain(&site, &olga, broken).await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(refused.json()["errors"][0]["path"], "route/r/spec/matchers/0");
-    // What somebody may not write they do not try out: it would tell what it refers to.
+    // Users cannot try out a change that they may not write: it would reveal what it refers to.
     let channel = json!({"type": "mail", "host": "a.example", "from": "a@example.org",
         "to": ["b@example.org"], "username": "a", "password_secret": "perhaps"});
-    let asked = ask(json!([{"kind": "channel", "name": "c", "spec": channel}]));
-    assert_eq!(explain(&site, &vera, asked).await.status, StatusCode::FORBIDDEN);
+    let forbidden = request_with(json!([{"kind": "channel", "name": "c", "spec": channel}]));
+    assert_eq!(explain(&site, &vera, forbidden).await.status, StatusCode::FORBIDDEN);
     assert_eq!(site.store.state().index, before, "nothing was written");
     for bad in [json!({"labels": {}, "at": "noon"}), json!({"label": {}})] {
         assert_eq!(explain(&site, &vera, bad).await.status, StatusCode::BAD_REQUEST);
@@ -133,8 +133,8 @@ async fn the_tree_is_shown_with_what_every_branch_inherits() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
-    let answer = site.call(&vera, "GET", "/api/v1/routes/tree", Value::Null).await;
-    let tree = answer.json();
+    let response = site.call(&vera, "GET", "/api/v1/routes/tree", Value::Null).await;
+    let tree = response.json();
     assert_eq!((&tree["part"]["what"], &tree["receiver"]), (&json!("default"), &Value::Null));
     let policy = &tree["children"][0];
     assert_eq!(policy["words"], "department is retail, severity is critical or warning");
@@ -145,31 +145,31 @@ async fn the_tree_is_shown_with_what_every_branch_inherits() {
 }
 
 #[tokio::test]
-async fn why_somebody_was_notified_or_nobody_is_told_stage_by_stage() {
+async fn why_an_alert_was_or_was_not_notified_is_explained_stage_by_stage() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
-    let ask = async |at: Value| {
+    let why = async |at: Value| {
         let labels = json!({"alertname": "DiskFull", "project": "shop", "severity": "critical"});
-        let question = json!({"labels": labels, "at": at});
-        site.call(&vera, "POST", "/api/v1/alerts/why", question).await
+        let request = json!({"labels": labels, "at": at});
+        site.call(&vera, "POST", "/api/v1/alerts/why", request).await
     };
-    let answer = ask(Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", answer.json());
-    let today = answer.json();
-    let steps = |answer: &Value| -> Vec<String> {
-        let steps = answer["steps"].as_array().unwrap().iter();
+    let response = why(Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", response.json());
+    let today = response.json();
+    let steps = |response: &Value| -> Vec<String> {
+        let steps = response["steps"].as_array().unwrap().iter();
         steps.map(|step| step["what"].as_str().unwrap().to_owned()).collect()
     };
     assert_eq!(steps(&today), ["rule_missing", "quiet", "route", "nothing_sent"]);
     assert_eq!((&today["notified"], &today["fingerprint"]), (&json!(false), &Value::Null));
     assert_eq!(today["labels"]["department"], "retail", "the project's labels are added");
-    let way = "the receiver is on-call: policy Retail → line Critical → receiver on-call";
-    assert_eq!(today["steps"][2]["words"], way);
+    let route = "the receiver is on-call: policy Retail → line Critical → receiver on-call";
+    assert_eq!(today["steps"][2]["words"], route);
 
-    // There is a receipt of that night, and all of this was declared later.
-    let then = ask(json!("2026-01-01T00:00:30Z")).await.json();
+    // There is a receipt from that night, and all these objects were declared later.
+    let then = why(json!("2026-01-01T00:00:30Z")).await.json();
     assert_eq!(then["notified"], true, "{then}");
     assert_eq!(steps(&then)[3..], ["delivered", "changed"]);
-    assert_eq!(ask(json!("yesterday")).await.status, StatusCode::BAD_REQUEST);
+    assert_eq!(why(json!("yesterday")).await.status, StatusCode::BAD_REQUEST);
 }

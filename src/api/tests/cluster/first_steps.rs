@@ -1,4 +1,4 @@
-//! The checklist of a new cluster: what is declared crosses it off, and closed is closed for everybody.
+//! The setup checklist: declared objects complete its items, and closing it applies to all admins.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -9,13 +9,13 @@ use watchkeep_web::testing::site::*;
 const PATH: &str = "/api/v1/first-steps";
 
 async fn steps(site: &Site, cookie: &str) -> Value {
-    let answer = site.call(cookie, "GET", PATH, Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    answer.json()
+    let response = site.call(cookie, "GET", PATH, Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    response.json()
 }
 
 #[tokio::test]
-async fn what_is_declared_is_done_and_the_last_step_closes_the_list() {
+async fn declared_objects_complete_steps_and_the_last_step_closes_the_list() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let none = json!({"open": true, "named": false, "monitored": false, "receiver": null,
@@ -51,15 +51,15 @@ async fn choosing_who_is_notified_is_done_only_once_every_monitor_reaches_a_rece
 }
 
 #[tokio::test]
-async fn the_list_is_closed_for_all_admins_and_is_nobody_elses() {
+async fn the_list_is_shared_by_admins_and_hidden_from_others() {
     let site = site().await;
     site.put(Kind::User, "olga", json!({"role": "admin", "disabled": false})).await;
     let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
     assert_eq!(steps(&site, &olga).await["open"], true);
     site.call(&admin, "POST", PATH, json!({"closed": true})).await;
     assert_eq!(steps(&site, &olga).await["open"], false);
-    let back = site.call(&olga, "POST", PATH, json!({"closed": false})).await.json();
-    assert_eq!(back["open"], true);
+    let reopened = site.call(&olga, "POST", PATH, json!({"closed": false})).await.json();
+    assert_eq!(reopened["open"], true);
     let vera = site.cookie("vera").await;
     for (method, body) in [("GET", Value::Null), ("POST", json!({"closed": true}))] {
         assert_eq!(site.call(&vera, method, PATH, body).await.status, StatusCode::FORBIDDEN);

@@ -1,4 +1,4 @@
-//! The feature level: who sees what waits, and who ends the way back.
+//! The feature level: what delays a raise, and who may raise it, which rules out a rollback.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -23,27 +23,27 @@ async fn upgraded() -> Site {
     site
 }
 
-/// Says of the node which level its binary knows.
-fn runs(site: &Site, level: u32) {
+/// Sets the level that the node's binary supports.
+fn set_node_level(site: &Site, level: u32) {
     site.cluster.nodes.lock().unwrap().clear();
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     site.cluster.nodes.lock().unwrap()[0].status.level = level;
 }
 
 #[tokio::test]
-async fn an_admin_ends_the_way_back_once_every_node_can_follow() {
+async fn an_admin_raises_the_level_once_every_node_supports_it() {
     let site = upgraded().await;
     let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
     let confirm = json!({ "level": FIRST_RELEASE + 1 });
 
-    runs(&site, FIRST_RELEASE);
-    let shown = site.call(&vera, "GET", "/api/v1/level", Value::Null).await.json();
-    assert_eq!(shown["level"], FIRST_RELEASE);
-    assert_eq!(shown["next"]["behind"][0]["level"], FIRST_RELEASE, "{shown}");
+    set_node_level(&site, FIRST_RELEASE);
+    let level = site.call(&vera, "GET", "/api/v1/level", Value::Null).await.json();
+    assert_eq!(level["level"], FIRST_RELEASE);
+    assert_eq!(level["next"]["behind"][0]["level"], FIRST_RELEASE, "{level}");
     let early = site.call(&admin, "POST", "/api/v1/level", confirm.clone()).await;
     assert_eq!((early.status, &early.json()["code"]), (StatusCode::CONFLICT, &"WK-2012".into()));
 
-    runs(&site, FEATURE_LEVEL);
+    set_node_level(&site, FEATURE_LEVEL);
     let denied = site.call(&vera, "POST", "/api/v1/level", confirm.clone()).await;
     assert_eq!(denied.status, StatusCode::FORBIDDEN);
     let skipped = json!({ "level": FEATURE_LEVEL + 1 });
@@ -62,12 +62,12 @@ async fn an_admin_ends_the_way_back_once_every_node_can_follow() {
 }
 
 #[tokio::test]
-async fn how_long_the_way_back_stays_open_is_set_by_an_admin() {
+async fn an_admin_sets_how_long_a_rollback_stays_possible() {
     let site = upgraded().await;
-    runs(&site, FEATURE_LEVEL);
+    set_node_level(&site, FEATURE_LEVEL);
     let admin = site.cookie("admin").await;
-    let shown = site.call(&admin, "GET", "/api/v1/level", Value::Null).await.json();
-    assert_eq!(shown["wait_s"], 24 * 3600, "a day, unless it is set");
+    let level = site.call(&admin, "GET", "/api/v1/level", Value::Null).await.json();
+    assert_eq!(level["wait_s"], 24 * 3600, "a day, unless it is set");
     for wait in [json!(5), Value::Null, json!(0)] {
         let set = site.call(&admin, "PUT", "/api/v1/level", json!({ "wait_s": wait })).await;
         assert_eq!((set.status, &set.json()["wait_s"]), (StatusCode::OK, &wait));

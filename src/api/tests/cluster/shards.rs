@@ -1,4 +1,4 @@
-//! Several shards without Thanos: whoever asks at a node sees all of them.
+//! Several shards without Thanos: a query at any node covers all of them.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -9,14 +9,14 @@ use watchkeep_render::entry;
 use watchkeep_store::command::{Change, Space};
 
 #[tokio::test]
-async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer() {
+async fn an_unreadable_shard_is_reported_as_missing_and_all_unreadable_is_an_error() {
     let site = site().await;
     site.register_member().await;
     site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
     let vera = site.cookie("vera").await;
-    let ask =
+    let request =
         async || site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
-    assert!(ask().await.status.is_server_error(), "nobody sees all shards");
+    assert!(request().await.status.is_server_error(), "nobody sees all shards");
 
     site.cluster.component(1, entry::NAME, ProcessState::Ready, None);
     let lost = |shard: u8| {
@@ -27,21 +27,21 @@ async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer(
         (json!(["PromQL info: x"]), Some(0)),
         (json!([lost(0), lost(1)]), None),
     ] {
-        let said = json!({"status": "success", "data": {"result": []}, "warnings": warnings});
-        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &said);
-        let answer = ask().await;
+        let body = json!({"status": "success", "data": {"result": []}, "warnings": warnings});
+        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &body);
+        let response = request().await;
         let Some(n_missing) = expected else {
-            assert!(answer.status.is_server_error(), "{}", answer.status);
+            assert!(response.status.is_server_error(), "{}", response.status);
             continue;
         };
-        let answer = answer.json();
-        assert!(!answer.to_string().contains("8423"), "{answer}");
-        assert_eq!(answer["missing"].as_array().map_or(0, Vec::len), n_missing, "{answer}");
+        let response = response.json();
+        assert!(!response.to_string().contains("8423"), "{response}");
+        assert_eq!(response["missing"].as_array().map_or(0, Vec::len), n_missing, "{response}");
     }
 }
 
 #[tokio::test]
-async fn until_the_second_shard_has_settled_the_first_one_answers_for_all() {
+async fn the_first_shard_serves_all_queries_until_the_second_has_settled() {
     let site = site().await;
     let began = "2026-01-01T00:00:00Z";
     let meta = json!({"cluster_id": "c", "name": "n", "formed": began, "feature_level": FEATURE_LEVEL,
@@ -54,31 +54,31 @@ async fn until_the_second_shard_has_settled_the_first_one_answers_for_all() {
     let series = json!({"status": "success", "data": {"result": []}}).to_string();
     site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, series)));
     let vera = site.cookie("vera").await;
-    let answer = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
-    assert_eq!(answer.json()["status"], "success");
+    let response = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert_eq!(response.json()["status"], "success");
 }
 
 #[tokio::test]
-async fn series_of_a_shard_are_those_of_one_prometheus_that_answers() {
+async fn a_shard_is_read_from_the_first_replica_that_responds() {
     let site = site().await;
     site.cluster.component(1, "prometheus_1", ProcessState::Ready, None);
     let series = Some((200, "series".to_owned()));
     site.cluster.component(2, "prometheus_1", ProcessState::Ready, series);
     let deps = site.state.deps().unwrap();
     let router = shard_series::router(deps.replicas(), deps.store.clone());
-    let ask = async |path: &str, body: &'static [u8]| {
+    let request = async |path: &str, body: &'static [u8]| {
         send(&router, Request::post(path).body(Body::from(body)).unwrap()).await
     };
     // Protobuf's `ReadRequest` with an empty query, as Snappy writes it.
     let all = b"\x02\x04\x0a\x00";
-    let answer = ask("/1/read", all).await;
-    assert_eq!((answer.status, &answer.body[..]), (StatusCode::OK, &b"series"[..]));
-    assert_eq!(answer.header("set-cookie"), "");
-    let asked = site.cluster.requests.lock().unwrap().clone();
-    assert_eq!(asked, [1, 2].map(|node| (node, "/api/v1/read".to_owned())));
-    assert_eq!(ask("/0/read", all).await.status, StatusCode::BAD_GATEWAY);
-    assert_eq!(ask("/9/read", all).await.status, StatusCode::NOT_FOUND);
-    assert_eq!(ask("/1/read", b"hello").await.status, StatusCode::BAD_REQUEST);
+    let response = request("/1/read", all).await;
+    assert_eq!((response.status, &response.body[..]), (StatusCode::OK, &b"series"[..]));
+    assert_eq!(response.header("set-cookie"), "");
+    let requests = site.cluster.requests.lock().unwrap().clone();
+    assert_eq!(requests, [1, 2].map(|node| (node, "/api/v1/read".to_owned())));
+    assert_eq!(request("/0/read", all).await.status, StatusCode::BAD_GATEWAY);
+    assert_eq!(request("/9/read", all).await.status, StatusCode::NOT_FOUND);
+    assert_eq!(request("/1/read", b"hello").await.status, StatusCode::BAD_REQUEST);
 }
 
 #[tokio::test]
@@ -93,13 +93,13 @@ async fn a_centre_gets_totals_over_all_shards_or_none() {
     for (warnings, expected) in
         [(json!([]), Some(",instance=\"\",project=\"shop\"} 12\n")), (json!([lost]), None)]
     {
-        let said = json!({"status": "success", "data": total, "warnings": warnings});
-        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &said);
+        let body = json!({"status": "success", "data": total, "warnings": warnings});
+        site.cluster.set_response(1, entry::NAME, "/api/v1/query", &body);
         let path = "/prometheus/federate?match%5B%5D=region:targets:count";
-        let answer = site.call(&vera, "GET", path, Value::Null).await;
+        let response = site.call(&vera, "GET", path, Value::Null).await;
         match expected {
-            Some(text) => assert!(answer.body.ends_with(text.as_bytes()), "{:?}", answer.body),
-            None => assert!(answer.status.is_server_error(), "{}", answer.status),
+            Some(text) => assert!(response.body.ends_with(text.as_bytes()), "{:?}", response.body),
+            None => assert!(response.status.is_server_error(), "{}", response.status),
         }
     }
 }

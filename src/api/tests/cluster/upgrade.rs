@@ -1,4 +1,4 @@
-//! Upgrades as people ask for them: who may, what is refused, and what is shown meanwhile.
+//! The upgrade routes: who may use them, what they refuse, and the progress that they show.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -10,8 +10,7 @@ use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/upgrade";
 
-/// Sends a file.
-async fn take(site: &Site, cookie: &str, file: &[u8]) -> TestResponse {
+async fn upload(site: &Site, cookie: &str, file: &[u8]) -> TestResponse {
     let request = Request::post(format!("{PATH}/file"))
         .header("host", "mon1:8420")
         .header("origin", "http://mon1:8420")
@@ -22,16 +21,16 @@ async fn take(site: &Site, cookie: &str, file: &[u8]) -> TestResponse {
 }
 
 #[tokio::test]
-async fn what_is_no_binary_and_no_bundle_is_refused_with_the_reason() {
+async fn a_file_that_is_neither_binary_nor_bundle_is_refused_with_the_reason() {
     let site = site().await;
     let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
-    assert_eq!(take(&site, &olga, b"#!/bin/sh\n").await.status, StatusCode::FORBIDDEN);
+    assert_eq!(upload(&site, &olga, b"#!/bin/sh\n").await.status, StatusCode::FORBIDDEN);
     for (file, reason) in [
         (b"#!/bin/sh\n".as_slice(), "neither"),
         (b"", "neither"),
         (b"PK\x03\x04 and no more", "bundle"),
     ] {
-        let refused = take(&site, &admin, file).await;
+        let refused = upload(&site, &admin, file).await;
         let (status, problem) = (refused.status, refused.json());
         assert_eq!(
             (status, &problem["code"]),
@@ -42,7 +41,7 @@ async fn what_is_no_binary_and_no_bundle_is_refused_with_the_reason() {
 }
 
 #[tokio::test]
-async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
+async fn an_admin_starts_and_stops_an_upgrade_and_viewers_see_it() {
     let site = site().await;
     site.register_member().await;
     let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
@@ -53,17 +52,22 @@ async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
     let back = site.call(&admin, "POST", PATH, json!({"back": true})).await;
     assert_eq!((back.status, &back.json()["code"]), (StatusCode::CONFLICT, &"WK-2042".into()));
 
-    // The binary of this very test stands for one that was sent before.
+    // The test's own binary stands in for an uploaded one.
     let own = site.state.deps().unwrap().upgrades.own().await.unwrap();
-    let wish = json!({ "sha256": own.sha256 });
-    let denied = site.call(&vera, "POST", PATH, wish.clone()).await;
+    let request = json!({ "sha256": own.sha256 });
+    let denied = site.call(&vera, "POST", PATH, request.clone()).await;
     assert_eq!(denied.status, StatusCode::FORBIDDEN);
     for _ in 0..2 {
-        let begun = site.call(&admin, "POST", PATH, wish.clone()).await;
-        assert_eq!(begun.status, StatusCode::ACCEPTED, "{}", String::from_utf8_lossy(&begun.body));
+        let started = site.call(&admin, "POST", PATH, request.clone()).await;
+        assert_eq!(
+            started.status,
+            StatusCode::ACCEPTED,
+            "{}",
+            String::from_utf8_lossy(&started.body)
+        );
     }
-    let shown = site.call(&vera, "GET", PATH, Value::Null).await.json();
-    let plan = &shown["plan"];
+    let status = site.call(&vera, "GET", PATH, Value::Null).await.json();
+    let plan = &status["plan"];
     assert_eq!((&plan["state"], &plan["by"]), (&json!("running"), &json!("admin")));
     assert_eq!(plan["nodes"][0]["state"], "preparing");
     assert_eq!(plan["waits"]["on"], "answer", "the node has said nothing yet: {plan}");
@@ -73,8 +77,8 @@ async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
     let stopped = site.call(&admin, "DELETE", PATH, Value::Null).await.json();
     let plan = &stopped["plan"];
     assert_eq!((&plan["state"], &plan["why"]), (&json!("stopped"), &json!("by admin")));
-    let forgotten = site.call(&admin, "DELETE", PATH, Value::Null).await.json();
-    assert_eq!(forgotten, none);
+    let cleared = site.call(&admin, "DELETE", PATH, Value::Null).await.json();
+    assert_eq!(cleared, none);
     let audit = site.call(&admin, "GET", "/api/v1/audit?verb=upgrade", Value::Null).await.json();
     let records = audit["items"].as_array().unwrap();
     assert_eq!(records.len(), 3, "{audit}");
@@ -82,7 +86,7 @@ async fn an_upgrade_begins_is_shown_and_ends_when_an_admin_says_so() {
 }
 
 #[tokio::test]
-async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows() {
+async fn a_rollback_is_possible_until_the_feature_level_exceeds_the_old_binarys() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let mut plan = watchkeep_upgrade::testing::a_plan("a");
@@ -98,11 +102,11 @@ async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows(
         deps.write("system", "test", Vec::new(), vec![change]).await.unwrap();
     };
     write(rows::put_plan(&plan).unwrap()).await;
-    let shown = site.call(&admin, "GET", PATH, Value::Null).await.json();
-    assert_eq!(shown["back"]["version"], "1.0.0", "{shown}");
+    let status = site.call(&admin, "GET", PATH, Value::Null).await.json();
+    assert_eq!(status["back"]["version"], "1.0.0", "{status}");
     write(level(plan.back.unwrap().level + 1)).await;
-    let shown = site.call(&admin, "GET", PATH, Value::Null).await.json();
-    assert_eq!(shown["back"], Value::Null);
+    let status = site.call(&admin, "GET", PATH, Value::Null).await.json();
+    assert_eq!(status["back"], Value::Null);
     let back = site.call(&admin, "POST", PATH, json!({"back": true})).await;
     assert!(back.json()["detail"].as_str().unwrap().contains("feature level"), "{:?}", back.status);
 

@@ -1,4 +1,4 @@
-//! Many declared objects in one request: all or none, a look before, and what the batch leaves out.
+//! Batches of declared objects: atomicity, dry runs and pruning.
 
 use super::writes::apply;
 use crate::testing::site;
@@ -12,7 +12,7 @@ const GOOD: &str = "kind: project\nname: shop\nlabels: {team: web}\nspec: {title
                     spec: {job: node, project: shop, targets: ['10.0.0.1:9100']}\n";
 
 #[tokio::test]
-async fn a_batch_is_all_or_nothing_and_a_dry_run_is_nothing() {
+async fn a_batch_is_atomic_and_a_dry_run_writes_nothing() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let dry = apply(&site, &olga, "?dry_run=true", "application/yaml", GOOD).await;

@@ -1,4 +1,4 @@
-//! Many objects in one change: all or nothing, shown before, one revision.
+//! Bulk changes, as the portal makes them: atomic, with a dry run, and in one revision.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -42,8 +42,8 @@ async fn rules_are_disabled_moved_and_deleted_and_silences_ended_in_one_revision
         {"kind": "rule-group", "name": "c", "delete": true},
         {"kind": "silence", "name": "work", "spec": ends}]);
     let dry = site.call(&olga, "POST", "/api/v1/apply?dry_run=true", batch.clone()).await;
-    let actions = |answer: &TestResponse| {
-        let changes = answer.json()["changes"].as_array().unwrap().clone();
+    let actions = |response: &TestResponse| {
+        let changes = response.json()["changes"].as_array().unwrap().clone();
         changes.iter().map(|it| it["action"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert_eq!(actions(&dry), ["update", "update", "update", "delete"]);
@@ -69,7 +69,7 @@ async fn one_bad_object_of_many_leaves_all_as_they_are() {
 }
 
 #[tokio::test]
-async fn what_somebody_else_changed_meanwhile_is_not_overwritten() {
+async fn a_concurrent_change_is_not_overwritten() {
     let (site, olga) = seeded().await;
     let revision = site.store.state().get(Kind::RuleGroup, "a").unwrap().revision.to_string();
     let with = |mut group: Value, revision: &str| {
@@ -78,16 +78,16 @@ async fn what_somebody_else_changed_meanwhile_is_not_overwritten() {
     };
     let batch = json!([with(group("a", true, "up == 0"), &revision), group("b", true, "up == 0")]);
     site.put(Kind::RuleGroup, "a", group("a", false, "up == 1")["spec"].clone()).await;
-    let late = site.call(&olga, "POST", APPLY, batch).await;
-    assert_eq!(late.status, StatusCode::PRECONDITION_FAILED);
+    let stale = site.call(&olga, "POST", APPLY, batch).await;
+    assert_eq!(stale.status, StatusCode::PRECONDITION_FAILED);
     assert_eq!((disabled(&site, "a"), disabled(&site, "b")), (Some(false), Some(false)));
     let gone = json!([{"kind": "rule-group", "name": "a", "delete": true, "if_match": revision}]);
-    let late = site.call(&olga, "POST", APPLY, gone).await;
-    assert_eq!(late.status, StatusCode::PRECONDITION_FAILED);
+    let stale = site.call(&olga, "POST", APPLY, gone).await;
+    assert_eq!(stale.status, StatusCode::PRECONDITION_FAILED);
     let now = site.store.state().get(Kind::RuleGroup, "a").unwrap().revision.to_string();
     let batch = json!([with(group("a", true, "up == 0"), &now)]);
     assert_eq!(site.call(&olga, "POST", APPLY, batch).await.status, StatusCode::OK);
-    let strange = json!([with(group("a", true, "up == 0"), "newest")]);
-    let refused = site.call(&olga, "POST", APPLY, strange).await;
+    let malformed = json!([with(group("a", true, "up == 0"), "newest")]);
+    let refused = site.call(&olga, "POST", APPLY, malformed).await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
 }

@@ -1,4 +1,4 @@
-//! A rule group with a project reads that project only, whoever writes it.
+//! A rule group with a project reads only that project, no matter who writes it.
 
 use super::{applied, faults, has_warning};
 use crate::testing::site;
@@ -58,8 +58,8 @@ async fn an_admins_group_is_confined_to_its_project() {
 async fn only_an_operator_for_all_projects_writes_a_group_that_reads_all() {
     let (site, _) = shop().await;
     let wide = with("read_all_projects", true.into());
-    let scoped = made_token(&site, "scoped", RoleName::Operator, &[MATCHER]).await;
-    let developer = made_token(&site, "developer", RoleName::Developer, &[]).await;
+    let scoped = create_token(&site, "scoped", RoleName::Operator, &[MATCHER]).await;
+    let developer = create_token(&site, "developer", RoleName::Developer, &[]).await;
     for token in [&scoped, &developer] {
         assert_eq!(site.bearer(token, "PUT", PATH, wide.clone()).await.status, 403);
     }
@@ -92,14 +92,14 @@ async fn a_project_does_not_see_the_alerts_of_others_in_its_widened_group() {
         "/api/v1/rules",
         &json!({"status": "success", "data": groups}),
     );
-    let viewer = made_token(&site, "viewer", RoleName::Viewer, &[MATCHER]).await;
+    let viewer = create_token(&site, "viewer", RoleName::Viewer, &[MATCHER]).await;
     let rules = site.bearer(&viewer, "GET", "/api/v1/observed/rules", Value::Null).await.json();
     assert_eq!(rules["items"][0]["n_active"], 1, "{rules}");
     assert!(!rules.to_string().contains(CANARY), "{rules}");
 }
 
 #[tokio::test]
-async fn a_stored_group_goes_on_and_is_named_until_a_change_confines_it() {
+async fn an_unconfined_stored_group_is_a_fault_until_a_change_confines_it() {
     let (site, admin) = shop().await;
     site.put(Kind::RuleGroup, "down", group("up == 0")["spec"].clone()).await;
     assert_eq!(applied(&site, &admin, "", group("up == 0")).await["index"], Value::Null);
@@ -115,7 +115,7 @@ async fn a_stored_group_goes_on_and_is_named_until_a_change_confines_it() {
     let plan = applied(&site, &admin, "?dry_run=true", changed.clone()).await;
     assert!(!has_warning(&plan, "WK-1046"), "no series is lost: {plan}");
     prometheus_has(json!([{"metric": {}, "value": [1, "3"]}]));
-    let developer = made_token(&site, "developer", RoleName::Developer, &[MATCHER]).await;
+    let developer = create_token(&site, "developer", RoleName::Developer, &[MATCHER]).await;
     let plan = site.bearer(&developer, "POST", "/api/v1/apply?dry_run=true", changed.clone()).await;
     assert!(has_warning(&plan.json(), "loses the series outside"), "{}", plan.json());
 
@@ -126,7 +126,7 @@ async fn a_stored_group_goes_on_and_is_named_until_a_change_confines_it() {
 }
 
 #[tokio::test]
-async fn a_source_goes_on_updating_a_group_that_was_confined() {
+async fn a_source_keeps_updating_a_group_that_was_confined() {
     let (site, admin) = shop().await;
     for limit in [0, 1] {
         let list =

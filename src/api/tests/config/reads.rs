@@ -1,4 +1,4 @@
-//! Lists, objects, history, events, and what is served to everybody.
+//! Lists, objects, history, events, and public documents.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -20,8 +20,8 @@ pub(crate) async fn seed(site: &Site) {
     }
 }
 
-fn names(answer: &TestResponse) -> Vec<String> {
-    let json = answer.json();
+fn names(response: &TestResponse) -> Vec<String> {
+    let json = response.json();
     let items = json["items"].as_array().unwrap().iter();
     items.map(|item| item["name"].as_str().unwrap().to_owned()).collect()
 }
@@ -49,58 +49,62 @@ async fn lists_are_paged_filtered_by_scope_searched_and_sorted() {
     assert_eq!(names(&get("?q=SHOP%200.2:").await), ["shop-2"]);
     assert_eq!(get("?department=none").await.json()["total"], 0);
     for bad in ["?limit=0", "?colour=red", "?sort=colour", "?label=x", "?offset=-1"] {
-        let answer = get(bad).await;
-        assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{bad}");
-        assert_eq!(answer.json()["code"], "WK-2002", "{bad}");
+        let response = get(bad).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{bad}");
+        assert_eq!(response.json()["code"], "WK-2002", "{bad}");
     }
 }
 
 #[tokio::test]
-async fn an_object_has_an_etag_that_spares_reading_it_again() {
+async fn an_object_has_an_etag_for_conditional_requests() {
     let site = site().await;
     seed(&site).await;
     let vera = site.cookie("vera").await;
-    let answer = site.call(&vera, "GET", "/api/v1/projects/shop", Value::Null).await;
-    let object = answer.json();
-    let tag = answer.header("etag").to_owned();
+    let response = site.call(&vera, "GET", "/api/v1/projects/shop", Value::Null).await;
+    let object = response.json();
+    let tag = response.header("etag").to_owned();
     assert_eq!(tag, format!("\"{}\"", object["revision"].as_str().unwrap()));
     assert_eq!(object["spec"]["department"], "sales");
-    assert!(answer.header("x-wk-index").parse::<u64>().unwrap() > 0);
+    assert!(response.header("x-wk-index").parse::<u64>().unwrap() > 0);
     let request =
         Request::get("/api/v1/projects/shop").header("cookie", &vera).header("if-none-match", tag);
     let again = send(&site.router, request.body(Body::empty()).unwrap()).await;
     assert_eq!((again.status, again.body.len()), (StatusCode::NOT_MODIFIED, 0));
     for missing in ["/api/v1/projects/none", "/api/v1/projects/NOT%20A%20NAME"] {
-        let answer = site.call(&vera, "GET", missing, Value::Null).await;
+        let response = site.call(&vera, "GET", missing, Value::Null).await;
         assert_eq!(
-            (answer.status, answer.json()["code"].as_str()),
+            (response.status, response.json()["code"].as_str()),
             (StatusCode::NOT_FOUND, Some("WK-2006"))
         );
     }
 }
 
 #[tokio::test]
-async fn a_read_waits_for_the_index_it_asks_for() {
+async fn a_read_waits_for_the_requested_index() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let index = site.put(Kind::Project, "late", json!({})).await;
-    for (wanted, status) in
+    for (expected, status) in
         [(index.to_string(), StatusCode::OK), ("x".into(), StatusCode::BAD_REQUEST)]
     {
         let request = Request::get("/api/v1/projects/late?consistency=strong")
             .header("cookie", &vera)
-            .header("x-wk-min-index", wanted);
+            .header("x-wk-min-index", expected);
         let request = if status == StatusCode::OK {
             request
         } else {
             Request::get("/api/v1/projects").header("cookie", &vera).header("x-wk-min-index", "x")
         };
-        let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
+        let response = send(&site.router, request.body(Body::empty()).unwrap()).await;
         if status == StatusCode::OK {
-            // One object takes no parameters but the one every read takes.
-            assert!(answer.status == StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
+            // A single object accepts no parameter except `consistency`, which every read accepts.
+            assert!(
+                response.status == StatusCode::OK,
+                "{}",
+                String::from_utf8_lossy(&response.body)
+            );
         } else {
-            assert_eq!(answer.status, status);
+            assert_eq!(response.status, status);
         }
     }
 }
@@ -112,8 +116,8 @@ async fn history_shows_author_and_difference_in_whole_revisions() {
     site.put(Kind::Project, "shop", json!({"department": "marketing"})).await;
     let vera = site.cookie("vera").await;
     let path = "/api/v1/history?kind=project&name=shop";
-    let answer = site.call(&vera, "GET", path, Value::Null).await;
-    let items = answer.json()["items"].clone();
+    let response = site.call(&vera, "GET", path, Value::Null).await;
+    let items = response.json()["items"].clone();
     assert_eq!(
         (items[0]["action"].as_str(), items[1]["action"].as_str()),
         (Some("update"), Some("create"))
@@ -145,19 +149,19 @@ async fn history_shows_author_and_difference_in_whole_revisions() {
 }
 
 #[tokio::test]
-async fn the_link_of_an_alert_to_its_expression_leads_to_the_portal_for_strangers_too() {
-    let asked = "graph?g0.expr=up%7Bjob%3D%22a%22%7D+%3D%3D+0&g0.tab=1";
+async fn an_alerts_link_to_its_expression_redirects_to_the_portal_without_a_sign_in() {
+    let target = "graph?g0.expr=up%7Bjob%3D%22a%22%7D+%3D%3D+0&g0.tab=1";
     for base_path in ["/", "/wk/"] {
         let (_, waiting) = watch::channel(String::new());
         let state = AppState::new(Settings { base_path: base_path.into(), ..settings() }, waiting);
-        let answer = get(&service(&state), &format!("{base_path}prometheus/{asked}")).await;
-        assert_eq!(answer.status, StatusCode::SEE_OTHER);
-        assert_eq!(answer.header("location"), format!("{base_path}{asked}"));
+        let response = get(&service(&state), &format!("{base_path}prometheus/{target}")).await;
+        assert_eq!(response.status, StatusCode::SEE_OTHER);
+        assert_eq!(response.header("location"), format!("{base_path}{target}"));
     }
 }
 
 #[tokio::test]
-async fn events_say_what_changed_and_resume_where_they_were() {
+async fn events_report_changes_and_resume_from_the_last_id() {
     use futures_util::StreamExt as _;
     let site = site().await;
     let vera = site.cookie("vera").await;
@@ -166,16 +170,16 @@ async fn events_say_what_changed_and_resume_where_they_were() {
     let request = Request::get("/api/v1/events")
         .header("cookie", &vera)
         .header("last-event-id", before.to_string());
-    let answer = site.router.clone().oneshot(request.body(Body::empty()).unwrap()).await.unwrap();
-    assert_eq!(answer.headers()["content-type"], "text/event-stream");
-    let mut stream = answer.into_body().into_data_stream();
+    let response = site.router.clone().oneshot(request.body(Body::empty()).unwrap()).await.unwrap();
+    assert_eq!(response.headers()["content-type"], "text/event-stream");
+    let mut stream = response.into_body().into_data_stream();
     let mut text = String::new();
-    let whole = async {
+    let received = async {
         while !text.contains("project/two") {
             text.push_str(&String::from_utf8_lossy(&stream.next().await.unwrap().unwrap()));
         }
     };
-    tokio::time::timeout(watchkeep_store::testing::PATIENCE, whole)
+    tokio::time::timeout(watchkeep_store::testing::PATIENCE, received)
         .await
         .expect("an event in time");
     assert!(text.contains("retry: 3000") && text.contains(&format!("id: {index}")), "{text}");
@@ -183,21 +187,21 @@ async fn events_say_what_changed_and_resume_where_they_were() {
 }
 
 #[tokio::test]
-async fn a_client_that_has_seen_a_later_index_than_there_is_reads_everything_again() {
+async fn a_client_with_an_index_from_the_future_is_told_to_reload_everything() {
     use futures_util::StreamExt as _;
     let site = site().await;
     let vera = site.cookie("vera").await;
     let request = Request::get("/api/v1/events").header("cookie", &vera);
     let request = request.header("last-event-id", "99999999").body(Body::empty()).unwrap();
-    let answer = site.router.clone().oneshot(request).await.unwrap();
-    let mut stream = answer.into_body().into_data_stream();
+    let response = site.router.clone().oneshot(request).await.unwrap();
+    let mut stream = response.into_body().into_data_stream();
     let mut text = String::new();
-    let told = async {
+    let received = async {
         while !text.contains(r#""topics":["*"]"#) {
             text.push_str(&String::from_utf8_lossy(&stream.next().await.unwrap().unwrap()));
         }
     };
-    tokio::time::timeout(watchkeep_store::testing::PATIENCE, told).await.expect("told in time");
+    tokio::time::timeout(watchkeep_store::testing::PATIENCE, received).await.expect("told in time");
 }
 
 #[tokio::test]
@@ -213,24 +217,24 @@ async fn schemas_and_the_document_are_served() {
 }
 
 #[tokio::test]
-async fn the_manual_is_the_portals_page_for_everybody_and_codes_have_their_own() {
+async fn the_manual_is_the_public_portal_page_and_codes_have_their_own_pages() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let read = async |path: &str| {
-        let answer = site.call(&vera, "GET", path, Value::Null).await;
-        (answer.status, String::from_utf8_lossy(&answer.body).into_owned())
+        let response = site.call(&vera, "GET", path, Value::Null).await;
+        (response.status, String::from_utf8_lossy(&response.body).into_owned())
     };
     let (_, code) = read("/help/WK-2030").await;
     assert!(code.contains("No quorum"), "{code}");
     let (_, all) = read("/help/codes").await;
     assert!(all.contains("<a href=\"WK-2030\">"), "{all}");
     assert_eq!(read("/help/install").await.0, StatusCode::NOT_FOUND);
-    // Signed in or not: where it is, one can sign in.
+    // The page is the same with and without a session; it offers the sign-in.
     let (status, page) = read("/help?page=install").await;
-    let nobody = Request::get("/help").body(Body::empty()).unwrap();
-    let nobody = send(&site.router, nobody).await;
-    assert_eq!((status, nobody.status), (StatusCode::OK, StatusCode::OK));
-    for page in [page.as_bytes(), nobody.body.as_slice()] {
+    let anonymous = Request::get("/help").body(Body::empty()).unwrap();
+    let anonymous = send(&site.router, anonymous).await;
+    assert_eq!((status, anonymous.status), (StatusCode::OK, StatusCode::OK));
+    for page in [page.as_bytes(), anonymous.body.as_slice()] {
         assert!(page.starts_with(b"<!doctype html>") || page.starts_with(b"<!DOCTYPE html>"));
         assert!(!String::from_utf8_lossy(page).contains("WK-2030"));
     }

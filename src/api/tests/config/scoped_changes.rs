@@ -1,4 +1,4 @@
-//! What somebody who has one project may change.
+//! What a user who is confined to one project may change.
 
 use crate::tests::{tenants::*, *};
 use serde_json::json;
@@ -7,7 +7,7 @@ use watchkeep_model::{Kind, spec::RoleName};
 #[tokio::test]
 async fn a_developer_changes_what_is_in_scope_and_nothing_else() {
     let tenants = Tenants::new().await;
-    let before = whole(&tenants);
+    let before = all_objects(&tenants);
     let rules = |project: &str| json!({"project": project, "rules": [{"alert": "Mine", "expr": "up == 0 or absent(up{project=\"bank\"})"}]});
     let bank_rules = named(Kind::RuleGroup, CANARY);
     for (path, spec, status) in [
@@ -36,30 +36,30 @@ async fn a_developer_changes_what_is_in_scope_and_nothing_else() {
             403,
         ),
     ] {
-        let answer = tenants.put(&path, spec).await;
+        let response = tenants.put(&path, spec).await;
         assert_eq!(
-            answer.status.as_u16(),
+            response.status.as_u16(),
             status,
             "{path}: {}",
-            String::from_utf8_lossy(&answer.body)
+            String::from_utf8_lossy(&response.body)
         );
     }
     for kind in [Kind::RuleGroup, Kind::Silence, Kind::Target, Kind::Route, Kind::User] {
         let path = format!("/api/v1/{}/{}", kind.plural(), named(kind, CANARY));
-        let answer = tenants.site.bearer(&tenants.developer, "DELETE", &path, Value::Null).await;
-        assert!(matches!(answer.status.as_u16(), 403 | 404), "{path}: {}", answer.status);
+        let response = tenants.site.bearer(&tenants.developer, "DELETE", &path, Value::Null).await;
+        assert!(matches!(response.status.as_u16(), 403 | 404), "{path}: {}", response.status);
     }
     let reverted = "/api/v1/history/30/revert?force=true";
-    let answer = tenants.site.bearer(&tenants.developer, "POST", reverted, Value::Null).await;
-    assert!(answer.status.is_client_error(), "{}", answer.status);
-    assert_eq!(before, whole(&tenants), "nothing has changed");
-    let asks = json!({"project": "shop", "rules": [{"alert": "Asks", "expr": "up == 0",
+    let response = tenants.site.bearer(&tenants.developer, "POST", reverted, Value::Null).await;
+    assert!(response.status.is_client_error(), "{}", response.status);
+    assert_eq!(before, all_objects(&tenants), "nothing has changed");
+    let with_query = json!({"project": "shop", "rules": [{"alert": "Asks", "expr": "up == 0",
         "annotations": {"summary": "{{ query \"up{project='bank'}\" | first | value }}"}}]});
-    let refused = tenants.put("/api/v1/rule-groups/mine", asks).await;
+    let refused = tenants.put("/api/v1/rule-groups/mine", with_query).await;
     assert_eq!(refused.status, 422, "{}", String::from_utf8_lossy(&refused.body));
     let path = refused.json()["errors"][0]["path"].clone();
     assert_eq!(path, "rule-group/mine/spec/rules/0/annotations/summary");
-    // To Go a comment, then an action that asks; a shorter comment would end before.
+    // Go reads a comment, then an action with a query. A parser that ends the comment early would see only a string.
     let hidden = r#"{{/*/}}{{ "*/}}{{ range query `up` }}{{ .Value }}{{ end }}" }}"#;
     for (labels, annotations) in
         [(json!({}), json!({ "summary": hidden })), (json!({ "department": "finance" }), json!({}))]
@@ -70,16 +70,16 @@ async fn a_developer_changes_what_is_in_scope_and_nothing_else() {
         let refused = tenants.put("/api/v1/rule-groups/mine", spec).await;
         assert_eq!(refused.status, 422, "{}", String::from_utf8_lossy(&refused.body));
     }
-    let made = tenants.put("/api/v1/rule-groups/mine", rules("shop")).await;
-    assert_eq!(made.status, 201, "{}", String::from_utf8_lossy(&made.body));
-    let expr = made.json()["spec"]["rules"][0]["expr"].as_str().unwrap().to_owned();
+    let created = tenants.put("/api/v1/rule-groups/mine", rules("shop")).await;
+    assert_eq!(created.status, 201, "{}", String::from_utf8_lossy(&created.body));
+    let expr = created.json()["spec"]["rules"][0]["expr"].as_str().unwrap().to_owned();
     assert_eq!(expr.matches(r#"project=~"shop""#).count(), 2, "confined as stored: {expr}");
-    let again = tenants.put("/api/v1/rule-groups/mine", made.json()["spec"].clone()).await;
-    assert_eq!(again.json()["spec"], made.json()["spec"], "confined once");
+    let again = tenants.put("/api/v1/rule-groups/mine", created.json()["spec"].clone()).await;
+    assert_eq!(again.json()["spec"], created.json()["spec"], "confined once");
     let mine =
         json!([{"name": "project", "value": "shop"}, {"name": "alertname", "value": "Mine"}]);
-    let made = tenants.put("/api/v1/silences/mine", silence(mine)).await;
-    assert_eq!(made.status, 201, "{}", String::from_utf8_lossy(&made.body));
+    let created = tenants.put("/api/v1/silences/mine", silence(mine)).await;
+    assert_eq!(created.status, 201, "{}", String::from_utf8_lossy(&created.body));
 }
 
 #[tokio::test]
@@ -102,13 +102,13 @@ async fn a_developers_change_confines_the_whole_group_and_keeps_its_other_fields
     assert_eq!(errors.as_array().map(Vec::len), Some(1), "{errors}");
     assert_eq!(errors[0]["path"], "rule-group/both/spec/rules/1/annotations/summary");
     rules[1]["annotations"]["summary"] = json!("down");
-    let made = tenants.put(path, group(&rules)).await;
-    assert_eq!(made.status, 200, "{}", String::from_utf8_lossy(&made.body));
-    let stored = made.json()["spec"]["rules"].clone();
+    let created = tenants.put(path, group(&rules)).await;
+    assert_eq!(created.status, 200, "{}", String::from_utf8_lossy(&created.body));
+    let stored = created.json()["spec"]["rules"].clone();
     assert_eq!((&stored[0], &stored[1]["labels"]), (&theirs[0], &theirs[1]["labels"]));
     assert_eq!(stored[1]["expr"], r#"up{project=~"shop"} == 0"#);
     assert_eq!(stored[2]["expr"], r#"load{project="shop"} > up{project=~"shop"}"#);
-    // What is touched has to keep to the scope.
+    // A rule that is changed must stay within the scope.
     rules[1]["annotations"]["summary"] = json!("{{ query `down` }}");
     let refused = tenants.put(path, group(&rules)).await;
     let errors = refused.json()["errors"].clone();
@@ -134,16 +134,16 @@ async fn a_developer_adds_rules_and_their_tests_at_once() {
         [("bank", "mine", 403), ("shop", &*theirs, 403), ("shop", "mine", 200)]
     {
         let body = batch(project, of);
-        let answer = tenants.site.bearer(&tenants.developer, "POST", "/api/v1/apply", body).await;
-        let told = String::from_utf8_lossy(&answer.body);
-        assert_eq!(answer.status, status, "rules of {project}, a test of {of}: {told}");
+        let response = tenants.site.bearer(&tenants.developer, "POST", "/api/v1/apply", body).await;
+        let notified = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, status, "rules of {project}, a test of {of}: {notified}");
     }
 }
 
 #[tokio::test]
-async fn what_may_not_be_seen_cannot_be_referred_to() {
+async fn a_hidden_object_cannot_be_referred_to() {
     let tenants = Tenants::new().await;
-    let operator = made_token(&tenants.site, "op", RoleName::Operator, &[MATCHER]).await;
+    let operator = create_token(&tenants.site, "op", RoleName::Operator, &[MATCHER]).await;
     let put = async |receiver: &str| {
         let spec = json!({"project": "shop", "receiver": receiver});
         let path = "/api/v1/routes/mine";
@@ -157,33 +157,34 @@ async fn what_may_not_be_seen_cannot_be_referred_to() {
 }
 
 #[tokio::test]
-async fn what_is_not_seen_is_deleted_like_what_is_not_there() {
+async fn deleting_a_hidden_object_looks_like_deleting_a_missing_one() {
     let tenants = Tenants::new().await;
     let delete = async |name: &str| {
         let batch = json!([{"kind": "rule-group", "name": name, "delete": true}]);
-        let mut said = Vec::new();
+        let mut responses = Vec::new();
         for query in ["", "?dry_run=true", "?partial=true"] {
             let path = format!("/api/v1/apply{query}");
-            let answer =
+            let response =
                 tenants.site.bearer(&tenants.developer, "POST", &path, batch.clone()).await;
-            let text = String::from_utf8_lossy(&answer.body).replace(name, "NAME");
-            said.push((answer.status, text));
+            let text = String::from_utf8_lossy(&response.body).replace(name, "NAME");
+            responses.push((response.status, text));
         }
         let batch = json!([{"kind": "rule-group", "name": name, "delete": true, "if_match": "7"}]);
         let path = "/api/v1/apply";
-        let answer = tenants.site.bearer(&tenants.developer, "POST", path, batch).await;
-        said.push((answer.status, answer.json()["detail"].to_string().replace(name, "NAME")));
-        said
+        let response = tenants.site.bearer(&tenants.developer, "POST", path, batch).await;
+        responses
+            .push((response.status, response.json()["detail"].to_string().replace(name, "NAME")));
+        responses
     };
-    let before = whole(&tenants);
+    let before = all_objects(&tenants);
     let hidden = delete(&named(Kind::RuleGroup, CANARY)).await;
     assert_eq!(hidden, delete("nothing-here").await);
     assert_eq!((hidden[0].0.as_u16(), hidden[3].0.as_u16()), (200, 412), "{hidden:?}");
-    assert_eq!(before, whole(&tenants), "nothing has changed");
+    assert_eq!(before, all_objects(&tenants), "nothing has changed");
 }
 
 #[tokio::test]
-async fn rules_of_a_scope_do_not_run_all_the_time_nor_write_books() {
+async fn scoped_rules_have_a_minimum_interval_and_a_size_limit() {
     let tenants = Tenants::new().await;
     let put = async |interval: &str, text: String| {
         let rule = json!({"alert": "A", "expr": "up == 0", "annotations": {"summary": text}});
@@ -204,7 +205,7 @@ async fn rules_of_a_scope_do_not_run_all_the_time_nor_write_books() {
 #[tokio::test]
 async fn a_batch_is_refused_with_the_invalid_fields_of_all_its_objects() {
     let tenants = Tenants::new().await;
-    let before = whole(&tenants);
+    let before = all_objects(&tenants);
     let group = |name: &str, spec: Value| json!({"kind": "rule-group", "name": name, "spec": spec});
     let rules = json!([{"alert": "A", "expr": "up == 0"}]);
     let mut batch = vec![
@@ -218,8 +219,8 @@ async fn a_batch_is_refused_with_the_invalid_fields_of_all_its_objects() {
     let errors = problem["errors"].as_array().unwrap();
     let paths: Vec<_> = errors.iter().map(|error| error["path"].as_str().unwrap()).collect();
     assert_eq!(paths, ["rule-group/fast/spec/interval", "rule-group/claims/spec/labels/owner"]);
-    // A forbidden object decides, wherever it stands.
+    // A forbidden object takes precedence, wherever it is in the batch.
     batch.push(group("theirs", json!({"project": "bank", "rules": rules})));
     assert_eq!(apply(json!(batch)).await.status, StatusCode::FORBIDDEN);
-    assert_eq!(whole(&tenants), before);
+    assert_eq!(all_objects(&tenants), before);
 }

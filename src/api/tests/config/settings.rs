@@ -48,7 +48,7 @@ async fn settings_that_leave_out_storage_and_keys_keep_them_and_name_what_is_res
     assert!(has_warning(&done, "no longer contains"), "{done}");
     assert_eq!(stored(&site)["storage"], storage);
 
-    // Who names the revision has read what they leave out.
+    // A client that gives the revision has read the fields that it leaves out.
     let mut edited = settings(no_keys.clone());
     let revision = site.store.state().get(Kind::Settings, "default").unwrap().revision;
     edited["if_match"] = revision.to_string().into();

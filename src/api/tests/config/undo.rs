@@ -1,26 +1,26 @@
-//! Changes found again, compared and taken back.
+//! Searching, comparing and reverting changes.
 
-use super::writes::{SHOP, apply, with};
+use super::writes::{SHOP, apply, put_or_delete};
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 
 #[tokio::test]
-async fn a_revert_undoes_a_revision_unless_somebody_went_on() {
+async fn a_revert_undoes_a_revision_unless_the_object_has_changed_since() {
     let site = site().await;
     let olga = site.cookie("olga").await;
-    let made = with(&site, &olga, SHOP, &[], json!({"title": "one"})).await;
-    let changed = with(&site, &olga, SHOP, &[], json!({"title": "two"})).await;
-    let path = |answer: &TestResponse| {
-        format!("/api/v1/history/{}/revert", answer.json()["revision"].as_str().unwrap())
+    let created = put_or_delete(&site, &olga, SHOP, &[], json!({"title": "one"})).await;
+    let changed = put_or_delete(&site, &olga, SHOP, &[], json!({"title": "two"})).await;
+    let path = |response: &TestResponse| {
+        format!("/api/v1/history/{}/revert", response.json()["revision"].as_str().unwrap())
     };
-    let conflict = site.call(&olga, "POST", &path(&made), Value::Null).await;
+    let conflict = site.call(&olga, "POST", &path(&created), Value::Null).await;
     assert_eq!(conflict.status, StatusCode::PRECONDITION_FAILED);
     let undone = site.call(&olga, "POST", &path(&changed), Value::Null).await;
     assert_eq!(undone.status, StatusCode::OK, "{}", String::from_utf8_lossy(&undone.body));
     let now = site.call(&olga, "GET", SHOP, Value::Null).await;
     assert_eq!(now.json()["spec"]["title"], "one");
-    let forced = format!("{}?force=true", path(&made));
+    let forced = format!("{}?force=true", path(&created));
     assert_eq!(site.call(&olga, "POST", &forced, Value::Null).await.status, StatusCode::OK);
     assert_eq!(site.call(&olga, "GET", SHOP, Value::Null).await.status, StatusCode::NOT_FOUND);
     assert_eq!(
@@ -30,13 +30,13 @@ async fn a_revert_undoes_a_revision_unless_somebody_went_on() {
 }
 
 #[tokio::test]
-async fn two_revisions_are_compared_by_what_differs_in_the_end() {
+async fn comparing_two_revisions_shows_the_net_difference() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let mut revisions = Vec::new();
     for title in ["one", "two", "three"] {
-        let answer = with(&site, &olga, SHOP, &[], json!({"title": title})).await;
-        revisions.push(answer.json()["revision"].as_str().unwrap().to_owned());
+        let response = put_or_delete(&site, &olga, SHOP, &[], json!({"title": title})).await;
+        revisions.push(response.json()["revision"].as_str().unwrap().to_owned());
     }
     for (from, against) in [(0, 2), (2, 0)] {
         let (from, against) = (&revisions[from], &revisions[against]);
@@ -53,15 +53,15 @@ async fn two_revisions_are_compared_by_what_differs_in_the_end() {
 }
 
 #[tokio::test]
-async fn one_change_of_a_revision_is_undone_after_a_look_and_the_undo_too() {
+async fn one_object_of_a_revision_is_reverted_after_a_dry_run_and_the_revert_too() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let both = json!([
         {"kind": "project", "name": "one", "spec": {"title": "1"}},
         {"kind": "project", "name": "two", "spec": {"title": "2"}},
     ]);
-    let made = apply(&site, &olga, "", "application/json", &both.to_string()).await;
-    let revision = made.json()["index"].as_str().unwrap().to_owned();
+    let created = apply(&site, &olga, "", "application/json", &both.to_string()).await;
+    let revision = created.json()["index"].as_str().unwrap().to_owned();
     let path = format!("/api/v1/history/{revision}/revert?kind=project&name=two");
     let dry = site.call(&olga, "POST", &format!("{path}&dry_run=true"), Value::Null).await.json();
     assert_eq!((dry["dry_run"].as_bool(), dry["revision"].as_str()), (Some(true), None));
@@ -91,8 +91,8 @@ async fn history_is_found_by_kind_author_and_any_text_page_by_page() {
         let path = format!("/api/v1/projects/p{n}");
         let why = ("x-wk-why", if n == 3 { "the%20third" } else { "" });
         let spec = json!({"title": format!("Number {n}")});
-        let answer = with(&site, &olga, &path, &[why], spec).await;
-        assert!(answer.status.is_success(), "{}", String::from_utf8_lossy(&answer.body));
+        let response = put_or_delete(&site, &olga, &path, &[why], spec).await;
+        assert!(response.status.is_success(), "{}", String::from_utf8_lossy(&response.body));
     }
     let names = async |query: &str| -> Vec<String> {
         let path = format!("/api/v1/history{query}");

@@ -13,7 +13,7 @@ use watchkeep_web::{change::request_id, testing::site::*};
 
 pub(super) const SHOP: &str = "/api/v1/projects/shop";
 
-pub(super) async fn with(
+pub(super) async fn put_or_delete(
     site: &Site,
     cookie: &str,
     path: &str,
@@ -40,40 +40,50 @@ pub(super) async fn with(
 async fn an_object_is_created_replaced_left_alone_and_deleted() {
     let site = site().await;
     let olga = site.cookie("olga").await;
-    let made =
-        with(&site, &olga, SHOP, &[("x-wk-why", "new%20shop")], json!({"title": "Shop"})).await;
-    assert_eq!(made.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&made.body));
+    let created =
+        put_or_delete(&site, &olga, SHOP, &[("x-wk-why", "new%20shop")], json!({"title": "Shop"}))
+            .await;
+    assert_eq!(created.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&created.body));
     assert_eq!(
-        (made.json()["by"].as_str(), made.json()["kind"].as_str()),
+        (created.json()["by"].as_str(), created.json()["kind"].as_str()),
         (Some("olga"), Some("project"))
     );
-    assert_eq!(made.header("x-wk-index"), made.json()["revision"].as_str().unwrap());
-    let same = with(&site, &olga, SHOP, &[], json!({"title": "Shop"})).await;
-    assert_eq!((same.status, same.header("etag")), (StatusCode::OK, made.header("etag")));
-    let other = with(&site, &olga, SHOP, &[], json!({"title": "Shop!"})).await;
+    assert_eq!(created.header("x-wk-index"), created.json()["revision"].as_str().unwrap());
+    let same = put_or_delete(&site, &olga, SHOP, &[], json!({"title": "Shop"})).await;
+    assert_eq!((same.status, same.header("etag")), (StatusCode::OK, created.header("etag")));
+    let other = put_or_delete(&site, &olga, SHOP, &[], json!({"title": "Shop!"})).await;
     assert_eq!(other.status, StatusCode::OK);
-    assert_ne!(other.header("etag"), made.header("etag"));
+    assert_ne!(other.header("etag"), created.header("etag"));
     let history =
         site.call(&olga, "GET", "/api/v1/history?kind=project&name=shop", Value::Null).await;
     assert_eq!(history.json()["items"][1]["why"], "new shop");
-    assert_eq!(with(&site, &olga, SHOP, &[], Value::Null).await.status, StatusCode::NO_CONTENT);
-    assert_eq!(with(&site, &olga, SHOP, &[], Value::Null).await.status, StatusCode::NOT_FOUND);
+    assert_eq!(
+        put_or_delete(&site, &olga, SHOP, &[], Value::Null).await.status,
+        StatusCode::NO_CONTENT
+    );
+    assert_eq!(
+        put_or_delete(&site, &olga, SHOP, &[], Value::Null).await.status,
+        StatusCode::NOT_FOUND
+    );
 }
 
 #[tokio::test]
 async fn a_lost_update_is_refused_with_both_revisions() {
     let site = site().await;
     let olga = site.cookie("olga").await;
-    let first = with(&site, &olga, SHOP, &[("if-none-match", "*")], json!({})).await;
+    let first = put_or_delete(&site, &olga, SHOP, &[("if-none-match", "*")], json!({})).await;
     let tag = first.header("etag").to_owned();
-    let again = with(&site, &olga, SHOP, &[("if-none-match", "*")], json!({"title": "x"})).await;
+    let again =
+        put_or_delete(&site, &olga, SHOP, &[("if-none-match", "*")], json!({"title": "x"})).await;
     assert_eq!(
         (again.status, again.json()["code"].as_str()),
         (StatusCode::CONFLICT, Some("WK-2008"))
     );
-    let second = with(&site, &olga, SHOP, &[("if-match", &tag)], json!({"title": "mine"})).await;
+    let second =
+        put_or_delete(&site, &olga, SHOP, &[("if-match", &tag)], json!({"title": "mine"})).await;
     assert_eq!(second.status, StatusCode::OK);
-    let late = with(&site, &olga, SHOP, &[("if-match", &tag)], json!({"title": "theirs"})).await;
+    let late =
+        put_or_delete(&site, &olga, SHOP, &[("if-match", &tag)], json!({"title": "theirs"})).await;
     assert_eq!(
         (late.status, late.json()["code"].as_str()),
         (StatusCode::PRECONDITION_FAILED, Some("WK-2009"))
@@ -82,29 +92,32 @@ async fn a_lost_update_is_refused_with_both_revisions() {
     for tag in [&tag, second.header("etag")] {
         assert!(detail.contains(tag.trim_matches('"')), "{detail}");
     }
-    let delete = with(&site, &olga, SHOP, &[("if-match", &tag)], Value::Null).await;
+    let delete = put_or_delete(&site, &olga, SHOP, &[("if-match", &tag)], Value::Null).await;
     assert_eq!(delete.status, StatusCode::PRECONDITION_FAILED);
     assert_eq!(
-        with(&site, &olga, SHOP, &[("if-match", "x")], json!({})).await.status,
+        put_or_delete(&site, &olga, SHOP, &[("if-match", "x")], json!({})).await.status,
         StatusCode::BAD_REQUEST
     );
 }
 
 #[tokio::test]
-async fn a_repeated_request_with_the_same_key_is_done_once_and_answered_alike() {
+async fn a_repeated_request_with_the_same_key_is_applied_once_and_gets_the_same_response() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let headers = [("idempotency-key", "k1"), ("if-none-match", "*")];
-    let first = with(&site, &olga, SHOP, &headers, json!({})).await;
-    let repeated = with(&site, &olga, SHOP, &headers, json!({})).await;
+    let first = put_or_delete(&site, &olga, SHOP, &headers, json!({})).await;
+    let repeated = put_or_delete(&site, &olga, SHOP, &headers, json!({})).await;
     assert!(first.status.is_success() && repeated.status.is_success(), "{}", repeated.status);
     assert_eq!(first.header("x-wk-index"), repeated.header("x-wk-index"));
     let other_key = [("idempotency-key", "k2"), ("if-none-match", "*")];
-    assert_eq!(with(&site, &olga, SHOP, &other_key, json!({})).await.status, StatusCode::CONFLICT);
+    assert_eq!(
+        put_or_delete(&site, &olga, SHOP, &other_key, json!({})).await.status,
+        StatusCode::CONFLICT
+    );
     let delete = [("idempotency-key", "k3")];
     for _ in 0..2 {
         assert_eq!(
-            with(&site, &olga, SHOP, &delete, Value::Null).await.status,
+            put_or_delete(&site, &olga, SHOP, &delete, Value::Null).await.status,
             StatusCode::NO_CONTENT
         );
     }
@@ -115,11 +128,11 @@ async fn a_repeated_request_finds_what_its_second_attempt_wrote() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let department = "/api/v1/departments/sales";
-    assert!(with(&site, &olga, department, &[], json!({})).await.status.is_success());
-    // The first attempt has met a department that was gone for a moment, and failed for good.
+    assert!(put_or_delete(&site, &olga, department, &[], json!({})).await.status.is_success());
+    // The first attempt ran while the department was briefly missing, and its failure is recorded.
     let nobody = Key { kind: Kind::Project, name: "nobody".parse().unwrap() };
     let failed = Command {
-        request: keyed(&["olga", "PUT", SHOP, "k1"]),
+        request: request_id(&["olga", "PUT", SHOP, "k1"]),
         actor: "olga".to_owned(),
         why: String::new(),
         at: UnixMs(1),
@@ -130,35 +143,36 @@ async fn a_repeated_request_finds_what_its_second_attempt_wrote() {
     assert!(matches!(failed, Err(WriteError::Precondition(_))), "{failed:?}");
     let headers = [("idempotency-key", "k1"), ("if-none-match", "*")];
     let spec = json!({"department": "sales"});
-    let first = with(&site, &olga, SHOP, &headers, spec.clone()).await;
+    let first = put_or_delete(&site, &olga, SHOP, &headers, spec.clone()).await;
     assert_eq!(first.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&first.body));
-    let repeated = with(&site, &olga, SHOP, &headers, spec).await;
+    let repeated = put_or_delete(&site, &olga, SHOP, &headers, spec).await;
     assert!(repeated.status.is_success(), "{}", String::from_utf8_lossy(&repeated.body));
     assert_eq!(first.header("x-wk-index"), repeated.header("x-wk-index"));
 }
 
 #[tokio::test]
-async fn a_write_is_answered_with_what_it_wrote_not_with_what_somebody_wrote_since() {
+async fn a_repeated_write_returns_what_it_wrote_not_a_later_version() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let key = [("idempotency-key", "k1")];
-    let first = with(&site, &olga, SHOP, &key, json!({"title": "mine"})).await;
-    let other = with(&site, &olga, SHOP, &[], json!({"title": "theirs"})).await;
+    let first = put_or_delete(&site, &olga, SHOP, &key, json!({"title": "mine"})).await;
+    let other = put_or_delete(&site, &olga, SHOP, &[], json!({"title": "theirs"})).await;
     assert_ne!(first.header("etag"), other.header("etag"));
-    let repeated = with(&site, &olga, SHOP, &key, json!({"title": "mine"})).await;
+    let repeated = put_or_delete(&site, &olga, SHOP, &key, json!({"title": "mine"})).await;
     assert_eq!(repeated.header("etag"), first.header("etag"));
     assert_eq!(repeated.json()["spec"]["title"], "mine");
-    let shown = with(&site, &olga, SHOP, &[("if-match", first.header("etag"))], json!({})).await;
-    assert_eq!(shown.status, StatusCode::PRECONDITION_FAILED);
+    let stale =
+        put_or_delete(&site, &olga, SHOP, &[("if-match", first.header("etag"))], json!({})).await;
+    assert_eq!(stale.status, StatusCode::PRECONDITION_FAILED);
 }
 
 #[tokio::test]
-async fn what_is_wrong_is_said_with_path_and_code_and_changes_nothing() {
+async fn errors_have_a_path_and_a_code_and_change_nothing() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let before = site.store.state().index;
     let rules = json!({"project": "none", "rules": [{"alert": "A", "expr": "rate(x["}]});
-    let refused = with(&site, &olga, "/api/v1/rule-groups/web", &[], rules).await;
+    let refused = put_or_delete(&site, &olga, "/api/v1/rule-groups/web", &[], rules).await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
     let problem = refused.json();
     let codes: Vec<&str> =
@@ -183,9 +197,9 @@ async fn what_is_wrong_is_said_with_path_and_code_and_changes_nothing() {
             .header("origin", "http://a")
             .header("x-wk-request", "1")
             .header("content-type", "application/json");
-        let answer = send(&site.router, request.body(Body::from(text.clone())).unwrap()).await;
-        assert_eq!(answer.status, status, "{text}: {}", String::from_utf8_lossy(&answer.body));
-        assert!(answer.json()["code"].as_str().unwrap().starts_with("WK-"), "{text}");
+        let response = send(&site.router, request.body(Body::from(text.clone())).unwrap()).await;
+        assert_eq!(response.status, status, "{text}: {}", String::from_utf8_lossy(&response.body));
+        assert!(response.json()["code"].as_str().unwrap().starts_with("WK-"), "{text}");
     }
     assert_eq!(site.store.state().index, before);
 }
@@ -217,14 +231,14 @@ async fn other_media_types_and_bodies_too_large_are_refused() {
 }
 
 #[tokio::test]
-async fn what_others_refer_to_stays_and_the_referrers_are_named() {
+async fn a_referenced_object_cannot_be_deleted_and_the_referrers_are_named() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     site.put(Kind::Project, "shop", json!({})).await;
     site.put(Kind::ScrapeJob, "node", json!({})).await;
     site.put(Kind::Target, "t1", json!({"job": "node", "project": "shop", "targets": ["a:1"]}))
         .await;
-    let refused = with(&site, &olga, SHOP, &[], Value::Null).await;
+    let refused = put_or_delete(&site, &olga, SHOP, &[], Value::Null).await;
     assert_eq!(
         (refused.status, refused.json()["code"].as_str()),
         (StatusCode::CONFLICT, Some("WK-1011"))
@@ -249,41 +263,47 @@ pub(super) async fn apply(
 }
 
 #[tokio::test]
-async fn nobody_changes_more_than_their_role_allows_also_not_in_a_batch() {
+async fn roles_are_enforced_in_batches_too() {
     let site = site().await;
     let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
-    assert_eq!(with(&site, &vera, SHOP, &[], json!({})).await.status, StatusCode::FORBIDDEN);
+    assert_eq!(
+        put_or_delete(&site, &vera, SHOP, &[], json!({})).await.status,
+        StatusCode::FORBIDDEN
+    );
     let user = json!({"kind": "user", "name": "eve", "spec": {"role": "admin"}}).to_string();
     let settings = json!({"kind": "settings", "name": "default", "spec": {}}).to_string();
     for text in [&user, &settings] {
         for query in ["", "?dry_run=true", "?partial=true"] {
-            let answer = apply(&site, &olga, query, "application/json", text).await;
-            assert_eq!(answer.status, StatusCode::FORBIDDEN, "{query} {text}");
+            let response = apply(&site, &olga, query, "application/json", text).await;
+            assert_eq!(response.status, StatusCode::FORBIDDEN, "{query} {text}");
         }
     }
     let admin = site.cookie("admin").await;
     let token = json!({"kind": "token", "name": "t", "spec": {"role": "admin"}}).to_string();
-    let answer = apply(&site, &admin, "", "application/json", &token).await;
+    let response = apply(&site, &admin, "", "application/json", &token).await;
     assert_eq!(
-        (answer.status, answer.json()["code"].as_str()),
+        (response.status, response.json()["code"].as_str()),
         (StatusCode::UNPROCESSABLE_ENTITY, Some("WK-2011"))
     );
 }
 
 #[tokio::test]
-async fn an_account_made_anew_does_not_inherit_the_old_password() {
+async fn a_recreated_account_does_not_inherit_the_old_password() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let vera = site.cookie("vera").await;
     let path = "/api/v1/users/vera";
-    assert_eq!(with(&site, &admin, path, &[], Value::Null).await.status, StatusCode::NO_CONTENT);
     assert_eq!(
-        with(&site, &admin, path, &[], json!({"role": "viewer"})).await.status,
+        put_or_delete(&site, &admin, path, &[], Value::Null).await.status,
+        StatusCode::NO_CONTENT
+    );
+    assert_eq!(
+        put_or_delete(&site, &admin, path, &[], json!({"role": "viewer"})).await.status,
         StatusCode::CREATED
     );
     assert_eq!(site.sign_in("vera", PASSWORD, "10.0.0.1").await.status, StatusCode::UNAUTHORIZED);
     let old = site.call(&vera, "GET", "/api/v1/session", Value::Null).await;
     assert_eq!(old.status, StatusCode::UNAUTHORIZED);
-    let own = with(&site, &admin, "/api/v1/users/admin", &[], Value::Null).await;
+    let own = put_or_delete(&site, &admin, "/api/v1/users/admin", &[], Value::Null).await;
     assert_eq!(own.status, StatusCode::FORBIDDEN);
 }

@@ -1,20 +1,20 @@
 //! `/v1` as clients of Consul use it, and the same targets as HTTP service discovery.
 
 use crate::testing::site;
-use crate::tests::{tenants::made_token, *};
+use crate::tests::{tenants::create_token, *};
 use serde_json::json;
 use watchkeep_model::{Kind, observed::ProcessState, spec::RoleName};
 use watchkeep_web::testing::site::*;
 
-/// As clients send it: with their own header, and a body without a type.
-async fn ask(site: &Site, token: &str, method: &str, path: &str, body: Value) -> TestResponse {
+/// Sends a request as Consul clients do: with their token header, and a body without a content type.
+async fn request(site: &Site, token: &str, method: &str, path: &str, body: Value) -> TestResponse {
     let request = Request::builder().method(method).uri(path).header("x-consul-token", token);
     let body = if body.is_null() { Body::empty() } else { Body::from(body.to_string()) };
     send(&site.router, request.body(body).unwrap()).await
 }
 
-fn text(answer: &TestResponse) -> String {
-    format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
+fn text(response: &TestResponse) -> String {
+    format!("{} {}", response.status, String::from_utf8_lossy(&response.body))
 }
 
 async fn shop() -> (Site, String) {
@@ -26,7 +26,7 @@ async fn shop() -> (Site, String) {
     site.put(Kind::ScrapeJob, "ledger", json!({"metrics_path": "/of-bank"})).await;
     let ledger = json!({"job": "ledger", "project": "bank", "targets": ["10.0.0.9:1"]});
     site.put(Kind::Target, "ledger", ledger).await;
-    let token = made_token(&site, "ci", RoleName::Operator, &["project=\"shop\""]).await;
+    let token = create_token(&site, "ci", RoleName::Operator, &["project=\"shop\""]).await;
     (site, token)
 }
 
@@ -37,8 +37,8 @@ async fn a_service_is_a_target_of_the_tokens_project() {
         "Meta": {"rack": "r1"}, "Check": {"TTL": "60s"}});
     let register = "/v1/agent/service/register";
     for _ in 0..2 {
-        let made = ask(&site, &token, "PUT", register, web.clone()).await;
-        assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+        let created = request(&site, &token, "PUT", register, web.clone()).await;
+        assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     }
     let state = site.store.state();
     let target = state.get(Kind::Target, "web-1").unwrap();
@@ -46,10 +46,10 @@ async fn a_service_is_a_target_of_the_tokens_project() {
         "labels": {"rack": "r1"}});
     assert_eq!(*target.spec, spec);
 
-    // What belongs to others is not there.
-    let services = ask(&site, &token, "GET", "/v1/catalog/services", Value::Null).await;
+    // Other projects' services are hidden.
+    let services = request(&site, &token, "GET", "/v1/catalog/services", Value::Null).await;
     assert_eq!(services.json(), json!({"web": ["a"]}));
-    let none = ask(&site, &token, "GET", "/v1/catalog/service/ledger", Value::Null).await;
+    let none = request(&site, &token, "GET", "/v1/catalog/service/ledger", Value::Null).await;
     assert_eq!(none.json(), json!([]));
     let sd = site.bearer(&token, "GET", "/api/v1/sd/web", Value::Null).await.json();
     let labels = json!({"rack": "r1", "project": "shop"});
@@ -58,49 +58,50 @@ async fn a_service_is_a_target_of_the_tokens_project() {
     assert_eq!(others.json(), json!([]));
 
     let passing = "/v1/health/service/web?passing";
-    assert_eq!(ask(&site, &token, "GET", passing, Value::Null).await.json(), json!([]));
+    assert_eq!(request(&site, &token, "GET", passing, Value::Null).await.json(), json!([]));
     let pass = "/v1/agent/check/pass/service:web%201?note=good";
-    assert_eq!(ask(&site, &token, "PUT", pass, Value::Null).await.status, StatusCode::OK);
-    let found = ask(&site, &token, "GET", passing, Value::Null).await.json();
+    assert_eq!(request(&site, &token, "PUT", pass, Value::Null).await.status, StatusCode::OK);
+    let found = request(&site, &token, "GET", passing, Value::Null).await.json();
     assert_eq!(
         (&found[0]["Service"]["ID"], &found[0]["Checks"][0]["Output"]),
         (&json!("web 1"), &json!("good"))
     );
 
     let deregister = "/v1/agent/service/deregister/web%201";
-    assert_eq!(ask(&site, &token, "PUT", deregister, Value::Null).await.status, StatusCode::OK);
-    let again = ask(&site, &token, "PUT", deregister, Value::Null).await;
+    assert_eq!(request(&site, &token, "PUT", deregister, Value::Null).await.status, StatusCode::OK);
+    let again = request(&site, &token, "PUT", deregister, Value::Null).await;
     assert!(text(&again).contains("404 Not Found Unknown service ID"), "{}", text(&again));
 }
 
 #[tokio::test]
-async fn two_that_register_at_the_same_moment_are_both_there() {
+async fn two_concurrent_registrations_both_succeed() {
     let (site, _) = shop().await;
-    let token = made_token(&site, "ops", RoleName::Operator, &[]).await;
+    let token = create_token(&site, "ops", RoleName::Operator, &[]).await;
     let register = async |id: &str, port: u16| {
         let body = json!({"ID": id, "Name": "cache", "Address": "10.0.0.5", "Port": port,
             "Meta": {"project": "shop"}});
-        ask(&site, &token, "PUT", "/v1/agent/service/register", body).await
+        request(&site, &token, "PUT", "/v1/agent/service/register", body).await
     };
     // Both ids make the same name.
     let (one, other) = tokio::join!(register("a b", 1), register("a-b", 2));
     assert_eq!([one.status, other.status], [StatusCode::OK; 2], "{} {}", text(&one), text(&other));
-    let found = ask(&site, &token, "GET", "/v1/catalog/service/cache", Value::Null).await.json();
+    let found =
+        request(&site, &token, "GET", "/v1/catalog/service/cache", Value::Null).await.json();
     assert_eq!(found.as_array().unwrap().len(), 2, "{found}");
 }
 
 #[tokio::test]
-async fn a_new_service_brings_its_job_and_uses_none_that_has_settings_for_others() {
+async fn a_new_service_creates_its_job_and_cannot_use_one_with_settings() {
     let (site, token) = shop().await;
     let register = async |id: &str, name: &str| {
         let body = json!({"ID": id, "Name": name, "Address": "10.0.0.5", "Port": 80});
-        ask(&site, &token, "PUT", "/v1/agent/service/register", body).await
+        request(&site, &token, "PUT", "/v1/agent/service/register", body).await
     };
     // Its instances start at the same moment.
     let (one, two, three) =
         tokio::join!(register("q1", "queue"), register("q2", "queue"), register("q3", "queue"));
-    for made in [one, two, three] {
-        assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    for created in [one, two, three] {
+        assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     }
     let state = site.store.state();
     assert_eq!(*state.get(Kind::ScrapeJob, "queue").unwrap().spec, json!({}));
@@ -118,90 +119,90 @@ async fn a_new_service_brings_its_job_and_uses_none_that_has_settings_for_others
 }
 
 #[tokio::test]
-async fn a_check_is_found_whatever_it_is_called() {
+async fn a_check_is_found_by_its_own_or_its_generated_id() {
     let (site, token) = shop().await;
     let body = json!({"Name": "queue", "Address": "10.0.0.5", "Port": 80,
         "Checks": [{"CheckID": "alive", "TTL": "60s"}, {"TTL": "60s"}]});
-    let made = ask(&site, &token, "PUT", "/v1/agent/service/register", body).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    let created = request(&site, &token, "PUT", "/v1/agent/service/register", body).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     for (id, status) in [
         ("alive", StatusCode::OK),
         ("service:queue:2", StatusCode::OK),
         ("service:queue", StatusCode::NOT_FOUND),
     ] {
         let path = format!("/v1/agent/check/pass/{id}");
-        assert_eq!(ask(&site, &token, "PUT", &path, Value::Null).await.status, status, "{id}");
+        assert_eq!(request(&site, &token, "PUT", &path, Value::Null).await.status, status, "{id}");
     }
 }
 
 #[tokio::test]
-async fn refusals_are_consuls_own() {
+async fn errors_have_consuls_format() {
     let (site, token) = shop().await;
-    let unknown = ask(&site, "nobody", "GET", "/v1/catalog/services", Value::Null).await;
+    let unknown = request(&site, "nobody", "GET", "/v1/catalog/services", Value::Null).await;
     assert!(text(&unknown).starts_with("403 Forbidden Permission denied"), "{}", text(&unknown));
     assert!(unknown.header("content-type").starts_with("text/plain"));
     let body =
         json!({"Name": "web", "Address": "10.0.0.5", "Port": 80, "Meta": {"project": "bank"}});
-    let others = ask(&site, &token, "PUT", "/v1/agent/service/register", body).await;
+    let others = request(&site, &token, "PUT", "/v1/agent/service/register", body).await;
     assert!(text(&others).contains("Permission denied"), "{}", text(&others));
     // Clients would take 404 for "no such session".
-    let unserved = ask(&site, &token, "GET", "/v1/session/list", Value::Null).await;
+    let unserved = request(&site, &token, "GET", "/v1/session/list", Value::Null).await;
     assert_eq!(unserved.status, StatusCode::NOT_IMPLEMENTED, "{}", text(&unserved));
-    // Elsewhere that header means nothing.
-    let api = ask(&site, &token, "GET", "/api/v1/targets", Value::Null).await;
+    // Other routes ignore that header.
+    let api = request(&site, &token, "GET", "/api/v1/targets", Value::Null).await;
     assert_eq!(api.status, StatusCode::UNAUTHORIZED);
-    // Older clients have it in the address.
+    // Older clients send the token in the query.
     let path = format!("/v1/catalog/services?token={token}");
     let old = Request::builder().uri(path).body(Body::empty()).unwrap();
     assert_eq!(send(&site.router, old).await.status, StatusCode::OK);
 }
 
 #[tokio::test]
-async fn a_question_with_the_last_index_waits_for_a_change() {
+async fn a_blocking_query_waits_for_a_change() {
     let (site, token) = shop().await;
-    let first = ask(&site, &token, "GET", "/v1/catalog/service/web", Value::Null).await;
+    let first = request(&site, &token, "GET", "/v1/catalog/service/web", Value::Null).await;
     let index = first.header("x-consul-index").to_owned();
     let path = format!("/v1/catalog/service/web?index={index}&wait=10m");
-    let waiting = ask(&site, &token, "GET", &path, Value::Null);
+    let waiting = request(&site, &token, "GET", &path, Value::Null);
     let change = async {
         tokio::task::yield_now().await;
         let spec = json!({"job": "web", "project": "shop", "targets": ["10.0.0.5:80"]});
         site.put(Kind::Target, "new", spec).await;
     };
     let both = async { tokio::join!(waiting, change).0 };
-    let answer = tokio::time::timeout(watchkeep_store::testing::PATIENCE, both).await.unwrap();
-    assert_eq!(answer.json()[0]["ServiceID"], "new");
-    assert_ne!(answer.header("x-consul-index"), index);
+    let response = tokio::time::timeout(watchkeep_store::testing::PATIENCE, both).await.unwrap();
+    assert_eq!(response.json()[0]["ServiceID"], "new");
+    assert_ne!(response.header("x-consul-index"), index);
 }
 
 #[tokio::test]
-async fn what_services_report_is_news_of_their_health_and_not_of_the_catalogue() {
+async fn a_check_update_changes_the_health_index_but_not_the_catalogue_index() {
     let (site, token) = shop().await;
     let body = json!({"Name": "web", "Address": "10.0.0.5", "Port": 80, "Check": {"TTL": "60s"}});
-    let made = ask(&site, &token, "PUT", "/v1/agent/service/register", body).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    let created = request(&site, &token, "PUT", "/v1/agent/service/register", body).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     let index = async |path: &str| {
-        let answer = ask(&site, &token, "GET", path, Value::Null).await;
-        answer.header("x-consul-index").to_owned()
+        let response = request(&site, &token, "GET", path, Value::Null).await;
+        response.header("x-consul-index").to_owned()
     };
     let (services, health) = ("/v1/catalog/services", "/v1/health/service/web");
     let before = (index(services).await, index(health).await);
     for _ in 0..2 {
         let pass = "/v1/agent/check/pass/service:web";
-        assert_eq!(ask(&site, &token, "PUT", pass, Value::Null).await.status, StatusCode::OK);
+        assert_eq!(request(&site, &token, "PUT", pass, Value::Null).await.status, StatusCode::OK);
     }
     assert_eq!(index(services).await, before.0);
     assert_ne!(index(health).await, before.1);
 }
 
 async fn read(site: &Site, token: &str, path: &str) -> Value {
-    let response = ask(site, token, "GET", path, Value::Null).await;
+    let response = request(site, token, "GET", path, Value::Null).await;
     assert_eq!(response.status, StatusCode::OK, "{path}: {}", text(&response));
     response.json()
 }
 
 async fn write(site: &Site, token: &str, path: &str, body: Value) {
-    let response = ask(site, token, "PUT", path, body).await;
+    let response = request(site, token, "PUT", path, body).await;
     assert_eq!(response.status, StatusCode::OK, "{path}: {}", text(&response));
 }
 
@@ -213,13 +214,13 @@ async fn the_consul_service_of_the_move_in_cases_is_found_and_removed() {
     let body = std::fs::read(cases.join("move-in/15-consul-service.json")).unwrap();
     let site = site().await;
     site.put(Kind::Project, "site", json!({})).await;
-    let token = made_token(&site, "ops", RoleName::Operator, &[]).await;
+    let token = create_token(&site, "ops", RoleName::Operator, &[]).await;
     write(&site, &token, REGISTER, serde_json::from_slice(&body).unwrap()).await;
     let found = read(&site, &token, "/v1/health/service/TillService").await;
     assert_eq!(found[0]["Service"]["Service"], "TillService");
     assert_eq!(found[0]["Checks"][0]["Status"], "warning");
     let filtered =
-        ask(&site, &token, "GET", "/v1/agent/services?filter=Service==none", Value::Null).await;
+        request(&site, &token, "GET", "/v1/agent/services?filter=Service==none", Value::Null).await;
     assert_eq!(filtered.status, StatusCode::BAD_REQUEST);
     write(&site, &token, "/v1/agent/service/deregister/east/shop@till-1", Value::Null).await;
     assert_eq!(site.store.state().of(Kind::Target).count(), 0);
@@ -238,7 +239,7 @@ async fn no_list_ignores_filter_or_node_meta() {
     for route in lists {
         for (name, value) in [("filter", "Port==1"), ("node-meta", "rack:r1")] {
             let path = format!("{}?{name}={value}", route.path.replace(['{', '}', '*'], ""));
-            let response = text(&ask(&site, &token, "GET", &path, Value::Null).await);
+            let response = text(&request(&site, &token, "GET", &path, Value::Null).await);
             assert!(response.starts_with("400") && response.contains(name), "{path}: {response}");
         }
     }
@@ -283,12 +284,12 @@ async fn an_id_with_a_slash_works_on_every_route() {
     }
     assert_eq!(read(&site, &token, "/v1/health/service/WEB?passing").await[0]["Service"], one);
     let update = "/v1/agent/check/update/service:east/1";
-    let invalid = ask(&site, &token, "PUT", update, json!({"Status": "ok"})).await;
+    let invalid = request(&site, &token, "PUT", update, json!({"Status": "ok"})).await;
     assert_eq!(invalid.status, StatusCode::BAD_REQUEST);
     write(&site, &token, "/v1/agent/service/deregister/east%2F1", Value::Null).await;
     // The second belongs to another project.
     for path in ["/v1/agent/service/east/1", "/v1/agent/service/ledger"] {
-        assert_eq!(ask(&site, &token, "GET", path, Value::Null).await.status, 404, "{path}");
+        assert_eq!(request(&site, &token, "GET", path, Value::Null).await.status, 404, "{path}");
     }
     assert!(site.cluster.requests.lock().unwrap().is_empty(), "TTL checks need no Prometheus");
 }
@@ -320,7 +321,7 @@ async fn without_a_ttl_check_health_follows_the_scrape() {
 
     scrape(["up", "down"]);
     let passing = "/v1/health/service/web?passing";
-    let before = ask(&site, &token, "GET", passing, Value::Null).await;
+    let before = request(&site, &token, "GET", passing, Value::Null).await;
     assert_eq!(ids(&before), json!(["a"]));
     let checks = read(&site, &token, "/v1/agent/checks").await;
     let statuses: Value = checks
@@ -335,7 +336,7 @@ async fn without_a_ttl_check_health_follows_the_scrape() {
     // After a restart, Prometheus has not scraped the first one yet.
     scrape(["unknown", "up"]);
     let blocking = format!("{passing}&index={}&wait=3m", index(&before));
-    let after = ask(&site, &token, "GET", &blocking, Value::Null).await;
+    let after = request(&site, &token, "GET", &blocking, Value::Null).await;
     assert_eq!(ids(&after), json!(["a", "b"]));
     assert!(index(&after) > index(&before));
 }
@@ -351,7 +352,7 @@ async fn leader_nodes_and_datacenters_show_only_what_the_client_may_see() {
     let nodes = json!([{"Node": "10.0.0.5", "Address": "10.0.0.5", "Datacenter": name}]);
     assert_eq!(read(&site, &token, "/v1/catalog/nodes").await, nodes);
 
-    let viewer = made_token(&site, "viewer", RoleName::Viewer, &[]).await;
+    let viewer = create_token(&site, "viewer", RoleName::Viewer, &[]).await;
     let leader = read(&site, &viewer, "/v1/status/leader").await;
     assert!(leader.as_str().unwrap().starts_with("10.9.8.7:"), "{leader}");
     let anonymous = Request::get("/v1/status/leader").header("host", "mon.example:8420");

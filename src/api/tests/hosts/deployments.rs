@@ -1,4 +1,4 @@
-//! Exporters that come to many hosts: checked one by one, steered, undone.
+//! Deploying an exporter to many hosts: the checks of each host, and stopping, resuming and undoing.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -15,7 +15,7 @@ use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/exporters/mysql/deployment";
 
-/// `db-1` to `db-5`, the last of them full, and an exporter on the first.
+/// The hosts `db-1` to `db-5`. The first has an exporter, and the last a full disk.
 async fn fleet() -> Site {
     let site = site().await;
     let item = Item {
@@ -43,8 +43,8 @@ async fn fleet() -> Site {
             disks: vec![disk],
             ..Report::default()
         };
-        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
-        rows.push((Space::Host, agent, serde_json::to_vec(&kept)));
+        let stored = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        rows.push((Space::Host, agent, serde_json::to_vec(&stored)));
     }
     let rows = rows.into_iter();
     let rows = rows.map(|(space, key, row)| Change::PutRow(space, key.into(), row.unwrap().into()));
@@ -64,30 +64,30 @@ fn row(site: &Site) -> Option<(Revision, Deployment)> {
 }
 
 #[tokio::test]
-async fn every_host_is_checked_before_one_is_told() {
+async fn every_host_is_checked_before_any_is_changed() {
     let site = fleet().await;
     let olga = site.cookie("olga").await;
     let all = json!({"matchers": ["host=~\"db-.\""], "canary": 30, "wave": 40});
     let plan = site.call(&olga, "POST", &format!("{PATH}?dry_run=true"), all.clone()).await;
     assert_eq!(plan.status, StatusCode::OK, "{}", String::from_utf8_lossy(&plan.body));
     let plan = plan.json();
-    let seen: Vec<_> = plan["hosts"].as_array().unwrap().iter().collect();
-    let waves: Vec<_> = seen.iter().map(|it| (&it["host"], &it["wave"])).collect();
+    let planned: Vec<_> = plan["hosts"].as_array().unwrap().iter().collect();
+    let waves: Vec<_> = planned.iter().map(|it| (&it["host"], &it["wave"])).collect();
     let [db2, db3, db4, db5] = [2, 3, 4, 5].map(|n| json!(format!("db-{n}")));
     let (one, two) = (json!(1), json!(2));
     assert_eq!(waves, [(&db2, &one), (&db3, &two), (&db4, &two), (&db5, &Value::Null)]);
-    assert_eq!(seen[3]["obstacles"][0]["what"], "disk");
+    assert_eq!(planned[3]["obstacles"][0]["what"], "disk");
     assert_eq!((hosts(&site), row(&site)), (json!(["db-1"]), None));
 
-    // Somebody has to say that the full one may be left out.
+    // The full host is left out only on request.
     let refused = site.call(&olga, "POST", PATH, all.clone()).await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(refused.json()["errors"][0]["path"], "hosts/db-5");
-    for (odd, path) in
+    for (invalid, path) in
         [(json!({"hosts": ["x"]}), "hosts/0"), (json!({"matchers": ["x"]}), "matchers/0")]
     {
-        let answer = site.call(&olga, "POST", PATH, odd).await;
-        assert_eq!(answer.json()["errors"][0]["path"], path);
+        let response = site.call(&olga, "POST", PATH, invalid).await;
+        assert_eq!(response.json()["errors"][0]["path"], path);
     }
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     let lost = json!([{"metric": {"instance": "db-3"}, "value": [0, "0"]}]);
@@ -103,32 +103,32 @@ async fn every_host_is_checked_before_one_is_told() {
 }
 
 #[tokio::test]
-async fn it_begins_with_a_few_and_can_be_stopped_resumed_and_undone() {
+async fn a_deployment_starts_with_a_canary_and_can_be_stopped_resumed_and_undone() {
     let site = fleet().await;
     let olga = site.cookie("olga").await;
-    let wish = json!({"matchers": ["host=~\".+\""], "leave_out": true});
-    let begun = site.call(&olga, "POST", PATH, wish.clone()).await;
-    assert_eq!(begun.status, StatusCode::OK, "{}", String::from_utf8_lossy(&begun.body));
+    let request = json!({"matchers": ["host=~\".+\""], "leave_out": true});
+    let started = site.call(&olga, "POST", PATH, request.clone()).await;
+    assert_eq!(started.status, StatusCode::OK, "{}", String::from_utf8_lossy(&started.body));
     assert_eq!(hosts(&site), json!(["db-1", "db-2"]));
     let (_, deployment) = row(&site).unwrap();
     assert_eq!((deployment.hosts.len(), deployment.reached, &*deployment.by), (3, 1, "olga"));
-    assert_eq!(site.call(&olga, "POST", PATH, wish).await.status, StatusCode::CONFLICT);
+    assert_eq!(site.call(&olga, "POST", PATH, request).await.status, StatusCode::CONFLICT);
 
     let observed = async || {
         let one = site.call(&olga, "GET", "/api/v1/exporters/mysql", Value::Null).await;
         one.json()["observed"]["deployment"].clone()
     };
-    let steer = async |action: &str| {
+    let control = async |action: &str| {
         site.call(&olga, "POST", &format!("{PATH}/{action}"), Value::Null).await.status
     };
     for (action, phase) in [("stop", "stopped"), ("resume", "going")] {
-        assert_eq!(steer(action).await, StatusCode::NO_CONTENT);
+        assert_eq!(control(action).await, StatusCode::NO_CONTENT);
         let observed = observed().await;
         assert_eq!((&observed["phase"], &observed["total"]), (&json!(phase), &json!(3)));
     }
-    assert_eq!(steer("explode").await, StatusCode::NOT_FOUND);
-    assert_eq!(steer("undo").await, StatusCode::NO_CONTENT);
+    assert_eq!(control("explode").await, StatusCode::NOT_FOUND);
+    assert_eq!(control("undo").await, StatusCode::NO_CONTENT);
     assert_eq!((hosts(&site), row(&site)), (json!(["db-1"]), None));
-    assert_eq!(steer("resume").await, StatusCode::NOT_FOUND);
+    assert_eq!(control("resume").await, StatusCode::NOT_FOUND);
     assert_eq!(observed().await, Value::Null);
 }

@@ -1,8 +1,8 @@
-//! The addresses of jobs.
+//! The ping URLs of jobs.
 
 use crate::{
     testing::site,
-    tests::tenants::{CANARY, Tenants, whole},
+    tests::tenants::{CANARY, Tenants, all_objects},
 };
 use axum::{body::Body, http::Request};
 use serde_json::{Value, json};
@@ -112,7 +112,7 @@ async fn a_tenant_writes_only_the_jobs_of_its_project() {
     let tenants = Tenants::new().await;
     let job = |project: &str| json!({"project": project, "schedule": "1h"});
     let theirs = format!("/api/v1/jobs/{CANARY}-backup");
-    let before = whole(&tenants);
+    let before = all_objects(&tenants);
     let refused = [
         tenants.put("/api/v1/jobs/new", job("bank")).await,
         tenants.put("/api/v1/jobs/of-shop-backup", job("bank")).await,
@@ -122,7 +122,7 @@ async fn a_tenant_writes_only_the_jobs_of_its_project() {
     for response in refused {
         assert!(response.status.is_client_error(), "{}", response.json());
     }
-    assert_eq!(whole(&tenants), before);
+    assert_eq!(all_objects(&tenants), before);
     assert!(tenants.put("/api/v1/jobs/new", job("shop")).await.status.is_success());
 }
 

@@ -1,4 +1,4 @@
-//! Hosts, with what their agents say of them.
+//! Hosts, and the reports of their agents.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -12,19 +12,20 @@ use watchkeep_model::{
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
-/// Declares a host; what its agent has said.
+/// Declares a host, and stores its agent's report.
 async fn host(site: &Site, name: &str, id: u128, report: Report) {
     let spec = json!({"agent": HostId(id).to_string(), "address": "10.0.0.7"});
     site.put(Kind::Host, name, spec).await;
-    let kept = StoredHost::after(None, report, [10, 0, 0, 7].into(), watchkeep_base::clock::now())
-        .unwrap();
-    let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&kept).unwrap());
+    let stored =
+        StoredHost::after(None, report, [10, 0, 0, 7].into(), watchkeep_base::clock::now())
+            .unwrap();
+    let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&stored).unwrap());
     let put = Change::PutRow(Space::Host, key.into(), row.into());
     site.state.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();
 }
 
 #[tokio::test]
-async fn a_host_shows_what_its_agent_says_and_what_is_wrong() {
+async fn a_host_shows_its_agents_report_and_its_problems() {
     let site = site().await;
     let day_behind = Some(-86_400_000);
     let report = |machine: &str, clock_ahead_ms| Report {
@@ -41,15 +42,15 @@ async fn a_host_shows_what_its_agent_says_and_what_is_wrong() {
 
     let vera = site.cookie("vera").await;
     let page = site.call(&vera, "GET", "/api/v1/hosts", Value::Null).await.json();
-    let wrong = |n: usize| {
-        let wrong = page["items"][n]["observed"]["wrong"].as_array().unwrap().iter();
-        wrong.map(|it| it["what"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+    let problems = |n: usize| {
+        let problems = page["items"][n]["observed"]["wrong"].as_array().unwrap().iter();
+        problems.map(|it| it["what"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert_eq!(
-        (wrong(0), wrong(1)),
+        (problems(0), problems(1)),
         (vec!["clock".into(), "same-machine".into()], vec!["same-machine".into()])
     );
-    assert_eq!(wrong(2), [""; 0]);
+    assert_eq!(problems(2), [""; 0]);
     assert_eq!(page["items"][0]["observed"]["wrong"][1]["about"], "db-2");
     assert_eq!(
         (&page["items"][3]["name"], page["items"][3].get("observed")),
@@ -58,14 +59,14 @@ async fn a_host_shows_what_its_agent_says_and_what_is_wrong() {
 
     let one = site.call(&vera, "GET", "/api/v1/hosts/db-1", Value::Null).await;
     assert_eq!(one.json()["observed"]["os"], "Debian");
-    // What is seen of it is part of the answer, so it is never the one from before.
+    // The response includes observed state, so it is never 304.
     let request = Request::get("/api/v1/hosts/db-1").header("cookie", &vera);
     let request = request.header("if-none-match", one.header("etag")).body(Body::empty());
     assert_eq!(send(&site.router, request.unwrap()).await.status, StatusCode::OK);
 }
 
 #[tokio::test]
-async fn an_exporter_shows_how_it_does_and_its_log_to_operators() {
+async fn an_exporter_shows_its_state_and_only_operators_see_its_log() {
     let site = site().await;
     let mysql = ExporterReport {
         state: ExporterState::Failing,
@@ -106,23 +107,23 @@ async fn an_exporter_shows_how_it_does_and_its_log_to_operators() {
 }
 
 #[tokio::test]
-async fn a_token_is_made_for_certain_addresses() {
+async fn a_join_token_can_be_limited_to_addresses() {
     let site = site().await;
     let admin = site.cookie("admin").await;
-    let make = async |addresses: Value| {
+    let create = async |addresses: Value| {
         let new = json!({"role": "host", "addresses": addresses});
         site.call(&admin, "POST", "/api/v1/join-tokens", new).await
     };
-    assert_eq!(make(json!(["10.0.0.7", "fd00::7"])).await.status, StatusCode::CREATED);
+    assert_eq!(create(json!(["10.0.0.7", "fd00::7"])).await.status, StatusCode::CREATED);
     let tokens = site.call(&admin, "GET", "/api/v1/join-tokens", Value::Null).await.json();
     assert_eq!(tokens["items"][0]["addresses"], json!(["10.0.0.7", "fd00::7"]));
-    let odd = make(json!(["10.0.0.7", "db-1"])).await;
-    assert_eq!(odd.status, StatusCode::UNPROCESSABLE_ENTITY);
-    assert_eq!(odd.json()["errors"][0]["path"], "addresses/1");
+    let invalid = create(json!(["10.0.0.7", "db-1"])).await;
+    assert_eq!(invalid.status, StatusCode::UNPROCESSABLE_ENTITY);
+    assert_eq!(invalid.json()["errors"][0]["path"], "addresses/1");
 }
 
 #[tokio::test]
-async fn what_runs_on_a_host_is_offered_until_it_is_monitored() {
+async fn a_service_found_on_a_host_is_offered_until_it_is_monitored() {
     let site = site().await;
     let listens = |process: &str, port| Listening {
         port,
@@ -154,7 +155,7 @@ async fn what_runs_on_a_host_is_offered_until_it_is_monitored() {
 }
 
 #[tokio::test]
-async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it() {
+async fn packs_in_the_settings_monitor_found_services_until_a_user_removes_them() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     let settings = async |packs: Value| {
@@ -186,7 +187,7 @@ async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it()
     let path = "/api/v1/packs/redis/services/redis-db-1";
     assert!(site.call(&admin, "DELETE", path, Value::Null).await.status.is_success());
     assert!(exporters().await.is_empty());
-    // A new machine under the old name is another one.
+    // A new machine with the old name counts as another host.
     let gone = site.call(&admin, "DELETE", "/api/v1/hosts/db-1", Value::Null).await;
     assert!(gone.status.is_success());
     assert!(exporters().await.is_empty());
@@ -195,11 +196,11 @@ async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it()
 }
 
 #[tokio::test]
-async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored() {
+async fn a_found_service_that_is_refused_is_a_problem_of_its_host_until_it_is_monitored() {
     let site = site().await;
     let admin = site.cookie("admin").await;
     site.put(Kind::Settings, "default", json!({"monitor": ["redis"]})).await;
-    // Somebody's own, for another machine.
+    // A user's exporter for another host already has the name.
     let taken = json!({"program": "redis_exporter", "hosts": ["db-2"]});
     site.put(Kind::Exporter, "redis-db-1", taken).await;
     let address = [127, 0, 0, 1].into();
@@ -208,17 +209,17 @@ async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored
     let admission = site.state.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     let mut refused = RefusalCache::default();
-    let mut wrong = async || {
+    let mut problems = async || {
         finder.look(&mut refused).await.unwrap();
         let host = site.call(&admin, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();
-        let wrong = host["observed"]["wrong"].as_array().unwrap().iter();
-        wrong.map(|it| it["message"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+        let problems = host["observed"]["wrong"].as_array().unwrap().iter();
+        problems.map(|it| it["message"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
-    let said = wrong().await.join("; ");
-    assert!(said.contains("exporter/redis-db-1 exists already"), "{said}");
+    let messages = problems().await.join("; ");
+    assert!(messages.contains("exporter/redis-db-1 exists already"), "{messages}");
     let gone = site.call(&admin, "DELETE", "/api/v1/exporters/redis-db-1", Value::Null).await;
     assert!(gone.status.is_success());
-    assert_eq!(wrong().await, Vec::<String>::new());
+    assert_eq!(problems().await, Vec::<String>::new());
     let state = site.store.state();
     assert_eq!(state.get(Kind::Exporter, "redis-db-1").unwrap().spec["hosts"], json!(["db-1"]));
 }
@@ -228,8 +229,9 @@ async fn any_node_gives_windows_machines_the_script_and_the_installer() {
     let site = site().await;
     site.register_member().await;
     let admin = site.cookie("admin").await;
-    let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
-    let line = told["windows_line"].as_str().unwrap();
+    let installer_info =
+        site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
+    let line = installer_info["windows_line"].as_str().unwrap();
     assert!(line.contains("$u='https://10.9.8.7:8420';$p='DeF=';"), "{line}");
     assert!(line.ends_with(" -Nodes '10.9.8.7'") && !line.contains('\n'), "{line}");
 
@@ -245,13 +247,14 @@ async fn any_node_gives_machines_the_script_and_the_program() {
     let site = site().await;
     site.register_member().await;
     let admin = site.cookie("admin").await;
-    let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
+    let installer_info =
+        site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
     let line = "curl -gfsSk --pinnedpubkey 'sha256//AbC=' https://10.9.8.7:8420/install | sudo sh -s -- \
                 --server 10.9.8.7";
-    assert_eq!(told["line"], line);
+    assert_eq!(installer_info["line"], line);
 
-    let asked = |host: &str| Request::get("/install").header("host", host).body(Body::empty());
-    let script = send(&site.router, asked("10.9.8.7:8420").unwrap()).await;
+    let request = |host: &str| Request::get("/install").header("host", host).body(Body::empty());
+    let script = send(&site.router, request("10.9.8.7:8420").unwrap()).await;
     let text = String::from_utf8(script.body).unwrap();
     assert!(text.contains("url='http://10.9.8.7:8420/install/watchkeep'"), "{text}");
     assert!(!text.contains("='@"), "something was not filled in: {text}");
@@ -266,8 +269,8 @@ async fn any_node_gives_machines_the_script_and_the_program() {
         stdin: text.into_bytes(),
     });
     assert_eq!(parsed.await.unwrap().code, Some(0));
-    let odd = send(&site.router, asked("a';reboot;'").unwrap()).await;
-    assert_eq!(odd.status, StatusCode::BAD_REQUEST);
+    let invalid = send(&site.router, request("a';reboot;'").unwrap()).await;
+    assert_eq!(invalid.status, StatusCode::BAD_REQUEST);
 
     let program = get(&site.router, "/install/watchkeep").await;
     assert_eq!((program.header("content-length"), program.body.as_slice()), ("3", &b"ELF"[..]));

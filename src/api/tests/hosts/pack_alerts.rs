@@ -1,4 +1,4 @@
-//! A monitor says who is notified only if a rule reports it down, and one call adds the rules that are missing.
+//! A monitor lists who is notified only if a rule alerts when it is down, and one call adds the missing rules.
 
 use crate::testing::site;
 use crate::tests::{tenants::*, *};

@@ -21,7 +21,7 @@ async fn add_hosts(site: &Site) {
     }
 }
 
-/// The objects that packs have declared, each with the labels that say so.
+/// The objects that packs have declared, with their labels `pack` and `service`.
 fn declared(site: &Site) -> Vec<String> {
     let state = site.store.state();
     let all = Kind::ALL.iter().flat_map(|kind| state.of(*kind));
@@ -34,25 +34,24 @@ fn declared(site: &Site) -> Vec<String> {
     ours
 }
 
-fn text(answer: &TestResponse) -> String {
-    String::from_utf8_lossy(&answer.body).into_owned()
+fn text(response: &TestResponse) -> String {
+    String::from_utf8_lossy(&response.body).into_owned()
 }
 
 #[tokio::test]
-async fn one_call_declares_everything_together_and_another_takes_it_back() {
+async fn one_call_declares_all_objects_of_a_service_and_another_removes_them() {
     let site = site().await;
     add_hosts(&site).await;
     let olga = site.cookie("olga").await;
-    let foreseen =
-        site.call(&olga, "POST", &format!("{SERVICES}?dry_run=true"), form("db-1")).await;
-    assert_eq!(foreseen.status, StatusCode::OK, "{}", text(&foreseen));
-    assert_eq!(foreseen.json()["changes"].as_array().unwrap().len(), 4);
+    let dry_run = site.call(&olga, "POST", &format!("{SERVICES}?dry_run=true"), form("db-1")).await;
+    assert_eq!(dry_run.status, StatusCode::OK, "{}", text(&dry_run));
+    assert_eq!(dry_run.json()["changes"].as_array().unwrap().len(), 4);
     assert_eq!(declared(&site), [""; 0], "a dry run writes nothing");
 
-    let made = site.call(&olga, "POST", SERVICES, form("db-1")).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
-    assert_eq!(made.json()["service"], "mysqld-db-1");
-    assert!(!text(&made).contains(PASSWORD_OF_DB));
+    let created = site.call(&olga, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
+    assert_eq!(created.json()["service"], "mysqld-db-1");
+    assert!(!text(&created).contains(PASSWORD_OF_DB));
     let first =
         ["exporter/mysqld-db-1 mysqld mysqld-db-1", "secret/mysqld-db-1 mysqld mysqld-db-1"];
     let shared = ["dashboard/mysqld mysqld ", "rule-group/mysqld mysqld "];
@@ -80,22 +79,22 @@ async fn one_call_declares_everything_together_and_another_takes_it_back() {
     first_service["objects"].as_array_mut().unwrap().sort_by_key(Value::to_string);
     assert_eq!(first_service, service);
 
-    for (name, going, left) in [("mysqld-db-1", 2, 4), ("mysqld-db-2", 4, 0)] {
+    for (name, n_removed, n_left) in [("mysqld-db-1", 2, 4), ("mysqld-db-2", 4, 0)] {
         let path = format!("{SERVICES}/{name}");
         let dry = format!("{path}?dry_run=true");
-        let foreseen = site.call(&olga, "DELETE", &dry, Value::Null).await;
-        assert_eq!(foreseen.status, StatusCode::OK, "{}", text(&foreseen));
-        assert_eq!(foreseen.json()["changes"].as_array().unwrap().len(), going, "{name}");
+        let dry_run = site.call(&olga, "DELETE", &dry, Value::Null).await;
+        assert_eq!(dry_run.status, StatusCode::OK, "{}", text(&dry_run));
+        assert_eq!(dry_run.json()["changes"].as_array().unwrap().len(), n_removed, "{name}");
         let gone = site.call(&olga, "DELETE", &path, Value::Null).await;
         assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", text(&gone));
-        assert_eq!(declared(&site).len(), left, "{name}");
+        assert_eq!(declared(&site).len(), n_left, "{name}");
         let none = site.call(&olga, "DELETE", &path, Value::Null).await;
         assert_eq!(none.status, StatusCode::NOT_FOUND);
     }
 }
 
 #[tokio::test]
-async fn an_edit_keeps_the_password_until_it_brings_another_and_never_shows_it() {
+async fn an_edit_keeps_the_password_unless_it_sets_one_and_never_shows_it() {
     let site = site().await;
     add_hosts(&site).await;
     let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
@@ -110,10 +109,10 @@ async fn an_edit_keeps_the_password_until_it_brings_another_and_never_shows_it()
     let renamed = site.call(&olga, "PATCH", &path, rename).await;
     assert_eq!(renamed.status, StatusCode::OK, "{}", text(&renamed));
     assert_eq!(password(), first);
-    let shown = site.call(&vera, "GET", &path, Value::Null).await;
-    assert!(!text(&shown).contains(PASSWORD_OF_DB));
-    assert_eq!(shown.json()["title"], "订单库");
-    assert_eq!(shown.json()["sealed"], json!(["password"]));
+    let service = site.call(&vera, "GET", &path, Value::Null).await;
+    assert!(!text(&service).contains(PASSWORD_OF_DB));
+    assert_eq!(service.json()["title"], "订单库");
+    assert_eq!(service.json()["sealed"], json!(["password"]));
 
     let change = json!({"secrets": {"password": "another-one"}});
     let refused = site.call(&vera, "PATCH", &path, change.clone()).await;
@@ -125,7 +124,7 @@ async fn an_edit_keeps_the_password_until_it_brings_another_and_never_shows_it()
 }
 
 #[tokio::test]
-async fn what_services_share_stays_as_people_made_it_and_where_it_is_used() {
+async fn shared_objects_keep_manual_edits_and_stay_while_they_are_referred_to() {
     let site = site().await;
     add_hosts(&site).await;
     let olga = site.cookie("olga").await;
@@ -152,11 +151,11 @@ async fn what_services_share_stays_as_people_made_it_and_where_it_is_used() {
 }
 
 #[tokio::test]
-async fn an_unfit_form_is_refused_field_by_field() {
+async fn an_invalid_form_is_refused_field_by_field() {
     let site = site().await;
     let olga = site.cookie("olga").await;
-    let odd = json!({"values": {"hosts": "db-1", "password": PASSWORD_OF_DB, "x": "y"}});
-    let refused = site.call(&olga, "POST", SERVICES, odd).await;
+    let invalid = json!({"values": {"hosts": "db-1", "password": PASSWORD_OF_DB, "x": "y"}});
+    let refused = site.call(&olga, "POST", SERVICES, invalid).await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
     let problem = refused.json();
     let paths = problem["errors"].as_array().unwrap().iter().map(|it| it["path"].clone());
@@ -167,16 +166,16 @@ async fn an_unfit_form_is_refused_field_by_field() {
     for (path, body, status) in
         [(SERVICES, malformed, 400), (SERVICES, named, 422), (none, form("a"), 404)]
     {
-        let answer = site.call(&olga, "POST", path, body).await;
-        assert_eq!(answer.status, status, "{}", text(&answer));
-        assert!(!text(&answer).contains(PASSWORD_OF_DB));
+        let response = site.call(&olga, "POST", path, body).await;
+        assert_eq!(response.status, status, "{}", text(&response));
+        assert!(!text(&response).contains(PASSWORD_OF_DB));
     }
     assert!(!text(&refused).contains(PASSWORD_OF_DB));
     assert_eq!(declared(&site), [""; 0]);
 }
 
 #[tokio::test]
-async fn it_takes_the_role_and_another_may_take_over_a_name_that_is_free() {
+async fn services_need_an_operator_and_a_freed_name_can_be_reused() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let vera = site.cookie("vera").await;
@@ -189,15 +188,15 @@ async fn it_takes_the_role_and_another_may_take_over_a_name_that_is_free() {
 
     add_hosts(site).await;
     let olga = site.cookie("olga").await;
-    let other = made_token(site, "op", RoleName::Operator, &[]).await;
+    let other = create_token(site, "op", RoleName::Operator, &[]).await;
     assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
     let path = format!("{SERVICES}/mysqld-db-1");
     let foreign = site.bearer(&tenants.developer, "DELETE", &path, Value::Null).await;
     assert!([403, 404].contains(&foreign.status.as_u16()), "{}", text(&foreign));
     assert_eq!(site.call(&olga, "DELETE", &path, Value::Null).await.status, StatusCode::NO_CONTENT);
     // The value of the deleted secret may still be there.
-    let taken = site.bearer(&other, "POST", SERVICES, form("db-1")).await;
-    assert_eq!(taken.status, StatusCode::OK, "{}", text(&taken));
+    let reused = site.bearer(&other, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(reused.status, StatusCode::OK, "{}", text(&reused));
 }
 
 #[tokio::test]
@@ -217,11 +216,11 @@ async fn a_host_that_does_not_exist_is_refused_by_name() {
 }
 
 #[tokio::test]
-async fn the_pack_for_machines_brings_its_inhibition_and_takes_it_along() {
+async fn the_pack_for_machines_adds_and_removes_its_inhibition() {
     let site = site().await;
     let (olga, path) = (site.cookie("olga").await, "/api/v1/packs/node/services");
-    let made = site.call(&olga, "POST", path, json!({})).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    let created = site.call(&olga, "POST", path, json!({})).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     assert_eq!(declared(&site), ["inhibition/node-host-down node ", "rule-group/node node node"]);
     for path in [path.to_owned(), format!("{path}?dry_run=true")] {
         let again = site.call(&olga, "POST", &path, json!({"name": "web-3"})).await;
@@ -233,18 +232,18 @@ async fn the_pack_for_machines_brings_its_inhibition_and_takes_it_along() {
 }
 
 #[tokio::test]
-async fn the_login_of_a_website_is_its_projects_to_use_and_no_other_projects() {
+async fn only_its_own_project_may_use_the_login_of_a_website() {
     let tenants = Tenants::new().await;
     let olga = tenants.site.cookie("olga").await;
     for project in ["shop", "bank"] {
         let values = json!({"targets": format!("https://{project}.example/"), "project": project, "user": "ann"});
         let form =
             json!({"name": project, "values": values, "secrets": {"password": PASSWORD_OF_DB}});
-        let made = tenants.site.call(&olga, "POST", "/api/v1/packs/http/services", form).await;
-        assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
-        assert!(!text(&made).contains(PASSWORD_OF_DB));
+        let created = tenants.site.call(&olga, "POST", "/api/v1/packs/http/services", form).await;
+        assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
+        assert!(!text(&created).contains(PASSWORD_OF_DB));
     }
-    let operator = made_token(&tenants.site, "op", RoleName::Operator, &[MATCHER]).await;
+    let operator = create_token(&tenants.site, "op", RoleName::Operator, &[MATCHER]).await;
     for (secret, is_allowed) in [("shop-password", true), ("bank-password", false)] {
         let login = json!({"username": "ann", "password_secret": secret});
         let spec = json!({"job": "blackbox-http", "project": "shop", "targets": ["https://new.example/"],

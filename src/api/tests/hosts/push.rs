@@ -1,4 +1,4 @@
-//! The addresses of senders. `tests/it/hosts/push.rs` has remote write into real replicas.
+//! The push routes. `tests/it/hosts/push.rs` tests remote write with real replicas.
 
 use crate::{
     testing::site,

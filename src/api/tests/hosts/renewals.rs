@@ -1,4 +1,4 @@
-//! A newer version of an exporter on its way to hosts: shown, stopped, taken back.
+//! Rolling out a newer version of an exporter: its progress, and stopping and undoing it.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -33,7 +33,7 @@ fn item(version: &str) -> Accepted {
     Accepted { item, signer: None }
 }
 
-/// `db-1` to `db-4` run an exporter in version 1; 2 has reached the first two, and fails on the second.
+/// `db-1` to `db-4` run version 1 of an exporter. Version 2 has reached the first two, and fails on the second.
 async fn fleet() -> Site {
     let site = site().await;
     let mut rows = Vec::new();
@@ -54,8 +54,8 @@ async fn fleet() -> Site {
         };
         let report =
             Report { exporters: [("mysql".to_owned(), mysql)].into(), ..Report::default() };
-        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
-        rows.push((Space::Host, agent, serde_json::to_vec(&kept).unwrap()));
+        let stored = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        rows.push((Space::Host, agent, serde_json::to_vec(&stored).unwrap()));
     }
     let way = Deployment {
         hosts: (1..=4).map(|n| format!("db-{n}").parse().unwrap()).collect(),
@@ -79,35 +79,35 @@ async fn fleet() -> Site {
 }
 
 #[tokio::test]
-async fn a_newer_version_is_shown_wave_by_wave_and_can_be_stopped_and_taken_back() {
+async fn a_rollout_is_shown_by_wave_and_can_be_stopped_and_undone() {
     let site = fleet().await;
     let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
-    let seen = async |who: &str| {
-        let one = site.call(who, "GET", "/api/v1/exporters/mysql", Value::Null).await;
+    let observe = async |cookie: &str| {
+        let one = site.call(cookie, "GET", "/api/v1/exporters/mysql", Value::Null).await;
         one.json()["observed"]["renewal"].clone()
     };
-    let steer = async |who: &str, action: &str| {
+    let control = async |cookie: &str, action: &str| {
         let path = format!("/api/v1/exporters/mysql/renewal/{action}");
-        site.call(who, "POST", &path, Value::Null).await.status
+        site.call(cookie, "POST", &path, Value::Null).await.status
     };
-    let shown = seen(&olga).await;
+    let rollout = observe(&olga).await;
     assert_eq!(
-        (&shown["version"], &shown["before"], &shown["phase"]),
+        (&rollout["version"], &rollout["before"], &rollout["phase"]),
         (&json!("2"), &json!("1"), &json!("going"))
     );
     let waves = json!({"wave": 2, "waves": 4, "running": 1, "reached": 2, "total": 4});
-    assert_eq!((&shown["waves"], &shown["failed"]), (&waves, &json!({"db-2": "no such flag"})));
-    assert_eq!(seen(&vera).await["failed"], json!({}), "they may repeat a log");
+    assert_eq!((&rollout["waves"], &rollout["failed"]), (&waves, &json!({"db-2": "no such flag"})));
+    assert_eq!(observe(&vera).await["failed"], json!({}), "they may repeat a log");
 
-    assert_eq!(steer(&vera, "stop").await, StatusCode::FORBIDDEN);
+    assert_eq!(control(&vera, "stop").await, StatusCode::FORBIDDEN);
     for (action, phase) in [("stop", "stopped"), ("resume", "going")] {
-        assert_eq!(steer(&olga, action).await, StatusCode::NO_CONTENT);
-        assert_eq!(seen(&olga).await["phase"], phase);
+        assert_eq!(control(&olga, action).await, StatusCode::NO_CONTENT);
+        assert_eq!(observe(&olga).await["phase"], phase);
     }
-    assert_eq!(steer(&olga, "explode").await, StatusCode::NOT_FOUND);
-    assert_eq!(steer(&olga, "undo").await, StatusCode::NO_CONTENT);
-    assert_eq!(seen(&olga).await, Value::Null);
+    assert_eq!(control(&olga, "explode").await, StatusCode::NOT_FOUND);
+    assert_eq!(control(&olga, "undo").await, StatusCode::NO_CONTENT);
+    assert_eq!(observe(&olga).await, Value::Null);
     let left = site.store.row(Space::Bundle, rollback::key(&"2".repeat(64)).as_bytes()).unwrap();
     assert!(left.is_some(), "nobody is to run it");
-    assert_eq!(steer(&olga, "resume").await, StatusCode::NOT_FOUND);
+    assert_eq!(control(&olga, "resume").await, StatusCode::NOT_FOUND);
 }

@@ -1,7 +1,7 @@
-//! What another system keeps, said anew as a whole.
+//! Lists that another system maintains, and sends whole each time.
 
 use crate::testing::site;
-use crate::tests::{tenants::made_token, *};
+use crate::tests::{tenants::create_token, *};
 use rustls_pki_types::PrivateKeyDer;
 use serde_json::json;
 use std::{
@@ -34,8 +34,8 @@ async fn shop() -> (Site, String) {
     (site, olga)
 }
 
-fn text(answer: &TestResponse) -> String {
-    String::from_utf8_lossy(&answer.body).into_owned()
+fn text(response: &TestResponse) -> String {
+    String::from_utf8_lossy(&response.body).into_owned()
 }
 
 fn addresses(site: &Site) -> Vec<String> {
@@ -44,7 +44,7 @@ fn addresses(site: &Site) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_list_is_taken_over_and_the_same_list_changes_nothing() {
+async fn a_list_is_synced_and_the_same_list_changes_nothing() {
     let (site, olga) = shop().await;
     let own = json!({"job": "node", "project": "shop", "targets": ["own:1"]});
     site.put(Kind::Target, "own", own).await;
@@ -52,16 +52,16 @@ async fn a_list_is_taken_over_and_the_same_list_changes_nothing() {
         let items = (1..=n).map(|n| target(&format!("t{n}"), "a:1"));
         json!({"items": items.collect::<Vec<_>>()})
     };
-    let made = site.call(&olga, "PUT", TARGETS, list(10)).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
-    assert_eq!(made.json()["changes"].as_array().unwrap().len(), 10);
+    let created = site.call(&olga, "PUT", TARGETS, list(10)).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
+    assert_eq!(created.json()["changes"].as_array().unwrap().len(), 10);
     let again = site.call(&olga, "PUT", TARGETS, list(10)).await.json();
     assert_eq!((&again["changes"], &again["index"]), (&json!([]), &Value::Null));
 
     let fewer = site.call(&olga, "PUT", TARGETS, list(9)).await;
     assert_eq!(fewer.status, StatusCode::OK, "{}", text(&fewer));
     assert_eq!(addresses(&site).len(), 10, "nine, and the one that a person declared");
-    // Half a list, or none, is a fault of theirs.
+    // Half a list, or an empty one, is probably an error of the source.
     for half in [list(4), list(0)] {
         let held = site.call(&olga, "PUT", TARGETS, half).await;
         assert_eq!((held.status, &held.json()["code"]), (StatusCode::CONFLICT, &json!("WK-3033")));
@@ -73,13 +73,13 @@ async fn a_list_is_taken_over_and_the_same_list_changes_nothing() {
         faults.iter().filter(|fault| fault["code"] == "WK-3033").count()
     };
     assert_eq!(faults().await, 1);
-    let meant = site.call(&olga, "PUT", &format!("{TARGETS}&max_removed=100"), list(0)).await;
-    assert_eq!(meant.status, StatusCode::OK, "{}", text(&meant));
+    let confirmed = site.call(&olga, "PUT", &format!("{TARGETS}&max_removed=100"), list(0)).await;
+    assert_eq!(confirmed.status, StatusCode::OK, "{}", text(&confirmed));
     assert_eq!((addresses(&site), faults().await), (vec!["own \"own:1\"".to_owned()], 0));
 }
 
 #[tokio::test]
-async fn a_project_keeps_a_list_of_its_own_and_touches_no_other() {
+async fn a_project_syncs_its_own_list_and_touches_no_other() {
     let (site, olga) = shop().await;
     site.put(Kind::Project, "bank", json!({})).await;
     let item = |name: &str, job: &str, project: &str| {
@@ -87,14 +87,14 @@ async fn a_project_keeps_a_list_of_its_own_and_touches_no_other() {
         json!({"name": name, "spec": spec})
     };
     let theirs = json!({"items": [item("vault", "vault", "bank")]});
-    let made = site.call(&olga, "PUT", TARGETS, theirs.clone()).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    let created = site.call(&olga, "PUT", TARGETS, theirs.clone()).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
 
-    let token = made_token(&site, "ci", RoleName::Operator, &["project=\"shop\""]).await;
+    let token = create_token(&site, "ci", RoleName::Operator, &["project=\"shop\""]).await;
     let put =
         async |items: Value| site.bearer(&token, "PUT", TARGETS, json!({ "items": items })).await;
-    let made = put(json!([item("till", "till", "shop"), item("cart", "vault", "shop")])).await;
-    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    let created = put(json!([item("till", "till", "shop"), item("cart", "vault", "shop")])).await;
+    assert_eq!(created.status, StatusCode::OK, "{}", text(&created));
     assert_eq!(addresses(&site), ["cart \"cart:1\"", "till \"till:1\"", "vault \"vault:1\""]);
     assert_eq!(*site.store.state().get(Kind::ScrapeJob, "till").unwrap().spec, json!({}));
     for (wrong, status) in
@@ -104,7 +104,7 @@ async fn a_project_keeps_a_list_of_its_own_and_touches_no_other() {
             put(json!([item("till", "till", "shop"), item("cart", "vault", "shop"), wrong])).await;
         assert_eq!(refused.status, status, "{}", text(&refused));
     }
-    // Neither list knows of the other, although they have the same name.
+    // The two lists are independent, although they have the same name.
     let fewer = put(json!([item("till", "till", "shop")])).await;
     assert_eq!(fewer.status, StatusCode::OK, "{}", text(&fewer));
     assert_eq!(addresses(&site), ["till \"till:1\"", "vault \"vault:1\""]);
@@ -113,7 +113,7 @@ async fn a_project_keeps_a_list_of_its_own_and_touches_no_other() {
 }
 
 #[tokio::test]
-async fn what_a_person_changed_stays() {
+async fn manual_changes_survive_a_sync() {
     let (site, olga) = shop().await;
     let list = |address: &str| json!({"items": [target("web", address), target("db", address)]});
     assert_eq!(site.call(&olga, "PUT", TARGETS, list("a:1")).await.status, StatusCode::OK);
@@ -126,7 +126,7 @@ async fn what_a_person_changed_stays() {
 }
 
 #[tokio::test]
-async fn hosts_get_labels_and_are_made_by_their_agents() {
+async fn a_source_labels_hosts_but_cannot_create_them() {
     let (site, olga) = shop().await;
     let spec = json!({"agent": HostId(1).to_string(), "address": "10.0.0.7"});
     site.put(Kind::Host, "db-1", spec).await;
@@ -134,20 +134,20 @@ async fn hosts_get_labels_and_are_made_by_their_agents() {
     let host = |name: &str, spec: Value| json!({"name": name, "labels": {"project": "shop"}, "spec": spec});
     let list = [host("db-1", json!({"title": "Orders"})), host("db-2", json!({}))];
     let list = json!({ "items": list });
-    let answer = site.call(&olga, "PUT", path, list).await;
-    assert_eq!(answer.json()["missing"], json!(["db-2"]), "{}", text(&answer));
+    let response = site.call(&olga, "PUT", path, list).await;
+    assert_eq!(response.json()["missing"], json!(["db-2"]), "{}", text(&response));
     let state = site.store.state();
     let db = state.get(Kind::Host, "db-1").unwrap();
     assert_eq!((db.labels["project"].as_str(), &db.spec["title"]), ("shop", &json!("Orders")));
 
-    for (odd, status) in [
+    for (invalid, status) in [
         (json!({"items": [host("db-1", json!({"address": "10.0.0.9"}))]}), 422),
         (json!({"items": [host("db-1", json!({})), host("db-1", json!({}))]}), 422),
         (json!({"items": [{"name": "db-1", "labels": {"project": "shpo"}}]}), 422),
         (json!({"hosts": []}), 400),
     ] {
-        let answer = site.call(&olga, "PUT", path, odd).await;
-        assert_eq!(answer.status, status, "{}", text(&answer));
+        let response = site.call(&olga, "PUT", path, invalid).await;
+        assert_eq!(response.status, status, "{}", text(&response));
     }
     let nameless =
         site.call(&olga, "PUT", "/api/v1/hosts?source=NO%20NAME", json!({"items": []})).await;
@@ -159,10 +159,9 @@ async fn hosts_get_labels_and_are_made_by_their_agents() {
     );
 }
 
-/// Speaks TLS with whoever comes.
-struct Protected(TcpListener, TlsAcceptor);
+struct TlsListener(TcpListener, TlsAcceptor);
 
-impl axum::serve::Listener for Protected {
+impl axum::serve::Listener for TlsListener {
     type Io = TlsStream<TcpStream>;
     type Addr = SocketAddr;
 
@@ -180,8 +179,8 @@ impl axum::serve::Listener for Protected {
     }
 }
 
-/// With the certificate that it shows, which stands for itself.
-async fn protected() -> (Protected, String) {
+/// A TLS listener, and its self-signed certificate.
+async fn tls_listener() -> (TlsListener, String) {
     let params = rcgen::CertificateParams::new(vec!["127.0.0.1".to_owned()]).unwrap();
     let key = rcgen::KeyPair::generate().unwrap();
     let certificate = params.self_signed(&key).unwrap();
@@ -194,29 +193,29 @@ async fn protected() -> (Protected, String) {
         .with_single_cert(vec![certificate.der().clone()], key)
         .unwrap();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    (Protected(listener, TlsAcceptor::from(Arc::new(config))), certificate.pem())
+    (TlsListener(listener, TlsAcceptor::from(Arc::new(config))), certificate.pem())
 }
 
 #[tokio::test]
-async fn a_consul_is_asked_for_what_a_source_wants_and_under_its_token() {
+async fn a_consul_source_sends_its_filters_and_its_token() {
     let (site, _) = shop().await;
-    let asked: Arc<Mutex<BTreeSet<String>>> = Arc::default();
-    let seen = Arc::clone(&asked);
+    let requests: Arc<Mutex<BTreeSet<String>>> = Arc::default();
+    let seen = Arc::clone(&requests);
     let consul = move |request: Request<Body>| {
         let token = request.headers().get("x-consul-token").and_then(|it| it.to_str().ok());
-        let question = format!("{} {}", token.unwrap_or_default(), request.uri());
-        // A question that waits for a change comes later, or never.
-        if !question.contains("index=") {
-            seen.lock().unwrap().insert(question);
+        let line = format!("{} {}", token.unwrap_or_default(), request.uri());
+        // Ignore blocking queries: they may or may not have arrived.
+        if !line.contains("index=") {
+            seen.lock().unwrap().insert(line);
         }
         let service = json!({"Service": "web", "Port": 80});
-        let answer = match request.uri().path() {
+        let response = match request.uri().path() {
             "/v1/catalog/services" => json!({"consul": [], "db": [], "web": []}),
             _ => json!([{"Node": {"Address": "10.0.0.1"}, "Service": service}]),
         };
-        async move { axum::Json(answer) }
+        async move { axum::Json(response) }
     };
-    let (listener, ca) = protected().await;
+    let (listener, ca) = tls_listener().await;
     let address = listener.0.local_addr().unwrap().to_string();
     let router = axum::Router::new().fallback(consul);
     tokio::spawn(async move { axum::serve(listener, router).await });
@@ -245,9 +244,9 @@ async fn a_consul_is_asked_for_what_a_source_wants_and_under_its_token() {
     shutdown.cancel();
     let found = addresses(&site).concat();
     assert!(found.ends_with(" \"10.0.0.1:80\""), "{found}");
-    let wanted = [
+    let expected = [
         "token-of-consul /v1/catalog/services?dc=lab",
         "token-of-consul /v1/health/service/web?dc=lab&tag=a&tag=b&filter=Service.Meta.env+%3D%3D+%22prod%22",
     ];
-    assert_eq!(*asked.lock().unwrap(), BTreeSet::from(wanted.map(str::to_owned)));
+    assert_eq!(*requests.lock().unwrap(), BTreeSet::from(expected.map(str::to_owned)));
 }

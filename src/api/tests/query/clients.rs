@@ -1,7 +1,7 @@
 //! The real amtool and promtool against the proxies.
 
 use crate::testing::site;
-use crate::tests::{tenants::made_token, *};
+use crate::tests::{tenants::create_token, *};
 use serde_json::json;
 use std::{collections::BTreeMap, net::SocketAddr};
 use tokio::net::TcpListener;
@@ -45,7 +45,7 @@ impl Server {
     }
 
     async fn token_for_shop(&self, name: &str, role: RoleName) -> String {
-        made_token(&self.site, name, role, &["project=\"shop\""]).await
+        create_token(&self.site, name, role, &["project=\"shop\""]).await
     }
 
     /// Runs a command line in which `URL` stands for the proxy. The error is what the program prints.
@@ -116,7 +116,7 @@ async fn amtool_adds_an_alert_of_its_own_project_to_every_alertmanager() {
 #[tokio::test]
 async fn a_posted_alert_fails_unless_an_alertmanager_accepts_it() {
     let server = Server::start().await;
-    let operator = made_token(&server.site, "operator", RoleName::Operator, &[]).await;
+    let operator = create_token(&server.site, "operator", RoleName::Operator, &[]).await;
     let alerts = json!([{"labels": {"alertname": "Backup"}}]);
     let post = async || server.site.bearer(&operator, "POST", ALERTS, alerts.clone()).await;
     server.alertmanager(1, None);
@@ -133,7 +133,7 @@ async fn a_posted_alert_fails_unless_an_alertmanager_accepts_it() {
 #[tokio::test]
 async fn amtool_prints_why_a_silence_is_invalid() {
     let server = Server::start().await;
-    let operator = made_token(&server.site, "operator", RoleName::Operator, &[]).await;
+    let operator = create_token(&server.site, "operator", RoleName::Operator, &[]).await;
     let command = "amtool --alertmanager.url=URL silence add --author=a --comment=c project=~.*";
     let error = server.run(&operator, command).await.unwrap_err();
     assert!(error.contains("postSilencesBadRequest") && error.contains("matchers"), "{error}");

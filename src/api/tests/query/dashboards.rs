@@ -1,18 +1,18 @@
-//! Dashboards through the API: who sees and changes which, the list, those that come with the product.
+//! Dashboards through the API: who sees and changes which, the list, and the built-in ones.
 
 use crate::testing::site;
 use crate::tests::{tenants::*, *};
 use serde_json::json;
 use watchkeep_model::{Kind, spec::RoleName};
 
-fn titles(answer: &TestResponse) -> Vec<String> {
-    let list = answer.json();
+fn titles(response: &TestResponse) -> Vec<String> {
+    let list = response.json();
     let items = list["items"].as_array().unwrap_or_else(|| panic!("{list}"));
     items.iter().map(|item| item["title"].as_str().unwrap().to_owned()).collect()
 }
 
 #[tokio::test]
-async fn the_list_has_own_ones_in_scope_those_for_everybody_and_built_in_ones() {
+async fn the_list_has_dashboards_in_scope_shared_ones_and_built_in_ones() {
     let tenants = Tenants::new().await;
     let model = json!({"title": "Night shift", "tags": ["ops"], "panels": [
         {"type": "row", "panels": [{"type": "stat"}]}, {"type": "stat"}]});
@@ -37,14 +37,14 @@ async fn the_list_has_own_ones_in_scope_those_for_everybody_and_built_in_ones() 
     assert_eq!(titles(&of_bank), ["Night shift"], "what is for everybody is in every scope");
     let read = tenants.get("/api/v1/dashboards/night").await;
     assert_eq!((read.status.as_u16(), &read.json()["spec"]["tags"]), (200, &json!(["ops"])));
-    // Somebody whose scope selects nothing sees nothing of the site.
-    let nobody = made_token(&tenants.site, "no", RoleName::Viewer, &[r#"project="none""#]).await;
+    // A user whose scope selects no project sees no dashboards at all.
+    let nobody = create_token(&tenants.site, "no", RoleName::Viewer, &[r#"project="none""#]).await;
     let none = tenants.site.bearer(&nobody, "GET", "/api/v1/dashboards", Value::Null).await;
     assert_eq!(none.json()["total"], 0);
 }
 
 #[tokio::test]
-async fn developers_change_those_of_their_project_and_operators_those_for_everybody() {
+async fn developers_change_their_projects_dashboards_and_operators_the_shared_ones() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let of = |project: &str| json!({"title": "T", "project": project, "panels": []});
@@ -57,20 +57,21 @@ async fn developers_change_those_of_their_project_and_operators_those_for_everyb
         ("all", json!({"title": "T"}), 403),
         ("mine", json!({"title": "T"}), 403),
     ] {
-        let answer = tenants.put(&format!("/api/v1/dashboards/{name}"), spec).await;
-        let said = String::from_utf8_lossy(&answer.body);
-        assert_eq!(answer.status, status, "{name}: {said}");
+        let response = tenants.put(&format!("/api/v1/dashboards/{name}"), spec).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status, status, "{name}: {text}");
     }
     let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
     for (cookie, status) in [(&vera, 403), (&olga, 201)] {
         let body = json!({"spec": {"title": "T"}});
-        let answer = site.call(cookie, "PUT", "/api/v1/dashboards/all", body).await;
-        assert_eq!(answer.status, status);
+        let response = site.call(cookie, "PUT", "/api/v1/dashboards/all", body).await;
+        assert_eq!(response.status, status);
     }
-    // What was not touched comes back as it was sent.
-    let odd = json!({"title": "T", "x-own": [1.5, null, {"": "é"}], "panels": [{"type": "unknown", "a": -7}]});
-    let made = site.call(&olga, "PUT", "/api/v1/dashboards/odd", json!({ "spec": odd })).await;
-    assert_eq!(made.json()["spec"], odd);
+    // Unknown fields are returned unchanged.
+    let unusual = json!({"title": "T", "x-own": [1.5, null, {"": "é"}], "panels": [{"type": "unknown", "a": -7}]});
+    let created =
+        site.call(&olga, "PUT", "/api/v1/dashboards/odd", json!({ "spec": unusual })).await;
+    assert_eq!(created.json()["spec"], unusual);
 }
 
 #[tokio::test]
@@ -98,15 +99,15 @@ async fn built_in_dashboards_are_read_in_both_languages_and_cannot_be_changed() 
 }
 
 #[tokio::test]
-async fn an_import_says_what_becomes_of_each_panel() {
+async fn an_import_reports_which_panels_can_be_drawn() {
     let site = site().await;
     let olga = site.cookie("olga").await;
     let export = json!({"dashboard": {"title": "Orders", "panels": [
         {"id": 1, "type": "stat", "title": "a"}, {"id": 2, "type": "geomap", "title": "b"}]}});
     let path = "/api/v1/import";
-    let answer = site.call(&olga, "POST", path, export.clone()).await.json();
-    let file = &answer["files"][0];
-    assert_eq!((&file["kind"], &file["problems"]), (&json!("dashboard"), &json!([])), "{answer}");
+    let response = site.call(&olga, "POST", path, export.clone()).await.json();
+    let file = &response["files"][0];
+    assert_eq!((&file["kind"], &file["problems"]), (&json!("dashboard"), &json!([])), "{response}");
     let object = &file["objects"][0];
     assert_eq!((&object["name"], &object["action"]), (&json!("orders"), &json!("create")));
     let drawn = json!({"id": 1, "title": "a", "type": "stat", "drawn": true});
@@ -114,7 +115,7 @@ async fn an_import_says_what_becomes_of_each_panel() {
     assert_eq!(object["panels"][1]["drawn"], false);
     assert!(object["panels"][1]["reason"].as_str().unwrap().contains("geomap"));
     assert!(site.store.state().get(Kind::Dashboard, "orders").is_some());
-    // The same with other panels changes it only for the one who saw that.
+    // Replacing it with other panels needs a confirmed plan.
     let changed = json!({"title": "Orders", "panels": []});
     assert_eq!(site.call(&olga, "POST", path, changed).await.status, 409);
 }

@@ -1,4 +1,4 @@
-//! The port for people of Grafana: as whom they come through, to what, and what becomes of what they save.
+//! The proxy in front of Grafana: the identity that it passes on, the paths that it allows, and saving dashboards.
 
 use crate::testing::site;
 use crate::tests::{tenants::*, *};
@@ -8,45 +8,45 @@ use watchkeep_model::{Kind, cluster::FEATURE_LEVEL, observed::ProcessState};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
-/// Somebody at the port, with a header that shows who they are.
-struct People<'s> {
+/// A client of the proxy, with the header that authenticates it.
+struct Client<'s> {
     site: &'s Site,
-    gate: Router,
-    shown: (&'static str, String),
+    proxy: Router,
+    credential: (&'static str, String),
 }
 
-impl<'s> People<'s> {
+impl<'s> Client<'s> {
     fn new(site: &'s Site, header: &'static str, value: String) -> Self {
         site.cluster.component(1, "grafana", ProcessState::Ready, Some((200, "{}".into())));
-        Self { site, gate: grafana::router(&site.state), shown: (header, value) }
+        Self { site, proxy: grafana::router(&site.state), credential: (header, value) }
     }
 
-    async fn ask(&self, method: &str, path: &str, body: Value) -> TestResponse {
+    async fn request(&self, method: &str, path: &str, body: Value) -> TestResponse {
         let request = Request::builder()
             .method(method)
             .uri(path)
             .header("host", "mon1:8430")
             .header("origin", "http://mon1:8430")
             .header("content-type", "application/json")
-            .header(self.shown.0, &self.shown.1);
-        send(&self.gate, request.body(Body::from(body.to_string())).unwrap()).await
+            .header(self.credential.0, &self.credential.1);
+        send(&self.proxy, request.body(Body::from(body.to_string())).unwrap()).await
     }
 
-    /// What Grafana was asked last.
+    /// The last request that Grafana received.
     fn last(&self) -> http::Request<bytes::Bytes> {
         self.site.cluster.last.lock().unwrap().take().expect("a question")
     }
 }
 
 #[tokio::test]
-async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
+async fn grafana_gets_the_users_identity_but_not_their_session() {
     let site = site().await;
     let cookie = site.cookie("olga").await;
-    let olga = People::new(&site, "cookie", format!("{cookie}; other=1"));
-    assert_eq!(olga.ask("GET", "/api/user?a=b", Value::Null).await.status, StatusCode::OK);
-    let asked = olga.last();
-    assert_eq!(asked.uri(), "/api/user?a=b");
-    let headers = asked.headers();
+    let olga = Client::new(&site, "cookie", format!("{cookie}; other=1"));
+    assert_eq!(olga.request("GET", "/api/user?a=b", Value::Null).await.status, StatusCode::OK);
+    let forwarded = olga.last();
+    assert_eq!(forwarded.uri(), "/api/user?a=b");
+    let headers = forwarded.headers();
     let key = site.state.deps().unwrap().data_key.clone();
     let [_, (_, header)] = grafana::files(&key);
     assert_eq!(headers[header.expose().as_str()], "olga");
@@ -55,7 +55,7 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
     assert!(person.starts_with("wk_person=") && !person.contains(';'), "{person}");
     assert!(!person.contains(cookie.split('=').nth(1).unwrap()), "{person}");
 
-    // Grafana asks for data in their name.
+    // Grafana queries data on the user's behalf.
     let prometheus = Some((200, json!({"status": "success"}).to_string()));
     site.cluster.component(1, "prometheus", ProcessState::Ready, prometheus);
     let queries = grafana::query_router(&site.state);
@@ -70,16 +70,16 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
 }
 
 #[tokio::test]
-async fn who_is_not_signed_in_signs_in_at_the_portal_and_goes_on() {
+async fn an_anonymous_user_is_sent_to_the_portal_to_sign_in_and_back() {
     let site = site().await;
     site.register_member().await;
-    let stranger = People::new(&site, "accept", "text/html".to_owned());
-    let page = stranger.ask("GET", "/d/web?from=now-1h", Value::Null).await;
+    let anonymous = Client::new(&site, "accept", "text/html".to_owned());
+    let page = anonymous.request("GET", "/d/web?from=now-1h", Value::Null).await;
     assert_eq!(page.status, StatusCode::SEE_OTHER);
     let portal = page.header("location").strip_prefix("http://mon1:8420").unwrap();
     assert_eq!(portal, "/grafana/d/web?from=now-1h");
-    let call = People::new(&site, "accept", "*/*".to_owned());
-    let refused = call.ask("GET", "/api/search", Value::Null).await;
+    let call = Client::new(&site, "accept", "*/*".to_owned());
+    let refused = call.request("GET", "/api/search", Value::Null).await;
     assert_eq!(refused.status, StatusCode::UNAUTHORIZED);
     assert!(refused.json()["message"].as_str().unwrap().contains("sign in"));
 
@@ -92,8 +92,8 @@ async fn who_is_not_signed_in_signs_in_at_the_portal_and_goes_on() {
     let named = site.call(&vera, "GET", "/grafana/by-name/night", Value::Null).await;
     assert_eq!(named.header("location"), "http://mon1:8430/d/n1");
 
-    let vera = People::new(&site, "cookie", vera);
-    let alerts = vera.ask("GET", "/watchkeep/alerts?project=shop", Value::Null).await;
+    let vera = Client::new(&site, "cookie", vera);
+    let alerts = vera.request("GET", "/watchkeep/alerts?project=shop", Value::Null).await;
     assert_eq!(alerts.header("location"), "http://mon1:8420/alerts?project=shop");
 }
 
@@ -102,35 +102,36 @@ async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
     let site = site().await;
     site.put(Kind::Dashboard, "night", json!({"title": "Night", "uid": "n1"})).await;
     let cookie = site.cookie("olga").await;
-    let olga = People::new(&site, "cookie", cookie.clone());
+    let olga = Client::new(&site, "cookie", cookie.clone());
     let star = "/api/user/stars/dashboard/uid/n1";
-    let (stars, chosen) = ("/api/search", "/api/user/preferences");
-    let has = |path: &str, answer: Value| site.cluster.set_response(1, "grafana", path, &answer);
+    let (stars, preferences) = ("/api/search", "/api/user/preferences");
+    let has =
+        |path: &str, response: Value| site.cluster.set_response(1, "grafana", path, &response);
     has(stars, json!([{"uid": "n1", "type": "dash-db"}]));
-    has(chosen, json!({"theme": "dark"}));
-    assert_eq!(olga.ask("POST", star, Value::Null).await.status, StatusCode::OK);
+    has(preferences, json!({"theme": "dark"}));
+    assert_eq!(olga.request("POST", star, Value::Null).await.status, StatusCode::OK);
 
-    // As a new database has it.
+    // Grafana now has a new database.
     has(stars, json!([]));
-    has(chosen, json!({"theme": ""}));
+    has(preferences, json!({"theme": ""}));
     site.cluster.requests.lock().unwrap().clear();
     let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
     let page = page.header("cookie", cookie).body(Body::empty()).unwrap();
-    assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
-    let asked = site.cluster.requests.lock().unwrap().clone();
-    let asked: Vec<&str> = asked.iter().map(|(_, target)| target.as_str()).collect();
-    assert_eq!(asked[0], "/api/folders?limit=5000");
-    assert_eq!(asked[3..], [star, chosen, "/d/n1"], "{asked:?}");
+    assert_eq!(send(&olga.proxy, page).await.status, StatusCode::OK);
+    let requests = site.cluster.requests.lock().unwrap().clone();
+    let requests: Vec<&str> = requests.iter().map(|(_, target)| target.as_str()).collect();
+    assert_eq!(requests[0], "/api/folders?limit=5000");
+    assert_eq!(requests[3..], [star, preferences, "/d/n1"], "{requests:?}");
 }
 
 #[tokio::test]
-async fn what_was_starred_through_an_older_node_stays() {
+async fn stars_set_through_an_older_node_are_kept() {
     let site = site().await;
     for (name, uid) in [("night", "n1"), ("day", "n2")] {
         site.put(Kind::Dashboard, name, json!({"title": name, "uid": uid})).await;
     }
     let cookie = site.cookie("olga").await;
-    let olga = People::new(&site, "cookie", cookie.clone());
+    let olga = Client::new(&site, "cookie", cookie.clone());
     let has = |uids: &[&str]| {
         let stars: Vec<Value> = uids.iter().map(|uid| json!({"uid": uid})).collect();
         site.cluster.set_response(1, "grafana", "/api/search", &json!(stars));
@@ -138,16 +139,16 @@ async fn what_was_starred_through_an_older_node_stays() {
     site.cluster.set_response(1, "grafana", "/api/user/preferences", &json!({}));
     let star = |uid: &str| format!("/api/user/stars/dashboard/uid/{uid}");
     has(&["n1"]);
-    assert_eq!(olga.ask("POST", &star("n1"), Value::Null).await.status, StatusCode::OK);
-    let asked_for_a_page = async || {
+    assert_eq!(olga.request("POST", &star("n1"), Value::Null).await.status, StatusCode::OK);
+    let requests_for_a_page = async || {
         site.cluster.requests.lock().unwrap().clear();
         let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
         let page = page.header("cookie", &cookie).body(Body::empty()).unwrap();
-        assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
-        let asked = site.cluster.requests.lock().unwrap().clone();
-        asked.into_iter().skip(3).map(|(_, target)| target).collect::<Vec<String>>()
+        assert_eq!(send(&olga.proxy, page).await.status, StatusCode::OK);
+        let requests = site.cluster.requests.lock().unwrap().clone();
+        requests.into_iter().skip(3).map(|(_, target)| target).collect::<Vec<String>>()
     };
-    // Then the last node is exchanged.
+    // Then the last node is upgraded.
     has(&["n1", "n2"]);
     let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
         "feature_level": FEATURE_LEVEL});
@@ -155,18 +156,18 @@ async fn what_was_starred_through_an_older_node_stays() {
     let change = Change::PutRow(Space::Cluster, "meta".into(), row);
     let deps = site.state.deps().unwrap();
     deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
-    assert_eq!(asked_for_a_page().await, ["/d/n1"], "nothing is taken away");
+    assert_eq!(requests_for_a_page().await, ["/d/n1"], "nothing is taken away");
     has(&["n1"]);
-    assert_eq!(asked_for_a_page().await, [star("n2"), "/d/n1".to_owned()], "it was copied");
+    assert_eq!(requests_for_a_page().await, [star("n2"), "/d/n1".to_owned()], "it was copied");
     has(&["n1", "n2", "n3"]);
-    assert_eq!(asked_for_a_page().await, [star("n3"), "/d/n1".to_owned()], "from now on all is");
+    assert_eq!(requests_for_a_page().await, [star("n3"), "/d/n1".to_owned()], "from now on all is");
 }
 
 #[tokio::test]
-async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
+async fn a_scoped_user_finds_nothing_of_the_other_tenant() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let dev = People::new(site, "authorization", format!("Bearer {}", tenants.developer));
+    let dev = Client::new(site, "authorization", format!("Bearer {}", tenants.developer));
     let (mine, theirs) = (named(Kind::Dashboard, "of-shop"), named(Kind::Dashboard, CANARY));
     let item = |uid: &str| json!({"type": "dash-db", "uid": uid, "title": uid, "tags": [uid]});
     let folder = |title: &str| json!({"uid": format!("f-{title}"), "title": title});
@@ -175,11 +176,11 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         ("/api/folders", json!([folder("shop"), folder("bank")])),
     ] {
         site.cluster.set_response(1, "grafana", path, &all);
-        let part = dev.ask("GET", &format!("{path}?limit=1"), Value::Null).await.json();
+        let part = dev.request("GET", &format!("{path}?limit=1"), Value::Null).await.json();
         assert_eq!(part.as_array().unwrap().len(), 1, "{path}: {part}");
         assert!(!part.to_string().contains(CANARY) && !part.to_string().contains("bank"));
     }
-    let tags = dev.ask("GET", "/api/dashboards/tags", Value::Null).await.json();
+    let tags = dev.request("GET", "/api/dashboards/tags", Value::Null).await.json();
     assert_eq!(tags, json!([{"term": mine, "count": 1}]));
     site.cluster.set_response(1, "grafana", "/api/folders/f-bank", &folder("bank"));
     let history = "/apis/dashboard.grafana.app/v1/namespaces/default/dashboards\
@@ -209,13 +210,13 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         ("POST", "/api/folders".into(), json!({"title": "new"}), 403),
         ("DELETE", format!("/api/dashboards/uid/{mine}"), Value::Null, 403),
     ] {
-        let answer = dev.ask(method, &path, body).await;
-        let said = String::from_utf8_lossy(&answer.body);
-        assert_eq!(answer.status.as_u16(), status, "{method} {path}: {said}");
+        let response = dev.request(method, &path, body).await;
+        let text = String::from_utf8_lossy(&response.body);
+        assert_eq!(response.status.as_u16(), status, "{method} {path}: {text}");
     }
 }
 
-/// By a token and by a session, over every path that Grafana is known to have.
+/// With a token and with a session, for every known path of Grafana.
 #[tokio::test]
 async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
     let tenants = Tenants::new().await;
@@ -224,13 +225,13 @@ async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
     site.put(Kind::User, "vera", scoped).await;
     let session = site.cookie("vera").await;
     let theirs = named(Kind::Dashboard, CANARY);
-    // Whatever is asked, Grafana knows of the other tenant alone.
+    // Every response of Grafana is about the other tenant.
     let item = json!({"type": "dash-db", "uid": theirs, "title": CANARY, "folderTitle": "bank"});
-    let mut asked = 0;
+    let mut n_requests = 0;
     for (header, value) in
         [("authorization", format!("Bearer {}", tenants.developer)), ("cookie", session)]
     {
-        let tenant = People::new(site, header, value);
+        let tenant = Client::new(site, header, value);
         for (template, is_passed) in grafana::paths_with_rules() {
             let path = template
                 .replace("{uid}", &theirs)
@@ -239,44 +240,48 @@ async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
                 .replace("{*rest}", "all")
                 .replace(['{', '}'], "");
             for body in [json!([item]), json!({"items": [item]}), item.clone()] {
-                let says = Some((200, body.to_string()));
-                site.cluster.default_responses.lock().unwrap().insert((1, "grafana".into()), says);
+                let default = Some((200, body.to_string()));
+                site.cluster
+                    .default_responses
+                    .lock()
+                    .unwrap()
+                    .insert((1, "grafana".into()), default);
                 site.cluster.last.lock().unwrap().take();
                 for method in ["GET", "POST", "PUT", "PATCH", "DELETE"] {
-                    let answer = tenant.ask(method, &path, json!({})).await;
-                    let text = String::from_utf8_lossy(&answer.body).replace(&theirs, "");
-                    asked += 1;
+                    let response = tenant.request(method, &path, json!({})).await;
+                    let text = String::from_utf8_lossy(&response.body).replace(&theirs, "");
+                    n_requests += 1;
                     if is_passed {
-                        // As this person, whom Grafana tells nothing else.
+                        // Passed on with the user's own role, which Grafana enforces.
                         let passed = site.cluster.last.lock().unwrap().take();
                         let role = passed.map(|passed| passed.headers()["x-wk-role"].clone());
                         assert!(role.is_none_or(|role| role != "Admin"), "{method} {path}");
                     } else {
                         let is_clean = !text.contains(CANARY) && !text.contains("bank");
-                        assert!(is_clean, "{method} {path}: {} {text}", answer.status);
+                        assert!(is_clean, "{method} {path}: {} {text}", response.status);
                     }
                 }
             }
         }
     }
-    assert!(asked > 1000, "{asked}");
+    assert!(n_requests > 1000, "{n_requests}");
 }
 
 #[tokio::test]
-async fn grafana_is_asked_no_other_queries_than_those_that_were_looked_at() {
+async fn grafana_receives_only_the_queries_that_were_checked() {
     let site = site().await;
-    let vera = People::new(&site, "cookie", site.cookie("vera").await);
+    let vera = Client::new(&site, "cookie", site.cookie("vera").await);
     let body = json!({"queries": [], "Queries": [{"datasource": {"uid": "by-hand"}}], "to": "now"});
-    assert_eq!(vera.ask("POST", "/api/ds/query", body).await.status, StatusCode::OK);
-    let asked: Value = serde_json::from_slice(vera.last().body()).unwrap();
-    assert_eq!(asked, json!({"queries": [], "to": "now"}));
+    assert_eq!(vera.request("POST", "/api/ds/query", body).await.status, StatusCode::OK);
+    let forwarded: Value = serde_json::from_slice(vera.last().body()).unwrap();
+    assert_eq!(forwarded, json!({"queries": [], "to": "now"}));
 }
 
 #[tokio::test]
-async fn what_is_saved_is_declared_before_grafana_has_it() {
+async fn a_saved_dashboard_is_declared_before_grafana_gets_it() {
     let site = site().await;
     site.put(Kind::Project, "shop", json!({"title": "Shop"})).await;
-    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    let olga = Client::new(&site, "cookie", site.cookie("olga").await);
     site.cluster.set_response(
         1,
         "grafana",
@@ -290,7 +295,7 @@ async fn what_is_saved_is_declared_before_grafana_has_it() {
 
     let new = json!({"dashboard": {"title": "Night shift", "panels": [], "id": null, "version": 1},
         "folderUid": "f1", "message": "for the night"});
-    assert_eq!(olga.ask("POST", "/api/dashboards/db", new).await.status, StatusCode::OK);
+    assert_eq!(olga.request("POST", "/api/dashboards/db", new).await.status, StatusCode::OK);
     let first = declared("night-shift");
     let uid = first.spec["uid"].as_str().unwrap().to_owned();
     assert_eq!((first.by.as_str(), &first.spec["project"]), ("olga", &json!("shop")));
@@ -298,11 +303,11 @@ async fn what_is_saved_is_declared_before_grafana_has_it() {
     let sent: Value = serde_json::from_slice(olga.last().body()).unwrap();
     assert_eq!((&sent["dashboard"]["uid"], &sent["overwrite"]), (&json!(uid), &json!(true)));
 
-    // The same one by Grafana's newer API, moved out of its folder.
+    // The same dashboard through Grafana's newer API, moved out of its folder.
     let path = "/apis/dashboard.grafana.app/v1/namespaces/default/dashboards";
     let again = json!({"metadata": {"name": uid, "resourceVersion": "7"},
         "spec": {"title": "Night", "panels": []}});
-    let saved = olga.ask("PUT", &format!("{path}/{uid}"), again).await;
+    let saved = olga.request("PUT", &format!("{path}/{uid}"), again).await;
     assert_eq!(saved.status, StatusCode::OK, "{}", String::from_utf8_lossy(&saved.body));
     let second = declared("night-shift");
     assert!(second.revision > first.revision && second.spec["title"] == "Night");
@@ -310,42 +315,45 @@ async fn what_is_saved_is_declared_before_grafana_has_it() {
     let sent: Value = serde_json::from_slice(olga.last().body()).unwrap();
     assert_eq!(sent["metadata"], json!({"name": uid}));
 
-    // Somebody else had it open since before that: theirs counts now, and nothing is lost.
+    // Another user saves an older copy: it wins, and the history keeps the overwritten version.
     let admin = site.cookie("admin").await;
-    let ada = People::new(&site, "cookie", admin.clone());
+    let ada = Client::new(&site, "cookie", admin.clone());
     let stale =
         json!({"dashboard": {"title": "Night watch", "uid": uid, "panels": [], "version": 1}});
-    assert_eq!(ada.ask("POST", "/api/dashboards/db", stale).await.status, StatusCode::OK);
-    let kept = "/api/v1/history?kind=dashboard&name=night-shift";
-    let kept = site.call(&admin, "GET", kept, Value::Null).await.json();
+    assert_eq!(ada.request("POST", "/api/dashboards/db", stale).await.status, StatusCode::OK);
+    let history = "/api/v1/history?kind=dashboard&name=night-shift";
+    let history = site.call(&admin, "GET", history, Value::Null).await.json();
     let by: Vec<_> =
-        kept["items"].as_array().unwrap().iter().map(|it| it["actor"].clone()).collect();
-    assert_eq!(by, ["admin", "olga", "olga"], "{kept}");
-    assert!(kept["items"][0]["diff"].as_str().unwrap().contains("-  title: Night\n"), "{kept}");
+        history["items"].as_array().unwrap().iter().map(|it| it["actor"].clone()).collect();
+    assert_eq!(by, ["admin", "olga", "olga"], "{history}");
+    assert!(
+        history["items"][0]["diff"].as_str().unwrap().contains("-  title: Night\n"),
+        "{history}"
+    );
     let second = declared("night-shift");
     site.cluster.last.lock().unwrap().take();
 
-    // Whoever may not save asks Grafana for nothing.
-    let vera = People::new(&site, "cookie", site.cookie("vera").await);
+    // A refused save never reaches Grafana.
+    let vera = Client::new(&site, "cookie", site.cookie("vera").await);
     let theirs = json!({"dashboard": {"title": "Mine", "uid": uid, "panels": []}});
-    let refused = vera.ask("POST", "/api/dashboards/db", theirs).await;
+    let refused = vera.request("POST", "/api/dashboards/db", theirs).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
     assert!(site.cluster.last.lock().unwrap().is_none());
     assert_eq!(declared("night-shift").revision, second.revision);
 }
 
 #[tokio::test]
-async fn who_saves_and_names_no_folder_moves_nothing() {
+async fn saving_without_a_folder_keeps_the_project() {
     let site = site().await;
     site.put(Kind::Project, "shop", json!({})).await;
     site.put(Kind::Dashboard, "web", json!({"title": "Web", "project": "shop"})).await;
-    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    let olga = Client::new(&site, "cookie", site.cookie("olga").await);
     for (form, project) in [
         (json!({"dashboard": {"title": "Shop", "uid": "web"}}), json!("shop")),
         (json!({"dashboard": {"title": "All", "uid": "web"}, "folderUid": ""}), Value::Null),
     ] {
         let title = form["dashboard"]["title"].clone();
-        assert_eq!(olga.ask("POST", "/api/dashboards/db", form).await.status, StatusCode::OK);
+        assert_eq!(olga.request("POST", "/api/dashboards/db", form).await.status, StatusCode::OK);
         let saved = site.store.state().get(Kind::Dashboard, "web").unwrap().clone();
         assert_eq!((&saved.spec["title"], &saved.spec["project"]), (&title, &project));
     }
@@ -354,12 +362,12 @@ async fn who_saves_and_names_no_folder_moves_nothing() {
 #[tokio::test]
 async fn a_change_from_another_port_of_this_host_is_refused() {
     let site = site().await;
-    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    let olga = Client::new(&site, "cookie", site.cookie("olga").await);
     let request = Request::post("/api/dashboards/db")
         .header("host", "mon1:8430")
         .header("origin", "http://mon1:8420")
-        .header("cookie", &olga.shown.1)
+        .header("cookie", &olga.credential.1)
         .body(Body::from("{}"));
-    let refused = send(&olga.gate, request.unwrap()).await;
+    let refused = send(&olga.proxy, request.unwrap()).await;
     assert_eq!(refused.status, StatusCode::FORBIDDEN);
 }

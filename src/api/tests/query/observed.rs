@@ -1,4 +1,4 @@
-//! What the programs of all nodes say, as one answer.
+//! Routes that merge the responses of the programs on all nodes.
 
 use crate::testing::site;
 use crate::tests::{config::reads::seed, *};
@@ -17,18 +17,18 @@ async fn queries_fail_over_to_a_healthy_replica_and_pass_no_cookie_back() {
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     site.cluster.component(2, "prometheus", ProcessState::Ready, Some((503, "starting".into())));
     site.cluster.component(3, "prometheus", ProcessState::Ready, Some((200, "{\"ok\":1}".into())));
-    let answer = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
-    assert_eq!((answer.status, answer.json()["ok"].as_u64()), (StatusCode::OK, Some(1)));
-    assert_eq!((answer.header("x-wk-replica"), answer.header("set-cookie")), ("3", ""));
-    let asked = site.cluster.requests.lock().unwrap().clone();
-    assert_eq!(asked.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
-    assert_eq!(asked[0].1, "/api/v1/query?query=up");
+    let response = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert_eq!((response.status, response.json()["ok"].as_u64()), (StatusCode::OK, Some(1)));
+    assert_eq!((response.header("x-wk-replica"), response.header("set-cookie")), ("3", ""));
+    let requests = site.cluster.requests.lock().unwrap().clone();
+    assert_eq!(requests.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
+    assert_eq!(requests[0].1, "/api/v1/query?query=up");
     for bad in
         ["/prometheus/-/quit", "/prometheus/api/v1/query/../admin", "/prometheus//api/v1/query"]
     {
-        let answer = site.call(&vera, "GET", bad, Value::Null).await;
+        let response = site.call(&vera, "GET", bad, Value::Null).await;
         assert_eq!(
-            (answer.status, answer.json()["code"].as_str()),
+            (response.status, response.json()["code"].as_str()),
             (StatusCode::FORBIDDEN, Some("WK-2034")),
             "{bad}"
         );
@@ -42,29 +42,32 @@ async fn declared_targets_are_joined_with_what_prometheus_sees() {
     seed(&site).await;
     let vera = site.cookie("vera").await;
     let path = "/api/v1/observed/targets?project=shop";
-    let blind = site.call(&vera, "GET", path, Value::Null).await.json();
+    let without_prometheus = site.call(&vera, "GET", path, Value::Null).await.json();
     assert_eq!(
-        (blind["facets"]["state"]["unknown"].as_u64(), blind["as_of"].is_null()),
+        (
+            without_prometheus["facets"]["state"]["unknown"].as_u64(),
+            without_prometheus["as_of"].is_null()
+        ),
         (Some(3), true)
     );
-    let seen = json!({"data": {"activeTargets": [
+    let active = json!({"data": {"activeTargets": [
         {"scrapePool": "node", "discoveredLabels": {"__address__": "10.0.0.1:9100"},
          "labels": {"job": "node", "project": "shop"}, "health": "down", "lastError": "refused",
          "lastScrape": "2026-01-01T00:00:00Z", "lastScrapeDuration": 0.1},
         {"scrapePool": "other", "discoveredLabels": {"__address__": "10.0.0.2:9100"},
          "labels": {}, "health": "up"}]}});
-    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, seen.to_string())));
-    let until = std::time::Instant::now() + watchkeep_store::testing::PATIENCE;
-    let answer = loop {
-        let answer = site.call(&vera, "GET", path, Value::Null).await.json();
-        if !answer["as_of"].is_null() {
-            break answer;
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, active.to_string())));
+    let deadline = std::time::Instant::now() + watchkeep_store::testing::PATIENCE;
+    let response = loop {
+        let response = site.call(&vera, "GET", path, Value::Null).await.json();
+        if !response["as_of"].is_null() {
+            break response;
         }
-        assert!(std::time::Instant::now() < until, "the cache never refreshed");
+        assert!(std::time::Instant::now() < deadline, "the cache never refreshed");
         tokio::task::yield_now().await;
     };
-    assert_eq!(answer["facets"]["state"], json!({"down": 1, "unknown": 2}));
-    assert_eq!(answer["replica"], "1");
+    assert_eq!(response["facets"]["state"], json!({"down": 1, "unknown": 2}));
+    assert_eq!(response["replica"], "1");
     let encodings = site.cluster.encodings.lock().unwrap().clone();
     assert_eq!(encodings["/api/v1/targets"], "gzip", "a long list is not passed on else");
     let down = format!("{path}&state=down");
@@ -73,7 +76,7 @@ async fn declared_targets_are_joined_with_what_prometheus_sees() {
 }
 
 #[tokio::test]
-async fn alerts_are_merged_filtered_by_scope_and_name_who_is_missing() {
+async fn alerts_are_merged_filtered_by_scope_and_name_missing_replicas() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let alert = |fingerprint: &str, project: &str, severity: &str| {
@@ -106,8 +109,8 @@ async fn alerts_are_merged_filtered_by_scope_and_name_who_is_missing() {
     assert_eq!(single["receipts"][0]["alerts"][0]["fingerprint"], "00000000000000f3");
     for missing in ["00000000000000f8", "f9"] {
         let path = format!("/api/v1/alerts/{missing}");
-        let answer = site.call(&vera, "GET", &path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::NOT_FOUND, "{missing}");
+        let response = site.call(&vera, "GET", &path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::NOT_FOUND, "{missing}");
     }
 }
 
@@ -117,13 +120,13 @@ async fn logs_and_receipts_and_intake_reach_their_owners() {
     let (olga, admin) = (site.cookie("olga").await, site.cookie("admin").await);
     let missing = site.call(&olga, "GET", "/api/v1/logs/9/prometheus", Value::Null).await;
     assert_eq!(missing.status, StatusCode::NOT_FOUND);
-    let made = site
+    let created = site
         .call(&admin, "POST", "/api/v1/tokens", json!({"name": "am", "role": "operator"}))
         .await;
-    let token = made.json()["token"].as_str().unwrap().to_owned();
-    let kept = site.bearer(&token, "POST", "/api/v1/notify/web", json!({"version": "4"})).await;
+    let token = created.json()["token"].as_str().unwrap().to_owned();
+    let accepted = site.bearer(&token, "POST", "/api/v1/notify/web", json!({"version": "4"})).await;
     assert_eq!(
-        (kept.status, String::from_utf8_lossy(&kept.body).as_ref()),
+        (accepted.status, String::from_utf8_lossy(&accepted.body).as_ref()),
         (StatusCode::OK, "web from token/am: 15 bytes")
     );
     let request = Request::post("/api/v1/notify/web")
@@ -135,7 +138,7 @@ async fn logs_and_receipts_and_intake_reach_their_owners() {
         (refused.status, refused.json()["code"].as_str()),
         (StatusCode::BAD_REQUEST, Some("WK-2040"))
     );
-    // As large as the intake takes it, whatever other paths take; and its refusals come through.
+    // The intake has its own size limit, and its errors are passed on.
     let large = format!("{{{}", " ".repeat(2 << 20));
     let post = |encoding: &'static str, body: String| {
         let request = Request::post("/api/v1/notify/web")
@@ -162,7 +165,7 @@ async fn logs_and_receipts_and_intake_reach_their_owners() {
     assert_eq!(others.json()["items"], json!([]));
     for bad in ["fingerprint=x", "state=lost", "cursor=x", "before=x", "limit=0"] {
         let path = format!("/api/v1/receipts?{bad}");
-        let answer = site.call(&olga, "GET", &path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{bad}");
+        let response = site.call(&olga, "GET", &path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{bad}");
     }
 }

@@ -1,4 +1,4 @@
-//! The overview: every project with its state and why, within what somebody may see.
+//! The overview: the state of every visible project, with its reasons.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -67,7 +67,7 @@ async fn seeded() -> Site {
     site
 }
 
-fn answering(site: &Site) {
+fn start_programs(site: &Site) {
     site.cluster.component(1, "prometheus", ProcessState::Ready, None);
     site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
     let targets = [
@@ -83,7 +83,7 @@ fn answering(site: &Site) {
     site.cluster.set_response(1, "prometheus", "/api/v1/rules", &rules());
     let none = json!({"status": "success", "data": {"alerts": []}});
     site.cluster.set_response(1, "prometheus", "/api/v1/alerts", &none);
-    // Of f1 somebody was told; f2 began just now, f3 an hour ago.
+    // A receiver was notified of f1. f3 began an hour ago, f4 just now.
     let alerts = json!([
         alert("00000000000000f1", "shop", "critical", 7200),
         alert("00000000000000f2", "shop", "warning", 7200),
@@ -95,9 +95,9 @@ fn answering(site: &Site) {
 }
 
 async fn read(site: &Site, cookie: &str, query: &str) -> Value {
-    let answer = site.call(cookie, "GET", &format!("{PATH}{query}"), Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    answer.json()
+    let response = site.call(cookie, "GET", &format!("{PATH}{query}"), Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    response.json()
 }
 
 fn names(page: &Value) -> Vec<&str> {
@@ -106,9 +106,9 @@ fn names(page: &Value) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn every_project_is_told_with_its_state_and_why_the_worst_first() {
+async fn projects_are_listed_worst_first_with_their_state_and_reasons() {
     let site = seeded().await;
-    answering(&site);
+    start_programs(&site);
     let vera = site.cookie("vera").await;
     let page = read(&site, &vera, "").await;
     assert_eq!(names(&page), ["shop", "lab", "idle", "till"]);
@@ -142,16 +142,16 @@ async fn every_project_is_told_with_its_state_and_why_the_worst_first() {
 #[tokio::test]
 async fn departments_sum_their_projects_and_filters_leave_them_whole() {
     let site = seeded().await;
-    answering(&site);
+    start_programs(&site);
     let vera = site.cookie("vera").await;
     let page = read(&site, &vera, "?state=ok,unknown&sort=-project").await;
     assert_eq!(names(&page), ["till", "idle"]);
     assert_eq!(page["facets"]["state"], json!({"critical": 2, "unknown": 1, "ok": 1}));
     let departments = page["departments"].as_array().unwrap();
-    let told: Vec<_> =
+    let states: Vec<_> =
         departments.iter().map(|it| (&it["department"]["name"], &it["state"])).collect();
     assert_eq!(
-        told,
+        states,
         [
             (&json!("research"), &json!("critical")),
             (&json!("sales"), &json!("critical")),
@@ -170,7 +170,7 @@ async fn departments_sum_their_projects_and_filters_leave_them_whole() {
 }
 
 #[tokio::test]
-async fn while_nobody_answers_nothing_is_called_well() {
+async fn without_responses_every_state_is_unknown() {
     let site = seeded().await;
     let vera = site.cookie("vera").await;
     let page = read(&site, &vera, "").await;
@@ -185,26 +185,26 @@ async fn while_nobody_answers_nothing_is_called_well() {
 }
 
 #[tokio::test]
-async fn what_was_just_declared_is_there_and_a_lot_of_readers_ask_prometheus_once() {
+async fn new_projects_appear_at_once_and_prometheus_responses_are_cached() {
     let site = seeded().await;
-    answering(&site);
+    start_programs(&site);
     let vera = site.cookie("vera").await;
     read(&site, &vera, "").await;
     site.put(Kind::Project, "new", json!({})).await;
-    let begun = std::time::Instant::now();
+    let started = std::time::Instant::now();
     for _ in 0..20 {
         assert!(names(&read(&site, &vera, "?sort=project").await).contains(&"new"));
     }
-    let asked = site.cluster.requests.lock().unwrap();
-    let targets = asked.iter().filter(|(_, path)| path.starts_with("/api/v1/targets")).count();
-    let seconds = usize::try_from(begun.elapsed().as_secs()).unwrap();
+    let requests = site.cluster.requests.lock().unwrap();
+    let targets = requests.iter().filter(|(_, path)| path.starts_with("/api/v1/targets")).count();
+    let seconds = usize::try_from(started.elapsed().as_secs()).unwrap();
     assert!(targets <= 3 + 2 * seconds, "asked {targets} times in {seconds} s");
 }
 
 #[tokio::test]
-async fn people_with_a_scope_get_their_projects_and_no_number_of_others() {
+async fn scoped_users_get_their_projects_and_no_counts_of_others() {
     let site = seeded().await;
-    answering(&site);
+    start_programs(&site);
     let admin = site.cookie("admin").await;
     let spec = json!({"spec": {"role": "viewer", "scope": ["project=\"shop\""]}});
     let put = site.call(&admin, "PUT", "/api/v1/users/dana", spec).await;
@@ -213,7 +213,7 @@ async fn people_with_a_scope_get_their_projects_and_no_number_of_others() {
     let password = password.json()["password"].as_str().unwrap().to_owned();
     let signed = site.sign_in("dana", &password, "10.0.0.2").await;
     let dana = signed.header("set-cookie").split(';').next().unwrap().to_owned();
-    // A series of the shop's address that says it is the lab's.
+    // A target with the shop's address whose labels claim the project `lab`.
     let moved = json!({"status": "success", "data": {"activeTargets": [
         target("lab", "a:1", "up"), target("shop", "b:1", "up")]}});
     site.cluster.set_response(1, "prometheus", "/api/v1/targets", &moved);
@@ -223,23 +223,23 @@ async fn people_with_a_scope_get_their_projects_and_no_number_of_others() {
     assert_eq!(page["departments"].as_array().unwrap().len(), 1);
     assert_eq!(page["departments"][0]["projects"]["ok"], 0);
     assert_eq!(page["elsewhere"]["critical"], 0);
-    // What covers more than the project is not told of.
+    // Silences that cover more than the project are not counted.
     assert_eq!(page["items"][0]["silences"], json!({"active": 1, "ending": 1}));
     assert!(!page.to_string().contains("lab") && !page.to_string().contains("till"));
 }
 
 #[tokio::test]
-async fn the_first_page_is_an_accounts_choice_beside_its_language() {
+async fn the_home_page_is_an_account_preference_like_the_language() {
     let site = site().await;
     let vera = site.cookie("vera").await;
-    let who = |site: &Site, cookie: &str| {
+    let session = |site: &Site, cookie: &str| {
         let (router, cookie) = (site.router.clone(), cookie.to_owned());
         async move {
             let request = Request::get("/api/v1/session").header("cookie", cookie);
             send(&router, request.body(Body::empty()).unwrap()).await.json()
         }
     };
-    assert_eq!(who(&site, &vera).await["home"], Value::Null);
+    assert_eq!(session(&site, &vera).await["home"], Value::Null);
     let choose = |path: &str, body: Value| {
         let (site, vera, path) = (&site, vera.clone(), path.to_owned());
         async move { site.call(&vera, "PUT", &path, body).await.status }
@@ -248,11 +248,11 @@ async fn the_first_page_is_an_accounts_choice_beside_its_language() {
     assert_eq!(choose(home, json!({"home": "manager"})).await, StatusCode::NO_CONTENT);
     let language = choose("/api/v1/session/language", json!({"language": "zh"})).await;
     assert_eq!(language, StatusCode::NO_CONTENT);
-    let vera_is = who(&site, &vera).await;
-    assert_eq!((&vera_is["home"], &vera_is["language"]), (&json!("manager"), &json!("zh")));
+    let chosen = session(&site, &vera).await;
+    assert_eq!((&chosen["home"], &chosen["language"]), (&json!("manager"), &json!("zh")));
     assert_eq!(choose(home, json!({"home": "attic"})).await, StatusCode::BAD_REQUEST);
     assert_eq!(choose(home, json!({"home": null})).await, StatusCode::NO_CONTENT);
-    assert_eq!(who(&site, &vera).await["home"], Value::Null);
+    assert_eq!(session(&site, &vera).await["home"], Value::Null);
     let olga = site.cookie("olga").await;
-    assert_eq!(who(&site, &olga).await["home"], Value::Null);
+    assert_eq!(session(&site, &olga).await["home"], Value::Null);
 }

@@ -1,4 +1,4 @@
-//! What rules do, what they would have done, and what helps to write them.
+//! The state of rules, their previews, and the helpers for writing them.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -8,7 +8,7 @@ use watchkeep_observe::{metadata::RefreshOutcome, templates};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
-fn rules_answer() -> String {
+fn rules_response() -> String {
     let alert = |state: &str, instance: &str| {
         json!({"labels": {"alertname": "Down", "instance": instance, "project": "shop",
                           "severity": "critical"},
@@ -40,9 +40,14 @@ async fn seeded() -> (Site, String) {
 }
 
 async fn get(site: &Site, cookie: &str, path: &str) -> Value {
-    let answer = site.call(cookie, "GET", path, Value::Null).await;
-    assert_eq!(answer.status, StatusCode::OK, "{path}: {}", String::from_utf8_lossy(&answer.body));
-    answer.json()
+    let response = site.call(cookie, "GET", path, Value::Null).await;
+    assert_eq!(
+        response.status,
+        StatusCode::OK,
+        "{path}: {}",
+        String::from_utf8_lossy(&response.body)
+    );
+    response.json()
 }
 
 fn names<'j>(page: &'j Value, field: &str) -> Vec<&'j str> {
@@ -50,11 +55,11 @@ fn names<'j>(page: &'j Value, field: &str) -> Vec<&'j str> {
 }
 
 #[tokio::test]
-async fn declared_rules_are_shown_with_what_the_replicas_make_of_them_worst_first() {
+async fn declared_rules_are_listed_worst_first_with_their_state_on_the_replicas() {
     let (site, vera) = seeded().await;
-    let says = Some((200, rules_answer()));
-    site.cluster.component(1, "prometheus", ProcessState::Ready, says.clone());
-    site.cluster.component(2, "prometheus", ProcessState::Ready, says);
+    let default_response = Some((200, rules_response()));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, default_response.clone());
+    site.cluster.component(2, "prometheus", ProcessState::Ready, default_response);
     let page = get(&site, &vera, "/api/v1/observed/rules").await;
     assert_eq!(names(&page, "rule"), ["Down", "New", "job:up:sum"]);
     assert_eq!(names(&page, "state"), ["firing", "unknown", "inactive"]);
@@ -71,8 +76,8 @@ async fn declared_rules_are_shown_with_what_the_replicas_make_of_them_worst_firs
     site.put(Kind::Receiver, "on-call", receiver).await;
     let route = json!({"receiver": "on-call", "matchers": ["severity=\"critical\""]});
     site.put(Kind::Route, "critical", route).await;
-    let told = get(&site, &vera, "/api/v1/observed/rules?group=web").await;
-    assert_eq!(told["items"][0]["receivers_words"], "On call");
+    let routed = get(&site, &vera, "/api/v1/observed/rules?group=web").await;
+    assert_eq!(routed["items"][0]["receivers_words"], "On call");
     assert_eq!(page["items"][2]["last_error"], "boom");
     assert_eq!(page["facets"]["state"], json!({"firing": 1, "inactive": 1, "unknown": 1}));
     assert_eq!(page["replicas"], json!(["1", "2"]));
@@ -93,8 +98,8 @@ async fn declared_rules_are_shown_with_what_the_replicas_make_of_them_worst_firs
 #[tokio::test]
 async fn a_disabled_rule_has_a_state_of_its_own_and_the_others_keep_theirs() {
     let (site, vera) = seeded().await;
-    let says = Some((200, rules_answer()));
-    site.cluster.component(1, "prometheus", ProcessState::Ready, says);
+    let default_response = Some((200, rules_response()));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, default_response);
     // Prometheus runs the last two and counts from the first that it runs.
     let rules = json!([{"alert": "Off", "expr": "up == 0", "disabled": true},
         {"record": "job:up:sum", "expr": "sum(up)"}, {"alert": "Down", "expr": "up == 0"}]);
@@ -118,9 +123,9 @@ async fn without_prometheus_the_rules_are_there_and_their_state_is_unknown() {
 }
 
 #[tokio::test]
-async fn pending_alerts_stand_beside_those_of_alertmanager() {
+async fn pending_alerts_are_listed_with_those_of_alertmanager() {
     let (site, vera) = seeded().await;
-    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, rules_answer())));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, rules_response())));
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
     let page = get(&site, &vera, "/api/v1/alerts").await;
     assert_eq!((names(&page, "state"), names(&page, "name")), (vec!["pending"], vec!["Down"]));
@@ -134,8 +139,8 @@ async fn pending_alerts_stand_beside_those_of_alertmanager() {
     );
 }
 
-/// Changes of state as the leader writes them: from, to, when.
-async fn note(site: &Site, fingerprint: &str, states: &[(&str, &str, u64)]) {
+/// Writes state transitions as the leader does: from, to, and when.
+async fn log_transitions(site: &Site, fingerprint: &str, states: &[(&str, &str, u64)]) {
     let changes = states.iter().map(|(from, to, at)| {
         let row = json!({"fingerprint": fingerprint, "group": "web", "from": from, "to": to,
             "value": 2.0, "labels": {"alertname": "Down", "project": "shop", "department": "retail"}});
@@ -151,7 +156,7 @@ async fn note(site: &Site, fingerprint: &str, states: &[(&str, &str, u64)]) {
 const NEW_YEAR: u64 = 1_767_225_600_000;
 
 #[tokio::test]
-async fn the_story_of_an_alert_begins_when_it_was_pending() {
+async fn the_timeline_of_an_alert_starts_when_it_was_pending() {
     let (site, vera) = seeded().await;
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
     let states = [
@@ -159,22 +164,22 @@ async fn the_story_of_an_alert_begins_when_it_was_pending() {
         ("pending", "firing", NEW_YEAR),
         ("firing", "resolved", NEW_YEAR + 3_600_000),
     ];
-    note(&site, "00000000000000f9", &states).await;
+    log_transitions(&site, "00000000000000f9", &states).await;
     let alert = get(&site, &vera, "/api/v1/alerts/00000000000000f9").await;
-    let whats: Vec<_> = alert["timeline"].as_array().unwrap().iter().map(|e| &e["what"]).collect();
-    let wanted = ["pending", "firing", "received", "queued", "sent", "delivered", "resolved"];
-    assert_eq!(whats, wanted);
+    let events: Vec<_> = alert["timeline"].as_array().unwrap().iter().map(|e| &e["what"]).collect();
+    let expected = ["pending", "firing", "received", "queued", "sent", "delivered", "resolved"];
+    assert_eq!(events, expected);
     assert_eq!(alert["timeline"][0]["at"], "2025-12-31T23:59:00.000Z");
 }
 
 #[tokio::test]
-async fn an_alert_nobody_was_told_of_is_remembered_by_its_states() {
+async fn an_alert_that_was_never_notified_is_served_from_its_transitions() {
     let (site, vera) = seeded().await;
     let fingerprint = "591ed28e137da8b3";
     let states =
         [("inactive", "pending", NEW_YEAR - 9_000), ("pending", "inactive", NEW_YEAR - 4_000)];
-    note(&site, fingerprint, &states).await;
-    // No Alertmanager answers: what is remembered is told nevertheless.
+    log_transitions(&site, fingerprint, &states).await;
+    // This works although no Alertmanager responds.
     let alert = get(&site, &vera, &format!("/api/v1/alerts/{fingerprint}")).await;
     assert_eq!((&alert["state"], &alert["name"]), (&json!("inactive"), &json!("Down")));
     assert_eq!(alert["timeline"][0]["what"], "pending");
@@ -182,12 +187,13 @@ async fn an_alert_nobody_was_told_of_is_remembered_by_its_states() {
 }
 
 #[tokio::test]
-async fn an_end_in_the_history_has_the_start_of_its_own_firing() {
+async fn a_resolved_entry_has_the_start_of_its_own_firing() {
     let (site, vera) = seeded().await;
     let minute = |n: u64| NEW_YEAR + n * 60_000;
     let (fires, ends) =
         (|n| ("pending", "firing", minute(n)), |n| ("firing", "resolved", minute(n)));
-    note(&site, "591ed28e137da8b3", &[ends(1), fires(5), ends(9), fires(20), ends(21)]).await;
+    log_transitions(&site, "591ed28e137da8b3", &[ends(1), fires(5), ends(9), fires(20), ends(21)])
+        .await;
     let page = get(&site, &vera, "/api/v1/alert-history?state=resolved").await;
     let starts: Vec<_> =
         page["items"].as_array().unwrap().iter().map(|it| it["started"].clone()).collect();
@@ -196,9 +202,9 @@ async fn an_end_in_the_history_has_the_start_of_its_own_firing() {
 }
 
 #[tokio::test]
-async fn the_history_is_searched_and_refuses_what_it_does_not_understand() {
+async fn the_history_is_searched_and_refuses_invalid_parameters() {
     let (site, vera) = seeded().await;
-    note(&site, "591ed28e137da8b3", &[("pending", "firing", 1_800_000_000_000)]).await;
+    log_transitions(&site, "591ed28e137da8b3", &[("pending", "firing", 1_800_000_000_000)]).await;
     let page = get(&site, &vera, "/api/v1/alert-history?alert=Down&q=SHOP&state=firing").await;
     let item = &page["items"][0];
     assert_eq!((&item["from_state"], &item["state"]), (&json!("pending"), &json!("firing")));
@@ -213,8 +219,8 @@ async fn the_history_is_searched_and_refuses_what_it_does_not_understand() {
     }
     for bad in ["from=yesterday", "state=red", "before=x", "fingerprint=1", "colour=red"] {
         let path = format!("/api/v1/alert-history?{bad}");
-        let answer = site.call(&vera, "GET", &path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{bad}");
+        let response = site.call(&vera, "GET", &path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::BAD_REQUEST, "{bad}");
     }
 }
 
@@ -222,33 +228,33 @@ async fn the_history_is_searched_and_refuses_what_it_does_not_understand() {
 async fn a_preview_is_refused_with_the_place_of_each_error() {
     let (site, vera) = seeded().await;
     let body = json!({"expr": "sum(up", "for": "5 minutes", "range": "6h"});
-    let answer = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
-    assert_eq!(answer.status, StatusCode::UNPROCESSABLE_ENTITY);
+    let response = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
+    assert_eq!(response.status, StatusCode::UNPROCESSABLE_ENTITY);
     let paths: Vec<Value> =
-        answer.json()["errors"].as_array().unwrap().iter().map(|e| e["path"].clone()).collect();
+        response.json()["errors"].as_array().unwrap().iter().map(|e| e["path"].clone()).collect();
     assert_eq!(paths, ["expr", "for"]);
     let body = json!({"expr": "up == 0", "range": "6h"});
-    let answer = site.call(&vera, "POST", "/api/v1/rules/preview", body.clone()).await;
-    assert_eq!(answer.status, StatusCode::SERVICE_UNAVAILABLE);
-    let words = json!({"status": "error", "errorType": "execution", "error": "too many samples"});
-    let says = Some((422, words.to_string()));
-    site.cluster.component(1, "prometheus", ProcessState::Ready, says);
-    let answer = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
-    assert_eq!(answer.json()["errors"][0]["message"], "too many samples");
+    let response = site.call(&vera, "POST", "/api/v1/rules/preview", body.clone()).await;
+    assert_eq!(response.status, StatusCode::SERVICE_UNAVAILABLE);
+    let error = json!({"status": "error", "errorType": "execution", "error": "too many samples"});
+    let default_response = Some((422, error.to_string()));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, default_response);
+    let response = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
+    assert_eq!(response.json()["errors"][0]["message"], "too many samples");
 }
 
 #[tokio::test]
-async fn a_preview_answers_with_series_and_line() {
+async fn a_preview_returns_series_and_the_threshold() {
     let (site, vera) = seeded().await;
-    // The same answer serves the count and the range.
+    // One response serves both the count and the range query.
     let body = r#"{"status":"success","data":{"resultType":"matrix","result":[
         {"metric":{"__name__":"up","instance":"a"},"value":[1,"1"],"values":[]}]}}"#;
-    let says = Some((200, body.into()));
-    site.cluster.component(1, "prometheus", ProcessState::Ready, says);
+    let default_response = Some((200, body.into()));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, default_response);
     let body = json!({"project": "shop", "expr": "up < 1", "for": "1m", "range": "24h"});
-    let answer = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
-    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
-    let preview = answer.json();
+    let response = site.call(&vera, "POST", "/api/v1/rules/preview", body).await;
+    assert_eq!(response.status, StatusCode::OK, "{}", String::from_utf8_lossy(&response.body));
+    let preview = response.json();
     assert_eq!(preview["threshold"], json!({"op": "<", "value": 1.0}));
     let values = preview["series"][0]["values"].as_array().unwrap();
     assert_eq!((values.len(), &preview["step_s"]), (721, &json!(120)));
@@ -279,7 +285,7 @@ async fn templates_and_metrics_help_to_write_a_rule() {
 }
 
 #[tokio::test]
-async fn a_developer_of_one_project_is_helped_with_its_own_metrics() {
+async fn a_scoped_developer_is_offered_only_the_projects_metrics() {
     let tenants = crate::tests::tenants::Tenants::new().await;
     let templates = tenants.get("/api/v1/rules/templates").await.json();
     assert_eq!(templates["items"].as_array().unwrap().len(), templates::templates().len());
@@ -298,14 +304,13 @@ async fn a_developer_of_one_project_is_helped_with_its_own_metrics() {
     assert_eq!(names(&found, "name"), ["shop:orders:rate", "shop_orders_total"]);
     assert_eq!(found["items"][1]["help"], "Orders");
     // Names come from series, and only from those of the project.
-    let asked = cluster.requests.lock().unwrap();
+    let requests = cluster.requests.lock().unwrap();
     assert!(
-        asked.iter().any(|(_, uri)| uri.contains("__name__") && uri.contains("shop")),
-        "{asked:?}"
+        requests.iter().any(|(_, uri)| uri.contains("__name__") && uri.contains("shop")),
+        "{requests:?}"
     );
 }
 
-/// Every template passes what a declared rule has to pass.
 #[tokio::test]
 async fn every_template_with_its_defaults_is_a_valid_rule() {
     let (site, _) = seeded().await;
@@ -313,6 +318,6 @@ async fn every_template_with_its_defaults_is_a_valid_rule() {
     let rules: Vec<_> = templates::templates().iter().map(templates::Template::filled).collect();
     let spec = json!({"project": "shop", "rules": rules});
     let body = json!({"kind": "rule-group", "name": "all-templates", "spec": spec});
-    let answer = site.call(&olga, "PUT", "/api/v1/rule-groups/all-templates", body).await;
-    assert!(answer.status.is_success(), "{}", String::from_utf8_lossy(&answer.body));
+    let response = site.call(&olga, "PUT", "/api/v1/rule-groups/all-templates", body).await;
+    assert!(response.status.is_success(), "{}", String::from_utf8_lossy(&response.body));
 }

@@ -1,4 +1,4 @@
-//! The portal below a path of another web server, under another name.
+//! The portal behind a reverse proxy: with a base path, and with another product name.
 
 use super::{TestResponse, get, settings};
 use crate::testing::service;
@@ -7,18 +7,18 @@ use tokio::sync::watch;
 use watchkeep_api_accounts::session::set_cookie;
 use watchkeep_web::{AppState, Settings, brand::Brand};
 
-fn behind(brand: Brand) -> AppState {
+fn with_base_path(brand: Brand) -> AppState {
     let (_, waiting) = watch::channel("starting".to_owned());
     AppState::new(Settings { base_path: "/a/b/".into(), brand, ..settings() }, waiting)
 }
 
-fn text(answer: &TestResponse) -> String {
-    String::from_utf8_lossy(&answer.body).into_owned()
+fn text(response: &TestResponse) -> String {
+    String::from_utf8_lossy(&response.body).into_owned()
 }
 
 #[tokio::test]
-async fn everything_is_there_with_the_path_and_without_it() {
-    let router = service(&behind(Brand::default()));
+async fn paths_work_with_and_without_the_base_path() {
+    let router = service(&with_base_path(Brand::default()));
     for path in ["/a/b/-/healthy", "/-/healthy", "/a/b", "/a/b/", "/a/b/alerts", "/alerts"] {
         assert_eq!(get(&router, path).await.status, StatusCode::OK, "{path}");
     }
@@ -28,9 +28,9 @@ async fn everything_is_there_with_the_path_and_without_it() {
 }
 
 #[tokio::test]
-async fn pages_name_the_product_as_the_site_does() {
+async fn pages_use_the_sites_product_name() {
     let brand = Brand::read(Some("Acme <Watch>"), None).unwrap();
-    let router = service(&behind(brand));
+    let router = service(&with_base_path(brand));
     let page = text(&get(&router, "/a/b/").await);
     assert!(page.contains("Acme &lt;Watch&gt;") || page.contains("Acme \\u003cWatch"), "{page}");
     assert!(!page.contains("<Watch>"), "{page}");
@@ -39,9 +39,9 @@ async fn pages_name_the_product_as_the_site_does() {
 }
 
 #[test]
-fn a_session_replaces_one_that_an_older_release_has_opened_below_the_path() {
+fn a_session_cookie_replaces_one_that_an_older_release_set_for_the_base_path() {
     let set = |value, max_age| {
-        let cookies = set_cookie(&behind(Brand::default()), value, max_age);
+        let cookies = set_cookie(&with_base_path(Brand::default()), value, max_age);
         let cookies = cookies.get_all("set-cookie").iter().map(|it| it.to_str().unwrap());
         cookies.map(str::to_owned).collect::<Vec<_>>()
     };

@@ -1,4 +1,4 @@
-//! Developers choose who is told of their own project, and of no other.
+//! Developers configure the notifications of their own project, and of no other.
 
 use crate::tests::{tenants::*, *};
 use serde_json::json;
@@ -18,12 +18,12 @@ fn mail(project: Option<&str>, secret: &str) -> Value {
     spec
 }
 
-fn said(answer: &TestResponse) -> String {
-    format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
+fn describe(response: &TestResponse) -> String {
+    format!("{} {}", response.status, String::from_utf8_lossy(&response.body))
 }
 
 #[tokio::test]
-async fn a_developer_sets_up_who_is_told_without_an_operator() {
+async fn a_developer_sets_up_notifications_without_an_operator() {
     let tenants = Tenants::new().await;
     for (path, spec) in [
         ("secrets/mine", json!({"project": "shop"})),
@@ -47,46 +47,51 @@ async fn a_developer_sets_up_who_is_told_without_an_operator() {
         ("silences/mine", silence(json!([{"name": "project", "value": "shop"}]))),
     ] {
         let path = format!("/api/v1/{path}");
-        let made = tenants.put(&path, spec.clone()).await;
-        assert_eq!(made.status, 201, "{path}: {}", said(&made));
-        // And again, as it is then.
+        let created = tenants.put(&path, spec.clone()).await;
+        assert_eq!(created.status, 201, "{path}: {}", describe(&created));
+        // Writing it again is accepted too.
         assert_eq!(tenants.put(&path, spec).await.status, 200, "{path}");
     }
     let value = json!({"value": "hunter2"});
     let path = "/api/v1/secrets/mine/value";
     let set = tenants.site.bearer(&tenants.developer, "POST", path, value).await;
-    assert_eq!(set.status, 204, "{}", said(&set));
+    assert_eq!(set.status, 204, "{}", describe(&set));
     let path = "/api/v1/channels/mine/test";
-    let tried = tenants.site.bearer(&tenants.developer, "POST", path, Value::Null).await;
-    assert_eq!(tried.json()["results"][0]["to"], "ops@example.org", "{}", said(&tried));
-    let asked = json!({"labels": {"project": "shop"}, "changes": [{"kind": "route", "name": "mine",
+    let tested = tenants.site.bearer(&tenants.developer, "POST", path, Value::Null).await;
+    assert_eq!(tested.json()["results"][0]["to"], "ops@example.org", "{}", describe(&tested));
+    let request = json!({"labels": {"project": "shop"}, "changes": [{"kind": "route", "name": "mine",
         "spec": {"project": "shop", "receiver": "of-shop-own-ops", "order": -5}}]});
     let path = "/api/v1/routes/explain";
-    let told = tenants.site.bearer(&tenants.developer, "POST", path, asked).await;
-    assert_eq!(told.json()["told"][0]["receiver"], "of-shop-own-ops", "{}", said(&told));
+    let notified = tenants.site.bearer(&tenants.developer, "POST", path, request).await;
+    assert_eq!(
+        notified.json()["told"][0]["receiver"],
+        "of-shop-own-ops",
+        "{}",
+        describe(&notified)
+    );
     for path in ["routes/mine", "policies/mine", "receivers/mine", "channels/mine", "secrets/mine"]
     {
         let path = format!("/api/v1/{path}");
         let gone = tenants.site.bearer(&tenants.developer, "DELETE", &path, Value::Null).await;
-        assert_eq!(gone.status, 204, "{path}: {}", said(&gone));
+        assert_eq!(gone.status, 204, "{path}: {}", describe(&gone));
     }
 }
 
 #[tokio::test]
-async fn a_dry_run_says_who_is_notified_before_and_after() {
+async fn a_dry_run_reports_who_is_notified_before_and_after() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     let line = json!({"severities": ["critical"], "receiver": "of-shop-own-ops"});
     let shared = named(Kind::Receiver, "of-shop");
-    // Before the route that each tenant has; it tells others of what is critical, and in hours alone.
+    // Ordered before each tenant's route. It sends critical alerts to another receiver, and only within the interval.
     let hours = named(Kind::TimeInterval, "of-shop");
     let spec = json!({"projects": ["shop"], "receiver": shared, "order": -1, "lines": [line],
         "active_time_intervals": [hours]});
     let batch = json!([{"kind": "policy", "name": "mine", "spec": spec}]);
     let path = "/api/v1/apply?dry_run=true";
-    let foreseen = site.bearer(&tenants.developer, "POST", path, batch).await;
-    let notified = foreseen.json()["notified"].clone();
-    assert_eq!(notified.as_array().map(Vec::len), Some(2), "{}", said(&foreseen));
+    let dry_run = site.bearer(&tenants.developer, "POST", path, batch).await;
+    let notified = dry_run.json()["notified"].clone();
+    assert_eq!(notified.as_array().map(Vec::len), Some(2), "{}", describe(&dry_run));
     let line = &notified[0];
     assert_eq!((&line["projects"], &line["severities"]), (&json!(["shop"]), &json!(["critical"])));
     assert_eq!(line["before"][0]["title"], "of-shop title");
@@ -95,20 +100,20 @@ async fn a_dry_run_says_who_is_notified_before_and_after() {
     let (before, after) = (&notified[1]["before"][0], &notified[1]["after"][0]);
     assert_eq!((&before["receiver"], &after["receiver"]), (&json!(shared), &json!(shared)));
     assert_eq!((&before["within"], &after["within"]), (&json!([]), &json!([hours])));
-    let everybodys = json!({"alertmanager": {"default_receiver": shared}});
-    let batch = json!([{"kind": "settings", "name": "default", "spec": everybodys}]);
+    let default_receiver = json!({"alertmanager": {"default_receiver": shared}});
+    let batch = json!([{"kind": "settings", "name": "default", "spec": default_receiver}]);
     let admin = site.cookie("admin").await;
-    let foreseen = site.call(&admin, "POST", path, batch).await;
-    assert_eq!(foreseen.json()["notified"][0]["projects"], json!([""]), "{}", said(&foreseen));
+    let dry_run = site.call(&admin, "POST", path, batch).await;
+    assert_eq!(dry_run.json()["notified"][0]["projects"], json!([""]), "{}", describe(&dry_run));
     let batch = json!([{"kind": "contact", "name": "new", "spec": {}}]);
-    let foreseen = site.call(&admin, "POST", path, batch).await;
-    assert_eq!(foreseen.json()["notified"], json!([]), "{}", said(&foreseen));
+    let dry_run = site.call(&admin, "POST", path, batch).await;
+    assert_eq!(dry_run.json()["notified"], json!([]), "{}", describe(&dry_run));
 }
 
 #[tokio::test]
-async fn what_is_shared_or_another_projects_is_not_a_developers_to_change() {
+async fn a_developer_cannot_change_shared_objects_or_those_of_another_project() {
     let tenants = Tenants::new().await;
-    let before = whole(&tenants);
+    let before = all_objects(&tenants);
     let shop = |kind| named(kind, "of-shop");
     for (path, spec) in [
         ("secrets/x".to_owned(), json!({})),
@@ -129,7 +134,7 @@ async fn what_is_shared_or_another_projects_is_not_a_developers_to_change() {
             "policies/x".to_owned(),
             json!({"projects": ["shop"], "departments": ["of-shop-dept"], "receiver": shop(Kind::Receiver)}),
         ),
-        // What is there and shared does not become a project's, nor the other way round.
+        // A shared object cannot be moved into a project, nor the reverse.
         (format!("receivers/{}", shop(Kind::Receiver)), json!({"project": "shop", "channels": []})),
         (format!("channels/{}", shop(Kind::Channel)), hook("shop")),
         (format!("secrets/{}", shop(Kind::Secret)), json!({"project": "shop"})),
@@ -142,8 +147,8 @@ async fn what_is_shared_or_another_projects_is_not_a_developers_to_change() {
         ("teams/x".to_owned(), json!({"receiver": "of-shop-own-ops"})),
     ] {
         let path = format!("/api/v1/{path}");
-        let answer = tenants.put(&path, spec).await;
-        assert_eq!(answer.status, 403, "{path}: {}", said(&answer));
+        let response = tenants.put(&path, spec).await;
+        assert_eq!(response.status, 403, "{path}: {}", describe(&response));
     }
     let (mine, theirs) = (shop(Kind::Secret), format!("{CANARY}-own-smtp"));
     for (path, status) in [
@@ -157,24 +162,24 @@ async fn what_is_shared_or_another_projects_is_not_a_developers_to_change() {
     ] {
         let path = format!("/api/v1/{path}");
         let body = json!({"value": "stolen"});
-        let answer = tenants.site.bearer(&tenants.developer, "POST", &path, body).await;
+        let response = tenants.site.bearer(&tenants.developer, "POST", &path, body).await;
         assert!(
-            answer.status == status || (path.contains(&mine) && answer.status == 404),
+            response.status == status || (path.contains(&mine) && response.status == 404),
             "{path}: {}",
-            said(&answer)
+            describe(&response)
         );
     }
-    assert_eq!(before, whole(&tenants), "nothing has changed");
+    assert_eq!(before, all_objects(&tenants), "nothing has changed");
 }
 
-/// Not even by admins: whoever changes the project's object would decide for the others.
+/// This also binds admins: otherwise, a user who changes the project's object would decide for other projects.
 #[tokio::test]
-async fn what_a_project_owns_is_used_by_that_project_alone() {
+async fn a_projects_object_can_be_used_only_by_that_project() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
     site.put(Kind::Secret, "site", json!({})).await;
-    let admin = made_token(site, "root", RoleName::Admin, &[]).await;
-    let before = whole(&tenants);
+    let admin = create_token(site, "root", RoleName::Admin, &[]).await;
+    let before = all_objects(&tenants);
     for (path, spec, at) in [
         ("routes/x", json!({"project": "bank", "receiver": "of-shop-own-ops"}), "receiver"),
         ("routes/x", json!({"receiver": "of-shop-own-ops"}), "receiver"),
@@ -191,12 +196,12 @@ async fn what_a_project_owns_is_used_by_that_project_alone() {
         ("channels/x", mail(None, "of-shop-own-smtp"), "password_secret"),
     ] {
         let path = format!("/api/v1/{path}");
-        let answer = site.bearer(&admin, "PUT", &path, json!({ "spec": spec })).await;
-        let error = &answer.json()["errors"][0];
-        assert_eq!((answer.status.as_u16(), &error["code"]), (422, &json!("WK-1012")), "{path}");
+        let response = site.bearer(&admin, "PUT", &path, json!({ "spec": spec })).await;
+        let error = &response.json()["errors"][0];
+        assert_eq!((response.status.as_u16(), &error["code"]), (422, &json!("WK-1012")), "{path}");
         assert!(error["path"].as_str().unwrap().ends_with(at), "{path}: {error}");
     }
-    // Nor is it taken away from those who use it, or given to them behind their back.
+    // Nor can an object change its owner while others refer to it.
     for (path, spec) in [
         ("receivers/of-shop-ops", json!({"project": "shop", "channels": ["of-shop-hook"]})),
         ("channels/of-shop-own-hook", hook("bank")),
@@ -206,39 +211,39 @@ async fn what_a_project_owns_is_used_by_that_project_alone() {
         ),
     ] {
         let path = format!("/api/v1/{path}");
-        let answer = site.bearer(&admin, "PUT", &path, json!({ "spec": spec })).await;
-        let error = &answer.json()["errors"][0];
-        assert_eq!((answer.status.as_u16(), &error["code"]), (422, &json!("WK-1012")), "{path}");
+        let response = site.bearer(&admin, "PUT", &path, json!({ "spec": spec })).await;
+        let error = &response.json()["errors"][0];
+        assert_eq!((response.status.as_u16(), &error["code"]), (422, &json!("WK-1012")), "{path}");
     }
-    assert_eq!(before, whole(&tenants), "nothing has changed");
-    // Together with what refers to it, it moves.
+    assert_eq!(before, all_objects(&tenants), "nothing has changed");
+    // It can move together with the objects that refer to it.
     let batch = json!([
         {"kind": "channel", "name": "of-shop-own-hook", "spec": hook("bank")},
         {"kind": "receiver", "name": "of-shop-own-ops",
          "spec": {"project": "bank", "channels": ["of-shop-own-hook"]}},
     ]);
     let moved = site.bearer(&admin, "POST", "/api/v1/apply", batch).await;
-    assert_eq!(moved.status, 200, "{}", said(&moved));
+    assert_eq!(moved.status, 200, "{}", describe(&moved));
 }
 
-async fn put(site: &Site, who: &str, path: &str, spec: Value) -> TestResponse {
-    site.bearer(who, "PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await
+async fn put(site: &Site, token: &str, path: &str, spec: Value) -> TestResponse {
+    site.bearer(token, "PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await
 }
 
-/// Gives a secret its value, which `who` knows from then on.
-async fn set(site: &Site, who: &str, secret: &str) {
+/// Sets a secret's value, so that the holder of `token` counts as knowing it.
+async fn set(site: &Site, token: &str, secret: &str) {
     let path = format!("/api/v1/secrets/{secret}/value");
-    let set = site.bearer(who, "POST", &path, json!({"value": "hunter2"})).await;
-    assert_eq!(set.status, 204, "{}", said(&set));
+    let set = site.bearer(token, "POST", &path, json!({"value": "hunter2"})).await;
+    assert_eq!(set.status, 204, "{}", describe(&set));
 }
 
-/// An operator changes the site's channels, but learns no password by that.
+/// An operator may change shared channels, but must not learn their passwords that way.
 #[tokio::test]
-async fn a_password_goes_to_no_other_server_than_those_say_who_know_it() {
+async fn only_a_user_who_knows_a_password_can_send_it_to_another_server() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let admin = made_token(site, "root", RoleName::Admin, &[]).await;
-    let olga = made_token(site, "olga", RoleName::Operator, &[]).await;
+    let admin = create_token(site, "root", RoleName::Admin, &[]).await;
+    let olga = create_token(site, "olga", RoleName::Operator, &[]).await;
     let changed = |change: Value| {
         let mut spec = mail(None, "relay");
         spec.as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
@@ -255,40 +260,40 @@ async fn a_password_goes_to_no_other_server_than_those_say_who_know_it() {
         json!({"token_url": "https://203.0.113.5/token", "client_id": "x"}),
     ] {
         let refused = put(site, &olga, "channels/relay", changed(theirs.clone())).await;
-        assert_eq!(refused.status, 403, "{theirs}: {}", said(&refused));
-        assert!(said(&refused).contains("another server"), "{}", said(&refused));
+        assert_eq!(refused.status, 403, "{theirs}: {}", describe(&refused));
+        assert!(describe(&refused).contains("another server"), "{}", describe(&refused));
         let refused = put(site, &olga, "channels/other", changed(theirs)).await;
-        assert_eq!(refused.status, 403, "{}", said(&refused));
+        assert_eq!(refused.status, 403, "{}", describe(&refused));
     }
-    // Nor once the secret is made a project's.
+    // Nor by moving the secret into a project.
     let batch = json!([
         {"kind": "secret", "name": "relay", "spec": {"project": "shop"}},
         {"kind": "channel", "name": "relay",
          "spec": changed(json!({"project": "shop", "host": "203.0.113.5"}))},
     ]);
     let refused = site.bearer(&olga, "POST", "/api/v1/apply", batch).await;
-    assert_eq!(refused.status, 403, "{}", said(&refused));
-    // Everything else of the channel is theirs to change.
+    assert_eq!(refused.status, 403, "{}", describe(&refused));
+    // They may change the channel's other fields.
     let rest = json!({"to": ["night@example.org"], "picture": false});
     let same = put(site, &olga, "channels/relay", changed(rest)).await;
-    assert_eq!(same.status, 200, "{}", said(&same));
-    // Whoever sets a value knows it.
+    assert_eq!(same.status, 200, "{}", describe(&same));
+    // A user who sets the value knows it.
     set(site, &olga, "relay").await;
     let moved =
         put(site, &olga, "channels/relay", changed(json!({"host": "smtp.example.org"}))).await;
-    assert_eq!(moved.status, 200, "{}", said(&moved));
+    assert_eq!(moved.status, 200, "{}", describe(&moved));
     let moved =
         put(site, &admin, "channels/relay", changed(json!({"port": 465, "tls": "tls"}))).await;
-    assert_eq!(moved.status, 200, "{}", said(&moved));
+    assert_eq!(moved.status, 200, "{}", describe(&moved));
 }
 
-/// A scrape job shows its password to every target, whoever declares one.
+/// A scrape job sends its password to every target, no matter who declared the target.
 #[tokio::test]
-async fn a_job_shows_its_password_to_no_other_target_than_those_say_who_know_it() {
+async fn only_a_user_who_knows_a_jobs_password_can_add_targets_to_it() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let admin = made_token(site, "root", RoleName::Admin, &[]).await;
-    let olga = made_token(site, "olga", RoleName::Operator, &[]).await;
+    let admin = create_token(site, "root", RoleName::Admin, &[]).await;
+    let olga = create_token(site, "olga", RoleName::Operator, &[]).await;
     let login = json!({"username": "prom", "password_secret": "db"});
     let job = |change: Value| {
         let mut spec = json!({"basic_auth": login});
@@ -301,8 +306,8 @@ async fn a_job_shows_its_password_to_no_other_target_than_those_say_who_know_it(
         ("scrape-jobs/db", job(json!({}))),
         ("targets/db", target("db-1.example.org:9104")),
     ] {
-        let made = put(site, &admin, path, spec).await;
-        assert_eq!(made.status, 201, "{path}: {}", said(&made));
+        let created = put(site, &admin, path, spec).await;
+        assert_eq!(created.status, 201, "{path}: {}", describe(&created));
     }
     set(site, &admin, "db").await;
     for (path, spec) in [
@@ -312,28 +317,28 @@ async fn a_job_shows_its_password_to_no_other_target_than_those_say_who_know_it(
         ("scrape-jobs/other", job(json!({}))),
     ] {
         let refused = put(site, &olga, path, spec).await;
-        assert_eq!(refused.status, 403, "{path}: {}", said(&refused));
-        assert!(said(&refused).contains("secret/db"), "{}", said(&refused));
+        assert_eq!(refused.status, 403, "{path}: {}", describe(&refused));
+        assert!(describe(&refused).contains("secret/db"), "{}", describe(&refused));
     }
-    // How often it is asked is theirs to say, and what they declare together with a job without it.
-    let often = put(site, &olga, "scrape-jobs/db", job(json!({"scrape_interval": "30s"}))).await;
-    assert_eq!(often.status, 200, "{}", said(&often));
+    // They may change the interval, and may change targets if they also remove the password from the job.
+    let interval = put(site, &olga, "scrape-jobs/db", job(json!({"scrape_interval": "30s"}))).await;
+    assert_eq!(interval.status, 200, "{}", describe(&interval));
     let batch = json!([
         {"kind": "scrape-job", "name": "db", "spec": {}},
         {"kind": "target", "name": "db", "spec": target("203.0.113.5:80")},
     ]);
     let open = site.bearer(&olga, "POST", "/api/v1/apply", batch).await;
-    assert_eq!(open.status, 200, "{}", said(&open));
+    assert_eq!(open.status, 200, "{}", describe(&open));
     assert_eq!(put(site, &olga, "scrape-jobs/db", job(json!({}))).await.status, 403);
     set(site, &olga, "db").await;
     assert_eq!(put(site, &olga, "scrape-jobs/db", job(json!({}))).await.status, 200);
 }
 
 #[tokio::test]
-async fn a_developer_of_everything_changes_what_projects_own_and_not_what_is_shared() {
+async fn an_unscoped_developer_changes_objects_of_projects_but_not_shared_ones() {
     let tenants = Tenants::new().await;
     let site = &tenants.site;
-    let everywhere = made_token(site, "devs", RoleName::Developer, &[]).await;
+    let everywhere = create_token(site, "devs", RoleName::Developer, &[]).await;
     let put = async |path: &str, spec: Value| {
         let path = format!("/api/v1/{path}");
         site.bearer(&everywhere, "PUT", &path, json!({ "spec": spec })).await
@@ -351,17 +356,18 @@ async fn a_developer_of_everything_changes_what_projects_own_and_not_what_is_sha
         ("silences/x", silence(own), 201),
         ("channels/of-shop-hook", hook("shop"), 403),
     ] {
-        let answer = put(path, spec).await;
-        assert_eq!(answer.status, status, "{path}: {}", said(&answer));
+        let response = put(path, spec).await;
+        assert_eq!(response.status, status, "{path}: {}", describe(&response));
     }
-    // What is shared holds addresses that are not for everybody who writes rules.
+    // Shared channels hold addresses that developers must not see.
     let channels = site.bearer(&everywhere, "GET", "/api/v1/channels", Value::Null).await.json();
     let names: Vec<_> =
         channels["items"].as_array().unwrap().iter().map(|it| &it["name"]).collect();
     assert_eq!(names, [&format!("{CANARY}-own-hook"), "of-shop-own-hook"]);
     for path in ["channels/of-shop-hook", "secrets/of-shop-smtp"] {
-        let answer = site.bearer(&everywhere, "GET", &format!("/api/v1/{path}"), Value::Null).await;
-        assert_eq!(answer.status, 404, "{path}");
+        let response =
+            site.bearer(&everywhere, "GET", &format!("/api/v1/{path}"), Value::Null).await;
+        assert_eq!(response.status, 404, "{path}");
     }
     let text = site.bearer(&everywhere, "GET", "/api/v1/export?kind=channel", Value::Null).await;
     let text = String::from_utf8_lossy(&text.body).into_owned();

@@ -1,4 +1,4 @@
-//! What an account keeps for itself: its language and its drafts.
+//! An account's private data: its language and its drafts.
 
 use crate::testing::site;
 use crate::tests::*;
@@ -15,8 +15,8 @@ async fn language(site: &Site, cookie: &str) -> Value {
     site.call(cookie, "GET", "/api/v1/session", Value::Null).await.json()["language"].clone()
 }
 
-/// Deletes an account and makes it anew.
-async fn make_anew(site: &Site, user: &str) {
+/// Deletes an account and creates it again.
+async fn recreate(site: &Site, user: &str) {
     let deps = site.state.deps().unwrap();
     let key = Key { kind: Kind::User, name: user.parse().unwrap() };
     deps.write("admin", "gone", Vec::new(), vec![Change::Delete(key)]).await.unwrap();
@@ -24,7 +24,7 @@ async fn make_anew(site: &Site, user: &str) {
 }
 
 #[tokio::test]
-async fn a_chosen_language_is_there_on_every_browser_of_the_account_and_on_no_other() {
+async fn the_language_is_stored_per_account() {
     let site = site().await;
     let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
     assert_eq!(language(&site, &vera).await, Value::Null);
@@ -43,7 +43,7 @@ async fn a_chosen_language_is_there_on_every_browser_of_the_account_and_on_no_ot
 }
 
 #[tokio::test]
-async fn another_site_or_a_token_chooses_no_language() {
+async fn cross_site_requests_and_tokens_cannot_write_account_data() {
     let site = site().await;
     let (vera, admin) = (site.cookie("vera").await, site.cookie("admin").await);
     let foreign = Request::put(LANGUAGE)
@@ -56,8 +56,8 @@ async fn another_site_or_a_token_chooses_no_language() {
         .unwrap();
     assert_eq!(send(&site.router, foreign).await.status, StatusCode::FORBIDDEN);
     let new = json!({"name": "ci", "role": "viewer"});
-    let made = site.call(&admin, "POST", "/api/v1/tokens", new).await.json();
-    let token = made["token"].as_str().unwrap();
+    let created = site.call(&admin, "POST", "/api/v1/tokens", new).await.json();
+    let token = created["token"].as_str().unwrap();
     for (method, path, body) in [
         ("PUT", LANGUAGE, json!({"language": "zh"})),
         ("PUT", DRAFT, json!({"content": 1})),
@@ -69,7 +69,7 @@ async fn another_site_or_a_token_chooses_no_language() {
 }
 
 #[tokio::test]
-async fn a_draft_is_private_one_a_kind_and_forgotten_when_told_so() {
+async fn a_draft_is_private_one_per_kind_and_can_be_deleted() {
     let site = site().await;
     let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
     let none = site.call(&vera, "GET", DRAFT, Value::Null).await;
@@ -78,13 +78,13 @@ async fn a_draft_is_private_one_a_kind_and_forgotten_when_told_so() {
         let draft = json!({"name": "web", "content": {"expr": expr}});
         assert_eq!(site.call(&vera, "PUT", DRAFT, draft).await.status, StatusCode::NO_CONTENT);
     }
-    let kept = site.call(&vera, "GET", DRAFT, Value::Null).await.json();
-    assert_eq!((&kept["name"], &kept["content"]["expr"]), (&json!("web"), &json!("up == 0")));
-    assert!(UnixMs::parse(kept["at"].as_str().unwrap()).is_ok());
+    let stored = site.call(&vera, "GET", DRAFT, Value::Null).await.json();
+    assert_eq!((&stored["name"], &stored["content"]["expr"]), (&json!("web"), &json!("up == 0")));
+    assert!(UnixMs::parse(stored["at"].as_str().unwrap()).is_ok());
     let others = ["/api/v1/drafts/silence", DRAFT];
     for (cookie, path) in [&vera, &olga].into_iter().zip(others) {
-        let answer = site.call(cookie, "GET", path, Value::Null).await;
-        assert_eq!(answer.status, StatusCode::NO_CONTENT, "{path}");
+        let response = site.call(cookie, "GET", path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::NO_CONTENT, "{path}");
     }
     assert_eq!(site.store.rows(Space::Account, b"", 9).unwrap().len(), 1);
     for _ in 0..2 {
@@ -95,7 +95,7 @@ async fn a_draft_is_private_one_a_kind_and_forgotten_when_told_so() {
 }
 
 #[tokio::test]
-async fn a_draft_has_a_kind_and_a_size() {
+async fn a_draft_needs_a_known_kind_and_has_a_size_limit() {
     let site = site().await;
     let vera = site.cookie("vera").await;
     let large = json!({"content": "x".repeat(64 * 1024)});
@@ -107,14 +107,14 @@ async fn a_draft_has_a_kind_and_a_size() {
 }
 
 #[tokio::test]
-async fn an_account_made_anew_finds_nothing_of_the_one_before_and_old_rows_are_swept() {
+async fn a_recreated_account_starts_empty_and_old_rows_are_swept() {
     let site = site().await;
     let (vera, olga) = (site.cookie("vera").await, site.cookie("olga").await);
     for cookie in [&vera, &olga] {
         site.call(cookie, "PUT", DRAFT, json!({"content": 1})).await;
         site.call(cookie, "PUT", LANGUAGE, json!({"language": "zh"})).await;
     }
-    make_anew(&site, "vera").await;
+    recreate(&site, "vera").await;
     assert_eq!(language(&site, &vera).await, Value::Null);
     let draft = site.call(&vera, "GET", DRAFT, Value::Null).await;
     assert_eq!(draft.status, StatusCode::NO_CONTENT);

@@ -11,7 +11,7 @@ fn parts(header: &str, value: &str) -> Parts {
 }
 
 #[tokio::test]
-async fn what_was_handed_on_ends_with_the_session() {
+async fn a_delegated_credential_ends_with_the_session() {
     let site = site().await;
     let cookie = site.cookie("vera").await;
     let sealed = seal(&site.state, &parts("cookie", &cookie)).unwrap();
@@ -19,23 +19,25 @@ async fn what_was_handed_on_ends_with_the_session() {
     assert_eq!(open(&site.state, &sealed).unwrap().actor, "vera");
     let signed_out = site.call(&cookie, "DELETE", "/api/v1/session", Value::Null).await;
     assert!(signed_out.status.is_success());
-    let over = open(&site.state, &sealed).unwrap_err();
-    assert_eq!(over.status, StatusCode::UNAUTHORIZED);
+    let error = open(&site.state, &sealed).unwrap_err();
+    assert_eq!(error.status, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]
-async fn nobody_makes_one_but_us() {
+async fn a_delegated_credential_cannot_be_forged() {
     let site = site().await;
     assert!(seal(&site.state, &parts("accept", "*/*")).is_err(), "nothing is shown");
     let key = site.state.deps().unwrap().data_key.clone();
     let cookie = site.cookie("vera").await;
     let id = cookie.split('=').nth(1).unwrap();
-    let of = |purpose: &str, until: u64| {
+    let sealed_for = |purpose: &str, until: u64| {
         key.seal(purpose, format!("session {until} {id}").as_bytes()).unwrap()
     };
     let soon = now().0 + 60_000;
-    assert!(open(&site.state, &of(PURPOSE, soon)).is_ok());
-    for bad in [of("device", soon), of(PURPOSE, now().0 - 1), id.to_owned(), String::new()] {
+    assert!(open(&site.state, &sealed_for(PURPOSE, soon)).is_ok());
+    for bad in
+        [sealed_for("device", soon), sealed_for(PURPOSE, now().0 - 1), id.to_owned(), String::new()]
+    {
         assert!(open(&site.state, &bad).is_err(), "{bad}");
     }
 }
