@@ -173,7 +173,8 @@ async fn steer_renewal(
         }
         "undo" => {
             let goal = Goal::Version(renewal.steady.clone());
-            let (_, left) = versions::plan_change(&deps.store, &program, &goal).map_err(version_problem)?;
+            let (_, left) =
+                versions::plan_change(&deps.store, &program, &goal).map_err(version_problem)?;
             let why = format!("{program} {} instead of {}", renewal.steady, next.version);
             (VersionRollout::settled(renewal.steady), left, why, Verb::BundleBack)
         }
