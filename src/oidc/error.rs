@@ -21,7 +21,7 @@ pub enum OidcError {
     #[error("{endpoint} of the provider is not responding: {}", ErrorChain(.source))]
     Unreachable { endpoint: &'static str, source: reqwest::Error },
     /// The text of the error with which a concurrent sign-in has just failed to read the discovery document.
-    #[error("openid-configuration of the provider is not responding: {0}")]
+    #[error("{0}")]
     DiscoveryJustFailed(String),
     #[error("{endpoint} of the provider cannot be used: {source}")]
     Endpoint { endpoint: &'static str, source: EndpointError },

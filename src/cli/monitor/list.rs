@@ -24,7 +24,7 @@ pub(super) struct ListArgs {
     state: Vec<String>,
     /// Only these types
     #[arg(long = "type", value_name = "TYPE", value_delimiter = ',')]
-    #[arg(value_parser = ["machine", "website", "port", "database", "service", "device", "application"])]
+    #[arg(value_parser = ["machine", "website", "port", "database", "service", "device", "application", "job"])]
     types: Vec<String>,
     /// Only this project
     #[arg(long)]
