@@ -146,7 +146,7 @@ fn mapping<'s>(settings: &'s SignInSettings, provider: Provider, source: &str) -
     declared.filter(|(declared, _)| *declared == source).map_or(&[], |(_, grants)| grants)
 }
 
-/// Whether a name is safe to show in the history: only ASCII letters, digits and `._@+-`, so no look-alikes.
+/// Whether a name is safe to show in the history: only ASCII letters, digits and `._@+-`, which cannot be confused.
 pub fn is_name(text: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._@+-".contains(&byte);
     (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(allowed)

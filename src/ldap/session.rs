@@ -188,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn groups_are_found_by_the_entrys_name_and_not_by_the_typed_one() {
+    fn groups_are_found_by_the_name_of_the_entry_and_not_by_the_typed_one() {
         let attrs = [("UID".to_owned(), vec!["Ann*".to_owned(), "root".to_owned()])];
         let entry = |attrs| SearchEntry {
             dn: "uid=ann,ou=people".into(),

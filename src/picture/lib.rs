@@ -1,5 +1,5 @@
 //! Draws graphs for messages: series over time, with an alert's threshold and the time when it fired. A server has no
-//! browser, so we draw them ourselves, as small PNGs that are legible on a phone in light and dark themes. No I/O.
+//! browser, so we draw them ourselves, as small PNG images that are legible on a phone in light and dark themes. No I/O.
 //!
 //! A picture has no words to translate: only digits, units and label values. The message says the rest.
 

@@ -39,7 +39,7 @@ impl Endpoint {
     }
 }
 
-/// Replaces the look-alikes that keyboards and spreadsheets produce with ASCII: full-width characters,
+/// Replaces the similar characters that keyboards and spreadsheets produce with ASCII: full-width characters,
 /// special spaces, dashes and quotes. Removes zero-width characters.
 pub(super) fn tidy(text: &str) -> String {
     let ascii = text.chars().filter_map(|c| match c {
