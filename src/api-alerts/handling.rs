@@ -188,8 +188,8 @@ async fn act(
         return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));
     }
     let by = person(&deps.unconfined_state(), &identity.actor);
-    let act = Act { by, at: now(), wish: request, text };
-    let note = identity.note(verb(&act.wish));
+    let act = Act { by, at: now(), request, text };
+    let note = identity.note(verb(&act.request));
     let holder = put(&deps, wanted, started(&alert), &act, note).await?;
     Ok(axum::Json(AlertHolder { acknowledged: holder.map(Acknowledged::from) }))
 }

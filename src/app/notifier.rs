@@ -110,8 +110,11 @@ impl NotifyHandler for SharedNotifier {
             // Only programs of this node come this way: nobody else can say that all is well.
             let is_beat = receiver == RECEIVER;
             let inbound = Inbound { receiver, sender, encoding, body };
-            let answer =
-                if is_beat { intake.hear(inbound).await } else { intake.receive(inbound).await };
+            let answer = if is_beat {
+                intake.receive_heartbeat(inbound).await
+            } else {
+                intake.receive(inbound).await
+            };
             (answer.status, answer.text)
         })
     }
@@ -160,7 +163,7 @@ impl deps::Notify for SharedNotifier {
         by: &str,
     ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
         let by = by.to_owned();
-        Box::pin(async move { self.0.trials.run(tried, &by).await })
+        Box::pin(async move { self.0.test_sender.run(tried, &by).await })
     }
 
     fn put_secret(

@@ -147,7 +147,7 @@ impl Node {
         let (measured, programs) = (caught_up.clone(), supervisor.statuses());
         notify.follow(supervisor.statuses(), move || measured.of_replicas(&programs.borrow()));
         if options.components.off.contains(ALERTMANAGER.build) {
-            notify.leave_alerts_to_the_site();
+            notify.use_external_alertmanager();
         }
         let passing = Allowlists { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
         let forwarder = Forwarder::new(passing);
@@ -226,7 +226,7 @@ impl Node {
         self.notify
             .describer
             .set(Box::new(AlertDescriber { store: self.store.clone(), replicas: self.replicas() }));
-        self.notify.graphs.ask(Arc::new(self.replicas()));
+        self.notify.graphs.set_prometheus(Arc::new(self.replicas()));
 
         let certificates =
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };

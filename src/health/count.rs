@@ -206,7 +206,7 @@ fn untold(
     let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
     let since = UnixMs::parse(&alert.starts_at).ok()?;
     let how = match seen.tally.fates.get(&fingerprint) {
-        Some(Fate::Told | Fate::Waiting) => return None,
+        Some(Fate::Notified | Fate::Waiting) => return None,
         Some(Fate::Failed) => "failed",
         None if seen.now.since(since) < GRACE_MS => return None,
         None if since < seen.tally.since && told_before(fingerprint) => return None,

@@ -50,7 +50,7 @@ pub(super) fn of_episode(episode: &Episode) -> KnownAlert {
         updated_at: episode.span.ends_at.unwrap_or(episode.span.seen_at).to_string(),
         generator_url: alert.generator_url.clone(),
         end_reason: episode.end_reason,
-        receivers: episode.told.keys().cloned().collect(),
+        receivers: episode.notified.keys().cloned().collect(),
         ..KnownAlert::with(alert.fingerprint.to_string(), alert.labels.clone())
     }
 }

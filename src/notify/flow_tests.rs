@@ -1,6 +1,6 @@
-//! The whole way from webhook to receipt, over a cluster in memory and real HTTP servers.
+//! The whole path from webhook to receipt, with an in-memory cluster and real HTTP servers.
 
-mod tried;
+mod test_send;
 mod without_quorum;
 
 use crate::{
@@ -150,8 +150,8 @@ async fn three_alertmanagers_over_three_nodes_make_one_message_and_one_receipt()
     let firing = [("X", "firing", 3_000), ("Y", "firing", 2_000)];
     for (alerts, n) in [(firing, 1), ([("X", "resolved", 3_000), ("Y", "firing", 2_000)], 2)] {
         let posts = nodes.iter().map(|node| node.post(&alerts, "first notification"));
-        let answers = futures_util::future::join_all(posts).await;
-        assert_eq!(answers, [200, 200, 200]);
+        let responses = futures_util::future::join_all(posts).await;
+        assert_eq!(responses, [200, 200, 200]);
         within("a message", inbox.arrived(n)).await;
     }
     let receipts = nodes[2].ended(2).await;
@@ -172,7 +172,7 @@ async fn three_alertmanagers_over_three_nodes_make_one_message_and_one_receipt()
 #[tokio::test]
 async fn failing_channel_is_tried_again_under_the_same_id_until_it_takes_the_message() {
     let html = FakeResponse::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
-    let answers = vec![
+    let responses = vec![
         FakeResponse::status(500, ""),
         FakeResponse::with(429, "Retry-After: 0\r\n", ""),
         html,
@@ -180,7 +180,7 @@ async fn failing_channel_is_tried_again_under_the_same_id_until_it_takes_the_mes
         FakeResponse::Hang,
         FakeResponse::status(200, "ok"),
     ];
-    let server = Faulty::start(answers).await;
+    let server = Faulty::start(responses).await;
     let shared = Shared::new(declared(&[("hook", format!("http://{}/", server.addr))]));
     let node = Node::start(&shared, 1).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
@@ -285,9 +285,9 @@ async fn crash_between_send_and_receipt_sends_again_under_the_same_id() {
 async fn what_is_no_webhook_is_refused_for_good() {
     let shared = Shared::new(declared(&[]));
     let node = Node::start(&shared, 1).await;
-    let answer = node.notify.intake.accept("ops", b"{\"text\": 1}").await;
-    assert_eq!(answer.status, 400);
-    assert!(answer.text.contains("`version` is missing") && answer.text.ends_with('\n'));
+    let response = node.notify.intake.accept("ops", b"{\"text\": 1}").await;
+    assert_eq!(response.status, 400);
+    assert!(response.text.contains("`version` is missing") && response.text.ends_with('\n'));
     let large = vec![b' '; intake::MAX_BODY_BYTES + 1];
     assert_eq!(node.notify.intake.accept("ops", &large).await.status, 413);
     let webhooks = node.notify.metrics.snapshot().webhooks;
@@ -301,7 +301,7 @@ async fn deposed_leader_that_does_not_know_it_sends_nothing_more() {
     let node = Node::start(&shared, 1).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     server.received(2).await;
-    // Another one has taken over, but this node was told nothing of it.
+    // Another node has taken over, and this one does not know it yet.
     let cluster = Memory::node(&shared, 2);
     let key = bytes::Bytes::from_static(b"notify/sender");
     let put = watchkeep_store::command::Change::PutRow(Space::Lease, key, "{}".into());
@@ -359,7 +359,7 @@ async fn channel_that_hangs_delays_no_other() {
 }
 
 #[tokio::test]
-async fn alert_that_is_over_before_it_could_be_told_is_told_once() {
+async fn alert_that_ends_before_it_is_sent_makes_one_message() {
     let inbox = inbox().await;
     inbox.set_mode(Mode { status: 503, delay_ms: 0 });
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
@@ -396,9 +396,9 @@ async fn backlog_of_a_failing_channel_becomes_one_message_that_counts_it() {
     assert!(receipts.iter().all(|r| matches!(r.state, State::Delivered | State::Merged)));
     let messages = inbox.messages(0);
     assert!(messages.len() < 12);
-    let mut told: Vec<_> = messages.iter().flat_map(|message| names(&message.body)).collect();
-    told.sort();
-    assert_eq!(told, (0..12).map(|n| format!("A{n:02} firing")).collect::<Vec<_>>());
+    let mut sent: Vec<_> = messages.iter().flat_map(|message| names(&message.body)).collect();
+    sent.sort();
+    assert_eq!(sent, (0..12).map(|n| format!("A{n:02} firing")).collect::<Vec<_>>());
     let merged: u64 = messages.iter().map(|m| m.body["data"]["merged"].as_u64().unwrap()).sum();
     assert_eq!(merged + messages.len() as u64, 12);
 }
@@ -414,14 +414,14 @@ async fn channel_deleted_while_something_waits_ends_it_with_a_receipt() {
     let receipts = node.ended(1).await;
     assert_eq!(receipts[0].state, State::Failed);
     assert!(receipts[0].reason.contains("no channel `hook`"), "{receipts:?}");
-    // Nobody is left to be told: that is said too, and the alert is accepted all the same.
+    // With no channel left, the alert is still accepted and a receipt says why it was not sent.
     assert_eq!(node.post(&[("Y", "firing", 1_000)], "").await, 200);
     let receipts = node.ended(2).await;
     assert!(receipts[1].reason.contains("no receiver `ops` with a channel"), "{receipts:?}");
 }
 
 #[tokio::test]
-async fn twenty_thousand_alerts_of_one_webhook_are_all_told() {
+async fn twenty_thousand_alerts_of_one_webhook_are_all_sent() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
     let node = Node::start(&shared, 1).await;
@@ -429,9 +429,9 @@ async fn twenty_thousand_alerts_of_one_webhook_are_all_told() {
     let alerts: Vec<_> = all.iter().map(|name| (name.as_str(), "firing", 1_000)).collect();
     assert_eq!(node.post(&alerts, "").await, 200);
     eventually("all messages to be sent", || shared.count(Space::Delivery) == 0).await;
-    let mut told: Vec<_> =
+    let mut sent: Vec<_> =
         inbox.messages(0).iter().flat_map(|message| names(&message.body)).collect();
-    told.sort();
-    assert_eq!(told.len(), 20_000);
-    assert!(told.iter().zip(&all).all(|(told, name)| *told == format!("{name} firing")));
+    sent.sort();
+    assert_eq!(sent.len(), 20_000);
+    assert!(sent.iter().zip(&all).all(|(sent, name)| *sent == format!("{name} firing")));
 }

@@ -57,10 +57,10 @@ pub struct Notify {
     /// Counts.
     pub metrics: Arc<Metrics>,
     /// Sends tests.
-    pub trials: TestSender,
+    pub test_sender: TestSender,
     /// Seals and opens passwords.
     pub secrets: Secrets,
-    /// Draws the pictures of messages, once it knows whom to ask for series.
+    /// Draws the pictures of messages, once it has a Prometheus to query.
     pub graphs: Arc<Graphs>,
     pub describer: Describer,
     /// Takes messages of programs.
@@ -72,8 +72,7 @@ pub struct Notify {
 }
 
 impl Notify {
-    /// Says which programs run on this node: one that starts again because somebody wants it is not
-    /// missed at once.
+    /// Sets the source of the states of this node's programs, so that a deliberate restart is not reported at once.
     pub fn follow(
         &self,
         programs: Programs,
@@ -83,9 +82,9 @@ impl Notify {
         self.heartbeat.follow(programs);
     }
 
-    /// An Alertmanager of the site gets what fires on this node: none of ours is missed here.
-    pub fn leave_alerts_to_the_site(&self) {
-        self.heartbeat.leave_alerts_to_the_site();
+    /// Alerts of this node go to the site's own Alertmanager, so ours is not expected to send anything.
+    pub fn use_external_alertmanager(&self) {
+        self.heartbeat.use_external_alertmanager();
         self.firings.use_outside_alertmanager();
     }
 
@@ -100,7 +99,7 @@ impl Notify {
     pub fn service(&self) -> Arc<dyn Service> {
         Arc::new(Calls {
             intake: self.intake.service(),
-            trials: self.trials.service(),
+            test_sender: self.test_sender.service(),
             replicas: self.own_replica.clone(),
             heartbeat: Arc::new(self.heartbeat.clone()),
         })
@@ -112,10 +111,10 @@ impl Notify {
     }
 }
 
-/// Hands each call to whom it is for.
+/// Routes each RPC to its service.
 struct Calls {
     intake: Arc<dyn Service>,
-    trials: Arc<dyn Service>,
+    test_sender: Arc<dyn Service>,
     replicas: Arc<dyn Service>,
     heartbeat: Arc<dyn Service>,
 }
@@ -129,7 +128,7 @@ impl Service for Calls {
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
         let service = match method {
             local::reachability::METHOD => return Box::pin(async { Ok(Bytes::new()) }),
-            sending::test_send::METHOD => &self.trials,
+            sending::test_send::METHOD => &self.test_sender,
             heartbeat::replicas::METHOD => &self.replicas,
             heartbeat::METHOD => &self.heartbeat,
             _ => &self.intake,

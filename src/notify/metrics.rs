@@ -78,7 +78,7 @@ pub struct Snapshot {
     pub oldest_pending_ms: u64,
 }
 
-const ANSWERS: [&str; 5] = ["committed", "spooled", "refused", "unavailable", "too_large"];
+const RESULT_LABELS: [&str; 5] = ["committed", "spooled", "refused", "unavailable", "too_large"];
 /// Receivers whose lost input is remembered.
 const MAX_LOST: usize = 20;
 
@@ -110,11 +110,11 @@ impl Metrics {
         self.next_due_ms.store(at.map_or(0, |at| at.0), Ordering::Relaxed);
     }
 
-    /// The sender begins. Until it has looked at the queue it counts as due.
+    /// The sender starts. Until it has read the queue, the queue counts as due.
     pub(super) fn begins_sending(&self) {
         let (nothing, now) = (0, now_unix_ms());
         let order = Ordering::Relaxed;
-        // Else it has begun before, and did not come to look.
+        // If it is already set, an earlier start never got as far as reading the queue.
         let _ = self.next_due_ms.compare_exchange(nothing, now, order, order);
     }
 
@@ -168,7 +168,7 @@ impl Metrics {
         let kinds = ChannelKind::ALL.iter().map(|kind| kind.as_str());
         let classes = kinds.flat_map(|kind| Class::ALL.map(|class| (kind, class)));
         Snapshot {
-            webhooks: ANSWERS.into_iter().zip(self.webhooks.iter().map(load)).collect(),
+            webhooks: RESULT_LABELS.into_iter().zip(self.webhooks.iter().map(load)).collect(),
             flagged_alerts: load(&self.flagged),
             enqueued: load(&self.enqueued),
             attempts: classes

@@ -1,7 +1,7 @@
 //! Values of secrets: sealed under the cluster's data key in private rows, opened only where a
 //! channel signs in. There is no way to read one back through the API.
 //!
-//! A value belongs to one life of its object: a secret that is deleted and made again under its
+//! A value belongs to one incarnation of its object: a secret that is deleted and created again under the same
 //! name has no value until one is set. Rows without an object are swept once an hour.
 
 use crate::cluster::{Cluster, decode, encode};

@@ -51,8 +51,8 @@ struct Common {
 }
 
 impl Notify {
-    /// Starts it on this node, over `cluster`; the spool lies in `data_dir`. `outside` leads to
-    /// where channels do, `seal` keeps their passwords. Its tasks end with the shutdown of `runner`.
+    /// Starts the notifier on this node. The spool is in `data_dir`, `outside` provides network access for the
+    /// channels, and `seal` encrypts their passwords. Its tasks end with the shutdown of `runner`.
     ///
     /// # Errors
     /// The spool cannot be opened.
@@ -99,13 +99,13 @@ impl Notify {
         };
         let heartbeat = common.watch();
         let leading = Arc::new(LeadingSender::default());
-        let intake = common.take_in(heartbeat.clone(), leading.clone());
+        let intake = common.start_intake(heartbeat.clone(), leading.clone());
         common.send(leading, &signer, intake.clone());
         let own_replica = Replicas::new(cluster.clone(), data_dir);
         Ok(Self {
             intake,
             receipts: Receipts::new(cluster.clone()),
-            trials: TestSender::new(cluster.clone(), common.channels),
+            test_sender: TestSender::new(cluster.clone(), common.channels),
             secrets,
             graphs: common.graphs,
             describer: common.describer,
@@ -143,7 +143,7 @@ impl Common {
     }
 
     /// Takes webhooks, and decides who is notified.
-    fn take_in(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
+    fn start_intake(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
         let (cluster, runner) = (&self.cluster, &self.runner);
         let (firings, metrics, deadline) =
             (&self.firings, &self.metrics, self.tuning.write_deadline);

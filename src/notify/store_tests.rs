@@ -132,8 +132,8 @@ fn process_that_is_killed_while_sending_sends_again_after_its_restart_under_the_
         let notify =
             notifier(&store, NodeId(1), &network, Arc::default(), dir.path(), &shutdown, HOLD)
                 .await;
-        let answer = notify.intake.accept("ops", &body(&[("X", "firing", 1_000)], "")).await;
-        assert_eq!(answer.status, 200);
+        let response = notify.intake.accept("ops", &body(&[("X", "firing", 1_000)], "")).await;
+        assert_eq!(response.status, 200);
         server.received(1).await;
         store
     });
@@ -278,7 +278,7 @@ async fn three_alertmanagers_on_three_real_nodes_make_one_message() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn node_cut_off_tells_from_its_spool_and_the_cluster_learns_of_it() {
+async fn isolated_node_sends_from_its_spool_and_the_cluster_learns_of_it() {
     let three = Three::start_with(Duration::from_secs(3)).await;
     let cut = (three.leader(None).await + 1) % 3;
     three.isolate(cut);

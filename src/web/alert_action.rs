@@ -97,7 +97,7 @@ fn draft(
 
 /// The audit note for one alert, with the assignee and the comment as its reason.
 fn audit_note(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
-    let to = match &act.wish {
+    let to = match &act.request {
         ActionRequest::Give(to) => format!("to {}", to.id),
         _ => String::new(),
     };

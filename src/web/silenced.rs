@@ -42,7 +42,7 @@ pub async fn comment_on_alerts(deps: &Deps, author: &Author, outcome: &Outcome) 
         if matched.len() <= MAX_ALERTS {
             let text = comment_text(deps, &state, &silence);
             comments.push((
-                Act { by: by.clone(), at: now, wish: ActionRequest::Comment, text },
+                Act { by: by.clone(), at: now, request: ActionRequest::Comment, text },
                 matched,
             ));
         }

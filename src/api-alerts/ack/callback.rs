@@ -172,7 +172,7 @@ async fn acknowledge(
         Person { id: format!("{}/{id}", channel.kind().as_str()), name: display_name }
     });
     let request = ActionRequest::Take { over: false };
-    let act = Act { by: by.clone(), at: now(), wish: request, text: String::new() };
+    let act = Act { by: by.clone(), at: now(), request, text: String::new() };
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());
     let (fingerprint, began) = (episode.alert.fingerprint, began(&episode.span));

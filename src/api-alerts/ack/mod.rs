@@ -117,7 +117,7 @@ async fn ack(
 async fn acknowledge(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), NoAlert> {
     let LinkedAlert { episode, recipient, .. } = resolve_link(deps, &query.t)?;
     let request = ActionRequest::Take { over: query.over.is_some() };
-    let act = Act { by: recipient, at: now(), wish: request, text: String::new() };
+    let act = Act { by: recipient, at: now(), request, text: String::new() };
     let mut note = origin.note(&act.by.id, Verb::AlertAcknowledge);
     note.via = Some("link".to_owned());
     let fingerprint = episode.alert.fingerprint;

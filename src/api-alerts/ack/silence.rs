@@ -119,7 +119,7 @@ pub(super) async fn put(
     }
     // The other recipients see it as the latest comment on the alert.
     let text = silenced(language, &format_time(end, language, Some(&zone)));
-    let act = Act { by: recipient, at: now, wish: ActionRequest::Comment, text };
+    let act = Act { by: recipient, at: now, request: ActionRequest::Comment, text };
     let mut note = origin.note(&act.by.id, Verb::AlertComment);
     note.via = Some("link".to_owned());
     if let Err(problem) =

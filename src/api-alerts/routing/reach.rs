@@ -73,7 +73,7 @@ impl Reach {
 
     /// Adds the contact who would be notified for the rotation.
     fn add_on_call(&mut self, state: &DeclaredState, rotation: &str, at: UnixMs) {
-        let Some(destination) = on_call::way(state, rotation, at) else { return };
+        let Some(destination) = on_call::destination(state, rotation, at) else { return };
         let Some(person) = destination.on_call().and_then(|name| person(state, name)) else {
             return;
         };

@@ -96,7 +96,7 @@ pub(crate) fn divergence(one: &ObservedNode, other: &ObservedNode) -> Option<Str
 fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine> {
     let (name, at) = (rotation.name.as_str(), now());
     let contact = on_call::unreachable(state, name, at)?;
-    let destination = on_call::way(state, name, at);
+    let destination = on_call::destination(state, name, at);
     let instead = match destination.as_ref().and_then(Destination::on_call) {
         Some(other) => format!("{other} is notified instead"),
         None => "nobody is notified".to_owned(),

@@ -296,7 +296,9 @@ fn was_notified(notify: &dyn Notify, alert: Fingerprint) -> bool {
         tracing::warn!(error, "episodes of an alert could not be read");
         Vec::new()
     });
-    episodes.first().is_some_and(|latest| latest.span.ends_at.is_none() && !latest.told.is_empty())
+    episodes
+        .first()
+        .is_some_and(|latest| latest.span.ends_at.is_none() && !latest.notified.is_empty())
 }
 
 async fn past(deps: &Deps) -> Result<History, Problem> {

@@ -101,7 +101,7 @@ pub fn timeline<'a>(known: &TimelineSources<'a>, now: UnixMs) -> Vec<Entry<'a>> 
 }
 
 fn of_episode<'a>(episode: &'a Episode, entries: &mut Vec<Entry<'a>>) {
-    for (receiver, told) in &episode.told {
+    for (receiver, told) in &episode.notified {
         let received = Entry::plain(told.firing, "received", "");
         entries.push(Entry { receiver: Some(receiver), ..received });
     }

@@ -155,7 +155,7 @@ impl Notifications<'_> {
         for alert in alerts {
             let episode = latest_episode(self.rows, alert.fingerprint)?.filter(is_open);
             if episode.is_some_and(|it| {
-                it.told.values().any(|it| it.firing.0 + why::SKEW_MS >= alert.at.0)
+                it.notified.values().any(|it| it.firing.0 + why::SKEW_MS >= alert.at.0)
             }) {
                 return Ok(true);
             }

@@ -1,4 +1,4 @@
-//! Who hears of it when a channel does not deliver: the receiver concerned and the admins, never everybody.
+//! Who is notified when a channel does not deliver: the affected receiver and the admins, never everyone.
 
 use super::{
     destination::{Destination, OnCallChoice},
@@ -20,9 +20,9 @@ use watchkeep_model::{
 /// fails, only the same person's next channel follows, so failures cannot feed each other.
 pub(crate) const ADMINS: &str = "role/admin";
 
-/// For each admin the first `usable` channel of the contact with their name, and the `usable` ways of the default
-/// receiver.
-pub(crate) fn ways(
+/// For each admin, the first `usable` channel of the contact with their name. Also the default receiver's `usable`
+/// destinations.
+pub(crate) fn destinations(
     state: &DeclaredState,
     now: UnixMs,
     usable: &dyn Fn(&Destination) -> bool,
@@ -32,63 +32,81 @@ pub(crate) fn ways(
     };
     let admins = state.of(Kind::User).filter(|user| user.spec_as().is_ok_and(is_admin));
     let own = admins.filter_map(|user| {
-        on_call::own_ways(state, user.name.as_str(), now).into_iter().find(usable)
+        on_call::own_destinations(state, user.name.as_str(), now).into_iter().find(usable)
     });
     let settings =
         state.get(Kind::Settings, "default").and_then(|it| it.spec_as::<Settings>().ok());
     let default = settings.and_then(|settings| settings.alertmanager.default_receiver);
     let default = default.filter(|name| name != ADMINS);
-    let default = default.into_iter().flat_map(|name| recipients::ways(state, &name, now));
+    let default = default.into_iter().flat_map(|name| recipients::destinations(state, &name, now));
     distinct(own.chain(default.filter(usable)))
 }
 
-/// Where a notice goes that the ways which are `broken` do not deliver for `receivers`. It is worth no call and no
-/// paid message.
-pub(crate) fn notice_ways(
+/// Where to send a notice that the `broken` destinations of `receivers` do not deliver. Never a call or a paid message.
+pub(crate) fn notice_destinations(
     state: &DeclaredState,
     receivers: &[&str],
     now: UnixMs,
     broken: &dyn Fn(&Destination) -> bool,
 ) -> Vec<Destination> {
-    let usable = |way: &Destination| !broken(way) && !channel::pages(&way.kind);
+    let usable =
+        |destination: &Destination| !broken(destination) && !channel::pages(&destination.kind);
     let of_receiver = |receiver: &&str| {
         let fallback = recipients::fallbacks(state, receiver).into_iter();
-        let fallback = fallback.flat_map(|name| recipients::channel_ways(state, &name, now));
-        let or_next = |way: Destination| match way.on_call() {
-            Some(contact) => on_call::own_ways(state, contact, now).into_iter().find(usable),
-            None => Some(way),
+        let fallback =
+            fallback.flat_map(|name| recipients::channel_destinations(state, &name, now));
+        let or_next = |destination: Destination| match destination.on_call() {
+            Some(contact) => {
+                on_call::own_destinations(state, contact, now).into_iter().find(usable)
+            }
+            None => Some(destination),
         };
-        recipients::ways(state, receiver, now).into_iter().filter_map(or_next).chain(fallback)
+        recipients::destinations(state, receiver, now)
+            .into_iter()
+            .filter_map(or_next)
+            .chain(fallback)
     };
-    // A notice that fails is not passed on to whoever is next on call.
-    let unladdered = |mut way: Destination| {
-        way.person.iter_mut().for_each(|person| person.rotation.clear());
-        Destination { chosen: OnCallChoice::Always, ..way }
+    // A failed notice is not passed on to the next person on call.
+    let without_escalation = |mut destination: Destination| {
+        destination.person.iter_mut().for_each(|person| person.rotation.clear());
+        Destination { chosen: OnCallChoice::Always, ..destination }
     };
-    let all =
-        receivers.iter().flat_map(of_receiver).filter(usable).chain(ways(state, now, &usable));
-    distinct(all.map(unladdered))
+    let all = receivers
+        .iter()
+        .flat_map(of_receiver)
+        .filter(usable)
+        .chain(destinations(state, now, &usable));
+    distinct(all.map(without_escalation))
 }
 
-/// A message for [`ADMINS`] that has failed, over the next channel of the same contact.
+/// Passes a failed message for [`ADMINS`] on to the next channel of the same contact.
 pub(crate) fn pass_on(
     state: &DeclaredState,
     failed: &Delivery,
     episodes: &[Episode],
     now: UnixMs,
 ) -> Option<Delivery> {
-    let own = on_call::own_ways(state, &failed.person.as_ref()?.contact, now).into_iter();
-    let mut later = own.skip_while(|way| failed.lane() != (&way.channel, &way.to)).skip(1);
+    let own = on_call::own_destinations(state, &failed.person.as_ref()?.contact, now).into_iter();
+    let mut later = own
+        .skip_while(|destination| failed.lane() != (&destination.channel, &destination.to))
+        .skip(1);
     let is_notice = episodes.iter().all(Episode::is_update);
     let is_end = failed.about == NotificationKind::Resolved;
-    let way = later
-        .find(|way| !(is_notice && channel::pages(&way.kind)) && (way.send_resolved || !is_end))?;
-    way.following(failed, episodes, now)
+    let destination = later.find(|destination| {
+        !(is_notice && channel::pages(&destination.kind)) && (destination.send_resolved || !is_end)
+    })?;
+    destination.following(failed, episodes, now)
 }
 
-/// Each once, and none cut short for a fallback that [`ADMINS`] does not have.
-fn distinct(ways: impl Iterator<Item = Destination>) -> Vec<Destination> {
+/// Removes duplicates, and the short expiry that is meant for a fallback, which [`ADMINS`] does not have.
+fn distinct(destinations: impl Iterator<Item = Destination>) -> Vec<Destination> {
     let mut seen = BTreeSet::new();
-    let ways = ways.filter(|way| seen.insert((way.channel.clone(), way.to.clone())));
-    ways.map(|way| Destination { lasts_ms: way.on_call().and(way.lasts_ms), ..way }).collect()
+    let destinations = destinations
+        .filter(|destination| seen.insert((destination.channel.clone(), destination.to.clone())));
+    destinations
+        .map(|destination| Destination {
+            lasts_ms: destination.on_call().and(destination.lasts_ms),
+            ..destination
+        })
+        .collect()
 }

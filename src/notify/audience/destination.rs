@@ -1,4 +1,4 @@
-//! One way to somebody: a channel, and a recipient where it has several.
+//! A destination: a channel, plus one recipient if the channel has several.
 
 use crate::record::{
     delivery::{Delivery, DeliveryId},
@@ -20,32 +20,32 @@ pub struct Destination {
     pub kind: String,
     /// One of its recipients; empty for channels that have none.
     pub to: String,
-    /// Whether it is told of resolved alerts.
+    /// Whether it is notified of resolved alerts.
     pub send_resolved: bool,
-    /// Why it is a way of the receiver.
+    /// Why it is a destination of the receiver.
     pub chosen: OnCallChoice,
-    /// Who is reached by it, where that is known.
+    /// The person it reaches, if known.
     pub person: Option<Box<InPerson>>,
-    /// They are left in peace.
+    /// Set during that person's quiet hours.
     pub quiet: Option<Quiet>,
-    /// Given up after so long, since another way follows.
+    /// If a fallback follows, how long this destination is tried.
     pub lasts_ms: Option<u64>,
 }
 
-/// Why something is a way of a receiver.
+/// Why a receiver has a destination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum OnCallChoice {
     /// It is declared so.
     #[default]
     Always,
-    /// It leads to whoever is on call.
+    /// It reaches the person on call.
     OnCall,
-    /// It leads to somebody who was, and hears of the end of what they were told.
+    /// It reaches a person who was on call, and who gets the resolutions of the alerts they were notified of.
     WasOnCall,
 }
 
 impl Destination {
-    /// The contact to whom it leads because they are, or were, on call.
+    /// The contact it reaches because they are, or were, on call.
     #[must_use]
     pub fn on_call(&self) -> Option<&str> {
         let person = self.person.as_deref().filter(|_| self.chosen != OnCallChoice::Always)?;
@@ -70,11 +70,11 @@ impl Destination {
         items.iter().copied().filter(is_notified).collect()
     }
 
-    /// A message over it, about alerts that are at worst so severe: it waits while whoever gets it is left
-    /// in peace.
+    /// Addresses `delivery` to this destination's person. During their quiet hours it is delayed, unless `worst` is
+    /// severe enough.
     pub(crate) fn in_person(&self, mut delivery: Delivery, worst: Severity) -> Delivery {
         delivery.person.clone_from(&self.person);
-        // Of an end nobody else on call has to hear: they do not know what began.
+        // A resolution is not passed on to others on call, because they never saw the alert.
         let is_passed_on =
             delivery.about != NotificationKind::Resolved || self.chosen == OnCallChoice::Always;
         if let Some(lasts_ms) = self.lasts_ms.filter(|_| is_passed_on) {
@@ -92,7 +92,7 @@ impl Destination {
         delivery
     }
 
-    /// What `failed` says, over this way and from the first attempt on.
+    /// A copy of `failed` for this destination, with no attempts yet.
     pub(crate) fn in_place_of(
         &self,
         failed: &Delivery,
@@ -127,7 +127,7 @@ impl Destination {
         Some(self.in_person(Delivery { id, ..self.in_place_of(failed, expires_at, now) }, worst))
     }
 
-    /// A message that these fire, tried once; the schedule is for whoever queues it.
+    /// A firing notification for `items` that is tried once. The caller sets a longer schedule.
     pub(crate) fn delivery(&self, receiver: &str, items: Vec<Item>, now: UnixMs) -> Delivery {
         Delivery {
             id: DeliveryId::mint(now),
@@ -160,14 +160,14 @@ pub(crate) fn in_parts(
     worst: Severity,
 ) -> Vec<Delivery> {
     let limit = watchkeep_channel::rate_limit(&destination.kind);
-    let most = limit.map_or(whole.items.len(), |limit| limit.alerts_at_once).max(1);
+    let max_items = limit.map_or(whole.items.len(), |limit| limit.alerts_at_once).max(1);
     let part = |(n, items): (usize, &[Item])| {
         let (id, mut items) = (DeliveryId::mint(whole.created), items.to_vec());
         items.sort_unstable();
         let truncated_alerts = if n == 0 { whole.truncated_alerts } else { 0 };
         destination.in_person(Delivery { id, items, truncated_alerts, ..whole.clone() }, worst)
     };
-    whole.items.chunks(most).enumerate().map(part).collect()
+    whole.items.chunks(max_items).enumerate().map(part).collect()
 }
 
 #[cfg(test)]
@@ -175,13 +175,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_end_goes_over_the_next_channel_as_soon_as_a_beginning_does() {
+    fn a_resolution_falls_back_as_soon_as_a_firing_does() {
         let given_up = |chosen| {
-            let way = Destination { chosen, lasts_ms: Some(60_000), ..Destination::default() };
-            let new = way.delivery("ops", Vec::new(), UnixMs(0));
+            let destination =
+                Destination { chosen, lasts_ms: Some(60_000), ..Destination::default() };
+            let new = destination.delivery("ops", Vec::new(), UnixMs(0));
             let end =
                 Delivery { about: NotificationKind::Resolved, expires_at: UnixMs(900_000), ..new };
-            way.in_person(end, Severity::Warning).expires_at
+            destination.in_person(end, Severity::Warning).expires_at
         };
         assert_eq!(given_up(OnCallChoice::Always), UnixMs(60_000));
         assert_eq!(given_up(OnCallChoice::OnCall), UnixMs(900_000), "nobody else knows what began");

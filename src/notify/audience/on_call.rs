@@ -1,16 +1,16 @@
-//! Who is reached in person: whoever is on call, over the channels that they prefer.
+//! Reaches the person on call, over their preferred channels.
 //!
 //! ```text
 //! bo: Bark ─ fails ─► bo: text message ─ fails ─► cho: mail ─ …
 //! ```
 //!
-//! Whom a notification goes to is decided once, by the leader that plans it, and stands in the row of its
-//! delivery: later attempts, other leaders and restarts find it there. Only where a way has failed for good is
-//! the next one chosen, in the same write.
+//! The leader that plans a notification chooses its recipient once and stores it in the delivery's row, where
+//! later attempts and later leaders find it. The next destination is chosen only when one has failed for good,
+//! in the same write.
 
 use super::{
     destination::{Destination, OnCallChoice},
-    recipients::NEXT_AFTER_MS,
+    recipients::FALLBACK_AFTER_MS,
 };
 use crate::record::{
     delivery::Delivery,
@@ -32,26 +32,26 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Owner;
 
-/// Others of a rotation that a receipt names.
-const NAMED: usize = 20;
+/// How many other members of a rotation a receipt lists.
+const MAX_LISTED: usize = 20;
 
 /// The rotation that a step addresses directly, as [`watchkeep_model::spec::PolicyStep::addressee`] says it.
 pub(crate) fn addressed(receiver: &str) -> Option<&str> {
     receiver.strip_prefix(Kind::Rotation.singular())?.strip_prefix('/')
 }
 
-/// The way to whoever `rotation` has on call at `at`; `None` = nobody of it can be reached.
+/// The destination of the person on call in `rotation` at `at`; `None` if no member can be reached.
 #[must_use]
-pub fn way(state: &DeclaredState, rotation: &str, at: UnixMs) -> Option<Destination> {
+pub fn destination(state: &DeclaredState, rotation: &str, at: UnixMs) -> Option<Destination> {
     ladder(state, rotation, at).into_iter().next()
 }
 
-/// Whoever should be told and cannot: the first in turn at `at`, if they have no way to be reached.
+/// The person on call at `at`, if they have no usable channel.
 #[must_use]
 pub fn unreachable(state: &DeclaredState, rotation: &str, at: UnixMs) -> Option<String> {
     let read = read(state, rotation)?;
     let contact = read.order(at).first()?.contact.to_owned();
-    ways_to(state, &contact, at).is_empty().then_some(contact)
+    contact_destinations(state, &contact, at).is_empty().then_some(contact)
 }
 
 /// A rotation as declared; `None` = there is none that can be read.
@@ -61,53 +61,55 @@ pub fn read(state: &DeclaredState, name: &str) -> Option<rotation::Rotation> {
     rotation::read(&declared).ok()
 }
 
-/// All ways in the order in which they are tried: over the channels of whoever is on call, then over those
-/// of the next in turn.
+/// All destinations in the order in which they are tried: the channels of the person on call, then those of the
+/// next in line.
 pub(crate) fn ladder(state: &DeclaredState, rotation: &str, at: UnixMs) -> Vec<Destination> {
     let Some(read) = read(state, rotation) else { return Vec::new() };
     let order = read.order(at);
     let mut ladder = Vec::new();
-    for (place, candidate) in order.iter().enumerate() {
+    for (position, candidate) in order.iter().enumerate() {
         let person = InPerson {
             contact: candidate.contact.to_owned(),
             rotation: rotation.to_owned(),
-            not_told: not_told(&order, place),
+            not_told: others_not_notified(&order, position),
             quiet_until: None,
         };
-        ladder.extend(ways_to(state, candidate.contact, at).into_iter().map(|way| Destination {
-            chosen: OnCallChoice::OnCall,
-            person: Some(Box::new(person.clone())),
-            lasts_ms: Some(NEXT_AFTER_MS),
-            ..way
-        }));
+        ladder.extend(contact_destinations(state, candidate.contact, at).into_iter().map(
+            |destination| Destination {
+                chosen: OnCallChoice::OnCall,
+                person: Some(Box::new(person.clone())),
+                lasts_ms: Some(FALLBACK_AFTER_MS),
+                ..destination
+            },
+        ));
     }
-    // Nobody comes after the last.
+    // The last one has no fallback.
     if let Some(last) = ladder.last_mut() {
         last.lasts_ms = None;
     }
     ladder
 }
 
-/// Everybody but the one at `place`.
-fn not_told(order: &[Candidate<'_>], place: usize) -> Vec<NotNotified> {
-    let others = order.iter().enumerate().filter(|(other, _)| *other != place);
+/// Every member except the one at `position`, with the reason why they are not notified.
+fn others_not_notified(order: &[Candidate<'_>], position: usize) -> Vec<NotNotified> {
+    let others = order.iter().enumerate().filter(|(other, _)| *other != position);
     let why = |(other, candidate): (usize, &Candidate<'_>)| {
         let why = match candidate.is_away {
-            _ if other < place => WhyNot::Unreachable,
+            _ if other < position => WhyNot::Unreachable,
             true => WhyNot::Away,
             false => WhyNot::NotOnCall,
         };
         NotNotified { contact: candidate.contact.to_owned(), why }
     };
-    others.take(NAMED).map(why).collect()
+    others.take(MAX_LISTED).map(why).collect()
 }
 
 /// A contact's own channels that exist and reach them, the preferred one first.
-fn ways_to(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<Destination> {
+fn contact_destinations(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<Destination> {
     let contact = state.get(Kind::Contact, name).and_then(|it| it.spec_as::<Contact>().ok());
     let Some(contact) = contact else { return Vec::new() };
     let quiet = quiet(&contact, at);
-    let way = |channel: &String| {
+    let destination = |channel: &String| {
         let declared: Channel = state.get(Kind::Channel, channel)?.spec_as().ok()?;
         let to = declared.in_person(&contact).ok()?;
         // People are no project's: what is one's is not for them.
@@ -120,15 +122,21 @@ fn ways_to(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<Destination> {
             ..Destination::default()
         })
     };
-    contact.channels.iter().filter_map(way).collect()
+    contact.channels.iter().filter_map(destination).collect()
 }
 
-/// Ways to a contact who is told as themselves, whatever turns they take; the preferred one first.
-pub(crate) fn own_ways(state: &DeclaredState, contact: &str, at: UnixMs) -> Vec<Destination> {
+/// A contact's own destinations, regardless of any rotation, with the preferred one first.
+pub(crate) fn own_destinations(
+    state: &DeclaredState,
+    contact: &str,
+    at: UnixMs,
+) -> Vec<Destination> {
     let person = InPerson { contact: contact.to_owned(), ..InPerson::default() };
-    let in_person =
-        |way: Destination| Destination { person: Some(Box::new(person.clone())), ..way };
-    ways_to(state, contact, at).into_iter().map(in_person).collect()
+    let in_person = |destination: Destination| Destination {
+        person: Some(Box::new(person.clone())),
+        ..destination
+    };
+    contact_destinations(state, contact, at).into_iter().map(in_person).collect()
 }
 
 fn quiet(contact: &Contact, at: UnixMs) -> Option<Quiet> {
@@ -141,41 +149,41 @@ fn quiet(contact: &Contact, at: UnixMs) -> Option<Quiet> {
     Some(Quiet { until: quiet_hours::end(hours, at)?, up_to })
 }
 
-/// Contacts of a channel who are left in peace at `at`, by their address there.
-pub(crate) fn asleep(
+/// A channel's contacts who are in their quiet hours at `at`, by their address on that channel.
+pub(crate) fn in_quiet_hours(
     state: &DeclaredState,
     people: &People<'_>,
     at: UnixMs,
 ) -> BTreeMap<String, (String, Quiet)> {
-    let asleep = people.contacts.iter().filter_map(|name| {
+    let in_quiet_hours = people.contacts.iter().filter_map(|name| {
         let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
         let quiet = quiet(&contact, at)?;
         Some((people.address_of(contact)?, (name.clone(), quiet)))
     });
-    asleep.collect()
+    in_quiet_hours.collect()
 }
 
-/// Ways to those who were told of `episodes` in person and are not on call any more: they hear of the ends.
+/// The destinations of people who were notified of `episodes` and are no longer on call. They get the resolutions.
 pub(crate) fn former<'a>(
     state: &DeclaredState,
     receiver: &str,
     episodes: impl Iterator<Item = &'a Episode>,
-    ways: &[Destination],
+    destinations: &[Destination],
     at: UnixMs,
 ) -> Vec<Destination> {
-    let on_call: BTreeSet<&str> = ways.iter().filter_map(Destination::on_call).collect();
-    let heard = episodes.filter_map(|episode| episode.people.get(receiver)).flatten();
+    let on_call: BTreeSet<&str> = destinations.iter().filter_map(Destination::on_call).collect();
+    let notified_contacts = episodes.filter_map(|episode| episode.people.get(receiver)).flatten();
     let former: BTreeSet<&String> =
-        heard.filter(|contact| !on_call.contains(contact.as_str())).collect();
-    let way = |contact: &String| {
-        let way = own_ways(state, contact, at).into_iter().next()?;
-        Some(Destination { chosen: OnCallChoice::WasOnCall, ..way })
+        notified_contacts.filter(|contact| !on_call.contains(contact.as_str())).collect();
+    let destination = |contact: &String| {
+        let destination = own_destinations(state, contact, at).into_iter().next()?;
+        Some(Destination { chosen: OnCallChoice::WasOnCall, ..destination })
     };
-    former.into_iter().filter_map(way).collect()
+    former.into_iter().filter_map(destination).collect()
 }
 
-/// The same message over the next way, where one that a rotation has chosen has failed for good. Ends are not
-/// passed on: nobody else knows what began.
+/// Passes a failed on-call message on to the rotation's next destination. Resolutions are not passed on, because
+/// the others never saw the alert.
 pub(crate) fn pass_on(
     state: &DeclaredState,
     failed: &Delivery,
@@ -184,16 +192,18 @@ pub(crate) fn pass_on(
 ) -> Option<Delivery> {
     let person = failed.person.as_deref().filter(|_| failed.about != NotificationKind::Resolved)?;
     let ladder = ladder(state, &person.rotation, failed.created);
-    let is_failed = |way: &Destination| {
-        way.on_call() == Some(person.contact.as_str())
-            && (&way.channel, &way.to) == (&failed.channel, &failed.to)
+    let is_failed = |destination: &Destination| {
+        destination.on_call() == Some(person.contact.as_str())
+            && (&destination.channel, &destination.to) == (&failed.channel, &failed.to)
     };
-    // Without it somebody has changed their channels meanwhile: it begins anew.
-    let next = ladder.iter().position(is_failed).map_or(0, |place| place + 1);
-    let way = ladder.into_iter().nth(next)?;
-    // Nobody is woken for what is over.
+    // If it is not found, a contact's channels have changed meanwhile, so start from the top.
+    let next = ladder.iter().position(is_failed).map_or(0, |position| position + 1);
+    let destination = ladder.into_iter().nth(next)?;
+    // Do not page anyone for an alert that has ended.
     let is_over = episodes.iter().all(|episode| episode.span.ends_at.is_some());
-    way.following(failed, episodes, now).filter(|_| !(is_over && channel::pages(&way.kind)))
+    destination
+        .following(failed, episodes, now)
+        .filter(|_| !(is_over && channel::pages(&destination.kind)))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Whom a receiver reaches: the ways to those behind its channels and its rotation, as declared at an instant.
+//! Resolves a receiver's channels and rotation to destinations, at a given time.
 
 use super::{
     admins::{self, ADMINS},
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
 use watchkeep_scope::Owner;
 
-/// Why a receiver without any way reaches nobody.
+/// Why a receiver has no destination.
 pub(crate) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
     let declared = state.get(Kind::Receiver, receiver);
     let named = declared.and_then(|receiver| receiver.spec.get("rotation")?.as_str());
@@ -22,13 +22,13 @@ pub(crate) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
     }
 }
 
-/// The channels of a receiver that exist and that it may use, and the way to whoever is on call at `at`.
-pub(crate) fn ways(state: &DeclaredState, receiver: &str, at: UnixMs) -> Vec<Destination> {
+/// The receiver's channels that exist and that it may use, and the person on call at `at`.
+pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) -> Vec<Destination> {
     if receiver == ADMINS {
-        return admins::ways(state, at, &|_| true);
+        return admins::destinations(state, at, &|_| true);
     }
     if let Some(rotation) = on_call::addressed(receiver) {
-        return on_call::way(state, rotation, at).into_iter().collect();
+        return on_call::destination(state, rotation, at).into_iter().collect();
     }
     let declared: spec::Receiver = state
         .get(Kind::Receiver, receiver)
@@ -37,23 +37,30 @@ pub(crate) fn ways(state: &DeclaredState, receiver: &str, at: UnixMs) -> Vec<Des
     let owner = Owner::of_declared(state, Kind::Receiver, receiver).unwrap_or(Owner::Shared);
     let names: BTreeSet<String> = declared.channels.into_iter().collect();
     let usable = names.iter().filter(|name| owner.may_use(state, Kind::Channel, name));
-    let mut ways: Vec<Destination> =
-        usable.flat_map(|channel| channel_ways(state, channel, at)).collect();
+    let mut destinations: Vec<Destination> =
+        usable.flat_map(|channel| channel_destinations(state, channel, at)).collect();
     let rotation = declared.rotation.filter(|name| owner.may_use(state, Kind::Rotation, name));
-    let on_call = rotation.and_then(|name| on_call::way(state, &name, at));
-    // Once, where a channel of the receiver reaches them anyway.
-    let is_known =
-        |it: &Destination| ways.iter().any(|way| (&way.channel, &way.to) == (&it.channel, &it.to));
-    let on_call = on_call.filter(|way| !is_known(way));
-    shorten(state, receiver, &mut ways);
-    ways.extend(on_call);
-    ways
+    let on_call = rotation.and_then(|name| on_call::destination(state, &name, at));
+    // Skip the person on call if one of the receiver's channels reaches them anyway.
+    let is_known = |it: &Destination| {
+        destinations
+            .iter()
+            .any(|destination| (&destination.channel, &destination.to) == (&it.channel, &it.to))
+    };
+    let on_call = on_call.filter(|destination| !is_known(destination));
+    limit_for_fallback(state, receiver, &mut destinations);
+    destinations.extend(on_call);
+    destinations
 }
 
-/// One way for each recipient; none when there is no such channel.
-pub(crate) fn channel_ways(state: &DeclaredState, channel: &str, at: UnixMs) -> Vec<Destination> {
+/// One destination per recipient; none if there is no such channel.
+pub(crate) fn channel_destinations(
+    state: &DeclaredState,
+    channel: &str,
+    at: UnixMs,
+) -> Vec<Destination> {
     let Some(resource) = state.get(Kind::Channel, channel) else { return Vec::new() };
-    let way = |kind: &str, to: String, send_resolved| Destination {
+    let destination = |kind: &str, to: String, send_resolved| Destination {
         channel: channel.to_owned(),
         kind: kind.to_owned(),
         to,
@@ -63,29 +70,35 @@ pub(crate) fn channel_ways(state: &DeclaredState, channel: &str, at: UnixMs) -> 
     match resource.spec_as::<spec::Channel>() {
         Ok(declared) => {
             let (kind, send_resolved) = (declared.kind().as_str(), declared.common().send_resolved);
-            let asleep = declared.people().map(|people| on_call::asleep(state, &people, at));
-            let asleep = asleep.unwrap_or_default();
-            let in_peace = |way: Destination| match asleep.get(&way.to) {
-                Some((contact, quiet)) => {
-                    let person = InPerson { contact: contact.clone(), ..InPerson::default() };
-                    Destination { person: Some(Box::new(person)), quiet: Some(*quiet), ..way }
-                }
-                None => way,
-            };
+            let in_quiet_hours =
+                declared.people().map(|people| on_call::in_quiet_hours(state, &people, at));
+            let in_quiet_hours = in_quiet_hours.unwrap_or_default();
+            let with_quiet_hours =
+                |destination: Destination| match in_quiet_hours.get(&destination.to) {
+                    Some((contact, quiet)) => {
+                        let person = InPerson { contact: contact.clone(), ..InPerson::default() };
+                        Destination {
+                            person: Some(Box::new(person)),
+                            quiet: Some(*quiet),
+                            ..destination
+                        }
+                    }
+                    None => destination,
+                };
             let recipients = recipients(state, &declared).into_iter();
-            recipients.map(|to| in_peace(way(kind, to, send_resolved))).collect()
+            recipients.map(|to| with_quiet_hours(destination(kind, to, send_resolved))).collect()
         }
-        // Sending will say what is wrong with it.
-        Err(_) => vec![way("", String::new(), true)],
+        // The attempt to send will report the error.
+        Err(_) => vec![destination("", String::new(), true)],
     }
 }
 
-/// Those who have a delivery each; the empty one where a channel has no recipients of its own.
+/// The recipients, who each get a delivery. A single empty one if the channel has none.
 fn recipients(state: &DeclaredState, channel: &spec::Channel) -> BTreeSet<String> {
     let people = channel.people();
     let mut recipients = people.map(|people| addresses(state, &people)).unwrap_or_default();
     if recipients.is_empty() {
-        // Where there should be some, sending will say that there is nobody.
+        // If the channel needs recipients, the attempt to send will report that.
         recipients.insert(String::new());
     }
     recipients
@@ -100,8 +113,8 @@ fn addresses(state: &DeclaredState, people: &spec::channel::People<'_>) -> BTree
     people.to.iter().cloned().chain(people.contacts.iter().filter_map(of_contact)).collect()
 }
 
-/// A way is given up after so long where another one follows.
-pub(crate) const NEXT_AFTER_MS: u64 = 5 * 60_000;
+/// How long a destination is tried if it has a fallback.
+pub(crate) const FALLBACK_AFTER_MS: u64 = 5 * 60_000;
 
 /// The fallback channels of a receiver that exist and that it may use, in order.
 pub(crate) fn fallbacks(state: &DeclaredState, receiver: &str) -> Vec<String> {
@@ -114,13 +127,15 @@ pub(crate) fn fallbacks(state: &DeclaredState, receiver: &str) -> Vec<String> {
     declared.map(|it| it.fallback).unwrap_or_default().into_iter().filter(is_usable).collect()
 }
 
-/// Has the ways that a receiver always uses given up in time, if others follow.
-fn shorten(state: &DeclaredState, receiver: &str, ways: &mut [Destination]) {
+/// If the receiver has fallback channels, limits how long its regular destinations are tried.
+fn limit_for_fallback(state: &DeclaredState, receiver: &str, destinations: &mut [Destination]) {
     if fallbacks(state, receiver).is_empty() {
         return;
     }
-    for way in ways.iter_mut().filter(|way| way.chosen == OnCallChoice::Always) {
-        way.lasts_ms = Some(NEXT_AFTER_MS);
+    for destination in
+        destinations.iter_mut().filter(|destination| destination.chosen == OnCallChoice::Always)
+    {
+        destination.lasts_ms = Some(FALLBACK_AFTER_MS);
     }
 }
 
@@ -136,7 +151,10 @@ mod tests {
         declared.put(Kind::Channel, "bank", hook("bank"));
         let receiver = serde_json::json!({"project": "shop", "channels": ["shop", "bank"]});
         declared.put(Kind::Receiver, "shop", receiver);
-        let ways = ways(&declared.state(), "shop", UnixMs(0));
-        assert_eq!(ways.iter().map(|way| way.channel.as_str()).collect::<Vec<_>>(), ["shop"]);
+        let destinations = destinations(&declared.state(), "shop", UnixMs(0));
+        assert_eq!(
+            destinations.iter().map(|destination| destination.channel.as_str()).collect::<Vec<_>>(),
+            ["shop"]
+        );
     }
 }

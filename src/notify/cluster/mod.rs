@@ -68,8 +68,8 @@ pub trait Cluster: Rows + 'static {
     /// Declared state as last applied here.
     fn state(&self) -> Arc<DeclaredState>;
 
-    /// The cluster's own rows, below those of a node on its own; `None` = these are the cluster's.
-    fn below(&self) -> Option<&dyn Rows> {
+    /// On a node that works from its spool without quorum, the cluster's rows as last applied here. Otherwise `None`.
+    fn without_quorum(&self) -> Option<&dyn Rows> {
         None
     }
 
@@ -89,8 +89,8 @@ pub trait Cluster: Rows + 'static {
     /// Changes of rows of one space from now on.
     fn watch_rows(&self, space: Space) -> mpsc::Receiver<RowChange>;
 
-    /// Waits until `channel` may be told anything; false if that is no longer this node's business.
-    fn may_tell<'a>(&'a self, channel: &'a str) -> BoxFuture<'a, bool> {
+    /// Waits until this node may send to `channel`. False if it is no longer responsible for sending.
+    fn may_send<'a>(&'a self, channel: &'a str) -> BoxFuture<'a, bool> {
         let _ = channel;
         Box::pin(async { true })
     }

@@ -19,8 +19,7 @@ use watchkeep_store::{
     command::{Change, Command, Precondition, Space},
 };
 
-/// The leader was not heard, or reached no quorum, for this long: there is none. Above the
-/// longest election time-out.
+/// Quorum counts as lost after this long without contact. Longer than the longest election timeout.
 const NO_QUORUM_MS: u64 = 2_000;
 
 /// The store as the notifier sees it.

@@ -1,5 +1,4 @@
-//! Rows as they will be once what is being put together is written: so several steps that read what the ones
-//! before them change become one write.
+//! A view of the rows with pending changes applied, so that several dependent steps become one write.
 
 use super::{Rows, Writes};
 use bytes::Bytes;
@@ -10,7 +9,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Reads single rows with what was added; lists of rows are those of the store.
+/// Single-row reads see the pending changes. Range reads do not.
 pub struct Overlay<'a> {
     rows: &'a dyn Rows,
     conditions: Vec<Precondition>,
@@ -26,7 +25,7 @@ impl<'a> Overlay<'a> {
         Self { rows, conditions: Vec::new(), puts: BTreeMap::new(), others: Vec::new() }
     }
 
-    /// Adds what was decided by reading this. A row keeps the condition under which it was first changed.
+    /// Adds pending changes. A row keeps the precondition under which it was first changed.
     pub fn add(&mut self, (conditions, changes): Writes) {
         for condition in conditions {
             let is_ours = match &condition {
@@ -47,7 +46,7 @@ impl<'a> Overlay<'a> {
         }
     }
 
-    /// All of it.
+    /// The combined write.
     #[must_use]
     pub fn writes(self) -> Writes {
         let puts = self.puts.into_iter();
@@ -59,7 +58,7 @@ impl<'a> Overlay<'a> {
 impl Rows for Overlay<'_> {
     fn row(&self, space: Space, key: &[u8]) -> Result<Option<(Revision, Bytes)>, StoreError> {
         match self.puts.get(&(space, Bytes::copy_from_slice(key))) {
-            // Nobody asks for its revision: its condition stands already.
+            // The revision is not used, because the row's precondition is already recorded.
             Some(value) => Ok(Some((Revision::default(), value.clone()))),
             None => self.rows.row(space, key),
         }

@@ -21,7 +21,7 @@ const MAX_BODY_BYTES: usize = 1 << 20;
 /// Composes what `delivery` says now. `None` when none of its episodes is left.
 #[must_use]
 pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Option<Message> {
-    let mut alerts: Vec<AlertView> = episodes.iter().map(shown).collect();
+    let mut alerts: Vec<AlertView> = episodes.iter().map(alert_view).collect();
     alerts.sort_by_key(|alert| (alert.status, alert.starts_at));
     let status = alerts.first()?.status;
     let all = alerts.len();
@@ -58,8 +58,8 @@ pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Opti
     Some(Message { kind, timestamp: delivery.created, data })
 }
 
-/// Episodes that `message` says are over.
-pub(crate) fn told_resolved(episodes: &[Episode]) -> impl Iterator<Item = Item> {
+/// The episodes that a message would report as resolved.
+pub(crate) fn resolved_items(episodes: &[Episode]) -> impl Iterator<Item = Item> {
     episodes.iter().filter(|episode| episode.span.ends_at.is_some()).map(Episode::item)
 }
 
@@ -79,12 +79,12 @@ fn message_id(delivery: &Delivery, episodes: &[Episode]) -> String {
 /// Who was notified of the open alerts before, if `delivery` is a later step of a policy.
 fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
     let is_step = |episode: &&Episode| {
-        let by_step = episode.told.get(&delivery.receiver).is_some_and(|it| it.by_step);
+        let by_step = episode.notified.get(&delivery.receiver).is_some_and(|it| it.by_step);
         by_step && status(episode) == Status::Firing && delivery.receiver != ADMINS
     };
     let (mut first, mut notified) = (delivery.created, BTreeSet::new());
     for episode in episodes.iter().filter(is_step) {
-        for (receiver, earlier) in &episode.told {
+        for (receiver, earlier) in &episode.notified {
             if *receiver == delivery.receiver
                 || receiver == ADMINS
                 || earlier.firing >= delivery.created
@@ -107,7 +107,7 @@ const fn status(episode: &Episode) -> Status {
     if episode.span.ends_at.is_some() { Status::Resolved } else { Status::Firing }
 }
 
-fn shown(episode: &Episode) -> AlertView {
+fn alert_view(episode: &Episode) -> AlertView {
     let Alert { labels, annotations, generator_url, truncated, flags, .. } = episode.alert.clone();
     AlertView {
         fingerprint: episode.alert.fingerprint.to_string(),

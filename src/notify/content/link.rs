@@ -1,9 +1,9 @@
-//! Links in messages: to an alert's page, and one by which whoever is told takes the alert without
+//! Links in messages: one to an alert's page, and one that lets the recipient take the alert without
 //! signing in.
 //!
-//! The second one is signed. It names one firing of one alert and the message it stands in, so it opens
-//! nothing else, is worth nothing once that firing is over, and says who was told. Messages go through
-//! chats with little room: it has 59 characters.
+//! The second is signed. It names one firing of one alert and the message that contains it, so it opens
+//! nothing else, expires with that firing, and identifies the recipient. Chats have little room, so its token
+//! has only 59 characters.
 
 use crate::{
     cluster::Rows,
@@ -26,16 +26,16 @@ use watchkeep_store::command::Space;
 
 /// What the signing key is derived for.
 pub const PURPOSE: &str = "links in messages";
-/// Of a signature so much is kept: nobody can try 2¹²⁸.
+/// The signature is truncated to 128 bits, which is still too many to guess.
 const TAG_BYTES: usize = 16;
 const TICKET_BYTES: usize = 28;
 
-/// What a link is good for.
+/// What a signed link refers to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ticket {
     /// This firing of this alert alone.
     pub item: Item,
-    /// The message it stands in: who was told.
+    /// The message that contains the link, which identifies the recipient.
     pub message: DeliveryId,
 }
 
@@ -65,13 +65,13 @@ impl Signer {
     #[must_use]
     pub fn read(&self, text: &str) -> Option<Ticket> {
         let bytes = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
-        let (said, tag) = bytes.split_at_checked(TICKET_BYTES)?;
+        let (payload, tag) = bytes.split_at_checked(TICKET_BYTES)?;
         if tag.len() != TAG_BYTES {
             return None;
         }
-        // Takes as long for a wrong one as for the right one.
-        self.mac(said).verify_truncated_left(tag).ok()?;
-        let (fingerprint, rest) = said.split_first_chunk()?;
+        // A constant-time comparison.
+        self.mac(payload).verify_truncated_left(tag).ok()?;
+        let (fingerprint, rest) = payload.split_first_chunk()?;
         let (episode, message) = rest.split_first_chunk()?;
         let fingerprint = Fingerprint(u64::from_be_bytes(*fingerprint));
         let item = Item { fingerprint, episode: u32::from_be_bytes(*episode) };
@@ -84,7 +84,7 @@ impl Signer {
     }
 }
 
-/// Where the portal is for whoever gets a message from `node`, without a slash at the end.
+/// The portal's URL for messages sent by `node`, without a trailing slash.
 #[must_use]
 pub fn portal(state: &DeclaredState, node: NodeId) -> Option<String> {
     let settings = state.get(Kind::Settings, "default");
@@ -103,7 +103,7 @@ pub fn zone(state: &DeclaredState) -> Option<TimeZone> {
     wall_clock::zone(&name).ok()
 }
 
-/// Adds to each alert its links, who has it, and in whose time it is told.
+/// Adds to each alert its links, its holder and the site's time zone.
 pub(crate) fn add(
     message: &mut Message,
     delivery: &Delivery,
@@ -120,7 +120,7 @@ pub(crate) fn add(
             .for_each(|alert| alert.extras.time_zone = Some(zone.clone()));
     }
     let Some(portal) = portal(state, node) else { return };
-    // Without quorum nobody can take anything, and its episode gets another number with the others.
+    // Without quorum an alert cannot be taken, and its episode will be renumbered at the hand-over.
     let can_be_taken = !delivery.local && state.meta.feature_level >= Space::Care.since_level();
     for alert in message.data.alerts.iter_mut().filter(|alert| !alert.extras.is_message) {
         let Ok(fingerprint) = alert.fingerprint.parse() else { continue };
@@ -169,10 +169,10 @@ mod tests {
         assert_eq!(signer("a").read(&text), Some(ticket()));
         assert_eq!(signer("b").read(&text), None);
         for at in 0..text.len() {
-            let mut bent = text.clone().into_bytes();
-            bent[at] = if bent[at] == b'A' { b'B' } else { b'A' };
-            let bent = String::from_utf8(bent).unwrap();
-            assert_eq!(signer("a").read(&bent), None, "{bent}");
+            let mut altered = text.clone().into_bytes();
+            altered[at] = if altered[at] == b'A' { b'B' } else { b'A' };
+            let altered = String::from_utf8(altered).unwrap();
+            assert_eq!(signer("a").read(&altered), None, "{altered}");
             assert_eq!(signer("a").read(&text[..at]), None);
         }
         for bad in ["", "=", "é", &format!("{text}A"), &format!("{text}AAAA")] {
@@ -243,11 +243,15 @@ mod tests {
         let taken = |shared: &Shared| {
             let now = UnixMs(1_800_000_000_000);
             let by = Person { id: "ann".into(), name: "Ann Li".into() };
-            let take =
-                Act { by, at: now, wish: ActionRequest::Take { over: false }, text: String::new() };
-            let mut care = Handling::of(None, now, now);
-            care.act(&take).unwrap();
-            shared.put(care.write(ticket().item.fingerprint, None).1);
+            let take = Act {
+                by,
+                at: now,
+                request: ActionRequest::Take { over: false },
+                text: String::new(),
+            };
+            let mut handling = Handling::of(None, now, now);
+            handling.act(&take).unwrap();
+            shared.put(handling.write(ticket().item.fingerprint, None).1);
         };
         let alert = sent(reached_at("https://wk.example", 3), Status::Firing, taken);
         assert_eq!(links(&alert).1, None);

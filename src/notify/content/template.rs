@@ -1,5 +1,5 @@
-//! What a receiver's own template says of alerts, in place of their usual texts. Where it fails the usual
-//! ones are sent, the receipt says why, and so does `sending::failing_template`.
+//! Renders a receiver's template in place of the alerts' usual texts. If it fails, the usual texts are sent, and
+//! the receipt and `sending::failing_template` report why.
 
 use watchkeep_channel::{
     alert::Status,
@@ -23,14 +23,14 @@ pub(crate) struct TemplateFailure {
     /// As it was when it failed.
     pub(crate) template: String,
     pub(crate) fault: Fault,
-    /// The alert that it does not fit; `None` = it is of a whole message.
+    /// The alert that it failed on; `None` if the template is for a whole message.
     pub(crate) alert: Option<String>,
 }
 
-/// A message about more is a list of names.
-const AT_MOST: usize = 50;
+/// A message with more alerts only lists their names.
+const MAX_ALERTS: usize = 50;
 
-/// Fills it in for each alert. Says what is wrong with it, where one keeps its usual text.
+/// Renders the template for each alert, and returns the first failure. An alert that fails keeps its usual text.
 pub(crate) fn apply(message: &mut Message, state: &DeclaredState) -> Option<TemplateFailure> {
     let name = message.data.receiver.clone();
     let declared: Receiver = state.get(Kind::Receiver, &name)?.spec_as().ok()?;
@@ -42,7 +42,7 @@ pub(crate) fn apply(message: &mut Message, state: &DeclaredState) -> Option<Temp
         .iter_mut()
         .filter(|it| !it.extras.is_message && it.ended_without_recovery().is_none());
     let mut failed = None;
-    for alert in alerts.take(AT_MOST) {
+    for alert in alerts.take(MAX_ALERTS) {
         match filled(&template, alert) {
             Ok(text) => alert.extras.text = Some(text),
             Err(fault) => {
@@ -72,7 +72,7 @@ mod tests {
     use watchkeep_model::fixture::Declared;
 
     /// The texts of its alerts, and what is wrong with it.
-    fn said(
+    fn render(
         template: &str,
         alerts: Vec<AlertView>,
     ) -> (Vec<Option<String>>, Option<TemplateFailure>) {
@@ -84,28 +84,28 @@ mod tests {
     }
 
     #[test]
-    fn each_alert_is_said_in_the_receivers_words_and_messages_in_their_own() {
+    fn the_template_applies_to_alerts_but_not_to_pushed_messages() {
         let alerts = vec![alert("DiskFull", "critical"), pushed("Backup done", "12 GB")];
-        let (texts, why) = said("{{ labels.instance }} since {{ since }}", alerts);
+        let (texts, why) = render("{{ labels.instance }} since {{ since }}", alerts);
         assert_eq!(texts, [Some("db-1:9100 since 2023-11-14T22:13:20Z".to_owned()), None]);
         assert_eq!(why, None);
         let mut there = alert("DiskFull", "critical");
         there.extras.time_zone = wall_clock::zone("Asia/Shanghai").ok();
-        let (texts, _) = said("{{ since }}", vec![there]);
+        let (texts, _) = render("{{ since }}", vec![there]);
         assert_eq!(texts, [Some("2023-11-15T06:13:20+08:00".to_owned())]);
     }
 
     #[test]
-    fn what_the_template_cannot_say_keeps_its_usual_text_and_the_reason_is_told() {
+    fn a_failing_template_keeps_the_usual_text_and_reports_why() {
         let mut job = alert("NodeDown", "critical");
         job.labels.insert("job".to_owned(), "node".to_owned());
         let alerts = vec![alert("DiskFull", "critical"), job];
-        let (texts, why) = said("{{ labels.job }}", alerts);
+        let (texts, why) = render("{{ labels.job }}", alerts);
         assert_eq!(texts, [None, Some("node".to_owned())]);
         let failed = why.unwrap();
         assert_eq!((failed.name.as_str(), failed.alert.as_deref()), ("ops", Some("DiskFull")));
         assert!(failed.in_receipt().contains("(line 1: "), "{failed:?}");
-        let (texts, why) = said(" {% if false %}x{% endif %}", vec![alert("DiskFull", "")]);
+        let (texts, why) = render(" {% if false %}x{% endif %}", vec![alert("DiskFull", "")]);
         assert_eq!((texts, why.unwrap().fault.reason.as_str()), (vec![None], "it says nothing"));
     }
 }

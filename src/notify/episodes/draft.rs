@@ -58,7 +58,7 @@ impl Draft {
             }
             let current = known.entry((receiver, now.0 / 60_000));
             let mut destinations =
-                current.or_insert_with(|| recipients::ways(state, receiver, now)).clone();
+                current.or_insert_with(|| recipients::destinations(state, receiver, now)).clone();
             let episodes =
                 alerts.iter().filter_map(|alert| draft.episodes.latest(alert.fingerprint));
             destinations.extend(on_call::former(state, receiver, episodes, &destinations, now));
@@ -148,8 +148,8 @@ pub(crate) fn has_repeat(
     let tree = routing::tree(state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     for alert in &submission.webhook.alerts {
-        let notified =
-            latest_episode(rows, alert.fingerprint)?.and_then(|it| it.told.get(receiver).copied());
+        let notified = latest_episode(rows, alert.fingerprint)?
+            .and_then(|it| it.notified.get(receiver).copied());
         let since_ms = notified.map(|it| submission.received.since(it.firing));
         if since_ms.is_some_and(|ms| {
             timing::is_repeat_due(state, matching.as_ref(), receiver, &alert.labels, ms)

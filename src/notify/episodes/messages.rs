@@ -32,12 +32,14 @@ pub(super) fn take_owed_ends(
     let Some(episode) = episodes.latest(alert).filter(|it| it.span.ends_at.is_some()) else {
         return Vec::new();
     };
-    let owed =
-        episode.told.iter().filter(|(_, it)| it.resolved.is_none() && (it.by_step || !only_steps));
+    let owed = episode
+        .notified
+        .iter()
+        .filter(|(_, it)| it.resolved.is_none() && (it.by_step || !only_steps));
     let owed: Vec<_> = owed.map(|(receiver, _)| (receiver.clone(), alert)).collect();
     for (receiver, _) in &owed {
         episodes.update(alert, |episode| {
-            episode.told.entry(receiver.clone()).and_modify(|it| it.resolved = Some(now));
+            episode.notified.entry(receiver.clone()).and_modify(|it| it.resolved = Some(now));
         });
     }
     owed
@@ -82,7 +84,7 @@ pub(super) fn deliveries(
         let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
         let current = current
             .entry(receiver.clone())
-            .or_insert_with(|| recipients::ways(state, &receiver, now));
+            .or_insert_with(|| recipients::destinations(state, &receiver, now));
         let on_call = current
             .iter()
             .filter(|it| it.chosen == OnCallChoice::OnCall && kind != NotificationKind::Resolved);

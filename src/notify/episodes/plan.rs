@@ -111,7 +111,11 @@ impl<'a> Planner<'a, '_> {
 
     /// When the receiver was notified of the alert's latest episode.
     fn notified(&self, alert: &Alert) -> Option<Notified> {
-        self.episodes.latest(alert.fingerprint)?.told.get(&self.input.submission.receiver).copied()
+        self.episodes
+            .latest(alert.fingerprint)?
+            .notified
+            .get(&self.input.submission.receiver)
+            .copied()
     }
 
     /// Records a notification in the alert's latest episode, and adds it to the messages of these kinds.
@@ -125,7 +129,7 @@ impl<'a> Planner<'a, '_> {
         let receiver = &self.input.submission.receiver;
         self.episodes.update(alert.fingerprint, |episode| {
             (episode.alert, episode.no_data) = (alert.clone(), false);
-            episode.told.insert(receiver.clone(), notified);
+            episode.notified.insert(receiver.clone(), notified);
             let item = episode.item();
             self.entries.extend(kinds.iter().map(|&kind| Entry { kind, audience, alert, item }));
         });
@@ -249,7 +253,7 @@ impl<'a> Planner<'a, '_> {
             // The message about a late firing says that it is over, but one from a node without quorum did not.
             (true, None, Status::Firing) => {
                 let kinds: &[_] =
-                    if submission.told.is_empty() { &[Firing] } else { &[Firing, Resolved] };
+                    if submission.notified.is_empty() { &[Firing] } else { &[Firing, Resolved] };
                 self.notify(alert, ended(Notified::at(now)), Audience::All, kinds);
             }
             _ => {}

@@ -92,7 +92,7 @@ impl OpenEpisodes {
                 continue;
             };
             let known = known.filter(|it| it.number == episode.span.number);
-            let times = || episode.told.values().map(|it| it.firing);
+            let times = || episode.notified.values().map(|it| it.firing);
             let starts_at = handling::began(&episode.span);
             let open = OpenEpisode {
                 number: episode.span.number,
@@ -203,7 +203,7 @@ impl OpenEpisodes {
             for receiver in due_receivers(state, matching(), episode, now) {
                 episodes.update(alert, |episode| {
                     episode.no_data = true;
-                    episode.told.entry(receiver.clone()).and_modify(|it| it.firing = now);
+                    episode.notified.entry(receiver.clone()).and_modify(|it| it.firing = now);
                 });
                 due.push((receiver, alert));
             }
@@ -272,7 +272,7 @@ fn due_receivers(
     now: UnixMs,
 ) -> Vec<String> {
     let labels = &episode.alert.labels;
-    let due = episode.told.iter().filter(|(receiver, notified)| {
+    let due = episode.notified.iter().filter(|(receiver, notified)| {
         let routes = routes_to(matching, receiver, labels);
         routes.iter().any(|(it, _)| {
             notifies_at(state, &it.active_time_intervals, &it.mute_time_intervals, now)

@@ -263,10 +263,11 @@ fn decide(
         return Ok(StepResult::Wait(again(now)));
     }
     // The wait begins anew when an acknowledgement is taken back.
-    let care = handling::read(cluster, item.fingerprint)?;
-    let released = care.and_then(|(_, care)| {
+    let handling = handling::read(cluster, item.fingerprint)?;
+    let released = handling.and_then(|(_, handling)| {
         Some(
-            care.done
+            handling
+                .done
                 .iter()
                 .rfind(|done| done.what == AlertAction::Released && done.at >= firing)?
                 .at,
@@ -289,14 +290,16 @@ fn notify(
     let mut expires_at = now;
     for (_, episode) in episodes.iter_mut() {
         expires_at = expires_at.max(expiry(&episode.alert, now));
-        let before = episode.told.get(receiver);
+        let before = episode.notified.get(receiver);
         let about =
             if before.is_some() { NotificationKind::Repeat } else { NotificationKind::Firing };
         items.entry(about).or_default().insert(episode.item());
         let by_step = before.is_none_or(|notified| notified.by_step);
-        episode.told.insert(receiver.to_owned(), Notified { firing: now, resolved: None, by_step });
+        episode
+            .notified
+            .insert(receiver.to_owned(), Notified { firing: now, resolved: None, by_step });
     }
-    let destinations = recipients::ways(state, receiver, now);
+    let destinations = recipients::destinations(state, receiver, now);
     for contact in destinations.iter().filter_map(Destination::on_call) {
         for (_, episode) in episodes.iter_mut() {
             episode.add_contact(receiver, contact);

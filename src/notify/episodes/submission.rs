@@ -71,8 +71,8 @@ pub struct Submission {
     /// When it was received.
     pub received: UnixMs,
     /// What a node without quorum has sent of it.
-    #[serde(default)]
-    pub told: BTreeSet<NotifiedLocally>,
+    #[serde(default, rename = "told")]
+    pub notified: BTreeSet<NotifiedLocally>,
     /// Receipts of that.
     #[serde(default)]
     pub receipts: Vec<Receipt>,
@@ -84,13 +84,13 @@ pub struct Submission {
 impl Submission {
     /// Whether a node without quorum has sent a message with this status.
     pub(super) fn was_sent(&self, status: Status) -> bool {
-        self.told.iter().any(|it| it.status == status)
+        self.notified.iter().any(|it| it.status == status)
     }
 
     pub(super) fn was_sent_to(&self, destination: &Destination, status: Status) -> bool {
         let is_same =
             |it: &NotifiedLocally| it.channel == destination.channel && it.to == destination.to;
-        self.told.iter().any(|it| it.status == status && is_same(it))
+        self.notified.iter().any(|it| it.status == status && is_same(it))
     }
 }
 
@@ -105,7 +105,7 @@ pub fn split(receiver: &str, mut webhook: Webhook, received: UnixMs) -> Vec<Subm
         receiver: receiver.to_owned(),
         webhook: Webhook { alerts, ..webhook.clone() },
         received,
-        told: BTreeSet::new(),
+        notified: BTreeSet::new(),
         receipts: Vec::new(),
         doubt: None,
     };

@@ -220,7 +220,7 @@ impl Worker {
         match written {
             Ok(revision) => {
                 self.metrics.enqueued(draft.deliveries.len());
-                if let Err(error) = sending.take_in(draft.deliveries, revision) {
+                if let Err(error) = sending.enqueue_written(draft.deliveries, revision) {
                     tracing::debug!(%error, "new deliveries are read from the store");
                 }
                 Ok(Some(draft.held))

@@ -3,8 +3,8 @@
 use super::*;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// Node `number` is on its own after so many seconds without quorum.
-async fn impatient(shared: &Arc<Shared>, number: u64, seconds: u64) -> Node {
+/// Starts a node that uses its spool after `seconds` without quorum.
+async fn start_with_hold(shared: &Arc<Shared>, number: u64, seconds: u64) -> Node {
     let hold = Duration::from_secs(seconds);
     Node::start_with(shared, number, Tuning { hold, ..tuning() }).await
 }
@@ -13,11 +13,11 @@ async fn impatient(shared: &Arc<Shared>, number: u64, seconds: u64) -> Node {
 async fn when_neither_cluster_nor_spool_takes_it_nothing_is_kept_and_the_sender_has_to_come_back() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
-    let node = impatient(&shared, 1, 1).await;
+    let node = start_with_hold(&shared, 1, 1).await;
     *shared.rows_fail.lock().unwrap() = true;
-    let answer = node.notify.intake.accept("ops", &body(&[("X", "firing", 1_000)], "")).await;
-    assert_eq!((answer.status, shared.count(Space::Episode)), (503, 0));
-    assert!(answer.text.starts_with("alerts are not stored: no quorum, and storage failed"));
+    let response = node.notify.intake.accept("ops", &body(&[("X", "firing", 1_000)], "")).await;
+    assert_eq!((response.status, shared.count(Space::Episode)), (503, 0));
+    assert!(response.text.starts_with("alerts are not stored: no quorum, and storage failed"));
     *shared.rows_fail.lock().unwrap() = false;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     within("the message", inbox.arrived(1)).await;
@@ -25,10 +25,10 @@ async fn when_neither_cluster_nor_spool_takes_it_nothing_is_kept_and_the_sender_
 }
 
 #[tokio::test]
-async fn without_quorum_alerts_are_told_from_the_spool_and_merged_when_it_is_back() {
+async fn without_quorum_alerts_are_sent_from_the_spool_and_merged_later() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
-    let nodes = [Node::start(&shared, 1).await, impatient(&shared, 2, 1).await];
+    let nodes = [Node::start(&shared, 1).await, start_with_hold(&shared, 2, 1).await];
     *shared.lost.lock().unwrap() = Instant::now().checked_sub(Duration::from_secs(9));
     assert_eq!(nodes[1].post(&[("X", "firing", 1_000)], "").await, 200);
     within("the local message", inbox.arrived(1)).await;
@@ -37,7 +37,7 @@ async fn without_quorum_alerts_are_told_from_the_spool_and_merged_when_it_is_bac
     *shared.lost.lock().unwrap() = None;
     let receipts = nodes[0].ended(1).await;
     assert!(receipts[0].local && receipts[0].state == State::Delivered, "{receipts:?}");
-    // The cluster knows it as told: a second Alertmanager's word is no news, its end is.
+    // The cluster knows that it was sent, so a second Alertmanager's copy sends nothing. The resolution does.
     assert_eq!(nodes[0].post(&[("X", "firing", 1_000)], "").await, 200);
     assert_eq!(nodes[0].post(&[("X", "resolved", 1_000)], "").await, 200);
     within("the end", inbox.arrived(2)).await;
@@ -49,7 +49,7 @@ async fn without_quorum_alerts_are_told_from_the_spool_and_merged_when_it_is_bac
 #[tokio::test(start_paused = true)]
 async fn a_large_webhook_is_not_spooled_while_its_parts_are_committed() {
     let shared = Shared::new(declared(&[]));
-    let node = impatient(&shared, 1, 1).await;
+    let node = start_with_hold(&shared, 1, 1).await;
     // Each part takes 0.6 s, and all three longer than the hold.
     let mut last = tokio::time::Instant::now();
     *shared.before_write.lock().unwrap() = Some(Box::new(move |why| {
@@ -68,14 +68,14 @@ async fn a_large_webhook_is_not_spooled_while_its_parts_are_committed() {
     assert_eq!(shared.count(Space::Episode), names.len());
 }
 
-/// There is a quorum again as soon as it was asked twice whether it is there.
-struct Asked {
+/// Restores the quorum on the second reachability check.
+struct RestoresQuorum {
     service: Arc<dyn Service>,
     shared: Arc<Shared>,
     times: AtomicUsize,
 }
 
-impl Service for Asked {
+impl Service for RestoresQuorum {
     fn handle(
         &self,
         from: NodeId,
@@ -91,14 +91,14 @@ impl Service for Asked {
 }
 
 #[tokio::test]
-async fn a_node_that_sees_the_others_leaves_the_telling_to_the_cluster() {
+async fn a_node_that_reaches_the_others_lets_the_cluster_send() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
     shared.declared.lock().unwrap().members(3);
-    let nodes = [Node::start(&shared, 1).await, impatient(&shared, 2, 2).await];
+    let nodes = [Node::start(&shared, 1).await, start_with_hold(&shared, 2, 2).await];
     let service = nodes[0].notify.service();
-    let asked = Asked { service, shared: shared.clone(), times: AtomicUsize::default() };
-    shared.services.lock().unwrap().insert(NodeId(1), Arc::new(asked));
+    let wrapper = RestoresQuorum { service, shared: shared.clone(), times: AtomicUsize::default() };
+    shared.services.lock().unwrap().insert(NodeId(1), Arc::new(wrapper));
     *shared.lost.lock().unwrap() = Instant::now().checked_sub(Duration::from_secs(9));
     assert_eq!(nodes[1].post(&[("X", "firing", 1_000)], "").await, 200);
     within("the message", inbox.arrived(1)).await;
@@ -106,11 +106,11 @@ async fn a_node_that_sees_the_others_leaves_the_telling_to_the_cluster() {
 }
 
 #[tokio::test]
-async fn what_the_spool_could_not_tell_the_cluster_tells() {
+async fn the_cluster_sends_what_the_spool_could_not() {
     let inbox = inbox().await;
     inbox.set_mode(Mode { status: 503, delay_ms: 0 });
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
-    let node = impatient(&shared, 1, 1).await;
+    let node = start_with_hold(&shared, 1, 1).await;
     *shared.lost.lock().unwrap() = Instant::now().checked_sub(Duration::from_secs(9));
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     let has_failed = || node.notify.metrics.snapshot().attempts[&("webhook", "retry")] > 0;
@@ -126,7 +126,7 @@ async fn what_the_spool_could_not_tell_the_cluster_tells() {
 async fn request_that_comes_as_quorum_is_lost_is_held_and_then_spooled() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
-    let node = impatient(&shared, 1, 1).await;
+    let node = start_with_hold(&shared, 1, 1).await;
     *shared.lost.lock().unwrap() = Some(Instant::now());
     let began = Instant::now();
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);

@@ -1,5 +1,5 @@
-//! What of the heartbeats has come in on this node: whether its Alertmanager speaks, and of which
-//! Prometheus it says anything new. Counted by our own clock; those of others may be wrong.
+//! Tracks the heartbeats that reach this node: whether its Alertmanager sends any, and which Prometheus has a new
+//! evaluation. Times use our own clock, because those of others may be wrong.
 
 use super::evaluate::ALERTMANAGER;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ use watchkeep_model::{
 /// The programs of this node by name, as they are supervised.
 pub type Programs = watch::Receiver<BTreeMap<String, ProcessStatus>>;
 
-/// A Prometheus that nothing was heard of for so long is no more.
+/// A Prometheus without a heartbeat for this long is forgotten.
 const FORGOTTEN: Duration = Duration::from_hours(24);
 
 /// Alertmanager's webhook, as far as it matters here.
@@ -41,45 +41,45 @@ struct Beat {
 #[derive(Debug)]
 pub(super) struct Arrivals {
     began: Instant,
-    heard: Mutex<LastArrival>,
+    latest: Mutex<LastArrival>,
     programs: OnceLock<Programs>,
-    is_elsewhere: AtomicBool,
+    is_external: AtomicBool,
 }
 
 #[derive(Debug, Default)]
 struct LastArrival {
-    /// When Alertmanager spoke last.
+    /// When Alertmanager last sent a heartbeat.
     last: Option<Instant>,
     /// Its process id then.
     pid: Option<u32>,
-    /// By source: its newest evaluation, and when that was news.
+    /// By source: its latest evaluation time, and when that value first arrived.
     beats: BTreeMap<String, (u64, Instant)>,
 }
 
-/// What one node has heard. Times are ages in milliseconds.
+/// The heartbeats that one node has received. Times are ages in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Report {
     /// For how long it has listened.
     pub(super) listened_ms: u64,
-    /// Since its Alertmanager spoke last; `None` = never.
+    /// Since its Alertmanager's last heartbeat; `None` = never.
     pub(super) silent_ms: Option<u64>,
-    /// Since there was news of each Prometheus, by source.
+    /// Since the last new evaluation of each Prometheus, by source.
     pub(super) beats: BTreeMap<String, u64>,
-    /// Its programs that start or stop because somebody wants it.
-    #[serde(default)]
-    pub(super) on_their_way: BTreeSet<String>,
+    /// Its programs that are deliberately starting or stopping.
+    #[serde(default, rename = "on_their_way")]
+    pub(super) restarting: BTreeSet<String>,
     /// The alerts of its Prometheus go to an Alertmanager of the site, not to one of ours.
-    #[serde(default)]
-    pub(super) is_elsewhere: bool,
+    #[serde(default, rename = "is_elsewhere")]
+    pub(super) is_external: bool,
 }
 
 impl Default for Arrivals {
     fn default() -> Self {
         Self {
             began: Instant::now(),
-            heard: Mutex::default(),
+            latest: Mutex::default(),
             programs: OnceLock::new(),
-            is_elsewhere: AtomicBool::new(false),
+            is_external: AtomicBool::new(false),
         }
     }
 }
@@ -91,10 +91,10 @@ impl Arrivals {
         Self { began, ..Self::default() }
     }
 
-    /// Takes a webhook that came in at `now`.
+    /// Records a webhook that arrived at `now`.
     ///
     /// # Errors
-    /// It is none.
+    /// The body is not a webhook.
     pub(super) fn take(&self, body: &[u8], now: Instant) -> serde_json::Result<()> {
         let webhook: Webhook = serde_json::from_slice(body)?;
         let mut newest: BTreeMap<String, u64> = BTreeMap::new();
@@ -107,38 +107,38 @@ impl Arrivals {
                 *known = at.to_bits().max(*known);
             }
         }
-        let mut heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.last = Some(now);
-        heard.pid = self.alertmanager_pid();
+        let mut latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        latest.last = Some(now);
+        latest.pid = self.alertmanager_pid();
         for (source, at) in newest {
-            match heard.beats.get_mut(&source) {
-                // Also an earlier one: a clock was put right.
+            match latest.beats.get_mut(&source) {
+                // Any change counts, even to an earlier time: a clock may have been corrected.
                 Some(known) if known.0 == at => {}
                 Some(known) => *known = (at, now),
                 None => {
-                    heard.beats.insert(source, (at, now));
+                    latest.beats.insert(source, (at, now));
                 }
             }
         }
-        heard.beats.retain(|_, (_, since)| now.saturating_duration_since(*since) < FORGOTTEN);
+        latest.beats.retain(|_, (_, since)| now.saturating_duration_since(*since) < FORGOTTEN);
         Ok(())
     }
 
-    /// From now on it is known which programs are on their way.
+    /// Sets the source of the programs' states.
     pub(super) fn follow(&self, programs: Programs) {
         // Set once, at the start of the node.
         let _ = self.programs.set(programs);
     }
 
-    /// There is no Alertmanager of ours to hear anything from.
-    pub(super) fn leave_to_the_site(&self) {
-        self.is_elsewhere.store(true, Ordering::Relaxed);
+    /// Notes that alerts go to the site's own Alertmanager, so no heartbeats are expected.
+    pub(super) fn set_external(&self) {
+        self.is_external.store(true, Ordering::Relaxed);
     }
 
     /// Whether an Alertmanager runs that has sent nothing since its start.
     pub(super) fn awaits_first_webhook(&self) -> bool {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        self.alertmanager_pid().is_some_and(|pid| heard.pid != Some(pid))
+        let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        self.alertmanager_pid().is_some_and(|pid| latest.pid != Some(pid))
     }
 
     fn alertmanager_pid(&self) -> Option<u32> {
@@ -148,19 +148,19 @@ impl Arrivals {
     /// As of `now`.
     pub(super) fn report(&self, now: Instant) -> Report {
         let age = |since: Instant| millis(now.saturating_duration_since(since));
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        let beats = heard.beats.iter();
+        let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        let beats = latest.beats.iter();
         Report {
             listened_ms: age(self.began),
-            silent_ms: heard.last.map(age),
+            silent_ms: latest.last.map(age),
             beats: beats.map(|(source, (_, since))| (source.clone(), age(*since))).collect(),
-            on_their_way: self.programs.get().map(on_their_way).unwrap_or_default(),
-            is_elsewhere: self.is_elsewhere.load(Ordering::Relaxed),
+            restarting: self.programs.get().map(restarting).unwrap_or_default(),
+            is_external: self.is_external.load(Ordering::Relaxed),
         }
     }
 }
 
-fn on_their_way(programs: &Programs) -> BTreeSet<String> {
+fn restarting(programs: &Programs) -> BTreeSet<String> {
     let programs = programs.borrow();
     let is_wanted = |status: &&ProcessStatus| {
         matches!(status.state, ProcessState::Starting | ProcessState::Stopping)
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_again_is_no_news_of_prometheus_but_a_word_of_alertmanager() {
+    fn a_repeated_heartbeat_counts_for_alertmanager_but_not_for_prometheus() {
         let arrivals = Arrivals::default();
         let at = |seconds| arrivals.began + Duration::from_secs(seconds);
         let take = |seconds, beats: &[(&str, &str)]| {
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_that_start_or_stop_on_purpose_are_told_apart_from_broken_ones() {
+    fn starting_programs_are_distinguished_from_broken_ones() {
         let status = |name: &str, state| ProcessStatus {
             name: name.into(),
             state,
@@ -247,7 +247,7 @@ mod tests {
         let arrivals = Arrivals::default();
         arrivals.follow(programs);
         let report = arrivals.report(arrivals.began);
-        assert_eq!(report.on_their_way, ["prometheus_1".to_owned()].into());
+        assert_eq!(report.restarting, ["prometheus_1".to_owned()].into());
 
         for pid in [7, 8] {
             sender.send_modify(|all| all.get_mut(ALERTMANAGER).unwrap().pid = Some(pid));

@@ -11,7 +11,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Owner;
 
-/// Ways that are tried in order until one takes the warning.
+/// Destinations that are tried in order until one accepts the warning.
 pub(super) type Chain = Vec<Destination>;
 
 pub(super) fn of(state: &DeclaredState, trouble: &Trouble, now: UnixMs) -> Vec<Chain> {
@@ -29,40 +29,46 @@ fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
     let is_shared =
         |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
     let shared = receivers_channels(state).into_iter().filter(is_shared);
-    let shared = shared.flat_map(|name| recipients::channel_ways(state, &name, now));
+    let shared = shared.flat_map(|name| recipients::channel_destinations(state, &name, now));
     let ladders = rotations(state).into_iter().map(|name| on_call::ladder(state, &name, now));
     let mut seen = BTreeSet::new();
     let is_new = |chain: &Chain| {
-        chain.first().is_some_and(|way| seen.insert((way.channel.clone(), way.to.clone())))
+        chain.first().is_some_and(|destination| {
+            seen.insert((destination.channel.clone(), destination.to.clone()))
+        })
     };
-    shared.map(|way| vec![way]).chain(ladders).filter(is_new).collect()
+    shared.map(|destination| vec![destination]).chain(ladders).filter(is_new).collect()
 }
 
 fn concerned(state: &DeclaredState, is_broken: &dyn Fn(&str) -> bool, now: UnixMs) -> Vec<Chain> {
-    let broken = |way: &Destination| is_broken(&way.channel);
+    let broken = |destination: &Destination| is_broken(&destination.channel);
     let receivers = state.of(Kind::Receiver).filter(|receiver| {
         let fallback = receiver.spec_as::<Receiver>().map(|it| it.fallback).unwrap_or_default();
         fallback.iter().any(|name| is_broken(name))
-            || recipients::ways(state, receiver.name.as_str(), now).iter().any(broken)
+            || recipients::destinations(state, receiver.name.as_str(), now).iter().any(broken)
     });
     let receivers: Vec<&str> = receivers.map(|receiver| receiver.name.as_str()).collect();
-    let ways = admins::notice_ways(state, &receivers, now, &broken).into_iter();
+    let destinations = admins::notice_destinations(state, &receivers, now, &broken).into_iter();
     // Warnings bypass the queue, so they cannot wait for the end of quiet hours.
-    let ways = ways.filter(|way| way.quiet.is_none());
+    let destinations = destinations.filter(|destination| destination.quiet.is_none());
     // The warning names all broken channels, and a project must not learn of another's.
-    let may_know = |way: &Destination| {
-        let owner = Owner::of_declared(state, Kind::Channel, &way.channel).unwrap_or(Owner::Shared);
+    let may_know = |destination: &Destination| {
+        let owner =
+            Owner::of_declared(state, Kind::Channel, &destination.channel).unwrap_or(Owner::Shared);
         let mut named =
             state.of(Kind::Channel).map(|it| it.name.as_str()).filter(|it| is_broken(it));
         owner == Owner::Shared || named.all(|name| owner.may_use(state, Kind::Channel, name))
     };
-    ways.filter(may_know).map(|way| vec![way]).collect()
+    destinations.filter(may_know).map(|destination| vec![destination]).collect()
 }
 
 /// Names of all channels over which an alert may go at `now`.
 pub(super) fn channels_in_use(state: &DeclaredState, now: UnixMs) -> BTreeSet<String> {
     let ladders = rotations(state).into_iter().flat_map(|name| on_call::ladder(state, &name, now));
-    receivers_channels(state).into_iter().chain(ladders.map(|way| way.channel)).collect()
+    receivers_channels(state)
+        .into_iter()
+        .chain(ladders.map(|destination| destination.channel))
+        .collect()
 }
 
 fn receivers(state: &DeclaredState) -> impl Iterator<Item = Receiver> {
@@ -120,8 +126,9 @@ mod tests {
     }
 
     fn channels(trouble: &Trouble) -> Vec<String> {
-        let name =
-            |chain: Chain| chain.into_iter().map(|way| way.channel).collect::<Vec<_>>().join(" > ");
+        let name = |chain: Chain| {
+            chain.into_iter().map(|destination| destination.channel).collect::<Vec<_>>().join(" > ")
+        };
         of(&site(), trouble, NOW).into_iter().map(name).collect()
     }
 

@@ -1,5 +1,5 @@
-//! An address outside that hears from us every minute while all is well, so that somebody notices when
-//! the whole site is gone. Nobody is called who was not named in the settings.
+//! Pings an external URL every minute while all is well, so that an outside service notices when the whole site
+//! is down. Only the URL in the settings is ever called.
 
 use super::Watch;
 use std::time::{Duration, Instant};
@@ -15,10 +15,10 @@ use watchkeep_model::{
 use watchkeep_scope::owner;
 
 const EVERY: Duration = Duration::from_secs(60);
-/// Looks are so far apart: better a moment early than a look late.
+/// Checks run at intervals, so allow a slightly early ping rather than wait for the next check.
 const EARLY: Duration = Duration::from_secs(5);
 
-/// What is remembered from one look to the next.
+/// State kept between checks.
 #[derive(Debug, Default)]
 pub(super) struct Memory {
     called: Option<Instant>,
@@ -32,22 +32,18 @@ impl Memory {
 }
 
 impl Watch {
-    /// Calls, if all is well and it is time.
-    pub(super) async fn call_outside(
-        &self,
-        state: &DeclaredState,
-        is_well: bool,
-        memory: &mut Memory,
-    ) {
-        let Some(declared) = declared(state).filter(|_| is_well && memory.is_due(Instant::now()))
+    /// Pings if all is well and a ping is due.
+    pub(super) async fn ping(&self, state: &DeclaredState, is_healthy: bool, memory: &mut Memory) {
+        let Some(declared) =
+            declared(state).filter(|_| is_healthy && memory.is_due(Instant::now()))
         else {
             return;
         };
         memory.called = Some(Instant::now());
         let guard = Guard::of(state);
-        let means = ChannelDeps { guard: &guard, lookup: &self.lookup, secrets: &self.secrets };
+        let deps = ChannelDeps { guard: &guard, lookup: &self.lookup, secrets: &self.secrets };
         let posts = declared.method == HeartbeatMethod::Post;
-        let outcome = channel::call(means, &declared.address_secret, posts).await;
+        let outcome = channel::call(deps, &declared.address_secret, posts).await;
         if !outcome.class.is_success() {
             let reason = outcome.reason;
             tracing::warn!(reason, "the heartbeat did not reach the address in the settings");
@@ -55,7 +51,7 @@ impl Watch {
     }
 }
 
-/// As it is set, unless its secret is a project's by now.
+/// The heartbeat settings, unless their secret now belongs to a project.
 fn declared(state: &DeclaredState) -> Option<HeartbeatSettings> {
     let settings = state.get(Kind::Settings, "default")?;
     let misused = owner::misused(Kind::Settings, "default", &settings.spec, state);
@@ -70,7 +66,7 @@ mod tests {
     use watchkeep_model::fixture::Declared;
 
     #[test]
-    fn it_is_time_once_a_minute_although_looks_are_not_exact() {
+    fn a_ping_is_due_once_a_minute_although_checks_are_not_exact() {
         let now = Instant::now();
         let after = |seconds| now + Duration::from_secs(seconds);
         let memory = Memory { called: Some(now) };

@@ -1,4 +1,4 @@
-//! From what has come in to what people are told, over a cluster in memory and real HTTP servers.
+//! From heartbeats to warnings, with an in-memory cluster and real HTTP servers.
 
 use super::{arrivals::Arrivals, state::WarningRow, trouble::Trouble, warn::Notice, *};
 use crate::{
@@ -46,15 +46,15 @@ fn beat(at: &str) -> Vec<u8> {
     json!({"alerts": [alert]}).to_string().into_bytes()
 }
 
-/// What it is, and the stage that it names.
-fn said(message: &Value) -> (&str, &str) {
+/// The message's type, and the stage that it names.
+fn type_and_stage(message: &Value) -> (&str, &str) {
     let alert = &message["data"]["alerts"][0];
     assert!(alert["annotations"]["summary"].is_string(), "{message}");
     (message["type"].as_str().unwrap(), alert["labels"]["stage"].as_str().unwrap())
 }
 
 #[tokio::test]
-async fn an_alertmanager_that_falls_silent_is_told_once_and_again_when_it_speaks() {
+async fn a_silent_alertmanager_is_reported_once_and_again_when_it_recovers() {
     let inbox = inbox().await;
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
@@ -64,25 +64,25 @@ async fn an_alertmanager_that_falls_silent_is_told_once_and_again_when_it_speaks
     let watch = watch(&shared, Arrivals::since(ago(200)));
     watch.heartbeat.arrivals.take(&beat("1.79800001e+09"), ago(100)).unwrap();
     let mut memory = leader::Memory::default();
-    // Nobody has ever heard of any: the programs may not be there yet.
+    // No heartbeat is known yet, so none is missed: the programs may not be installed.
     watch.lead(&mut memory).await.unwrap();
-    let (_, mut kept) = WarningRow::read(&*watch.cluster).unwrap();
-    kept.known.insert("prometheus".to_owned());
-    let (unchanged, put) = kept.write(None);
-    let written = watch.cluster.write("test", vec![unchanged], vec![put], PATIENCE).await;
+    let (_, mut row) = WarningRow::read(&*watch.cluster).unwrap();
+    row.known.insert("prometheus".to_owned());
+    let (unchanged, put) = row.write(None);
+    let written = watch.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await;
     written.unwrap();
 
     for _ in 0..3 {
         watch.lead(&mut memory).await.unwrap();
     }
     within("the message", inbox.arrived(1)).await;
-    watch.heartbeat.hear(&beat("1.79800002e+09")).unwrap();
+    watch.heartbeat.receive(&beat("1.79800002e+09")).unwrap();
     for _ in 0..3 {
         watch.lead(&mut memory).await.unwrap();
     }
     let messages = inbox.messages(0);
-    let told: Vec<_> = messages.iter().map(|message| said(&message.body)).collect();
-    assert_eq!(told, [("alert.firing", "alertmanager"), ("alert.resolved", "alertmanager")]);
+    let sent: Vec<_> = messages.iter().map(|message| type_and_stage(&message.body)).collect();
+    assert_eq!(sent, [("alert.firing", "alertmanager"), ("alert.resolved", "alertmanager")]);
     let receipts = Receipts::new(watch.cluster.clone());
     let page = receipts.page(&Filter::default(), None, 10).unwrap().receipts;
     assert!(page.iter().all(|receipt| receipt.state == State::Delivered) && page.len() == 2);
@@ -99,22 +99,22 @@ async fn nobody_misses_alerts_that_go_to_the_alertmanager_of_the_site() {
     let shared = Shared::new(declared);
     let an_hour_ago = Instant::now().checked_sub(Duration::from_secs(3_600)).unwrap();
     let watch = watch(&shared, Arrivals::since(an_hour_ago));
-    // It ran here before, and somebody was told when it fell silent.
-    let mut kept = WarningRow::default();
-    kept.known.insert("prometheus".to_owned());
-    kept.begin(Trouble::Alertmanager, UnixMs(1));
-    kept.told.get_mut("alertmanager").unwrap().is_told = true;
-    let (unchanged, put) = kept.write(None);
-    watch.cluster.write("test", vec![unchanged], vec![put], PATIENCE).await.unwrap();
+    // It ran here before, and a warning was sent when it fell silent.
+    let mut row = WarningRow::default();
+    row.known.insert("prometheus".to_owned());
+    row.begin(Trouble::Alertmanager, UnixMs(1));
+    row.warnings.get_mut("alertmanager").unwrap().is_sent = true;
+    let (unchanged, put) = row.write(None);
+    watch.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await.unwrap();
 
-    watch.heartbeat.leave_alerts_to_the_site();
+    watch.heartbeat.use_external_alertmanager();
     let mut memory = leader::Memory::default();
     for _ in 0..2 {
         watch.lead(&mut memory).await.unwrap();
     }
     assert!(stages(&inbox).is_empty(), "{:?}", stages(&inbox));
     assert_eq!(
-        WarningRow::read(&*watch.cluster).unwrap().1.told.len(),
+        WarningRow::read(&*watch.cluster).unwrap().1.warnings.len(),
         0,
         "it would be told for ever"
     );
@@ -139,22 +139,22 @@ async fn a_node_without_a_way_out_has_another_one_send_and_no_channel_of_a_proje
     let other = Arc::new(heartbeat(&shared, 2, names));
     shared.services.lock().unwrap().insert(NodeId(2), other);
 
-    let teller = heartbeat(&shared, 1, no_names()).teller;
+    let sender = heartbeat(&shared, 1, no_names()).sender;
     let notice = Notice { trouble: Trouble::Queue, since: UnixMs(1_000), over: None };
-    assert_eq!(teller.tell(&notice).await, 1);
+    assert_eq!(sender.send_notice(&notice).await, 1);
     let messages = inbox.messages(0);
     assert_eq!(messages.iter().map(|it| &*it.receiver).collect::<Vec<_>>(), ["ops"]);
-    let receipts = Receipts::new(teller.cluster.clone());
+    let receipts = Receipts::new(sender.cluster.clone());
     let receipt = receipts.page(&Filter::default(), None, 10).unwrap().receipts.remove(0);
     let nodes: Vec<u64> = receipt.attempts.iter().map(|attempt| attempt.node.0).collect();
     assert_eq!((receipt.state, nodes), (State::Delivered, vec![1, 2]));
 }
 
-/// What people were told, in order: what it is, and the stage.
+/// The type and stage of each warning, in order.
 fn stages(inbox: &Inbox) -> Vec<(String, String)> {
     let messages = inbox.messages(0);
-    let said = messages.iter().map(|message| said(&message.body));
-    said.map(|(what, stage)| (what.to_owned(), stage.to_owned())).collect()
+    let type_and_stage = messages.iter().map(|message| type_and_stage(&message.body));
+    type_and_stage.map(|(what, stage)| (what.to_owned(), stage.to_owned())).collect()
 }
 
 fn begun(stage: &str) -> (String, String) {
@@ -166,7 +166,7 @@ fn over(stage: &str) -> (String, String) {
 }
 
 #[tokio::test]
-async fn a_queue_that_does_not_move_is_told_past_it_and_when_it_moves_again() {
+async fn a_stuck_queue_is_reported_outside_the_queue_and_again_when_it_recovers() {
     let inbox = inbox().await;
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
@@ -183,8 +183,8 @@ async fn a_queue_that_does_not_move_is_told_past_it_and_when_it_moves_again() {
     assert_eq!(stages(&inbox), [begun("queue"), over("queue")]);
 }
 
-/// Looks until what is out of reach has been so for more than a minute.
-async fn look_for_a_minute(watch: &Watch) {
+/// Runs checks until the unreachable endpoints have been so for more than a minute.
+async fn check_for_a_minute(watch: &Watch) {
     let mut memory = leader::Memory::default();
     for _ in 0..3 {
         memory = memory.aged(Duration::from_secs(31));
@@ -193,25 +193,25 @@ async fn look_for_a_minute(watch: &Watch) {
 }
 
 #[tokio::test]
-async fn a_service_that_nobody_reaches_is_told_over_the_other_channels() {
+async fn an_unreachable_service_is_reported_over_the_other_channels() {
     let inbox = inbox().await;
     let first = ("first", "http://127.0.0.1:1/".to_owned());
     let mut declared = declared(&[first, ("second", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
-    look_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
+    check_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
     assert_eq!(stages(&inbox), [begun("channel")]);
     let message = &inbox.messages(0)[0].body;
     assert_eq!(message["data"]["alerts"][0]["labels"]["channel"], "first");
 }
 
 #[tokio::test]
-async fn names_that_cannot_be_resolved_are_told_over_a_channel_that_needs_none() {
+async fn a_dns_failure_is_reported_over_a_channel_that_needs_no_dns() {
     let inbox = inbox().await;
     let named = ["a", "b"].map(|name| (name, format!("https://{name}.example:443/hook")));
     let [a, b] = named;
     let mut declared = declared(&[a, b, ("own", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
-    look_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
+    check_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
     assert_eq!(stages(&inbox), [begun("dns")]);
 }
 
@@ -224,14 +224,14 @@ async fn a_node_that_reaches_no_other_says_so_itself() {
     let watch = watch(&shared, Arrivals::default());
     *shared.lost.lock().unwrap() = Some(Instant::now());
     let mut memory = without_quorum::Memory::default();
-    let looks = [30, 70, 80, 90].map(Duration::from_secs);
-    for lost in looks {
-        watch.look_alone(&mut memory, Some(lost)).await;
+    let checks = [30, 70, 80, 90].map(Duration::from_secs);
+    for lost in checks {
+        watch.check_without_quorum(&mut memory, Some(lost)).await;
     }
     assert_eq!(stages(&inbox), [begun("nodes")]);
     let text = inbox.messages(0)[0].body.to_string();
     assert!(["n1", "n2", "n3"].iter().all(|name| text.contains(name)), "{text}");
     *shared.lost.lock().unwrap() = None;
-    watch.look_alone(&mut memory, None).await;
+    watch.check_without_quorum(&mut memory, None).await;
     assert_eq!(stages(&inbox), [begun("nodes"), over("nodes")]);
 }

@@ -1,8 +1,7 @@
-//! The look of the node that leads: it asks all others what they have heard, and sends what people are
-//! told, as it sends everything else.
+//! The leader's periodic check: collects the heartbeat reports of all nodes and sends the warnings.
 
 use super::{
-    HeartbeatRequest, METHOD, PATIENCE, Watch,
+    HeartbeatRequest, METHOD, RPC_TIMEOUT, Watch,
     arrivals::{Report, millis},
     evaluate::{Pipeline, Verdict},
     external_ping, overdue,
@@ -33,28 +32,28 @@ use watchkeep_store::{StoreError, WriteError};
 
 /// For a write.
 const DEADLINE: Duration = Duration::from_secs(5);
-/// From one look at the services behind the channels to the next.
-const ENDS: Duration = Duration::from_secs(30);
-/// Something is due and nothing has been sent for so long: longer than a service may take.
+/// How often the services behind the channels are probed.
+const PROBE_INTERVAL: Duration = Duration::from_secs(30);
+/// The queue is stuck if something is due and nothing was sent for this long: more than a service may take.
 const STUCK_MS: u64 = 75_000;
 /// After the end of a silence the heartbeats need so long to come in again.
 const FRESH_MS: u64 = 60_000;
-/// What nobody could be told is tried again after this.
-const AGAIN: Duration = Duration::from_secs(60);
+/// A warning that reached nobody is retried after this.
+const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
-/// What is remembered from one look to the next while this node leads.
+/// State kept between checks while this node leads.
 #[derive(Debug)]
 pub(crate) struct Memory {
-    /// Since when it leads, and when each of the others answered last.
+    /// When it became leader, and when each other node last responded.
     began: Instant,
-    answered: BTreeMap<NodeId, Instant>,
-    looked: Instant,
+    responded: BTreeMap<NodeId, Instant>,
+    last_probe: Instant,
     failing: ProbeFailures,
-    /// Of the latest look at the services.
-    ends: Verdict,
-    /// Keys of the ends there were then.
-    known_ends: BTreeSet<String>,
-    /// When those were tried to be told of that nobody took.
+    /// The result of the latest probe.
+    endpoints: Verdict,
+    /// The keys of the endpoints in that probe.
+    known_endpoints: BTreeSet<String>,
+    /// When each warning that reached nobody was last tried.
     tried: BTreeMap<String, Instant>,
     pub(super) outside: external_ping::Memory,
 }
@@ -63,11 +62,11 @@ impl Default for Memory {
     fn default() -> Self {
         Self {
             began: Instant::now(),
-            answered: BTreeMap::new(),
-            looked: Instant::now(),
+            responded: BTreeMap::new(),
+            last_probe: Instant::now(),
             failing: ProbeFailures::default(),
-            ends: Verdict::default(),
-            known_ends: BTreeSet::new(),
+            endpoints: Verdict::default(),
+            known_endpoints: BTreeSet::new(),
             tried: BTreeMap::new(),
             outside: external_ping::Memory::default(),
         }
@@ -75,29 +74,29 @@ impl Default for Memory {
 }
 
 impl Memory {
-    /// Notes who has answered; says how long ago the last of the others did, at the least.
-    fn away_ms(&mut self, others: &[NodeId], asked: &[Option<Report>]) -> Option<u64> {
+    /// Records which nodes responded. Returns the shortest time since one of the others last did.
+    fn away_ms(&mut self, others: &[NodeId], responses: &[Option<Report>]) -> Option<u64> {
         let mut away = Vec::new();
-        for (node, report) in others.iter().zip(asked) {
+        for (node, report) in others.iter().zip(responses) {
             if report.is_some() {
-                self.answered.insert(*node, Instant::now());
+                self.responded.insert(*node, Instant::now());
             } else {
-                away.push(millis(self.answered.get(node).unwrap_or(&self.began).elapsed()));
+                away.push(millis(self.responded.get(node).unwrap_or(&self.began).elapsed()));
             }
         }
         away.into_iter().min()
     }
 
-    /// As if all of it had been so much longer ago.
+    /// Moves all its times into the past.
     #[cfg(test)]
     pub(super) fn aged(mut self, by: Duration) -> Self {
-        self.looked = self.looked.checked_sub(by).unwrap_or(self.looked);
+        self.last_probe = self.last_probe.checked_sub(by).unwrap_or(self.last_probe);
         self.failing = self.failing.aged(by);
         self
     }
 }
 
-/// Why a look came to no end.
+/// Why a check failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum CheckError {
     #[error(transparent)]
@@ -107,116 +106,118 @@ pub(super) enum CheckError {
 }
 
 impl Watch {
-    /// One look.
+    /// Runs one check.
     pub(super) async fn lead(&self, memory: &mut Memory) -> Result<(), CheckError> {
         // What the last leader wrote must be here.
         self.cluster.barrier(DEADLINE).await?;
         let state = self.cluster.state();
-        let (revision, mut kept) = WarningRow::read(&*self.cluster)?;
-        let way = self.way(&state, &kept.known, memory).await;
-        let heard: BTreeSet<String> = way.heard().into_iter().map(str::to_owned).collect();
-        let mut now = if is_muted(&state) { Verdict::default() } else { way.judge() };
+        let (revision, mut row) = WarningRow::read(&*self.cluster)?;
+        let pipeline = self.pipeline(&state, &row.known, memory).await;
+        let alive: BTreeSet<String> = pipeline.alive().into_iter().map(str::to_owned).collect();
+        let mut now = if is_muted(&state) { Verdict::default() } else { pipeline.judge() };
         now.add(self.queue());
-        now.add(overdue::look(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
-        self.look_at_ends(&state, memory).await;
-        now.add(memory.ends.clone());
+        now.add(overdue::check(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
+        self.probe_endpoints(&state, memory).await;
+        now.add(memory.endpoints.clone());
 
         // A Thanos Rule that returns with the next rule across targets is not missed before its first heartbeat.
-        let has_left = !way.is_elsewhere()
-            && !way.expected.contains_key(thanos::RULE)
-            && kept.known.remove(thanos::RULE);
-        let is_known = heard.is_subset(&kept.known) && !has_left;
-        kept.known.extend(heard.iter().cloned());
-        let is_elsewhere = way.is_elsewhere();
-        let is_gone = |told: &WarningState| match &told.trouble {
+        let has_left = !pipeline.is_external()
+            && !pipeline.expected.contains_key(thanos::RULE)
+            && row.known.remove(thanos::RULE);
+        let is_known = alive.is_subset(&row.known) && !has_left;
+        row.known.extend(alive.iter().cloned());
+        let is_external = pipeline.is_external();
+        let is_gone = |warning: &WarningState| match &warning.trouble {
             Trouble::Channel { end, .. } => {
-                !memory.known_ends.is_empty() && !memory.known_ends.contains(end)
+                !memory.known_endpoints.is_empty() && !memory.known_endpoints.contains(end)
             }
             Trouble::Late { channel, .. } => state.get(Kind::Channel, channel).is_none(),
             Trouble::Prometheus { component, .. } => {
-                is_elsewhere || !way.expected.contains_key(component)
+                is_external || !pipeline.expected.contains_key(component)
             }
-            Trouble::Alertmanager => is_elsewhere,
+            Trouble::Alertmanager => is_external,
             _ => false,
         };
-        let gone = kept.told.iter().filter(|(_, told)| is_gone(told));
+        let gone = row.warnings.iter().filter(|(_, warning)| is_gone(warning));
         let gone: Vec<String> = gone.map(|(key, _)| key.clone()).collect();
-        let mut news = kept.news(&now);
+        let mut news = row.news(&now);
         news.retain(|news| match news {
-            News::Begun(trouble) => {
-                memory.tried.get(&trouble.key()).is_none_or(|tried| tried.elapsed() >= AGAIN)
-            }
+            News::Begun(trouble) => memory
+                .tried
+                .get(&trouble.key())
+                .is_none_or(|tried| tried.elapsed() >= RETRY_INTERVAL),
             News::Over(_) => true,
         });
         if news.is_empty() && gone.is_empty() && is_known {
-            let arrives = is_elsewhere || !heard.is_empty();
-            let is_well = kept.told.is_empty() && now.stopped.is_empty() && arrives;
-            self.call_outside(&state, is_well, &mut memory.outside).await;
+            let arrives = is_external || !alive.is_empty();
+            let is_healthy = row.warnings.is_empty() && now.stopped.is_empty() && arrives;
+            self.ping(&state, is_healthy, &mut memory.outside).await;
             return Ok(());
         }
-        self.tell(kept, revision, news, &gone, memory).await
+        self.send_warnings(row, revision, news, &gone, memory).await
     }
 
-    /// Says what there is to say, and writes it down before and after.
-    async fn tell(
+    /// Sends the warnings, and writes their state before and after.
+    async fn send_warnings(
         &self,
-        mut kept: WarningRow,
+        mut row: WarningRow,
         revision: Option<Revision>,
         news: Vec<News>,
         gone: &[String],
         memory: &mut Memory,
     ) -> Result<(), CheckError> {
         let now = UnixMs(now_unix_ms());
-        let notice = |told: &WarningState, over| {
-            let (trouble, since) = (told.trouble.clone(), told.since);
+        let notice = |warning: &WarningState, over| {
+            let (trouble, since) = (warning.trouble.clone(), warning.since);
             Notice { trouble, since, over }
         };
         for news in &news {
             if let News::Begun(trouble) = news {
-                kept.begin(trouble.clone(), now);
+                row.begin(trouble.clone(), now);
             }
         }
-        for told in gone.iter().filter_map(|key| kept.told.remove(key)) {
-            self.heartbeat.teller.close(&notice(&told, Some(now))).await;
+        for warning in gone.iter().filter_map(|key| row.warnings.remove(key)) {
+            self.heartbeat.sender.close(&notice(&warning, Some(now))).await;
         }
-        let revision = self.write(&kept, revision).await?;
+        let revision = self.write(&row, revision).await?;
         for news in news {
             match news {
                 News::Begun(trouble) => {
                     let key = trouble.key();
-                    let Some(told) = kept.told.get(&key) else { continue };
+                    let Some(warning) = row.warnings.get(&key) else { continue };
                     tracing::error!(stage = key, "alerts may not reach anybody");
-                    let n_told = self.heartbeat.teller.tell(&notice(told, None)).await;
-                    if n_told == 0 {
+                    let n_accepted =
+                        self.heartbeat.sender.send_notice(&notice(warning, None)).await;
+                    if n_accepted == 0 {
                         memory.tried.insert(key, Instant::now());
-                    } else if let Some(told) = kept.told.get_mut(&key) {
-                        told.is_told = true;
+                    } else if let Some(warning) = row.warnings.get_mut(&key) {
+                        warning.is_sent = true;
                     }
                 }
-                News::Over(told) => {
-                    let key = told.trouble.key();
+                News::Over(warning) => {
+                    let key = warning.trouble.key();
                     tracing::info!(stage = key, "this stage of alerting works again");
-                    self.heartbeat.teller.tell(&notice(&told, Some(now))).await;
-                    kept.told.remove(&key);
+                    self.heartbeat.sender.send_notice(&notice(&warning, Some(now))).await;
+                    row.warnings.remove(&key);
                     memory.tried.remove(&key);
                 }
             }
         }
-        self.write(&kept, Some(revision)).await.map(drop)
+        self.write(&row, Some(revision)).await.map(drop)
     }
 
     async fn write(
         &self,
-        kept: &WarningRow,
+        row: &WarningRow,
         read: Option<Revision>,
     ) -> Result<Revision, CheckError> {
-        let (unchanged, put) = kept.write(read);
+        let (unchanged, put) = row.write(read);
         let why = "what is known of the heartbeats";
         Ok(self.cluster.write(why, vec![unchanged], vec![put], DEADLINE).await?)
     }
 
-    /// What is known of the way from rules to the intakes.
-    async fn way(
+    /// Collects the state of the pipeline from rules to the intakes.
+    async fn pipeline(
         &self,
         state: &DeclaredState,
         known: &BTreeSet<String>,
@@ -225,13 +226,13 @@ impl Watch {
         let me = self.cluster.node();
         let others = state.members.values().filter(|member| member.id != me && !member.gone);
         let others: Vec<NodeId> = others.map(|member| member.id).collect();
-        let asked = join_all(others.iter().map(|node| self.report_of(*node))).await;
-        let away_ms = memory.away_ms(&others, &asked);
+        let responses = join_all(others.iter().map(|node| self.report_of(*node))).await;
+        let away_ms = memory.away_ms(&others, &responses);
         let own = self.heartbeat.report();
-        let answered = others.into_iter().zip(asked).chain([(me, Some(own))]);
-        let (elsewhere, reports): (Vec<_>, Vec<_>) = answered
+        let responded = others.into_iter().zip(responses).chain([(me, Some(own))]);
+        let (elsewhere, reports): (Vec<_>, Vec<_>) = responded
             .filter_map(|(node, report)| Some((node, report?)))
-            .partition(|(_, report)| report.is_elsewhere);
+            .partition(|(_, report)| report.is_external);
 
         let mut expected: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for Source { component, member, .. } in thanos::sources(state) {
@@ -240,34 +241,35 @@ impl Watch {
             }
         }
         let reports = reports.into_iter().map(|(_, report)| report).collect();
-        let mut way =
+        let mut pipeline =
             Pipeline { reports, expected, known: known.clone(), evaluates: false, away_ms };
-        if !known.is_empty() && way.is_silent() {
-            way.evaluates = self.evaluates().await;
+        if !known.is_empty() && pipeline.is_silent() {
+            pipeline.evaluates = self.evaluates().await;
         }
-        way
+        pipeline
     }
 
-    /// `None` also of an older binary, which listens to nothing.
+    /// `None` if the node does not respond, or is too old to track heartbeats.
     async fn report_of(&self, node: NodeId) -> Option<Report> {
-        let answer = self
+        let response = self
             .cluster
-            .call(node, METHOD, encode(&HeartbeatRequest::Report), PATIENCE)
+            .call(node, METHOD, encode(&HeartbeatRequest::Report), RPC_TIMEOUT)
             .await
             .ok()?;
-        serde_json::from_slice(&answer).ok()
+        serde_json::from_slice(&response).ok()
     }
 
     /// Whether any Prometheus has the heartbeat among its alerts.
     async fn evaluates(&self) -> bool {
-        let question = QueryRequest::get("/api/v1/alerts");
-        let asked =
-            self.prometheus.replicas().into_iter().map(|replica| {
-                tokio::time::timeout(PATIENCE, self.prometheus.ask(replica, &question))
-            });
+        let request = QueryRequest::get("/api/v1/alerts");
+        let queries = self.prometheus.replicas().into_iter().map(|replica| {
+            tokio::time::timeout(RPC_TIMEOUT, self.prometheus.ask(replica, &request))
+        });
         let has_it = |body: &[u8]| body.windows(ALERT.len()).any(|part| part == ALERT.as_bytes());
-        let answers = join_all(asked).await;
-        answers.into_iter().any(|answer| matches!(answer, Ok(Ok((200, body))) if has_it(&body)))
+        let responses = join_all(queries).await;
+        responses
+            .into_iter()
+            .any(|response| matches!(response, Ok(Ok((200, body))) if has_it(&body)))
     }
 
     fn queue(&self) -> Verdict {
@@ -276,32 +278,32 @@ impl Watch {
         if is_stuck {
             verdict.stopped.push(Trouble::Queue);
         } else {
-            verdict.well.insert(Trouble::Queue.key());
+            verdict.healthy.insert(Trouble::Queue.key());
         }
         verdict
     }
 
-    async fn look_at_ends(&self, state: &DeclaredState, memory: &mut Memory) {
-        if memory.looked.elapsed() < ENDS {
+    async fn probe_endpoints(&self, state: &DeclaredState, memory: &mut Memory) {
+        if memory.last_probe.elapsed() < PROBE_INTERVAL {
             return;
         }
-        memory.looked = Instant::now();
-        let ends = probe::ends(state, &self.secrets, &probe::used(state));
-        memory.known_ends = ends.keys().cloned().collect();
-        let looked = probe::look(state, &self.lookup, ends).await;
-        memory.ends = memory.failing.judge(&looked, Instant::now());
+        memory.last_probe = Instant::now();
+        let endpoints = probe::endpoints(state, &self.secrets, &probe::used(state));
+        memory.known_endpoints = endpoints.keys().cloned().collect();
+        let results = probe::run(state, &self.lookup, endpoints).await;
+        memory.endpoints = memory.failing.judge(&results, Instant::now());
     }
 }
 
 impl Verdict {
     fn add(&mut self, other: Self) {
         self.stopped.extend(other.stopped);
-        self.well.extend(other.well);
+        self.healthy.extend(other.healthy);
     }
 }
 
-/// Whether a silence holds the heartbeats back, as one of everything does, or has done so until a
-/// moment ago: then nobody knows.
+/// Whether a silence, such as one for all alerts, suppresses the heartbeats or has just ended. Their absence
+/// then means nothing.
 fn is_muted(state: &DeclaredState) -> bool {
     let labels = [
         ("alertname", ALERT),

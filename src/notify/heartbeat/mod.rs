@@ -1,8 +1,8 @@
-//! The dead man's switch: whether alerts still reach people, and a word in time when they do not.
+//! The dead man's switch: checks that alerts still reach people, and warns them when they do not.
 //!
 //! ```text
 //! each Prometheus ─► each Alertmanager ─► arrivals (each node) ─┐
-//!                            the queue ─► Metrics, late ────────┼─► evaluate ─► state ─► warn ─► channels
+//!                            the queue ─► Metrics, overdue ─────┼─► evaluate ─► state ─► warn ─► channels
 //!                  where channels lead ─► probe ────────────────┘   (on the leader)
 //! ```
 //!
@@ -11,13 +11,13 @@
 //! | `arrivals` | the heartbeats that have come in on this node |
 //! | `evaluate` | which stage has stopped, by what all nodes have received: pure |
 //! | `probe` | whether the services behind the channels can be reached |
-//! | `late` | critical alerts that a channel does not take |
+//! | `overdue` | critical alerts that a channel does not accept |
 //! | `trouble` | what can have stopped, in plain words |
 //! | `state` | which warnings were sent |
 //! | `audience` | who gets a warning |
 //! | `warn` | sends it past the queue, from a node that can |
 //! | `leader`, `without_quorum` | the periodic check of the leader, and of a node that is cut off |
-//! | `outside` | the external address that is called while all is well |
+//! | `external_ping` | the external address that is called while all is well |
 //! | `reserve` | whether people can be warned when one channel is lost |
 
 mod arrivals;
@@ -60,38 +60,38 @@ use watchkeep_model::{
 use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_task::{RoundResult, Task};
 
-/// Method of the calls between nodes; an older binary refuses it, and has heard nothing then.
+/// The RPC method. An older binary refuses it, and then contributes no report.
 pub(super) const METHOD: &str = "notify/heartbeat";
-/// For an answer of another node.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// Timeout for another node's response.
+const RPC_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// What one node asks another.
+/// A request from one node to another.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum HeartbeatRequest {
-    /// What it has heard.
+    /// Return your heartbeat report.
     Report,
-    /// To send something, where the one who asks has no way out.
+    /// Send this warning, because the caller cannot reach the service.
     Tell(WarningRequest),
 }
 
-/// What the rest of the notifier has of it. Cheap to clone.
+/// The notifier's handle to the heartbeat. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Heartbeat {
     arrivals: Arc<Arrivals>,
-    teller: WarningSender,
+    sender: WarningSender,
 }
 
 impl Heartbeat {
     pub(super) fn new(cluster: Arc<dyn Cluster>, channels: Arc<Channels>) -> Self {
-        Self { arrivals: Arc::default(), teller: WarningSender { cluster, channels } }
+        Self { arrivals: Arc::default(), sender: WarningSender { cluster, channels } }
     }
 
     /// Takes Alertmanager's webhook.
     ///
     /// # Errors
-    /// It is none.
-    pub(super) fn hear(&self, body: &[u8]) -> serde_json::Result<()> {
+    /// The body is not a webhook.
+    pub(super) fn receive(&self, body: &[u8]) -> serde_json::Result<()> {
         self.arrivals.take(body, Instant::now())
     }
 
@@ -99,21 +99,21 @@ impl Heartbeat {
     /// as starting until its first one.
     fn report(&self) -> Report {
         let mut report = self.arrivals.report(Instant::now());
-        let has_start_delay = self.teller.cluster.state().of(Kind::Dependency).next().is_some();
+        let has_start_delay = self.sender.cluster.state().of(Kind::Dependency).next().is_some();
         if has_start_delay && self.arrivals.awaits_first_webhook() {
-            report.on_their_way.insert(evaluate::ALERTMANAGER.to_owned());
+            report.restarting.insert(evaluate::ALERTMANAGER.to_owned());
         }
         report
     }
 
-    /// From now on it is known which programs of this node are on their way.
+    /// Sets the source of the states of this node's programs.
     pub(super) fn follow(&self, programs: Programs) {
         self.arrivals.follow(programs);
     }
 
-    /// From now on nothing is heard of this node's Prometheus, and nobody misses it.
-    pub(super) fn leave_alerts_to_the_site(&self) {
-        self.arrivals.leave_to_the_site();
+    /// Stops expecting heartbeats from this node's Prometheus.
+    pub(super) fn use_external_alertmanager(&self) {
+        self.arrivals.set_external();
     }
 }
 
@@ -126,17 +126,17 @@ impl Service for Heartbeat {
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
         let heartbeat = self.clone();
         Box::pin(async move {
-            let ask: HeartbeatRequest = serde_json::from_slice(&body)
+            let request: HeartbeatRequest = serde_json::from_slice(&body)
                 .map_err(|error| Refusal(format!("not a question: {error}")))?;
-            Ok(match ask {
+            Ok(match request {
                 HeartbeatRequest::Report => encode(&heartbeat.report()),
-                HeartbeatRequest::Tell(errand) => encode(&heartbeat.teller.run(&errand).await),
+                HeartbeatRequest::Tell(warning) => encode(&heartbeat.sender.run(&warning).await),
             })
         })
     }
 }
 
-/// Looks at all of it.
+/// The periodic check.
 pub(super) struct Watch {
     pub(super) cluster: Arc<dyn Cluster>,
     pub(super) heartbeat: Heartbeat,
@@ -159,7 +159,7 @@ impl Task for Watch {
     ) -> RoundResult {
         let (leading, alone) = memory;
         let lost = self.cluster.quorum_lost_for();
-        self.look_alone(alone, lost).await;
+        self.check_without_quorum(alone, lost).await;
         if lost.is_some() || !self.cluster.leadership().borrow().is_leader {
             *leading = leader::Memory::default();
         } else {

@@ -17,15 +17,15 @@ use watchkeep_channel::{
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{StoreError, command::Space};
 
-/// A critical alert waits no longer in silence.
-const PATIENCE_MS: u64 = 120_000;
-/// Deliveries looked at, the oldest first.
-const LOOKED_AT: usize = 500;
-/// An older binary cannot read what is kept of it.
+/// A critical alert that waits longer than this causes a warning.
+const OVERDUE_MS: u64 = 120_000;
+/// The most deliveries that are scanned, oldest first.
+const MAX_SCANNED: usize = 500;
+/// An older binary cannot read the stored warning.
 const LEVEL: u32 = 4;
 
-/// What waits too long at `now`.
-pub(super) fn look(
+/// Which channels have overdue alerts at `now`.
+pub(super) fn check(
     rows: &dyn Rows,
     state: &DeclaredState,
     now: UnixMs,
@@ -33,11 +33,11 @@ pub(super) fn look(
     let mut late = BTreeSet::new();
     let mut is_whole = true;
     if state.meta.feature_level >= LEVEL {
-        let waiting = rows.rows(Space::Delivery, &[], LOOKED_AT)?;
-        is_whole = waiting.len() < LOOKED_AT;
+        let waiting = rows.rows(Space::Delivery, &[], MAX_SCANNED)?;
+        is_whole = waiting.len() < MAX_SCANNED;
         for (.., row) in waiting {
             let Some(delivery) = decode::<Delivery>(&row, "delivery") else { continue };
-            let is_late = is_news(&delivery) && now.since(delivery.created) >= PATIENCE_MS;
+            let is_late = can_be_overdue(&delivery) && now.since(delivery.created) >= OVERDUE_MS;
             if is_late && !late.contains(&delivery.channel) && is_critical(rows, &delivery)? {
                 late.insert(delivery.channel);
             }
@@ -49,28 +49,27 @@ pub(super) fn look(
             let (channel, title) = (name.to_owned(), title(state, name));
             verdict.stopped.push(Trouble::Late { channel, title });
         } else if is_whole {
-            // Else something may wait behind what was looked at.
-            verdict.well.insert(Trouble::late(name));
+            // If the scan was cut off, an overdue delivery may still be behind it.
+            verdict.healthy.insert(Trouble::late(name));
         }
     }
     Ok(verdict)
 }
 
-/// Whether people are left alone for longer than that between two messages of its kind, as between two calls:
-/// then it waits for its turn.
-fn takes_turns(delivery: &Delivery) -> bool {
-    channel::rate_limit(&delivery.kind).is_some_and(|rate_limit| rate_limit.gap_ms >= PATIENCE_MS)
+/// Whether its channel type requires a longer gap between messages than the timeout, as calls do.
+fn has_long_gap(delivery: &Delivery) -> bool {
+    channel::rate_limit(&delivery.kind).is_some_and(|rate_limit| rate_limit.gap_ms >= OVERDUE_MS)
 }
 
-/// It says that something fires, to somebody who is not left in peace, and the network is not what keeps it.
-fn is_news(delivery: &Delivery) -> bool {
+/// Whether it is a firing notification that is not delayed by quiet hours, a required gap or the network.
+fn can_be_overdue(delivery: &Delivery) -> bool {
     let last = delivery.last_outcome();
     let is_unreached = last
         .is_some_and(|outcome| matches!(outcome.cause, Some(Cause::NoConnection | Cause::NoName)));
     delivery.about == NotificationKind::Firing
         && delivery.changes.is_none()
-        && !delivery.is_put_off()
-        && !takes_turns(delivery)
+        && !delivery.is_delayed()
+        && !has_long_gap(delivery)
         && !is_unreached
         // These end soon, and are reported then.
         && !delivery.was_soft_refused()
@@ -104,7 +103,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_channel_is_told_to_be_late_while_another_one_still_is() {
+    async fn each_late_channel_gets_its_own_warning() {
         let url = || "http://127.0.0.1:1/".to_owned();
         let mut declared = declared(&[("first", url()), ("second", url())]);
         declared.at_level(LEVEL);
@@ -118,23 +117,23 @@ mod tests {
         let mut later = deliveries().into_iter().find(|it| it.channel == "second").unwrap();
         later.created = at(4);
         decisions.0.shared.put(Change::PutRow(Space::Delivery, later.id.key(), encode(&later)));
-        let look = |minute| look(&*decisions.0, &decisions.0.state(), at(minute)).unwrap();
+        let check = |minute| check(&*decisions.0, &decisions.0.state(), at(minute)).unwrap();
 
         let mut kept = WarningRow::default();
         for (minute, name) in [(3, "first"), (6, "second")] {
-            assert_eq!(kept.news(&look(minute)), [News::Begun(hook(name))]);
+            assert_eq!(kept.news(&check(minute)), [News::Begun(hook(name))]);
             kept.begin(hook(name), at(minute));
-            kept.told.get_mut(&hook(name).key()).unwrap().is_told = true;
+            kept.warnings.get_mut(&hook(name).key()).unwrap().is_sent = true;
         }
-        assert_eq!(kept.news(&look(7)), []);
+        assert_eq!(kept.news(&check(7)), []);
         let taken = deliveries().into_iter().find(|it| it.channel == "first").unwrap();
         let gone = vec![Change::DeleteRow(Space::Delivery, taken.id.key())];
         decisions.0.write("test", Vec::new(), gone, Duration::from_secs(1)).await.unwrap();
-        assert_eq!(kept.news(&look(8)), [News::Over(kept.told[&hook("first").key()].clone())]);
+        assert_eq!(kept.news(&check(8)), [News::Over(kept.warnings[&hook("first").key()].clone())]);
     }
 
     #[tokio::test]
-    async fn who_has_just_been_called_is_called_later_and_nobody_else_for_it() {
+    async fn a_call_that_waits_for_its_gap_is_not_overdue() {
         let mut declared = declared(&[]);
         let phone = json!({"type": "twilio-voice", "account": "AC1", "token_secret": "t",
             "from": "+15551234567", "to": ["+15557654321"]});
@@ -144,7 +143,7 @@ mod tests {
         let decisions = Decisions::new(declared);
         decisions.post("firing", 0, 1).await;
         assert_eq!(decisions.queued().len(), 1);
-        assert_eq!(look(&*decisions.0, &decisions.0.state(), at(5)).unwrap().stopped, []);
+        assert_eq!(check(&*decisions.0, &decisions.0.state(), at(5)).unwrap().stopped, []);
     }
 
     #[tokio::test]
@@ -153,10 +152,10 @@ mod tests {
         declared.at_level(LEVEL);
         let decisions = Decisions::new(declared);
         decisions.post("firing", 0, 1).await;
-        let late = |minute| look(&*decisions.0, &decisions.0.state(), at(minute)).unwrap().stopped;
+        let late = |minute| check(&*decisions.0, &decisions.0.state(), at(minute)).unwrap().stopped;
         assert_eq!(late(2), []);
         assert_eq!(late(3), [hook("hook")]);
-        // Where nobody accepts a connection people know already.
+        // A refused connection is reported by the probe instead.
         let (.., row) = decisions.0.rows(Space::Delivery, &[], 1).unwrap().remove(0);
         let mut delivery: Delivery = serde_json::from_slice(&row).unwrap();
         for (cause, n_late) in [(Cause::Busy, 1), (Cause::NoConnection, 0)] {

@@ -1,5 +1,5 @@
-//! Whether anybody takes a connection where the channels lead, seen from the node that sends. Nothing is
-//! sent, so a service that is out of reach is known before an alert has to go there.
+//! Checks from the sending node that the channels' endpoints accept connections. Nothing is sent. So an
+//! unreachable service is known before an alert has to go there.
 
 use super::{audience, evaluate::Verdict, trouble::Trouble};
 use crate::local::reachability::{self, Reach};
@@ -12,10 +12,10 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
 
-/// Out of reach for so long is no hiccup.
-const PATIENCE: Duration = Duration::from_secs(55);
+/// An endpoint is reported once it has been unreachable for this long.
+const GRACE: Duration = Duration::from_secs(55);
 
-/// Where one or more channels lead.
+/// The host and port of one or more channels.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Endpoint {
     host: String,
@@ -25,7 +25,7 @@ pub(super) struct Endpoint {
 }
 
 impl Endpoint {
-    /// Whether it is found by a name.
+    /// Whether it needs DNS.
     pub(super) fn is_name(&self) -> bool {
         reachability::literal(&self.host).is_none()
     }
@@ -43,80 +43,80 @@ pub(super) fn title(state: &DeclaredState, name: &str) -> String {
     title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.to_owned())
 }
 
-/// Where `channels` lead, by `host:port`.
-pub(super) fn ends(
+/// The endpoints of `channels`, by `host:port`.
+pub(super) fn endpoints(
     state: &DeclaredState,
     secrets: &SecretValue,
     channels: &BTreeSet<String>,
 ) -> BTreeMap<String, Endpoint> {
-    let mut ends: BTreeMap<String, Endpoint> = BTreeMap::new();
+    let mut endpoints: BTreeMap<String, Endpoint> = BTreeMap::new();
     for name in channels {
         let Some((host, port)) = reachability::end(state, secrets, name) else { continue };
         let title = title(state, name);
         let end = Endpoint { host, port, channels: Vec::new() };
-        ends.entry(format!("{}:{}", end.host, end.port)).or_insert(end).channels.push(title);
+        endpoints.entry(format!("{}:{}", end.host, end.port)).or_insert(end).channels.push(title);
     }
-    ends
+    endpoints
 }
 
 /// Tries all of them at once.
-pub(super) async fn look(
+pub(super) async fn run(
     state: &DeclaredState,
     lookup: &Lookup,
-    ends: BTreeMap<String, Endpoint>,
+    endpoints: BTreeMap<String, Endpoint>,
 ) -> ProbeResult {
     let guard = Guard::of(state);
-    let looks = ends.into_iter().map(|(key, end)| {
+    let probes = endpoints.into_iter().map(|(key, end)| {
         let guard = &guard;
         async move {
             let reach = reachability::reach(guard, lookup, &end.host, end.port).await;
             (key, (end, reach))
         }
     });
-    join_all(looks).await.into_iter().collect()
+    join_all(probes).await.into_iter().collect()
 }
 
-/// How far one came.
+/// The result for each endpoint.
 pub(super) type ProbeResult = BTreeMap<String, (Endpoint, Reach)>;
 
-/// Since when which of them are out of reach.
+/// Since when each endpoint has been unreachable.
 #[derive(Debug, Default)]
 pub(super) struct ProbeFailures(BTreeMap<String, Instant>);
 
 impl ProbeFailures {
-    /// As if all of it had been so much longer ago.
+    /// Moves all its times into the past.
     #[cfg(test)]
     pub(super) fn aged(mut self, by: Duration) -> Self {
         self.0.values_mut().for_each(|since| *since = since.checked_sub(by).unwrap_or(*since));
         self
     }
 
-    /// What follows from a look at `now`.
-    pub(super) fn judge(&mut self, looked: &ProbeResult, now: Instant) -> Verdict {
-        self.0.retain(|key, _| looked.get(key).is_some_and(|(_, reach)| *reach != Reach::Open));
-        for (key, _) in looked.iter().filter(|(_, (_, reach))| *reach != Reach::Open) {
+    /// Records a probe's results, and returns which endpoints have stopped.
+    pub(super) fn judge(&mut self, results: &ProbeResult, now: Instant) -> Verdict {
+        self.0.retain(|key, _| results.get(key).is_some_and(|(_, reach)| *reach != Reach::Open));
+        for (key, _) in results.iter().filter(|(_, (_, reach))| *reach != Reach::Open) {
             self.0.entry(key.clone()).or_insert(now);
         }
         let lasts = |key: &String| {
             let since = self.0.get(key);
-            since.is_some_and(|since| now.saturating_duration_since(*since) >= PATIENCE)
+            since.is_some_and(|since| now.saturating_duration_since(*since) >= GRACE)
         };
-        let names: Vec<_> = looked.iter().filter(|(_, (end, _))| end.is_name()).collect();
-        // One that is not found may be misspelt, all of them are not.
+        let names: Vec<_> = results.iter().filter(|(_, (end, _))| end.is_name()).collect();
+        // One name that does not resolve may be misspelt. If none does, DNS is down.
         let no_dns =
             !names.is_empty() && names.iter().all(|(_, (_, reach))| *reach == Reach::NoName);
         let mut verdict = Verdict::default();
         if !no_dns {
-            verdict.well.insert(Trouble::Names { channels: Vec::new() }.key());
+            verdict.healthy.insert(Trouble::Names { channels: Vec::new() }.key());
         } else if names.iter().all(|(key, _)| lasts(key)) {
             let channels = names.iter().flat_map(|(_, (end, _))| end.channels.clone()).collect();
             verdict.stopped.push(Trouble::Names { channels });
         }
-        for (key, (end, reach)) in looked {
+        for (key, (end, reach)) in results {
             let trouble = Trouble::Channel { end: key.clone(), channels: end.channels.clone() };
             match reach {
                 Reach::Open => {
-                    verdict.well.insert(trouble.key());
+                    verdict.healthy.insert(trouble.key());
                 }
                 Reach::NoName if no_dns => {}
                 Reach::NoName | Reach::Closed if lasts(key) => verdict.stopped.push(trouble),
@@ -135,7 +135,7 @@ mod tests {
     use watchkeep_base::redact::Secret;
     use watchkeep_model::fixture::Declared;
 
-    fn looked(reaches: &[(&str, Reach)]) -> ProbeResult {
+    fn results(reaches: &[(&str, Reach)]) -> ProbeResult {
         let one = |(host, reach): &(&str, Reach)| {
             let end =
                 Endpoint { host: (*host).into(), port: 443, channels: vec![(*host).to_owned()] };
@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn a_service_is_missed_after_a_while_and_names_are_when_none_is_found() {
         use Reach::{Closed, NoName, Open};
-        for (reaches, stopped, well) in [
+        for (reaches, stopped, healthy) in [
             (&[("a.example", Open), ("10.0.0.1", Open)][..], &[][..], 3),
             (&[("a.example", Closed), ("10.0.0.1", Open)], &["channel/a.example:443"], 2),
             // One of two names: that one is wrong.
@@ -156,23 +156,23 @@ mod tests {
             (&[("10.0.0.1", Closed)], &["channel/10.0.0.1:443"], 1),
         ] {
             let (mut failing, began) = (ProbeFailures::default(), Instant::now());
-            let looked = looked(reaches);
-            assert_eq!(failing.judge(&looked, began).stopped, [], "a hiccup");
-            let verdict = failing.judge(&looked, began + PATIENCE);
+            let results = results(reaches);
+            assert_eq!(failing.judge(&results, began).stopped, [], "a hiccup");
+            let verdict = failing.judge(&results, began + GRACE);
             let keys: Vec<String> = verdict.stopped.iter().map(Trouble::key).collect();
             assert_eq!(keys, stopped, "{reaches:?}");
-            assert_eq!(verdict.well.len(), well, "{reaches:?}");
+            assert_eq!(verdict.healthy.len(), healthy, "{reaches:?}");
         }
     }
 
     #[test]
-    fn one_that_comes_back_in_between_is_patient_anew() {
+    fn a_recovery_restarts_the_grace_period() {
         let (mut failing, began) = (ProbeFailures::default(), Instant::now());
-        let closed = looked(&[("a.example", Reach::Closed)]);
+        let closed = results(&[("a.example", Reach::Closed)]);
         failing.judge(&closed, began);
-        failing.judge(&looked(&[("a.example", Reach::Open)]), began + PATIENCE / 2);
-        assert_eq!(failing.judge(&closed, began + PATIENCE).stopped, []);
-        assert_eq!(failing.judge(&closed, began + PATIENCE * 2).stopped.len(), 1);
+        failing.judge(&results(&[("a.example", Reach::Open)]), began + GRACE / 2);
+        assert_eq!(failing.judge(&closed, began + GRACE).stopped, []);
+        assert_eq!(failing.judge(&closed, began + GRACE * 2).stopped.len(), 1);
     }
 
     #[test]
@@ -190,9 +190,9 @@ mod tests {
         declared.put(Kind::Receiver, "ops", json!({"channels": ["a", "b", "m", "gone"]}));
         let state = declared.state();
         let secrets: SecretValue = Arc::new(|_| Ok(Secret::new(String::new())));
-        let ends = ends(&state, &secrets, &used(&state));
-        let said: Vec<_> = ends.iter().map(|(key, end)| (&**key, end.is_name())).collect();
-        assert_eq!(said, [("10.0.0.9:587", false), ("chat.example:443", true)]);
-        assert_eq!(ends["chat.example:443"].channels, ["Shop chat", "b"]);
+        let endpoints = endpoints(&state, &secrets, &used(&state));
+        let found: Vec<_> = endpoints.iter().map(|(key, end)| (&**key, end.is_name())).collect();
+        assert_eq!(found, [("10.0.0.9:587", false), ("chat.example:443", true)]);
+        assert_eq!(endpoints["chat.example:443"].channels, ["Shop chat", "b"]);
     }
 }

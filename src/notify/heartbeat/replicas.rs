@@ -27,10 +27,10 @@ use watchkeep_observe::{
 };
 use watchkeep_render::{Placement, cross_target};
 
-/// The method of [`Replicas`]; an older binary refuses it, and its replica has no say.
+/// The RPC method of [`Replicas`]. An older binary refuses it, and its replica is then ignored.
 pub(crate) const METHOD: &str = "notify/alerts";
 const ALERTS: &str = "/api/v1/alerts";
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// A node that could not be reached is not asked again for so long.
 const UNREACHED: Duration = Duration::from_secs(5);
 
@@ -67,8 +67,8 @@ impl Replicas {
     async fn client(&self) -> Result<LocalHttp, String> {
         let password = tokio::fs::read_to_string(&self.password_file).await;
         let password = Secret::new(password.map_err(|error| error.to_string())?.trim().to_owned());
-        let shown = basic_auth::header(LOGIN_USER, &password);
-        LocalHttp::new(PATIENCE, shown).map_err(|error| error.to_string())
+        let authorization = basic_auth::header(LOGIN_USER, &password);
+        LocalHttp::new(TIMEOUT, authorization).map_err(|error| error.to_string())
     }
 
     /// Pending and firing alerts of this node's Prometheus and Thanos Rule, in one response.
@@ -83,27 +83,27 @@ impl Replicas {
         }
         let has_rule = shards.contains(&Shard::FIRST) && cross_target::has_evaluator(&state);
         let ports = shards.into_iter().map(|shard| shard.ports(&member.ports).prometheus);
-        let mut said = Vec::new();
+        let mut responses = Vec::new();
         for port in ports.chain(has_rule.then_some(member.ports.thanos_rule)) {
             let address = SocketAddr::new(member.loopback, port);
-            let answer = http.get(&format!("http://{address}{ALERTS}")).await;
-            said.push(answer.map_err(|error| error.to_string())?);
+            let response = http.get(&format!("http://{address}{ALERTS}")).await;
+            responses.push(response.map_err(|error| error.to_string())?);
         }
-        together(said).map_err(|error| error.to_string())
+        merge(responses).map_err(|error| error.to_string())
     }
 }
 
-/// The alerts of several answers in one.
-fn together(mut said: Vec<String>) -> serde_json::Result<Bytes> {
-    if said.len() == 1 {
-        return Ok(said.remove(0).into());
+/// Merges the alerts of several responses.
+fn merge(mut responses: Vec<String>) -> serde_json::Result<Bytes> {
+    if responses.len() == 1 {
+        return Ok(responses.remove(0).into());
     }
     let mut alerts = Vec::new();
-    for answer in &said {
-        let mut answer: Value = serde_json::from_str(answer)?;
+    for response in &responses {
+        let mut response: Value = serde_json::from_str(response)?;
         // Thanos Rule capitalises it.
         for field in ["alerts", "Alerts"] {
-            if let Value::Array(theirs) = answer["data"][field].take() {
+            if let Value::Array(theirs) = response["data"][field].take() {
                 alerts.extend(theirs);
             }
         }
@@ -112,8 +112,8 @@ fn together(mut said: Vec<String>) -> serde_json::Result<Bytes> {
 }
 
 impl Prometheus for Replicas {
-    /// One a node: it speaks for all that run there. Each shard has its two on different nodes, so that
-    /// what one node says is still confirmed by another.
+    /// One per node, standing for all that run there. A shard's two replicas are on different nodes, so one node's
+    /// alerts are still confirmed by another.
     fn replicas(&self) -> Vec<Replica> {
         let placement = Placement::of(&self.cluster.state());
         let mut unreached = self.unreached();
@@ -140,16 +140,16 @@ impl Prometheus for Replicas {
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         let node = replica.node;
         Box::pin(async move {
-            let answer = if node == self.cluster.node() {
+            let response = if node == self.cluster.node() {
                 self.own().await?
             } else {
-                let called = self.cluster.call(node, METHOD, Bytes::new(), PATIENCE).await;
+                let called = self.cluster.call(node, METHOD, Bytes::new(), TIMEOUT).await;
                 if let Err(CallError::Unreachable { .. } | CallError::Timeout { .. }) = &called {
                     self.unreached().insert(node, Instant::now());
                 }
                 called.map_err(|error| error.to_string())?
             };
-            Ok((200, answer))
+            Ok((200, response))
         })
     }
 }
@@ -187,19 +187,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_speaks_for_all_its_prometheus() {
-        let said = |names: &[&str]| json!({"data": {"alerts": names}}).to_string();
-        let one = together(vec![said(&["a"])]).unwrap();
-        assert_eq!(one, said(&["a"]), "as it came");
+    fn a_nodes_responses_are_merged() {
+        let body = |names: &[&str]| json!({"data": {"alerts": names}}).to_string();
+        let one = merge(vec![body(&["a"])]).unwrap();
+        assert_eq!(one, body(&["a"]), "as it came");
         let all: Value =
-            serde_json::from_slice(&together(vec![said(&["a"]), said(&["b"])]).unwrap()).unwrap();
+            serde_json::from_slice(&merge(vec![body(&["a"]), body(&["b"])]).unwrap()).unwrap();
         assert_eq!(all["data"]["alerts"], json!(["a", "b"]));
     }
 
     #[test]
-    fn an_answer_may_say_that_it_is_of_little_worth() {
-        let said = Bytes::from(json!({"status": "success", "data": {"alerts": []}}).to_string());
-        let marked = unsettled(said);
+    fn a_response_can_be_marked_as_unsettled() {
+        let body = Bytes::from(json!({"status": "success", "data": {"alerts": []}}).to_string());
+        let marked = unsettled(body);
         let marked: Value = serde_json::from_slice(&marked).unwrap();
         assert_eq!((&marked["data"], &marked["unsettled"]), (&json!({"alerts": []}), &json!(true)));
     }

@@ -1,6 +1,6 @@
-//! Whether there is another way to people when one is lost: only then can they be told of it.
+//! Checks that a second, independent channel exists, so that the loss of one can be reported.
 
-use super::probe::{Endpoint, ends, used};
+use super::probe::{Endpoint, endpoints, used};
 use std::collections::BTreeSet;
 use watchkeep_egress::outgoing::SecretValue;
 use watchkeep_model::{Kind, cluster::DeclaredState};
@@ -9,7 +9,7 @@ use watchkeep_scope::Owner;
 /// What is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Lacking {
-    /// Every channel is some project's: nobody is told of what concerns all.
+    /// Every channel belongs to a project, so site-wide warnings reach nobody.
     Shared,
     /// All lead to one service.
     Second,
@@ -36,12 +36,12 @@ pub fn lacking(state: &DeclaredState, secrets: &SecretValue) -> Option<Lacking> 
     let is_shared =
         |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
     let shared: BTreeSet<String> = used.iter().filter(|name| is_shared(name)).cloned().collect();
-    let ends = ends(state, secrets, &shared);
-    match ends.len() {
+    let endpoints = endpoints(state, secrets, &shared);
+    match endpoints.len() {
         _ if used.is_empty() => None,
         _ if shared.is_empty() => Some(Lacking::Shared),
         0 | 1 => Some(Lacking::Second),
-        _ => ends.values().all(Endpoint::is_name).then_some(Lacking::Address),
+        _ => endpoints.values().all(Endpoint::is_name).then_some(Lacking::Address),
     }
 }
 

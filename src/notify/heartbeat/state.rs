@@ -1,10 +1,10 @@
-//! What people were told of: a row that whoever leads finds. It is written before anybody is told and
-//! again afterwards, so that a trouble is told once, and twice where a leader dies in between.
+//! Which warnings were sent, in a row that any leader can read. It is written before and after sending, so a
+//! warning is sent once, or twice if the leader dies in between.
 //!
 //! ```text
-//!         stopped                 somebody has it              well
-//! nothing ───────► to be told ──────────────────► told ──► told that it is over, nothing
-//!                      └───────────── well ─────────────────────▲
+//!         stopped          accepted        healthy
+//! nothing ───────► unsent ──────────► sent ───────► recovery sent, nothing
+//!                    └──────────── healthy ──────────────▲
 //! ```
 
 use super::{evaluate::Verdict, trouble::Trouble};
@@ -28,7 +28,8 @@ pub(super) struct WarningRow {
     /// Each Prometheus whose heartbeat has arrived at any time.
     pub(super) known: BTreeSet<String>,
     /// By [`Trouble::key`].
-    pub(super) told: BTreeMap<String, WarningState>,
+    #[serde(rename = "told")]
+    pub(super) warnings: BTreeMap<String, WarningState>,
 }
 
 /// One trouble.
@@ -37,11 +38,12 @@ pub(super) struct WarningState {
     pub(super) trouble: Trouble,
     /// When it was found.
     pub(super) since: UnixMs,
-    /// Somebody has been told.
-    pub(super) is_told: bool,
+    /// At least one destination has accepted the warning.
+    #[serde(rename = "is_told")]
+    pub(super) is_sent: bool,
 }
 
-/// What there is to say.
+/// A change that must be reported.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum News {
     /// It has stopped.
@@ -56,7 +58,7 @@ impl WarningRow {
         let Some((revision, bytes)) = rows.row(Space::Lease, KEY)? else {
             return Ok((None, Self::default()));
         };
-        // One that cannot be read is told anew.
+        // If the row cannot be read, the warnings are sent again.
         Ok((Some(revision), decode(&bytes, "heartbeat").unwrap_or_default()))
     }
 
@@ -70,19 +72,19 @@ impl WarningRow {
         )
     }
 
-    /// What is to be told, by what is so now.
+    /// The changes to report, given the current verdict.
     pub(super) fn news(&self, now: &Verdict) -> Vec<News> {
         let is_new =
-            |trouble: &&Trouble| self.told.get(&trouble.key()).is_none_or(|told| !told.is_told);
+            |trouble: &&Trouble| self.warnings.get(&trouble.key()).is_none_or(|it| !it.is_sent);
         let begun = now.stopped.iter().filter(is_new).cloned().map(News::Begun);
-        let over = self.told.iter().filter(|(key, _)| now.well.contains(*key));
-        begun.chain(over.map(|(_, told)| News::Over(told.clone()))).collect()
+        let over = self.warnings.iter().filter(|(key, _)| now.healthy.contains(*key));
+        begun.chain(over.map(|(_, warning)| News::Over(warning.clone()))).collect()
     }
 
-    /// Notes a trouble before anybody is told; that of before keeps its time.
+    /// Records a trouble before its warning is sent. One that is already recorded keeps its time.
     pub(super) fn begin(&mut self, trouble: Trouble, now: UnixMs) -> WarningState {
-        let new = WarningState { trouble, since: now, is_told: false };
-        self.told.entry(new.trouble.key()).or_insert(new).clone()
+        let new = WarningState { trouble, since: now, is_sent: false };
+        self.warnings.entry(new.trouble.key()).or_insert(new).clone()
     }
 }
 
@@ -91,58 +93,58 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn verdict(stopped: &[Trouble], well: &[&str]) -> Verdict {
+    fn verdict(stopped: &[Trouble], healthy: &[&str]) -> Verdict {
         Verdict {
             stopped: stopped.to_vec(),
-            well: well.iter().map(|key| (*key).to_owned()).collect(),
+            healthy: healthy.iter().map(|key| (*key).to_owned()).collect(),
         }
     }
 
     #[test]
-    fn a_trouble_is_told_when_it_begins_and_when_it_ends_and_not_between() {
+    fn a_trouble_is_reported_only_when_it_begins_and_when_it_ends() {
         let stopped = verdict(&[Trouble::Queue], &[]);
-        let mut kept = WarningRow::default();
-        assert_eq!(kept.news(&stopped), [News::Begun(Trouble::Queue)]);
-        let first = kept.begin(Trouble::Queue, UnixMs(5));
-        // Whoever noted it has died, perhaps before anybody was told.
-        assert_eq!(kept.news(&stopped), [News::Begun(Trouble::Queue)]);
-        assert_eq!(kept.begin(Trouble::Queue, UnixMs(9)), first);
-        kept.told.get_mut("queue").unwrap().is_told = true;
-        assert_eq!(kept.news(&stopped), []);
-        assert_eq!(kept.news(&verdict(&[], &["alertmanager"])), [], "nobody knows");
-        let over = WarningState { is_told: true, ..first };
-        assert_eq!(kept.news(&verdict(&[], &["queue"])), [News::Over(over)]);
+        let mut row = WarningRow::default();
+        assert_eq!(row.news(&stopped), [News::Begun(Trouble::Queue)]);
+        let first = row.begin(Trouble::Queue, UnixMs(5));
+        // The leader that recorded it has died, perhaps before sending.
+        assert_eq!(row.news(&stopped), [News::Begun(Trouble::Queue)]);
+        assert_eq!(row.begin(Trouble::Queue, UnixMs(9)), first);
+        row.warnings.get_mut("queue").unwrap().is_sent = true;
+        assert_eq!(row.news(&stopped), []);
+        assert_eq!(row.news(&verdict(&[], &["alertmanager"])), [], "nobody knows");
+        let over = WarningState { is_sent: true, ..first };
+        assert_eq!(row.news(&verdict(&[], &["queue"])), [News::Over(over)]);
     }
 
     proptest! {
         /// Whatever comes and goes: beginnings and ends of a trouble take turns.
         #[test]
         fn beginnings_and_ends_take_turns(steps in prop::collection::vec(0..3_u8, 0..40)) {
-            let mut kept = WarningRow::default();
-            let mut told = Vec::new();
+            let mut row = WarningRow::default();
+            let mut sent = Vec::new();
             for step in steps {
                 let now = match step {
                     0 => verdict(&[Trouble::Alertmanager], &[]),
                     1 => verdict(&[], &["alertmanager"]),
                     _ => verdict(&[], &[]),
                 };
-                for news in kept.news(&now) {
+                for news in row.news(&now) {
                     match news {
                         News::Begun(trouble) => {
                             let key = trouble.key();
-                            kept.begin(trouble, UnixMs(1));
-                            kept.told.get_mut(&key).unwrap().is_told = true;
-                            told.push(true);
+                            row.begin(trouble, UnixMs(1));
+                            row.warnings.get_mut(&key).unwrap().is_sent = true;
+                            sent.push(true);
                         }
                         News::Over(over) => {
-                            kept.told.remove(&over.trouble.key());
-                            told.push(false);
+                            row.warnings.remove(&over.trouble.key());
+                            sent.push(false);
                         }
                     }
                 }
             }
-            prop_assert!(told.first().is_none_or(|first| *first));
-            prop_assert!(told.windows(2).all(|pair| pair[0] != pair[1]), "{told:?}");
+            prop_assert!(sent.first().is_none_or(|first| *first));
+            prop_assert!(sent.windows(2).all(|pair| pair[0] != pair[1]), "{sent:?}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What can have stopped on the way from a rule to people, and how people are told.
+//! The stages that can stop between a rule and people, and the texts of their warnings.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{language::Language, shard::RULE};
@@ -23,7 +23,7 @@ pub(super) enum Trouble {
         /// Channels that need it.
         channels: Vec<String>,
     },
-    /// Nobody takes a connection where channels lead.
+    /// The endpoint of some channels accepts no connection.
     Channel {
         /// Where: `host:port`.
         end: String,
@@ -44,7 +44,7 @@ pub(super) enum Trouble {
     },
 }
 
-/// What is said of it.
+/// The text of a warning.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct WarningText {
     /// What is wrong, or that it is so no more.
@@ -54,7 +54,7 @@ pub(super) struct WarningText {
 }
 
 impl Trouble {
-    /// The same for the same trouble, whoever finds it.
+    /// Identifies a trouble across checks and nodes.
     pub(super) fn key(&self) -> String {
         match self {
             Self::Prometheus { component, .. } => component.clone(),
@@ -70,7 +70,7 @@ impl Trouble {
     /// Begins the keys of services that cannot be reached.
     pub(super) const CHANNEL: &str = "channel/";
 
-    /// The key of what waits for one channel: that another one is late already hides nothing.
+    /// The key for one channel's overdue alerts. It is per channel, so that one warning does not hide another.
     pub(super) fn late(channel: &str) -> String {
         format!("late/{channel}")
     }
@@ -97,7 +97,7 @@ impl Trouble {
     }
 
     /// In plain words.
-    pub(super) fn said(&self, language: Language, is_over: bool) -> WarningText {
+    pub(super) fn text(&self, language: Language, is_over: bool) -> WarningText {
         match (language, is_over) {
             (Language::En, true) => {
                 WarningText { summary: self.over_en(), description: String::new() }
@@ -250,8 +250,8 @@ impl Trouble {
     }
 }
 
-/// Most names that are said.
-const NAMED: usize = 5;
+/// The most names that are listed.
+const MAX_LISTED: usize = 5;
 
 /// `a, b and c`; of many the first ones.
 fn list(names: &[String], and: &str) -> String {
@@ -259,8 +259,10 @@ fn list(names: &[String], and: &str) -> String {
     match names {
         [] => "?".to_owned(),
         [only] => only.clone(),
-        [first @ .., last] if names.len() <= NAMED => format!("{}{and}{last}", first.join(comma)),
-        many => format!("{} … ({})", many[..NAMED].join(comma), many.len()),
+        [first @ .., last] if names.len() <= MAX_LISTED => {
+            format!("{}{and}{last}", first.join(comma))
+        }
+        many => format!("{} … ({})", many[..MAX_LISTED].join(comma), many.len()),
     }
 }
 
@@ -290,8 +292,8 @@ mod tests {
         let words = ["Prometheus", "Alertmanager", "queue", "DNS", "chat", "chat", "vm3"];
         for (trouble, word) in all().iter().zip(words) {
             for language in [Language::En, Language::Zh] {
-                let begun = trouble.said(language, false);
-                let over = trouble.said(language, true);
+                let begun = trouble.text(language, false);
+                let over = trouble.text(language, true);
                 assert_ne!(begun.summary, over.summary);
                 assert!(!begun.description.is_empty() && over.description.is_empty());
                 let named = begun.summary.contains(word) || word == "queue";

@@ -35,14 +35,14 @@ use watchkeep_model::{
 };
 use watchkeep_store::command::{Change, Space};
 
-/// `alertname` of what people are told.
+/// The `alertname` of the warnings.
 const ALERT: &str = "WatchkeepAlertingBroken";
-/// A channel that takes longer has not taken it.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// Timeout for sending a warning over one channel.
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 /// For writing receipts.
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// One thing to tell.
+/// A warning, or its recovery.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Notice {
     pub(super) trouble: Trouble,
@@ -73,8 +73,8 @@ pub(super) struct WarningSender {
 impl Notice {
     /// As an alert of the episode `number`.
     fn episode(&self, number: u32, language: Language) -> Episode {
-        let said = self.trouble.said(language, self.over.is_some());
-        let texts = [("summary", said.summary), ("description", said.description)];
+        let warning = self.trouble.text(language, self.over.is_some());
+        let texts = [("summary", warning.summary), ("description", warning.description)];
         let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
         let labels = self.labels();
         let alert = Alert {
@@ -123,31 +123,33 @@ impl Notice {
 }
 
 impl WarningSender {
-    /// Returns how many have taken it, once all have answered or their time is up.
-    pub(super) async fn tell(&self, notice: &Notice) -> usize {
+    /// Sends the notice and returns how many destinations accepted it.
+    pub(super) async fn send_notice(&self, notice: &Notice) -> usize {
         let state = self.cluster.state();
         let number = self.number(notice);
         let mut chains = audience::of(&state, &notice.trouble, UnixMs(now_unix_ms()));
         if notice.over.is_some() {
-            // The end is worth waking no second person.
+            // A recovery is not worth waking a second person.
             for chain in &mut chains {
                 let first = chain.first().and_then(Destination::on_call).map(str::to_owned);
-                chain.retain(|way| way.send_resolved && way.on_call() == first.as_deref());
+                chain.retain(|destination| {
+                    destination.send_resolved && destination.on_call() == first.as_deref()
+                });
             }
         }
-        let sent = chains.into_iter().map(|chain| self.along(&state, notice, number, chain));
+        let sent = chains.into_iter().map(|chain| self.try_chain(&state, notice, number, chain));
         let deliveries = join_all(sent).await.concat();
-        let n_told = deliveries.iter().filter(|it| is_taken(it)).count();
-        self.keep(notice, number, &deliveries).await;
-        n_told
+        let n_accepted = deliveries.iter().filter(|it| is_accepted(it)).count();
+        self.record(notice, number, &deliveries).await;
+        n_accepted
     }
 
-    /// Notes that it is over without telling anybody.
+    /// Records that it is over, without sending anything.
     pub(super) async fn close(&self, notice: &Notice) {
-        self.keep(notice, self.number(notice), &[]).await;
+        self.record(notice, self.number(notice), &[]).await;
     }
 
-    /// Of the firing that it is about.
+    /// The episode number for `notice`.
     fn number(&self, notice: &Notice) -> u32 {
         let known = latest_episode(&*self.cluster, Fingerprint::of(&notice.labels()));
         let known = known.ok().flatten().map(|episode| episode.span);
@@ -158,7 +160,7 @@ impl WarningSender {
         }
     }
 
-    async fn along(
+    async fn try_chain(
         &self,
         state: &DeclaredState,
         notice: &Notice,
@@ -166,39 +168,39 @@ impl WarningSender {
         chain: Chain,
     ) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
-        for way in chain {
-            deliveries.push(self.over(state, notice, number, way).await);
-            if deliveries.last().is_some_and(is_taken) {
+        for destination in chain {
+            deliveries.push(self.deliver(state, notice, number, destination).await);
+            if deliveries.last().is_some_and(is_accepted) {
                 break;
             }
         }
         deliveries
     }
 
-    async fn over(
+    async fn deliver(
         &self,
         state: &DeclaredState,
         notice: &Notice,
         number: u32,
-        way: Destination,
+        destination: Destination,
     ) -> Delivery {
         let (now, me) = (UnixMs(now_unix_ms()), self.cluster.node());
         let item = notice.episode(number, Language::En).item();
-        let mut delivery = way.delivery("", vec![item], now);
+        let mut delivery = destination.delivery("", vec![item], now);
         delivery.about = notice.kind();
-        delivery.person.clone_from(&way.person);
+        delivery.person.clone_from(&destination.person);
         let term = self.cluster.leadership().borrow().term;
-        let (channel, to) = (way.channel, way.to);
-        let errand =
+        let (channel, to) = (destination.channel, destination.to);
+        let request =
             WarningRequest { notice: notice.clone(), number, id: delivery.id, channel, to };
         delivery.begin(now, me, term);
-        delivery.end(self.run(&errand).await);
+        delivery.end(self.run(&request).await);
         for node in state.members.keys().filter(|node| **node != me) {
             if !is_out_of_reach(&delivery) {
                 break;
             }
             delivery.begin(UnixMs(now_unix_ms()), *node, term);
-            let sent = self.send_from(*node, &errand).await;
+            let sent = self.send_from(*node, &request).await;
             delivery.end(sent.unwrap_or_else(|error| {
                 Outcome::with_cause(Class::Retry, Cause::NoConnection, error.to_string())
             }));
@@ -206,10 +208,14 @@ impl WarningSender {
         delivery
     }
 
-    async fn send_from(&self, node: NodeId, errand: &WarningRequest) -> Result<Outcome, CallError> {
-        let body = encode(&super::HeartbeatRequest::Tell(errand.clone()));
-        let answer: Bytes = self.cluster.call(node, METHOD, body, PATIENCE).await?;
-        serde_json::from_slice(&answer).map_err(|error| CallError::Refused {
+    async fn send_from(
+        &self,
+        node: NodeId,
+        request: &WarningRequest,
+    ) -> Result<Outcome, CallError> {
+        let body = encode(&super::HeartbeatRequest::Tell(request.clone()));
+        let response: Bytes = self.cluster.call(node, METHOD, body, SEND_TIMEOUT).await?;
+        serde_json::from_slice(&response).map_err(|error| CallError::Refused {
             to: node,
             method: METHOD.to_owned(),
             message: error.to_string(),
@@ -217,15 +223,15 @@ impl WarningSender {
     }
 
     /// Sends it from this node.
-    pub(super) async fn run(&self, errand: &WarningRequest) -> Outcome {
-        match timeout(PATIENCE, self.send(errand)).await {
+    pub(super) async fn run(&self, request: &WarningRequest) -> Outcome {
+        match timeout(SEND_TIMEOUT, self.send(request)).await {
             Ok(outcome) => outcome,
             Err(_) => Outcome::with_cause(Class::Unknown, Cause::NoAnswer, ""),
         }
     }
 
-    async fn send(&self, errand: &WarningRequest) -> Outcome {
-        let WarningRequest { notice, number, id, channel: name, to } = errand;
+    async fn send(&self, request: &WarningRequest) -> Outcome {
+        let WarningRequest { notice, number, id, channel: name, to } = request;
         let state = self.cluster.state();
         let settings =
             |why: String| Outcome::new(Class::Rejected, why.as_str()).because(Cause::Settings, why);
@@ -234,20 +240,20 @@ impl WarningSender {
             Err(error) => return settings(error.to_string()),
         };
         let kind = channel.kind().to_owned();
-        let way =
+        let destination =
             Destination { channel: name.clone(), kind, to: to.clone(), ..Destination::default() };
-        let episode = notice.episode(*number, updates::speaks(&state, name));
-        let mut delivery = way.delivery("", vec![episode.item()], UnixMs(now_unix_ms()));
+        let episode = notice.episode(*number, updates::language_of(&state, name));
+        let mut delivery = destination.delivery("", vec![episode.item()], UnixMs(now_unix_ms()));
         (delivery.id, delivery.about) = (*id, notice.kind());
-        let said = compose(&delivery, std::slice::from_ref(&episode), &state.meta.name);
-        let Some(mut message) = said else { return settings("there is nothing to say".into()) };
-        // Whom it is for is said in the headline.
+        let composed = compose(&delivery, std::slice::from_ref(&episode), &state.meta.name);
+        let Some(mut message) = composed else { return settings("there is nothing to say".into()) };
+        // The headline shows the receiver.
         message.data.receiver.clone_from(name);
         channel.send(&message).await
     }
 
-    /// What became of it; without quorum the logs have to do.
-    async fn keep(&self, notice: &Notice, number: u32, deliveries: &[Delivery]) {
+    /// Stores the episode and the receipts. Without quorum, only the log has them.
+    async fn record(&self, notice: &Notice, number: u32, deliveries: &[Delivery]) {
         let episode = notice.episode(number, Language::En);
         let mut changes =
             vec![Change::PutRow(Space::Episode, episode_key(episode.item()), encode(&episode))];
@@ -271,11 +277,11 @@ impl WarningSender {
     }
 }
 
-fn is_taken(delivery: &Delivery) -> bool {
+fn is_accepted(delivery: &Delivery) -> bool {
     delivery.last_outcome().is_some_and(|outcome| outcome.class.is_success())
 }
 
-/// Nothing was sent, and another node may come further.
+/// Whether nothing was sent because of the network, so that another node may succeed.
 fn is_out_of_reach(delivery: &Delivery) -> bool {
     let cause = delivery.last_outcome().and_then(|outcome| outcome.cause);
     matches!(cause, Some(Cause::NoName | Cause::NoConnection))

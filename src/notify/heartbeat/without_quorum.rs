@@ -1,10 +1,10 @@
-//! The look of a node that reaches too few of the others: it says so itself, since they cannot know what
-//! it still sees. Of nodes that reach each other the one with the lowest number speaks; two that are cut
-//! off from each other may both do so.
+//! The periodic check of a node without quorum. It sends a warning itself, because the others cannot know what it
+//! still sees. Among nodes that reach each other, the one with the lowest id sends. Two that are cut off from each
+//! other may both send.
 //!
-//! Where the rule that came with Watchkeep tells the same from here, nothing is added to it.
+//! No warning is sent if the built-in rule already reports the same from this node.
 
-use super::{PATIENCE as ANSWER, Watch, probe, trouble::Trouble, warn::Notice};
+use super::{RPC_TIMEOUT, Watch, probe, trouble::Trouble, warn::Notice};
 use crate::{
     audience::recipients,
     local::reachability::{self, Reach},
@@ -21,46 +21,48 @@ use watchkeep_model::{
 };
 use watchkeep_render::{Placement, routing};
 
-/// The rule that tells of it.
+/// The built-in rule that reports it.
 const RULE: &str = "WatchkeepNoQuorum";
-/// So many looks must have found a way out: what waits for an answer while a cable is plugged in
-/// again gets through before the other nodes are heard.
-const LOOKS: u8 = 2;
+/// This many checks in a row must reach a channel. When a cable is plugged back in, a waiting connection succeeds
+/// before the other nodes are heard from.
+const REQUIRED_CHECKS: u8 = 2;
 
-/// What is remembered from one look to the next.
+/// State kept between checks.
 #[derive(Debug, Default)]
 pub(crate) struct Memory {
-    /// Looks in a row that have found a way out.
-    ways_out: u8,
-    /// What people were told.
-    told: Option<Notice>,
+    /// Checks in a row that have reached a channel.
+    n_reached: u8,
+    /// The warning that was sent.
+    sent: Option<Notice>,
 }
 
 impl Watch {
-    /// One look; there has been no quorum for as long as `lost` says.
-    pub(super) async fn look_alone(&self, memory: &mut Memory, lost: Option<Duration>) {
+    /// Runs one check. `lost` is how long the quorum has been lost.
+    pub(super) async fn check_without_quorum(&self, memory: &mut Memory, lost: Option<Duration>) {
         let Some(lost) = lost else {
-            memory.ways_out = 0;
-            if let Some(told) = memory.told.take() {
-                let over = Notice { over: Some(UnixMs(now_unix_ms())), ..told };
-                self.heartbeat.teller.tell(&over).await;
+            memory.n_reached = 0;
+            if let Some(sent) = memory.sent.take() {
+                let over = Notice { over: Some(UnixMs(now_unix_ms())), ..sent };
+                self.heartbeat.sender.send_notice(&over).await;
             }
             return;
         };
         let state = self.cluster.state();
         let me = self.cluster.node();
-        if lost < Timings::get().quorum_lost || memory.told.is_some() || is_told_by_rule(&state, me)
+        if lost < Timings::get().quorum_lost
+            || memory.sent.is_some()
+            || is_reported_by_rule(&state, me)
         {
             return;
         }
         let missing = self.missing(&state).await;
-        let speaks = state.members.keys().find(|node| !missing.contains(node));
-        if missing.is_empty() || speaks != Some(&me) || !self.has_way_out(&state).await {
-            memory.ways_out = 0;
+        let sender = state.members.keys().find(|node| !missing.contains(node));
+        if missing.is_empty() || sender != Some(&me) || !self.reaches_a_channel(&state).await {
+            memory.n_reached = 0;
             return;
         }
-        memory.ways_out += 1;
-        if memory.ways_out < LOOKS {
+        memory.n_reached += 1;
+        if memory.n_reached < REQUIRED_CHECKS {
             return;
         }
         let name = |node: &NodeId| {
@@ -69,35 +71,35 @@ impl Watch {
         let trouble = Trouble::Nodes { from: name(&me), to: missing.iter().map(name).collect() };
         let notice = Notice { trouble, since: UnixMs(now_unix_ms()), over: None };
         tracing::error!("this node reaches too few of the others");
-        if self.heartbeat.teller.tell(&notice).await > 0 {
-            memory.told = Some(notice);
+        if self.heartbeat.sender.send_notice(&notice).await > 0 {
+            memory.sent = Some(notice);
         }
-        memory.ways_out = 0;
+        memory.n_reached = 0;
     }
 
     /// Members that do not answer.
     async fn missing(&self, state: &DeclaredState) -> BTreeSet<NodeId> {
         let me = self.cluster.node();
         let others = state.members.keys().filter(|node| **node != me);
-        let asked = others.map(|node| async move {
-            let asked = self.cluster.call(*node, reachability::METHOD, Bytes::new(), ANSWER);
-            let answer = asked.await;
+        let call = others.map(|node| async move {
+            let call = self.cluster.call(*node, reachability::METHOD, Bytes::new(), RPC_TIMEOUT);
+            let response = call.await;
             let is_silent =
-                matches!(answer, Err(CallError::Unreachable { .. } | CallError::Timeout { .. }));
+                matches!(response, Err(CallError::Unreachable { .. } | CallError::Timeout { .. }));
             is_silent.then_some(*node)
         });
-        join_all(asked).await.into_iter().flatten().collect()
+        join_all(call).await.into_iter().flatten().collect()
     }
 
-    async fn has_way_out(&self, state: &DeclaredState) -> bool {
-        let ends = probe::ends(state, &self.secrets, &probe::used(state));
-        let looked = probe::look(state, &self.lookup, ends).await;
-        looked.values().any(|(_, reach)| *reach == Reach::Open)
+    async fn reaches_a_channel(&self, state: &DeclaredState) -> bool {
+        let endpoints = probe::endpoints(state, &self.secrets, &probe::used(state));
+        let results = probe::run(state, &self.lookup, endpoints).await;
+        results.values().any(|(_, reach)| *reach == Reach::Open)
     }
 }
 
 /// Whether a Prometheus on this node has the rule, and its alert would lead to somebody.
-fn is_told_by_rule(state: &DeclaredState, me: NodeId) -> bool {
+fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
     if Placement::of(state).on(me).next().is_none() {
         return false;
     }
@@ -112,7 +114,7 @@ fn is_told_by_rule(state: &DeclaredState, me: NodeId) -> bool {
         labels.insert("alertname".to_owned(), RULE.to_owned());
         let paths = matching.paths(&labels);
         let mut receivers = paths.iter().filter_map(|path| path.last()?.receiver.as_deref());
-        receivers.any(|receiver| !recipients::ways(state, receiver, now).is_empty())
+        receivers.any(|receiver| !recipients::destinations(state, receiver, now).is_empty())
     };
     groups.any(|group| {
         let is_it = |rule: &&Rule| rule.alert.as_deref() == Some(RULE) && !rule.disabled;
@@ -127,7 +129,7 @@ mod tests {
     use watchkeep_model::fixture::Declared;
 
     #[test]
-    fn the_rule_tells_where_it_runs_and_leads_to_somebody() {
+    fn the_rule_reports_only_where_it_runs_and_has_a_receiver() {
         let mut declared = Declared::new();
         declared.members(3);
         let state = declared.state();
@@ -138,14 +140,14 @@ mod tests {
                    "labels": {"severity": "critical"}}]})
         };
         declared.put(Kind::RuleGroup, "watchkeep", rule(false));
-        assert!(!is_told_by_rule(&declared.state(), with[0]), "there is no default receiver");
+        assert!(!is_reported_by_rule(&declared.state(), with[0]), "there is no default receiver");
         declared.put(Kind::Channel, "chat", json!({"type": "webhook", "url": "http://x/y"}));
         declared.put(Kind::Receiver, "ops", json!({"channels": ["chat"]}));
         let settings = json!({"alertmanager": {"default_receiver": "ops"}});
         declared.put(Kind::Settings, "default", settings);
-        assert!(is_told_by_rule(&declared.state(), with[0]));
-        assert!(!is_told_by_rule(&declared.state(), without));
+        assert!(is_reported_by_rule(&declared.state(), with[0]));
+        assert!(!is_reported_by_rule(&declared.state(), without));
         declared.put(Kind::RuleGroup, "watchkeep", rule(true));
-        assert!(!is_told_by_rule(&declared.state(), with[0]));
+        assert!(!is_reported_by_rule(&declared.state(), with[0]));
     }
 }

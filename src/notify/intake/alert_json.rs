@@ -9,7 +9,7 @@ use watchkeep_render::thresholds::link;
 /// Our clock and the sender's may differ by this much before it is noted.
 const SKEW_MS: u64 = 60_000;
 
-/// Name given to an alert that is none.
+/// The name given to an element that is not a valid alert.
 pub(crate) const UNREADABLE: &str = "UnreadableAlert";
 
 /// Normalises one element of `alerts`. Never fails: what could not be read is named in `flags`.
@@ -81,7 +81,7 @@ fn fingerprint(
         None => {}
     }
     if labels.get("alertname").is_some_and(|name| name == UNREADABLE) {
-        // Unreadable ones are told apart by what they said.
+        // Unreadable alerts are distinguished by their content.
         let both = labels.iter().chain(annotations).map(|(k, v)| (k.clone(), v.clone()));
         return Fingerprint::of(&both.collect());
     }

@@ -73,7 +73,7 @@ impl Default for Budget {
 
 impl Budget {
     /// Reads all of it. Of one that is too large the rest is read and thrown away up to the same
-    /// size again, so that the sender hears the answer instead of a broken connection.
+    /// size again, so that the sender gets the response instead of a broken connection.
     pub(crate) async fn read(&self, inbound: &mut Inbound) -> Result<Body, BodyError> {
         let mut sink = Sink::new(inbound.encoding.as_deref(), self.clone())?;
         let mut n_wire = 0usize;

@@ -1,5 +1,5 @@
-//! The way of incoming alerts from a node to the leader. A call costs both sides the same however little it says, so
-//! what comes while others are on their way goes together: the busier it is, the more in one.
+//! Forwards incoming alerts to the leader. A call has a fixed cost, so submissions that arrive while others are in
+//! flight are batched. Under load the batches grow.
 
 use crate::{
     cluster::Cluster,
@@ -19,33 +19,33 @@ use watchkeep_model::{
 };
 
 /// One submission; answered once it is committed.
-const ALONE: &str = "notify/intake";
+const SINGLE_METHOD: &str = "notify/intake";
 /// Several, with an [`ForwardResponse`] for each.
-const TOGETHER: &str = "notify/intake-together";
-/// Answer to [`ALONE`] of a leader that has too much to do.
+const BATCH_METHOD: &str = "notify/intake-together";
+/// Answer to [`SINGLE_METHOD`] of a leader that has too much to do.
 const OVERLOADED: &[u8] = b"overloaded";
-/// Submissions that wait; beyond that callers are told to come back.
-const WAITING: usize = 1024;
-/// While calls are under way the next one waits so long for more to say.
+/// Queue capacity. Beyond it, callers get `Overloaded`.
+const QUEUE_CAPACITY: usize = 1024;
+/// While calls are in flight, the next one waits this long to collect more submissions.
 const GATHER: Duration = Duration::from_millis(1);
-/// A call grows no further than this.
-const BYTES: usize = 1 << 20;
+/// A batch stops growing at this size.
+const BATCH_BYTES: usize = 1 << 20;
 
-/// What became of one of several submissions.
+/// The result of one submission in a batch.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum ForwardResponse {
     /// It is committed.
     Stored,
-    /// It has to come by itself. Only from a leader of 0.3.0 or earlier.
+    /// It must be sent again on its own. Only from a leader of 0.3.0 or earlier.
     Alone,
-    /// Nothing: there is too much to do.
+    /// Not stored: the leader is overloaded.
     Overloaded,
-    /// Nothing, as far as known; the reason.
+    /// Not stored, as far as known, for this reason.
     Failed(String),
 }
 
-struct Waiting {
+struct PendingSubmission {
     /// JSON of a [`Submission`].
     body: Bytes,
     done: oneshot::Sender<Result<(), SubmitError>>,
@@ -53,25 +53,25 @@ struct Waiting {
 
 /// The sending side. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct ToLeader(mpsc::Sender<Waiting>);
+pub(crate) struct ToLeader(mpsc::Sender<PendingSubmission>);
 
 impl ToLeader {
     /// Must be called within a runtime; ends when all clones are gone. No call takes longer than `limit`.
     pub(crate) fn new(cluster: Arc<dyn Cluster>, limit: Duration) -> Self {
-        let (lane, inbox) = mpsc::channel(WAITING);
+        let (lane, inbox) = mpsc::channel(QUEUE_CAPACITY);
         tokio::spawn(run(Arc::new(Link { cluster, limit }), inbox));
         Self(lane)
     }
 
-    /// Returns once the leader has it committed. Cancel safe: what has left is taken all the same, or nothing of it.
+    /// Returns once the leader has committed it. If cancelled, it is still stored entirely or not at all.
     pub(crate) async fn submit(&self, submission: &Submission) -> Result<(), SubmitError> {
         let body = serde_json::to_vec(submission).map_err(unavailable)?.into();
-        let (done, answer) = oneshot::channel();
-        self.0.try_send(Waiting { body, done }).map_err(|error| match error {
+        let (done, response) = oneshot::channel();
+        self.0.try_send(PendingSubmission { body, done }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => SubmitError::Overloaded,
             mpsc::error::TrySendError::Closed(_) => unavailable("this node is stopping"),
         })?;
-        answer.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
+        response.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
     }
 }
 
@@ -84,15 +84,15 @@ struct Link {
     limit: Duration,
 }
 
-async fn run(link: Arc<Link>, mut inbox: mpsc::Receiver<Waiting>) {
+async fn run(link: Arc<Link>, mut inbox: mpsc::Receiver<PendingSubmission>) {
     // Each call holds a clone while it is under way.
-    let under_way = Arc::new(());
+    let in_flight = Arc::new(());
     while let Some(first) = inbox.recv().await {
-        if Arc::strong_count(&under_way) > 1 {
+        if Arc::strong_count(&in_flight) > 1 {
             tokio::time::sleep(GATHER).await;
         }
         let batch = gather(first, &mut inbox);
-        let (link, held) = (link.clone(), under_way.clone());
+        let (link, held) = (link.clone(), in_flight.clone());
         tokio::spawn(async move {
             link.take(batch).await;
             drop(held);
@@ -101,14 +101,17 @@ async fn run(link: Arc<Link>, mut inbox: mpsc::Receiver<Waiting>) {
 }
 
 /// `first` and what waits behind it; without those whose sender has given up.
-fn gather(first: Waiting, inbox: &mut mpsc::Receiver<Waiting>) -> Vec<Waiting> {
+fn gather(
+    first: PendingSubmission,
+    inbox: &mut mpsc::Receiver<PendingSubmission>,
+) -> Vec<PendingSubmission> {
     let (mut batch, mut bytes, mut next) = (Vec::new(), 0, Some(first));
-    while let Some(waiting) = next.take() {
-        if !waiting.done.is_closed() {
-            bytes += waiting.body.len();
-            batch.push(waiting);
+    while let Some(pending) = next.take() {
+        if !pending.done.is_closed() {
+            bytes += pending.body.len();
+            batch.push(pending);
         }
-        if bytes < BYTES {
+        if bytes < BATCH_BYTES {
             next = inbox.try_recv().ok();
         }
     }
@@ -116,44 +119,44 @@ fn gather(first: Waiting, inbox: &mut mpsc::Receiver<Waiting>) -> Vec<Waiting> {
 }
 
 impl Link {
-    async fn take(&self, mut batch: Vec<Waiting>) {
+    async fn take(&self, mut batch: Vec<PendingSubmission>) {
         if batch.len() > 1 {
-            batch = self.together(batch).await;
+            batch = self.send_batch(batch).await;
         }
-        join_all(batch.into_iter().map(|one| self.alone(one))).await;
+        join_all(batch.into_iter().map(|one| self.send_single(one))).await;
     }
 
-    async fn alone(&self, Waiting { body, done }: Waiting) {
-        let taken = match self.call(ALONE, body).await {
-            Ok(Ok(answer)) if answer.as_ref() == OVERLOADED => Err(SubmitError::Overloaded),
+    async fn send_single(&self, PendingSubmission { body, done }: PendingSubmission) {
+        let result = match self.call(SINGLE_METHOD, body).await {
+            Ok(Ok(response)) if response.as_ref() == OVERLOADED => Err(SubmitError::Overloaded),
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => Err(unavailable(error)),
             Err(error) => Err(error),
         };
-        // Nobody may wait any more.
-        let _ = done.send(taken);
+        // The caller may have given up.
+        let _ = done.send(result);
     }
 
-    /// Gives back those that have to go by themselves.
-    async fn together(&self, batch: Vec<Waiting>) -> Vec<Waiting> {
-        let answers = match self.call(TOGETHER, list(&batch)).await {
-            Ok(Ok(answer)) => {
-                serde_json::from_slice::<Vec<ForwardResponse>>(&answer).map_err(unavailable)
+    /// Sends a batch, and returns the submissions that must be sent singly.
+    async fn send_batch(&self, batch: Vec<PendingSubmission>) -> Vec<PendingSubmission> {
+        let responses = match self.call(BATCH_METHOD, list(&batch)).await {
+            Ok(Ok(response)) => {
+                serde_json::from_slice::<Vec<ForwardResponse>>(&response).map_err(unavailable)
             }
             // An older binary knows no such call.
             Ok(Err(CallError::Refused { .. })) => return batch,
             Ok(Err(error)) => Err(unavailable(error)),
             Err(error) => Err(error),
         };
-        let answers = answers.and_then(|answers| {
-            let is_whole = answers.len() == batch.len();
-            is_whole.then_some(answers).ok_or_else(|| unavailable("the leader left some out"))
+        let responses = responses.and_then(|responses| {
+            let is_whole = responses.len() == batch.len();
+            is_whole.then_some(responses).ok_or_else(|| unavailable("the leader left some out"))
         });
         let mut rest = Vec::new();
-        match answers {
-            Ok(answers) => {
-                for (one, answer) in batch.into_iter().zip(answers) {
-                    let taken = match answer {
+        match responses {
+            Ok(responses) => {
+                for (one, response) in batch.into_iter().zip(responses) {
+                    let result = match response {
                         ForwardResponse::Stored => Ok(()),
                         ForwardResponse::Overloaded => Err(SubmitError::Overloaded),
                         ForwardResponse::Failed(why) => Err(unavailable(why)),
@@ -162,7 +165,7 @@ impl Link {
                             continue;
                         }
                     };
-                    let _ = one.done.send(taken);
+                    let _ = one.done.send(result);
                 }
             }
             Err(error) => {
@@ -174,7 +177,7 @@ impl Link {
         rest
     }
 
-    /// The outer error: there is nobody to call.
+    /// The outer error means that there is no leader to call.
     async fn call(
         &self,
         method: &'static str,
@@ -188,7 +191,7 @@ impl Link {
 }
 
 /// JSON of all their submissions.
-fn list(batch: &[Waiting]) -> Bytes {
+fn list(batch: &[PendingSubmission]) -> Bytes {
     let mut list = Vec::new();
     for one in batch {
         list.push(if list.is_empty() { b'[' } else { b',' });
@@ -220,8 +223,8 @@ impl Service for Forwarded {
         }
         let submitter = self.submitter.clone();
         match method {
-            ALONE => Box::pin(take(submitter, body)),
-            TOGETHER => Box::pin(take_together(submitter, body)),
+            SINGLE_METHOD => Box::pin(take(submitter, body)),
+            BATCH_METHOD => Box::pin(take_batch(submitter, body)),
             _ => refuse("there is no such method"),
         }
     }
@@ -237,17 +240,17 @@ async fn take(submitter: Submitter, body: Bytes) -> Result<Bytes, Refusal> {
     }
 }
 
-async fn take_together(submitter: Submitter, body: Bytes) -> Result<Bytes, Refusal> {
+async fn take_batch(submitter: Submitter, body: Bytes) -> Result<Bytes, Refusal> {
     let all: Vec<Submission> = serde_json::from_slice(&body)
         .map_err(|error| Refusal(format!("no submissions: {error}")))?;
-    let taken = join_all(all.into_iter().map(|one| submitter.submit(one))).await;
-    let answers = taken.into_iter().map(|taken| match taken {
+    let result = join_all(all.into_iter().map(|one| submitter.submit(one))).await;
+    let responses = result.into_iter().map(|result| match result {
         Ok(()) => ForwardResponse::Stored,
         Err(SubmitError::Overloaded) => ForwardResponse::Overloaded,
         Err(SubmitError::Unavailable(why)) => ForwardResponse::Failed(why),
     });
-    let answers = serde_json::to_vec(&answers.collect::<Vec<_>>());
-    answers.map(Bytes::from).map_err(|error| Refusal(error.to_string()))
+    let responses = serde_json::to_vec(&responses.collect::<Vec<_>>());
+    responses.map(Bytes::from).map_err(|error| Refusal(error.to_string()))
 }
 
 #[cfg(test)]
@@ -260,7 +263,7 @@ mod tests {
     use std::sync::Mutex;
     use watchkeep_demo::inbox::Inbox;
 
-    /// Notes which calls come, and may know no more than an older binary.
+    /// Records the calls, and can act like an older binary.
     struct Watched {
         service: Arc<dyn Service>,
         calls: Arc<Mutex<Vec<String>>>,
@@ -275,7 +278,7 @@ mod tests {
             body: Bytes,
         ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
             self.calls.lock().unwrap().push(method.to_owned());
-            if self.is_old && method == TOGETHER {
+            if self.is_old && method == BATCH_METHOD {
                 return Box::pin(async { Err(Refusal("there is no such method".to_owned())) });
             }
             self.service.handle(from, method, body)
@@ -283,7 +286,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_comes_at_the_same_time_goes_to_the_leader_in_few_calls_and_is_told() {
+    async fn concurrent_webhooks_are_forwarded_in_few_calls_and_sent() {
         const N: u64 = 40;
         for is_old in [false, true] {
             let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
@@ -295,15 +298,15 @@ mod tests {
             let watched = Watched { service, calls: calls.clone(), is_old };
             shared.services.lock().unwrap().insert(NodeId(1), Arc::new(watched));
             let names: Vec<String> = (0..N).map(|n| format!("A{n}")).collect();
-            for (status, n_told) in [("firing", N), ("resolved", 2 * N)] {
+            for (status, n_messages) in [("firing", N), ("resolved", 2 * N)] {
                 let follower = &nodes[1];
                 let post = |name| async move { follower.post(&[(name, status, 1_000)], "").await };
-                let answers = join_all(names.iter().map(|name| post(name.as_str()))).await;
-                assert!(answers.iter().all(|status| *status == 200), "{answers:?}");
-                within("all messages", inbox.arrived(n_told)).await;
+                let responses = join_all(names.iter().map(|name| post(name.as_str()))).await;
+                assert!(responses.iter().all(|status| *status == 200), "{responses:?}");
+                within("all messages", inbox.arrived(n_messages)).await;
                 let calls = std::mem::take(&mut *calls.lock().unwrap());
-                let n_alone = calls.iter().filter(|method| *method == ALONE).count();
-                assert!(calls.iter().any(|method| method == TOGETHER), "{calls:?}");
+                let n_alone = calls.iter().filter(|method| *method == SINGLE_METHOD).count();
+                assert!(calls.iter().any(|method| method == BATCH_METHOD), "{calls:?}");
                 if !is_old {
                     assert!(n_alone < 10, "{calls:?}");
                 }

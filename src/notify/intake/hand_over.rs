@@ -1,4 +1,4 @@
-//! The way back to the cluster: every spooled webhook is handed to the leader together with what was told of it.
+//! Once quorum is back, hands every spooled webhook to the leader, with the notifications that were sent for it.
 //! Handing one over twice changes nothing, so a crash in between does no harm.
 
 use super::Intake;
@@ -60,7 +60,7 @@ impl Task for SpoolHandOver {
 
 /// Hands every entry to the leader, in order.
 async fn hand_over(local: &Arc<Local>, intake: &Intake) -> Result<(), String> {
-    // What the local sender has not begun by now it cannot begin any more.
+    // Fence off the local sender, so that it starts no more attempts.
     let fence = Change::PutRow(Space::Lease, Bytes::from_static(LEASE), Bytes::new());
     let fenced = local.spool.clone().apply(Vec::new(), vec![fence]).await;
     fenced.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
@@ -71,7 +71,7 @@ async fn hand_over(local: &Arc<Local>, intake: &Intake) -> Result<(), String> {
         .map_err(|error| error.to_string())?
         .ok_or("something is still being sent")?;
     let count = entries.len();
-    // Also after a cut so short that nothing else tells of it.
+    // Mark it even after a cut so short that nothing else has noticed.
     let doubt = Doubt::of(local.main.node());
     for (number, entry, mut submission) in entries {
         submission.doubt = Some(doubt);
@@ -88,7 +88,7 @@ async fn hand_over(local: &Arc<Local>, intake: &Intake) -> Result<(), String> {
 
 type Prepared = Vec<(u64, Entry, Submission)>;
 
-/// All entries with what was told of them; `None` while an attempt is under way.
+/// All entries, with the notifications sent for them; `None` while an attempt is in progress.
 fn prepared(spool: &Spool) -> Result<Option<Prepared>, StoreError> {
     let now = UnixMs(now_unix_ms());
     let entries = spool.entries()?;
@@ -107,11 +107,11 @@ fn prepared(spool: &Spool) -> Result<Option<Prepared>, StoreError> {
             }
         }
     }
-    let with_told = |(number, entry): (u64, Entry)| {
-        let submission = told(&entry, &outcomes);
+    let prepare = |(number, entry): (u64, Entry)| {
+        let submission = with_notifications(&entry, &outcomes);
         (number, entry, submission)
     };
-    let mut prepared: Prepared = entries.into_iter().map(with_told).collect();
+    let mut prepared: Prepared = entries.into_iter().map(prepare).collect();
     add_later_ends(&mut prepared);
     Ok(Some(prepared))
 }
@@ -127,22 +127,22 @@ fn add_later_ends(prepared: &mut Prepared) {
             firing.into_iter().map(|alert| ends.get(&key(alert)).cloned().unwrap_or_default());
         let for_all = later.reduce(|a, b| &a & &b).filter(|_| resolved.is_empty());
         for alert in resolved {
-            let sent = submission.told.iter().filter(|it| it.status == Status::Resolved);
+            let sent = submission.notified.iter().filter(|it| it.status == Status::Resolved);
             ends.entry(key(alert)).or_default().extend(sent.cloned());
         }
-        submission.told.extend(for_all.into_iter().flatten());
+        submission.notified.extend(for_all.into_iter().flatten());
     }
 }
 
-fn told(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -> Submission {
+fn with_notifications(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -> Submission {
     let mut submission = entry.submission.clone();
     for receipt in entry.deliveries.iter().filter_map(|id| outcomes.get(id)) {
-        if was_told(receipt, outcomes) {
+        if was_delivered(receipt, outcomes) {
             let status = match receipt.about {
                 NotificationKind::Firing | NotificationKind::Repeat => Status::Firing,
                 NotificationKind::Resolved => Status::Resolved,
             };
-            submission.told.insert(NotifiedLocally {
+            submission.notified.insert(NotifiedLocally {
                 channel: receipt.channel.clone(),
                 to: receipt.to.clone(),
                 status,
@@ -154,7 +154,7 @@ fn told(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -> Submission {
 }
 
 /// It was delivered, or the delivery it was merged into was.
-fn was_told(receipt: &Receipt, outcomes: &BTreeMap<DeliveryId, Receipt>) -> bool {
+fn was_delivered(receipt: &Receipt, outcomes: &BTreeMap<DeliveryId, Receipt>) -> bool {
     let mut receipt = receipt;
     // Merging goes from later to earlier or the other way, but never in a circle; bounded anyway.
     for _ in 0..100 {

@@ -34,7 +34,7 @@ use watchkeep_model::{UnixMs, firing::CatchUp, rpc::Service};
 /// Bodies above this are refused with 413.
 pub const MAX_BODY_BYTES: usize = 64 << 20;
 /// Wait before another try while the hold lasts.
-const AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// What to answer the sender.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,13 +81,13 @@ impl Intake {
         IntakeResponse { status, text: format!("{error}\n") }
     }
 
-    /// Takes the heartbeats of the own Alertmanager, which end here.
-    pub async fn hear(&self, mut inbound: Inbound) -> IntakeResponse {
-        let heard = match self.budget.read(&mut inbound).await {
-            Ok(body) => self.heartbeat.hear(&body.bytes).map_err(|error| error.to_string()),
+    /// Receives the heartbeats of this node's Alertmanager.
+    pub async fn receive_heartbeat(&self, mut inbound: Inbound) -> IntakeResponse {
+        let result = match self.budget.read(&mut inbound).await {
+            Ok(body) => self.heartbeat.receive(&body.bytes).map_err(|error| error.to_string()),
             Err(error) => Err(error.to_string()),
         };
-        match heard {
+        match result {
             Ok(()) => IntakeResponse { status: 200, text: "ok\n".to_owned() },
             Err(error) => {
                 tracing::warn!(error, "a heartbeat cannot be read");
@@ -128,7 +128,7 @@ impl Intake {
         let mut until = Instant::now() + self.hold;
         let mut answered = IntakeResult::Committed;
         for part in split(receiver, webhook, received) {
-            match self.keep(part, until).await {
+            match self.store(part, until).await {
                 // A cluster that commits has a quorum, however long a large webhook takes.
                 Ok(IntakeResult::Committed) => until = Instant::now() + self.hold,
                 Ok(other) => answered = other,
@@ -138,8 +138,8 @@ impl Intake {
         (answered, "ok".to_owned())
     }
 
-    /// Makes one part durable, somewhere.
-    async fn keep(&self, part: Submission, until: Instant) -> Result<IntakeResult, SubmitError> {
+    /// Makes one part durable, in the cluster or else in the spool.
+    async fn store(&self, part: Submission, until: Instant) -> Result<IntakeResult, SubmitError> {
         loop {
             let lost = self.cluster.quorum_lost_for().unwrap_or_default();
             let left = self.hold.saturating_sub(lost);
@@ -157,7 +157,7 @@ impl Intake {
                 Ok(Err(SubmitError::Overloaded)) => return Err(SubmitError::Overloaded),
                 Ok(Err(error)) => {
                     tracing::debug!(%error, "alerts not committed yet");
-                    tokio::time::sleep(AGAIN.min(left)).await;
+                    tokio::time::sleep(RETRY_INTERVAL.min(left)).await;
                 }
                 Err(_) => {}
             }

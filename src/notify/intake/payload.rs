@@ -58,7 +58,7 @@ pub fn parse(body: &[u8], received: UnixMs) -> Result<Webhook, PayloadError> {
     }
 }
 
-/// The parser's message without the value it stumbled over, which may be anybody's.
+/// The parser's message without the offending value, which may be confidential.
 fn short(error: &serde_json::Error) -> String {
     use serde_json::error::Category;
     let what = match error.classify() {

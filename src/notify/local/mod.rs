@@ -28,10 +28,10 @@ use watchkeep_store::{
 
 /// How often quorum is looked at.
 pub(super) const TICK: Duration = Duration::from_millis(200);
-/// A channel that was in reach is taken to be so for this long.
-const REACHED: Duration = Duration::from_secs(10);
-/// A node that sees enough of the others waits for quorum this many times as long as one that does not.
-const PATIENT: u32 = 6;
+/// How long a successful reachability check is cached.
+const REACHED_TTL: Duration = Duration::from_secs(10);
+/// A node that reaches a majority of the others waits this many times longer for the quorum to return.
+const MAJORITY_WAIT_FACTOR: u32 = 6;
 
 /// Rows of the spool, and below them the episodes of the cluster as last applied here.
 pub(super) struct Overlay<'a> {
@@ -66,7 +66,7 @@ impl Rows for Overlay<'_> {
     }
 }
 
-/// [`Overlay`] as a cluster of one that leads while it is told to.
+/// [`Overlay`] as a one-node cluster, which leads while [`Local::lead`] says so.
 pub(super) struct Local {
     pub(super) spool: Arc<Spool>,
     pub(super) main: Arc<dyn Cluster>,
@@ -104,7 +104,7 @@ impl Local {
         let mut open_since = None;
         while self.leads() {
             let at = self.reached().get(channel).copied();
-            if at.is_some_and(|at| at.elapsed() < REACHED) {
+            if at.is_some_and(|at| at.elapsed() < REACHED_TTL) {
                 return true;
             }
             if !reachability::is_open(&self.main.state(), &self.lookup, &self.secrets, channel)
@@ -118,8 +118,8 @@ impl Local {
             let mut leadership = self.leadership.subscribe();
             let quorum = leadership.wait_for(|now| !now.is_leader);
             if tokio::time::timeout(self.hold, quorum).await.is_err()
-                && (open_since.elapsed() >= self.hold * PATIENT
-                    || !reachability::others_are_there(&*self.main).await)
+                && (open_since.elapsed() >= self.hold * MAJORITY_WAIT_FACTOR
+                    || !reachability::reaches_majority(&*self.main).await)
             {
                 self.reached().insert(channel.to_owned(), Instant::now());
             }
@@ -173,7 +173,7 @@ impl Cluster for Local {
         self.main.state()
     }
 
-    fn below(&self) -> Option<&dyn Rows> {
+    fn without_quorum(&self) -> Option<&dyn Rows> {
         Some(&*self.main)
     }
 
@@ -199,7 +199,7 @@ impl Cluster for Local {
         self.spool.watch_rows(space)
     }
 
-    fn may_tell<'a>(&'a self, channel: &'a str) -> BoxFuture<'a, bool> {
+    fn may_send<'a>(&'a self, channel: &'a str) -> BoxFuture<'a, bool> {
         Box::pin(self.reaches(channel))
     }
 

@@ -1,8 +1,7 @@
-//! Whether a node without quorum reaches a channel by a way of its own. What it sees is what a
-//! machine sees that was cut off. When its cable is plugged in again, an attempt that has waited
-//! for an answer gets through before Raft is heard; so a channel is first seen to answer, and then
-//! told only if there is still no quorum a while later, and none to be expected: the other nodes may
-//! answer seconds before the leader has found this one again.
+//! Whether a node without quorum can reach a channel. Its alerts may only reflect its own isolation. When its cable
+//! is plugged back in, a waiting attempt would get through before Raft recovers. So the node first checks that the
+//! channel accepts connections, and sends only if a while later there is still no quorum and none is expected. The
+//! other nodes may respond seconds before the leader has found this one again.
 
 use crate::cluster::Cluster;
 use bytes::Bytes;
@@ -21,26 +20,27 @@ use watchkeep_model::{
     spec::{Channel, channel::Endpoint},
 };
 
-/// One try to connect.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// Answered with nothing. An older binary refuses it, which is an answer, too.
+/// Timeout for one connection attempt.
+const TIMEOUT: Duration = Duration::from_secs(2);
+/// An RPC with an empty response. An older binary refuses it, which also shows that it is reachable.
 pub(crate) const METHOD: &str = "notify/here";
 
 /// Whether so many of the others answer that there should be a quorum in a moment.
-pub(crate) async fn others_are_there(cluster: &dyn Cluster) -> bool {
+pub(crate) async fn reaches_majority(cluster: &dyn Cluster) -> bool {
     let (state, me) = (cluster.state(), cluster.node());
     let others = state.members.keys().filter(|node| **node != me);
-    let answers = others.map(|node| cluster.call(*node, METHOD, Bytes::new(), PATIENCE));
-    let answered = |answer: &Result<Bytes, CallError>| {
-        !matches!(answer, Err(CallError::Unreachable { .. } | CallError::Timeout { .. }))
+    let calls = others.map(|node| cluster.call(*node, METHOD, Bytes::new(), TIMEOUT));
+    let has_responded = |response: &Result<Bytes, CallError>| {
+        !matches!(response, Err(CallError::Unreachable { .. } | CallError::Timeout { .. }))
     };
-    let there = join_all(answers).await.iter().filter(|answer| answered(answer)).count();
-    there > 0 && 2 * (there + 1) > state.members.len()
+    let n_responding =
+        join_all(calls).await.iter().filter(|response| has_responded(response)).count();
+    n_responding > 0 && 2 * (n_responding + 1) > state.members.len()
 }
 
-/// Whether anybody takes a connection where the channel leads; nothing is sent. A channel that
-/// cannot be read counts as open: sending will say what is wrong with it. Of one that answers nothing nobody
-/// knows: what it is to be told waits for the others.
+/// Whether the channel's endpoint accepts a connection. Nothing is sent. An invalid channel counts as open, so that
+/// the attempt reports its error. An endpoint that never responds (UDP) cannot be checked and counts as closed, so
+/// its messages wait for the quorum.
 pub(crate) async fn is_open(
     state: &DeclaredState,
     lookup: &Lookup,
@@ -59,14 +59,14 @@ pub(crate) async fn is_open(
     reach(&guard, lookup, &host, port).await == Reach::Open
 }
 
-/// How far one comes.
+/// The result of a connection attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reach {
-    /// Somebody takes the connection.
+    /// The connection was accepted.
     Open,
     /// The name has no address.
     NoName,
-    /// Nobody takes it.
+    /// The connection was not accepted.
     Closed,
 }
 
@@ -74,18 +74,18 @@ pub(crate) enum Reach {
 pub(crate) async fn reach(guard: &Guard, lookup: &Lookup, host: &str, port: u16) -> Reach {
     let addresses = match literal(host) {
         Some(address) => vec![address],
-        None => match timeout(PATIENCE, lookup(host.to_owned())).await {
+        None => match timeout(TIMEOUT, lookup(host.to_owned())).await {
             Ok(Ok(found)) => found,
             Ok(Err(_)) | Err(_) => return Reach::NoName,
         },
     };
     for address in addresses {
         let to = SocketAddr::new(address, port);
-        // Refused for good: sending will say so.
+        // The guard forbids it, and the attempt to send will report that.
         if guard.check(to).is_err() {
             return Reach::Open;
         }
-        if matches!(timeout(PATIENCE, TcpStream::connect(to)).await, Ok(Ok(_))) {
+        if matches!(timeout(TIMEOUT, TcpStream::connect(to)).await, Ok(Ok(_))) {
             return Reach::Open;
         }
     }

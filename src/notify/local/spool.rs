@@ -1,4 +1,4 @@
-//! The spool of a node without quorum: alerts it has answered for, and the queue it delivers
+//! The spool of a node without quorum: alerts it has acknowledged, and the queue it delivers
 //! them from, in one redb file of its own. Every write is synced before it returns.
 //!
 //! The rows are those of the store (episodes, deliveries, receipts), so the same code decides
@@ -64,7 +64,7 @@ fn storage(error: impl Display) -> StoreError {
 }
 
 fn open_database(path: &Path) -> Result<Database, redb::Error> {
-    // redb makes its file in several steps: killed amid them it leaves one that never opens.
+    // redb creates its file in several steps. A kill in between leaves one that never opens.
     let make = |new: &Path| Database::create(new).map(drop).map_err(|error| into_io(error.into()));
     atomic_file::create_with(path, 0o600, make)?;
     let database = Database::builder().set_cache_size(CACHE_BYTES).create(path)?;
@@ -198,11 +198,11 @@ impl Spool {
             revision
         };
         transaction.commit().map_err(storage)?;
-        self.tell(&changed);
+        self.notify_watchers(&changed);
         Ok(Ok(revision))
     }
 
-    fn tell(&self, changed: &[(Space, Bytes)]) {
+    fn notify_watchers(&self, changed: &[(Space, Bytes)]) {
         let mut watchers = self.watchers.lock().unwrap_or_else(PoisonError::into_inner);
         watchers.retain(|(space, watcher)| {
             let keys: Vec<_> =

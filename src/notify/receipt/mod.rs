@@ -73,17 +73,17 @@ pub struct Receipt {
     /// When it ended; `None` while pending.
     #[serde(default)]
     pub ended: Option<UnixMs>,
-    /// Whom.
+    /// The receiver's name.
     pub receiver: String,
-    /// Over what; empty when the receiver has no channel.
+    /// The channel's name; empty when the receiver has no channel.
     pub channel: String,
     /// `spec.type` of the channel.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub kind: String,
-    /// Whom of the channel's recipients; empty for channels that have none.
+    /// The recipient; empty for channels that have none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub to: String,
-    /// What was to be told.
+    /// The kind of notification.
     pub about: NotificationKind,
     /// How it ended.
     pub state: State,
@@ -105,10 +105,10 @@ pub struct Receipt {
     /// Delivered by a node without quorum.
     #[serde(default)]
     pub local: bool,
-    /// Somebody tried the channel; no alert was told.
+    /// It was a test message.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub test: bool,
-    /// Who it is for, where a channel reaches them in person, and why others are not told. Level 3.
+    /// The person it is for, if any, and why others on the rotation were not notified. Level 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person: Option<Box<InPerson>>,
 }
@@ -218,12 +218,12 @@ pub struct Page {
     pub next: Option<DeliveryId>,
 }
 
-/// Rows looked at for one page.
+/// The most rows scanned for one page.
 const SCANNED: usize = 5_000;
 /// Episodes of one alert that are shown.
 const EPISODES: usize = 10;
 /// Rows read at once.
-const STRIDE: usize = 256;
+const PAGE_ROWS: usize = 256;
 
 /// Reads receipts and the deliveries still on their way.
 #[derive(Clone)]
@@ -254,8 +254,8 @@ impl Receipts {
         let mut start = before.map_or_else(Vec::new, |id| after(&id.receipt_key()));
         let mut scanned = 0;
         loop {
-            let rows = self.cluster.rows(Space::Receipt, &start, STRIDE)?;
-            let last = rows.len() < STRIDE;
+            let rows = self.cluster.rows(Space::Receipt, &start, PAGE_ROWS)?;
+            let last = rows.len() < PAGE_ROWS;
             for (key, _, bytes) in rows {
                 start = after(&key);
                 scanned += 1;
@@ -306,7 +306,7 @@ impl Receipts {
         }
         let row = self.cluster.row(Space::Delivery, &id.key())?;
         let delivery = row.and_then(|(_, bytes)| decode::<Delivery>(&bytes, "delivery"));
-        delivery.map(|delivery| self.on_its_way(&delivery)).transpose()
+        delivery.map(|delivery| self.pending_receipt(&delivery)).transpose()
     }
 
     /// The latest episodes of an alert, latest first; at most [`EPISODES`].
@@ -326,15 +326,15 @@ impl Receipts {
         let deliveries = rows
             .iter()
             .filter_map(|(_, _, bytes)| decode::<Delivery>(bytes, "delivery"))
-            // A message that is changed has its receipt.
+            // An edit of a sent message already has a receipt.
             .filter(|delivery| delivery.changes.is_none())
             .filter(|delivery| before.is_none_or(|before| delivery.id < before));
-        deliveries.map(|delivery| self.on_its_way(&delivery)).collect()
+        deliveries.map(|delivery| self.pending_receipt(&delivery)).collect()
     }
 
-    fn on_its_way(&self, delivery: &Delivery) -> Result<Receipt, StoreError> {
+    fn pending_receipt(&self, delivery: &Delivery) -> Result<Receipt, StoreError> {
         let episodes = episodes(&*self.cluster, delivery)?;
-        let waits = delivery.person.as_deref().filter(|_| delivery.is_put_off());
+        let waits = delivery.person.as_deref().filter(|_| delivery.is_delayed());
         let waits = waits.and_then(|person| Some((&person.contact, person.quiet_until?)));
         let why = waits.map(|(contact, until)| format!("quiet hours of {contact} until {until}"));
         Ok(Receipt::of(delivery, &episodes, State::Pending, why.unwrap_or_default()))

@@ -1,6 +1,5 @@
-//! What became of the notifications of the last while: counted by project, and whether somebody
-//! was told of an alert at all. One pass over the receipts, newest first, reading of each only what
-//! is counted; whoever shows it keeps the answer for a while.
+//! Counts recent notifications by project, and finds for each alert whether anyone was notified. It makes one pass
+//! over the receipts, newest first, and parses only the fields it counts. Callers cache the result.
 
 use super::{Receipt, State};
 use crate::{
@@ -19,10 +18,10 @@ use watchkeep_store::{StoreError, command::Space};
 /// Receipts that are counted at most; with more, the count begins later.
 const COUNTED: usize = 50_000;
 /// Rows read at once.
-const STRIDE: usize = 512;
+const PAGE_ROWS: usize = 512;
 
-/// Notifications of one project by how they ended. One that tells of several projects' alerts
-/// counts for each of them; tests of a channel and what another message said too do not count.
+/// A project's notifications by outcome. A message with alerts of several projects counts for each. Tests and
+/// merged messages do not count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Sums {
     /// The other side has it, or queued it.
@@ -45,15 +44,15 @@ impl Sums {
     }
 }
 
-/// The best that became of saying that an alert fires; the later the better.
+/// The best outcome of an alert's firing notifications. Later variants are better.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fate {
     /// Nobody got it.
     Failed,
     /// It is on its way.
     Waiting,
-    /// Somebody has it.
-    Told,
+    /// It was delivered.
+    Notified,
 }
 
 /// The count.
@@ -63,7 +62,7 @@ pub struct Tally {
     pub since: UnixMs,
     /// By the label `project`, which is empty for alerts of no project.
     pub by_project: BTreeMap<String, Sums>,
-    /// Of every alert that was told of as firing in that time.
+    /// For every alert with a firing notification in that time.
     pub fates: HashMap<Fingerprint, Fate>,
 }
 
@@ -107,7 +106,7 @@ pub(crate) fn tally(
     }
     let (mut start, mut counted) = (Vec::new(), 0);
     loop {
-        let found = rows.rows(Space::Receipt, &start, STRIDE)?;
+        let found = rows.rows(Space::Receipt, &start, PAGE_ROWS)?;
         let Some((last, ..)) = found.last() else { return Ok(tally) };
         start = after(last);
         for (key, _, bytes) in &found {
@@ -119,7 +118,7 @@ pub(crate) fn tally(
                 return Ok(tally);
             }
             counted += 1;
-            // One that cannot be read is told of where receipts are listed.
+            // An unreadable receipt is logged when receipts are listed.
             if let Ok(row) = serde_json::from_slice::<Row>(bytes) {
                 tally.add(&row);
             }
@@ -138,7 +137,7 @@ impl Tally {
         let (one, fate) = match row.state {
             _ if row.test => return,
             State::Delivered | State::Accepted => {
-                (Sums { delivered: 1, ..Sums::default() }, Fate::Told)
+                (Sums { delivered: 1, ..Sums::default() }, Fate::Notified)
             }
             State::Failed => (Sums { failed: 1, ..Sums::default() }, Fate::Failed),
             State::Pending => (Sums { pending: 1, ..Sums::default() }, Fate::Waiting),
@@ -243,11 +242,11 @@ mod tests {
         let sums = |delivered, failed, pending| Sums { delivered, failed, pending };
         assert_eq!(tally.by_project["shop"], sums(1, 1, 0));
         assert_eq!(tally.by_project["bank"], sums(0, 1, 1));
-        assert_eq!((fate(&tally, A), fate(&tally, B)), (Some(Fate::Told), Some(Fate::Waiting)));
+        assert_eq!((fate(&tally, A), fate(&tally, B)), (Some(Fate::Notified), Some(Fate::Waiting)));
     }
 
     #[test]
-    fn what_is_older_a_test_or_about_the_end_is_not_taken_for_having_told() {
+    fn old_receipts_tests_and_resolutions_do_not_count_as_notified() {
         let mut over = receipt(3_000, "delivered", &[(B, "shop")]);
         over["about"] = "resolved".into();
         let mut test = receipt(3_100, "delivered", &[(B, "shop")]);

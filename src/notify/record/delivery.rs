@@ -45,21 +45,21 @@ pub struct Delivery {
     pub id: DeliveryId,
     /// When the alerts came in.
     pub created: UnixMs,
-    /// Whom.
+    /// The receiver's name.
     pub receiver: String,
-    /// Over what.
+    /// The channel's name.
     pub channel: String,
     /// `spec.type` of the channel when it was queued.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub kind: String,
-    /// Whom of the channel's recipients; empty for channels that have none.
+    /// The recipient; empty for channels that have none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub to: String,
     pub about: NotificationKind,
     /// Labels of Alertmanager's group.
     #[serde(default)]
     pub group_labels: Labels,
-    /// What is told; their content is in the episodes. At most [`MAX_ITEMS`].
+    /// The alerts; their content is in the episodes. At most [`MAX_ITEMS`].
     pub items: Vec<Item>,
     /// Alerts that Alertmanager left out.
     #[serde(default)]
@@ -86,7 +86,7 @@ pub struct Delivery {
     /// Who it is for, where a channel reaches them in person. Level 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person: Option<Box<InPerson>>,
-    /// It tells nobody anew, but changes the message of this name that the service has.
+    /// If set, this delivery edits the service's existing message with this id and sends no new one.
     /// Level 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changes: Option<String>,
@@ -164,7 +164,7 @@ impl Delivery {
 
     /// It waits for the end of a person's quiet hours or a route's muted hours, or comes right after it.
     #[must_use]
-    pub fn is_put_off(&self) -> bool {
+    pub fn is_delayed(&self) -> bool {
         let until = self.person.as_ref().and_then(|person| person.quiet_until);
         let is_muted = self.about == NotificationKind::Resolved && self.next_at > self.created;
         (until.is_some() || is_muted) && self.n_attempts == 0

@@ -71,8 +71,8 @@ pub struct Episode {
     /// Labels and texts as last notified.
     pub alert: Alert,
     /// By receiver.
-    #[serde(default)]
-    pub told: BTreeMap<String, Notified>,
+    #[serde(default, rename = "told")]
+    pub notified: BTreeMap<String, Notified>,
     /// By receiver, the contacts who were notified because they were on call. Level 3.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub people: BTreeMap<String, BTreeSet<String>>,
@@ -88,8 +88,8 @@ impl Episode {
     /// No receiver has been notified of it yet.
     #[must_use]
     pub fn new(span: Span, alert: Alert) -> Self {
-        let (told, people) = (BTreeMap::new(), BTreeMap::new());
-        Self { v: 1, span, alert, told, people, end_reason: None, no_data: false }
+        let (notified, people) = (BTreeMap::new(), BTreeMap::new());
+        Self { v: 1, span, alert, notified, people, end_reason: None, no_data: false }
     }
 
     #[must_use]

@@ -1,4 +1,4 @@
-//! Who looks after an alert: taken by somebody, given to another person, commented, given back.
+//! Who handles an alert: it can be taken, assigned, commented on and released.
 //!
 //! ```text
 //!            take, give                    take over, give
@@ -7,10 +7,10 @@
 //!     └───────────────────────┴────────────────────────────────────┘
 //! ```
 //!
-//! One row an alert, beside its episodes: whoever rewrites those need not know of it. It counts for the
-//! firing during which it was written, told apart by when that began; so alerts of which nobody is told
-//! (silenced, without a route), and which therefore have no episode, can be looked after, too. While
-//! somebody has an alert its repeats are not told ([`is_held`]).
+//! There is one row per alert, separate from its episodes, so that code which rewrites those need not know of it.
+//! The row applies to the firing during which it was written, identified by its start. So alerts without an episode
+//! (silenced, or without a route) can be handled too. While someone holds an alert, its repeats are not sent
+//! ([`is_held`]).
 
 use super::episode::{Episode, Span, latest_episode};
 use crate::cluster::{Rows, after, decode, encode};
@@ -27,10 +27,10 @@ use watchkeep_store::{
 
 /// Longest comment, in characters.
 pub const TEXT_MAX: usize = 2_000;
-/// What was done longest ago goes when a row would be larger.
+/// The oldest actions are dropped when a row would exceed this.
 const ROW_BYTES: usize = 128 << 10;
 /// Rows read at once.
-const STRIDE: usize = 500;
+const PAGE_ROWS: usize = 500;
 
 /// Somebody who does something about an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -94,7 +94,7 @@ pub struct Handling {
     pub done: Vec<ActionRecord>,
 }
 
-/// What somebody wants to do.
+/// A requested action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ActionRequest {
     /// Take it.
@@ -104,18 +104,18 @@ pub enum ActionRequest {
     },
     /// Give it to this person.
     Give(Person),
-    /// Say something.
+    /// Add a comment.
     Comment,
     /// Give it back.
     Release,
 }
 
-/// Somebody's wish.
+/// An action, with who requested it and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Act {
     pub by: Person,
     pub at: UnixMs,
-    pub wish: ActionRequest,
+    pub request: ActionRequest,
     /// A comment; may be empty.
     pub text: String,
 }
@@ -154,7 +154,7 @@ impl Handling {
         let has = |person: &Person| {
             self.holder.as_ref().is_some_and(|holder| holder.person.id == person.id)
         };
-        let (what, to) = match &act.wish {
+        let (what, to) = match &act.request {
             ActionRequest::Take { .. } if has(&act.by) => return Ok(false),
             ActionRequest::Take { over } => {
                 if let (Some(holder), false) = (&self.holder, over) {
@@ -247,24 +247,24 @@ pub fn holder(
     fingerprint: Fingerprint,
     starts_at: UnixMs,
 ) -> Result<Option<Holder>, StoreError> {
-    let Some((_, care)) = read(rows, fingerprint)? else { return Ok(None) };
-    held_at(rows, fingerprint, starts_at, care)
+    let Some((_, handling)) = read(rows, fingerprint)? else { return Ok(None) };
+    held_at(rows, fingerprint, starts_at, handling)
 }
 
 fn held_at(
     rows: &dyn Rows,
     fingerprint: Fingerprint,
     starts_at: UnixMs,
-    care: Handling,
+    handling: Handling,
 ) -> Result<Option<Holder>, StoreError> {
-    if care.holder.is_none() {
+    if handling.holder.is_none() {
         return Ok(None);
     }
     let firing = firing(rows, fingerprint, starts_at)?;
-    Ok(care.holder.filter(|_| firing <= care.until))
+    Ok(handling.holder.filter(|_| firing <= handling.until))
 }
 
-/// What was last said about the alert that fires since `starts_at`, and by whom, for people.
+/// The latest comment on the alert that fires since `starts_at`, with its author.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -273,11 +273,11 @@ pub fn comment(
     fingerprint: Fingerprint,
     starts_at: UnixMs,
 ) -> Result<Option<String>, StoreError> {
-    let Some((_, care)) = read(rows, fingerprint)? else { return Ok(None) };
+    let Some((_, handling)) = read(rows, fingerprint)? else { return Ok(None) };
     let firing = firing(rows, fingerprint, starts_at)?;
-    let mut since = care.done.iter().rev().take_while(|done| done.at >= firing);
-    let said = since.find(|done| !done.text.trim().is_empty());
-    Ok(said.map(|done| format!("{}: {}", done.by.name, done.text.trim())))
+    let mut since = handling.done.iter().rev().take_while(|done| done.at >= firing);
+    let latest = since.find(|done| !done.text.trim().is_empty());
+    Ok(latest.map(|done| format!("{}: {}", done.by.name, done.text.trim())))
 }
 
 /// Who has which of these alerts, each with the start of its firing. One pass over all rows: there are
@@ -292,15 +292,15 @@ pub fn holders(
     let mut held: HashMap<Fingerprint, Handling> = HashMap::new();
     let mut start = Vec::new();
     loop {
-        let found = rows.rows(Space::Care, &start, STRIDE)?;
+        let found = rows.rows(Space::Care, &start, PAGE_ROWS)?;
         let Some((last, ..)) = found.last() else { break };
         start = after(last);
         for (key, _, bytes) in &found {
             let fingerprint = <[u8; 8]>::try_from(&key[..]).map(u64::from_be_bytes);
-            let care =
+            let handling =
                 decode::<Handling>(bytes, "who has an alert").filter(|it| it.holder.is_some());
-            if let (Ok(fingerprint), Some(care)) = (fingerprint, care) {
-                held.insert(Fingerprint(fingerprint), care);
+            if let (Ok(fingerprint), Some(handling)) = (fingerprint, handling) {
+                held.insert(Fingerprint(fingerprint), handling);
             }
         }
     }
@@ -309,16 +309,16 @@ pub fn holders(
         return Ok(holders);
     }
     for (fingerprint, starts_at) in firing {
-        let Some(care) = held.remove(&fingerprint) else { continue };
-        if let Some(holder) = held_at(rows, fingerprint, starts_at, care)? {
+        let Some(handling) = held.remove(&fingerprint) else { continue };
+        if let Some(holder) = held_at(rows, fingerprint, starts_at, handling)? {
             holders.insert(fingerprint, holder);
         }
     }
     Ok(holders)
 }
 
-/// Whether somebody has the alert of an open episode: its repeats are not told. What cannot be read is
-/// nobody's: a message too many is better than one too few.
+/// Whether someone holds the alert of an open episode, so that its repeats are not sent. False if the row cannot be
+/// read: an extra message is better than a missing one.
 pub(crate) fn is_held(rows: &dyn Rows, fingerprint: Fingerprint) -> bool {
     match holder(rows, fingerprint, UnixMs(u64::MAX)) {
         Ok(holder) => holder.is_some(),
@@ -336,13 +336,13 @@ pub(crate) fn is_past(
     row: &[u8],
     oldest: UnixMs,
 ) -> Result<bool, StoreError> {
-    let care = decode::<Handling>(row, "who has an alert");
-    let (Some(care), Ok(key)) = (care, key.try_into()) else { return Ok(true) };
-    if care.done.last().is_some_and(|done| done.at >= oldest) {
+    let handling = decode::<Handling>(row, "who has an alert");
+    let (Some(handling), Ok(key)) = (handling, key.try_into()) else { return Ok(true) };
+    if handling.done.last().is_some_and(|done| done.at >= oldest) {
         return Ok(false);
     }
     let fingerprint = Fingerprint(u64::from_be_bytes(key));
-    Ok(held_at(rows, fingerprint, UnixMs(u64::MAX), care)?.is_none())
+    Ok(held_at(rows, fingerprint, UnixMs(u64::MAX), handling)?.is_none())
 }
 
 /// Whether somebody can still take what this episode is about.

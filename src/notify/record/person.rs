@@ -1,4 +1,4 @@
-//! Whom a message is for in person, and why others are not told.
+//! The person a message is for, and why others on the rotation were not notified.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_channel::alert::Severity;
@@ -12,7 +12,7 @@ pub struct InPerson {
     /// Name of the rotation that has them on call; empty = a channel names them. Level 3.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub rotation: String,
-    /// Others who take turns with them, as far as there is room. Level 3.
+    /// The rotation's other members, as far as there is room. Level 3.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_told: Vec<NotNotified>,
     /// End of the quiet hours for which it waits, or has waited. Level 3.
@@ -20,7 +20,7 @@ pub struct InPerson {
     pub quiet_until: Option<UnixMs>,
 }
 
-/// Somebody who could have been told.
+/// A member of the rotation who was not notified.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotNotified {
     /// Name of the contact. Level 3.
@@ -29,7 +29,7 @@ pub struct NotNotified {
     pub why: WhyNot,
 }
 
-/// Why somebody is not told.
+/// Why a member was not notified.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WhyNot {
@@ -53,20 +53,20 @@ impl WhyNot {
     }
 }
 
-/// Somebody is left in peace.
+/// A person's current quiet hours.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Quiet {
-    /// When what waits is told.
+    /// When they end.
     pub until: UnixMs,
-    /// The worst that waits.
+    /// The highest severity that is delayed.
     pub up_to: Severity,
 }
 
 impl Quiet {
-    /// Until when a message about alerts that are at worst so severe waits.
+    /// Until when a message with this worst severity is delayed, if at all.
     #[must_use]
     pub fn holds(self, worst: Severity) -> Option<UnixMs> {
-        // What is worse comes first.
+        // A worse severity sorts first.
         (worst >= self.up_to).then_some(self.until)
     }
 }

@@ -43,17 +43,19 @@ pub(crate) async fn run(
     revision: Revision,
 ) -> Option<Class> {
     let begun = sending.withdraw(&mut delivery);
-    if !sending.cluster.may_tell(&delivery.channel).await {
+    if !sending.cluster.may_send(&delivery.channel).await {
         return None;
     }
     let episodes = match episodes(&*sending.cluster, &delivery) {
         Ok(episodes) => episodes,
-        Err(error) => return gave_up(&error),
+        Err(error) => return not_attempted(&error),
     };
     let state = sending.cluster.state();
     let channel = match sending.channels.find(&state, &delivery.channel) {
         Ok(channel) => channel,
-        Err(error) => return cannot(sending, delivery, revision, &episodes, &error).await,
+        Err(error) => {
+            return fail_without_channel(sending, delivery, revision, &episodes, &error).await;
+        }
     };
     let Some(mut message) = compose(&delivery, &episodes, &state.meta.name) else {
         let why = "its alerts are older than what is kept".to_owned();
@@ -69,7 +71,7 @@ pub(crate) async fn run(
     let count = match limit.map(|n| (n, sending.daily.reserve(rows, &delivery.channel, n, now))) {
         None => None,
         Some((_, Ok(Some(count)))) => Some(count),
-        Some((_, Err(error))) => return gave_up(&error),
+        Some((_, Err(error))) => return not_attempted(&error),
         Some((limit, Ok(None))) => {
             let why = format!("the channel has reached its `daily_limit` of {limit} messages");
             return finish(sending, &delivery, revision, &episodes, State::Failed, why).await;
@@ -77,7 +79,7 @@ pub(crate) async fn run(
     };
     link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
     sending.describer.apply(&mut message, &state).await;
-    let unfit = template::apply(&mut message, &state);
+    let receiver_failure = template::apply(&mut message, &state);
     if delivery.changes.is_none() || channel.redraws() {
         illustrate(sending, &channel, &delivery, &mut message, &state).await;
     }
@@ -85,12 +87,13 @@ pub(crate) async fn run(
         Ok(claimed) => claimed,
         Err(error) => {
             sending.daily.refund(&delivery.channel);
-            return gave_up(&error);
+            return not_attempted(&error);
         }
     };
     sending.metrics.moved();
     let mut outcome = sending.metrics.attempt_latency.measure(channel.send(&message)).await;
-    let own = TemplateFailure::of_channel(&state, &delivery.channel, outcome.template.take());
+    let channel_failure =
+        TemplateFailure::of_channel(&state, &delivery.channel, outcome.template.take());
     sending.metrics.attempted(channel.kind(), outcome.class);
     if !may_be_billed(&outcome) {
         sending.daily.refund(&delivery.channel);
@@ -98,10 +101,11 @@ pub(crate) async fn run(
     // For the lane, a refusal of this one message is no failure of the channel.
     let class = if outcome.is_soft_refusal() { Class::Rejected } else { outcome.class };
     delivery.end(outcome.clone());
-    let to_mend = unfit.as_ref().map(TemplateFailure::in_receipt).unwrap_or_default();
+    let template_error =
+        receiver_failure.as_ref().map(TemplateFailure::in_receipt).unwrap_or_default();
     let about = (episodes.as_slice(), &message);
-    follow_up(sending, &mut delivery, claimed, about, outcome, to_mend).await;
-    for failed in unfit.iter().chain(&own) {
+    follow_up(sending, &mut delivery, claimed, about, outcome, template_error).await;
+    for failed in receiver_failure.iter().chain(&channel_failure) {
         failing_template::report(sending, &delivery.receiver, failed).await;
     }
     Some(class)
@@ -115,15 +119,14 @@ fn is_obsolete(delivery: &Delivery, message: &Message) -> bool {
         && message.data.status == Status::Resolved
 }
 
-/// Writes what follows from an attempt that ended so: a receipt, which says what there is `to_mend`, or when it is
-/// tried again.
+/// Writes the result of an attempt: a receipt, which includes any `template_error`, or the time of the retry.
 async fn follow_up(
     sending: &SendingTerm,
     delivery: &mut Delivery,
     revision: Revision,
     (episodes, message): (&[Episode], &Message),
     outcome: Outcome,
-    to_mend: String,
+    template_error: String,
 ) {
     match next(
         delivery,
@@ -135,7 +138,7 @@ async fn follow_up(
         Next::Done => {
             let is_queued = outcome.class == Class::Accepted;
             let state = if is_queued { State::Accepted } else { State::Delivered };
-            finish(sending, delivery, revision, episodes, state, to_mend).await;
+            finish(sending, delivery, revision, episodes, state, template_error).await;
             if outcome.message.is_some() && delivery.changes.is_none() && !delivery.local {
                 catch_up(sending, delivery, episodes, message).await;
             }
@@ -182,33 +185,33 @@ async fn confirm_fence(sending: &SendingTerm) -> Result<(), WriteError> {
     sending.cluster.write("confirm a slow claim", fence, Vec::new(), deadline).await.map(drop)
 }
 
-/// Leaves `delivery` to the way that follows, if there is one, without another attempt.
+/// Ends `delivery` without another attempt, and passes it on to its fallback if it has one.
 pub(crate) async fn give_up(sending: &SendingTerm, mut delivery: Delivery, revision: Revision) {
     sending.withdraw(&mut delivery);
     let refused = delivery.refusal().map(|outcome| outcome.reason.clone());
     let why = refused.unwrap_or_else(|| "the service takes no messages for now".to_owned());
     match episodes(&*sending.cluster, &delivery) {
         Ok(episodes) => finish(sending, &delivery, revision, &episodes, State::Failed, why).await,
-        Err(error) => gave_up(&error),
+        Err(error) => not_attempted(&error),
     };
 }
 
-/// Has a message that can be changed say who has taken its alerts while it was sent.
+/// If someone took an alert while its message was being sent, queues an edit of that message.
 async fn catch_up(
     sending: &SendingTerm,
     delivery: &Delivery,
     episodes: &[Episode],
     message: &Message,
 ) {
-    let told = Receipt::of(delivery, episodes, State::Delivered, String::new());
+    let receipt = Receipt::of(delivery, episodes, State::Delivered, String::new());
     let (rows, state) = (&*sending.cluster, sending.cluster.state());
-    let change = updates::overtaken(rows, &state, message, &told, UnixMs(now_unix_ms()));
+    let change = updates::overtaken(rows, &state, message, &receipt, UnixMs(now_unix_ms()));
     if let Some(change) = change {
         settle(sending, Vec::new(), vec![change]).await;
     }
 }
 
-/// Adds a picture where the channel shows any. What is tried again goes without: it may be what was too much.
+/// Adds a picture if the channel shows them. Retries go without, because the picture may have caused the failure.
 async fn illustrate(
     sending: &SendingTerm,
     channel: &OpenChannel,
@@ -225,15 +228,15 @@ async fn illustrate(
     sending.graphs.add(message, state, zone).await;
 }
 
-fn gave_up(error: &dyn std::error::Error) -> Option<Class> {
+fn not_attempted(error: &dyn std::error::Error) -> Option<Class> {
     tracing::debug!(%error, "attempt not made");
     None
 }
 
 /// Whether a claimed attempt may still be made. A leader that has taken over since waits for it, but not for long.
 fn is_fresh(sending: &SendingTerm, attempt: &Attempt) -> bool {
-    let patience = u64::try_from(sending.tuning.grace.as_millis()).unwrap_or(u64::MAX);
-    UnixMs(now_unix_ms()).since(attempt.at) <= patience / 4
+    let grace_ms = u64::try_from(sending.tuning.grace.as_millis()).unwrap_or(u64::MAX);
+    UnixMs(now_unix_ms()).since(attempt.at) <= grace_ms / 4
 }
 
 /// Writes down that an attempt begins. Only the leader that holds the fence can.
@@ -253,13 +256,13 @@ async fn claim(
     let mut changes = vec![Change::PutRow(Space::Delivery, key, encode(delivery))];
     changes.extend(daily_count);
     sending
-        .together
+        .group_commit
         .write("begin a delivery", conditions, changes, sending.tuning.write_deadline)
         .await
 }
 
 /// There is no channel to send over.
-async fn cannot(
+async fn fail_without_channel(
     sending: &SendingTerm,
     delivery: Delivery,
     revision: Revision,

@@ -65,9 +65,9 @@ impl DailyCounts {
         now: UnixMs,
     ) -> Result<Option<Change>, StoreError> {
         let key = Bytes::from(format!("{PREFIX}{channel}"));
-        let stored = match (cluster.row(Space::Lease, &key)?, cluster.below()) {
+        let stored = match (cluster.row(Space::Lease, &key)?, cluster.without_quorum()) {
             // A node without quorum goes on from the cluster's count.
-            (None, Some(below)) => below.row(Space::Lease, &key)?,
+            (None, Some(cluster_rows)) => cluster_rows.row(Space::Lease, &key)?,
             (own, _) => own,
         };
         let stored = || stored.and_then(|(_, row)| decode(&row, "daily count")).unwrap_or_default();

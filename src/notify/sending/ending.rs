@@ -7,7 +7,7 @@ use crate::{
         on_call,
     },
     cluster::{decode, encode},
-    content::compose::told_resolved,
+    content::compose::resolved_items,
     receipt::{Receipt, State},
     record::{
         delivery::{Attempt, Delivery, DeliveryId},
@@ -28,8 +28,8 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// How long the outcome of a sent message is tried to be written.
-const SETTLE: Duration = Duration::from_secs(60);
+/// How long writing the outcome of a sent message is retried.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// One write.
 #[derive(Clone, Default)]
@@ -40,9 +40,8 @@ pub(super) struct Write {
     withdrawn: Vec<DeliveryId>,
 }
 
-/// Replaces the delivery by its receipt. Once told, other deliveries of the channel that wait to
-/// say the same are shortened or ended in the same write. One to whoever is on call that has failed is
-/// followed by one over the next way.
+/// Replaces the delivery with its receipt. On success, the same write shortens or ends the channel's waiting
+/// deliveries that repeat its content. On failure, it queues the fallback.
 pub(crate) async fn finish(
     sending: &SendingTerm,
     delivery: &Delivery,
@@ -55,7 +54,7 @@ pub(crate) async fn finish(
     let key = delivery.id.key();
     let unchanged = Precondition::Row(Space::Delivery, key.clone(), Some(revision));
     if delivery.changes.is_some() {
-        // Its receipt is there: people were told, whatever became of this.
+        // The original message has its receipt, whether or not this edit succeeded.
         settle(sending, vec![unchanged], vec![Change::DeleteRow(Space::Delivery, key)]).await;
         return None;
     }
@@ -111,12 +110,12 @@ async fn fail_over(
     final_reason: Option<&str>,
 ) {
     // Of two that fail at once the second has to see what became of the first.
-    let mut guard = sending.passing_on.turn().await;
+    let mut guard = sending.failover.lock().await;
     let mut whole = own.clone();
     let passed_on = pass_on(sending, &mut guard, failed, episodes).await;
     let has_fallback = passed_on.is_some();
     let mut next = passed_on.unwrap_or_default();
-    let mut noted = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
+    let mut noted = next.first().map_or(Ok(()), |next| record_contact(sending, next, &mut whole));
     // A fallback with nothing to add may have failed already, too.
     if let Some(reason) = final_reason.filter(|_| next.is_empty() && failed.receiver != ADMINS) {
         let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
@@ -141,8 +140,8 @@ async fn fail_over(
     }
 }
 
-/// Writes `whole`, or `own` alone where another row has changed meanwhile: something may be said twice, ours is
-/// told. `next` goes with either. False if neither was written.
+/// Writes `whole`, or only `own` if another row has changed meanwhile, at the risk of a duplicate message. `next`
+/// is queued with either. False if neither was written.
 async fn end(sending: &SendingTerm, mut own: Write, mut whole: Write, next: &[Delivery]) -> bool {
     let n_own = own.conditions.len();
     add_new(sending, next, &mut whole);
@@ -158,7 +157,7 @@ async fn end(sending: &SendingTerm, mut own: Write, mut whole: Write, next: &[De
     settle(sending, own.conditions, own.changes).await
 }
 
-/// Adds those of `next` that are not on their way, or told, since another message has failed, too.
+/// Adds those of `next` that another failed message has not already queued or sent.
 fn add_new(sending: &SendingTerm, next: &[Delivery], write: &mut Write) {
     for next in next {
         let rows = [(Space::Delivery, next.id.key()), (Space::Receipt, next.id.receipt_key())];
@@ -170,8 +169,8 @@ fn add_new(sending: &SendingTerm, next: &[Delivery], write: &mut Write) {
     }
 }
 
-/// The messages that follow one that has failed: to whoever is next on call, or over the next channel. `None` = there
-/// is no such way.
+/// The messages that follow a failed one: to the next person on call, or over the next channel. `None` if there is
+/// no fallback.
 async fn pass_on(
     sending: &SendingTerm,
     guard: &mut FailoverGuard<'_>,
@@ -192,9 +191,13 @@ async fn pass_on(
     Some(fallback::pass_on(&state, others, failed, episodes, now))
 }
 
-/// Whoever is told in the place of another hears of the end, too.
-fn note_heard(sending: &SendingTerm, next: &Delivery, write: &mut Write) -> Result<(), StoreError> {
-    // Without quorum episodes are the cluster's: it is told of all this when it is back.
+/// Records the substitute contact in the episodes, so that they get the resolution too.
+fn record_contact(
+    sending: &SendingTerm,
+    next: &Delivery,
+    write: &mut Write,
+) -> Result<(), StoreError> {
+    // Episodes belong to the cluster, which learns of this at the hand-over.
     let Some(person) = next.person.as_deref().filter(|_| !next.local) else { return Ok(()) };
     for item in &next.items {
         let key = episode_key(*item);
@@ -209,18 +212,18 @@ fn note_heard(sending: &SendingTerm, next: &Delivery, write: &mut Write) -> Resu
     Ok(())
 }
 
-/// Waiting deliveries lose what was just told: that an alert is over, and with it that it fired.
+/// Removes the alerts that were just reported as resolved from the waiting deliveries.
 fn shorten_others(
     sending: &SendingTerm,
-    told: &Delivery,
+    sent: &Delivery,
     episodes: &[Episode],
     write: &mut Write,
 ) -> Result<(), StoreError> {
-    let over: HashSet<Item> = told_resolved(episodes).collect();
+    let over: HashSet<Item> = resolved_items(episodes).collect();
     if over.is_empty() {
         return Ok(());
     }
-    let others = sending.queue().sharing(told, &over);
+    let others = sending.queue().sharing(sent, &over);
     for id in others {
         let Some((revision, bytes)) = sending.cluster.row(Space::Delivery, &id.key())? else {
             continue;
@@ -234,7 +237,7 @@ fn shorten_others(
         other.items.retain(|item| !over.contains(item));
         if other.items.is_empty() {
             write.changes.push(Change::DeleteRow(Space::Delivery, id.key()));
-            write.changes.push(merged_into(&other, &before, told.id));
+            write.changes.push(merged_into(&other, &before, sent.id));
         } else {
             write.changes.push(Change::PutRow(Space::Delivery, id.key(), encode(&other)));
         }
@@ -242,21 +245,21 @@ fn shorten_others(
     Ok(())
 }
 
-/// The receipt of a delivery whose content another one tells.
+/// The receipt of a delivery that was merged into another.
 pub(crate) fn merged_into(merged: &Delivery, episodes: &[Episode], into: DeliveryId) -> Change {
     let mut receipt = ended(Receipt::of(merged, episodes, State::Merged, String::new()));
     receipt.merged_into = Some(into);
     Change::PutRow(Space::Receipt, merged.id.receipt_key(), encode(&receipt))
 }
 
-/// As of now; nothing more is heard of its attempts.
+/// Marks the receipt as ended now.
 fn ended(mut receipt: Receipt) -> Receipt {
     receipt.ended = Some(UnixMs(now_unix_ms()));
     give_up_on(&mut receipt.attempts);
     receipt
 }
 
-/// How the latest attempt ended is never known if it is not by now: who made it has stopped.
+/// Marks an unfinished last attempt as unknown, because the node that made it has stopped.
 pub(crate) fn give_up_on(attempts: &mut [Attempt]) {
     if let Some(Attempt { outcome: outcome @ None, .. }) = attempts.last_mut() {
         *outcome = Some(Outcome::with_cause(Class::Unknown, Cause::Stopped, ""));
@@ -270,12 +273,12 @@ pub(crate) async fn settle(
     conditions: Vec<Precondition>,
     changes: Vec<Change>,
 ) -> bool {
-    let until = Instant::now() + SETTLE;
+    let until = Instant::now() + SETTLE_TIMEOUT;
     let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(2));
     loop {
         let (conditions, changes) = (conditions.clone(), changes.clone());
         let deadline = sending.tuning.write_deadline;
-        match sending.together.write("end a delivery", conditions, changes, deadline).await {
+        match sending.group_commit.write("end a delivery", conditions, changes, deadline).await {
             Ok(_) => return true,
             Err(WriteError::NoQuorum(_)) if Instant::now() < until => {
                 tokio::time::sleep(backoff.next_wait()).await;

@@ -1,5 +1,5 @@
-//! Templates that fail while messages are made. Each is a fault of the cluster until it is changed, and whoever
-//! looks after it is told once.
+//! Reports templates that fail to render. Each is a fault of the cluster until it is changed, and its owner is
+//! notified once.
 //!
 //! ```text
 //! wording, channel ─► Failed ─► a row ─► faults of the cluster
@@ -36,15 +36,15 @@ const CODE: &str = "WK-5005";
 /// Lies before `KIND/NAME` in the keys of the rows: among the leases, where a binary that does not know them
 /// leaves them alone.
 const PREFIX: &str = "notify/template/";
-/// Rows read at once; far more than anybody looks at.
-const MOST: usize = 1_000;
+/// The most rows that are read; far more than anyone will look at.
+const MAX_ROWS: usize = 1_000;
 
 /// What is stored of a failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Row {
     /// Format of this row. Level 4.
     v: u8,
-    /// Whoever looks after it was told of this one. Level 4.
+    /// The template that its owner was notified about. Level 4.
     template: String,
     /// What is wrong and what to do. Level 4.
     message: String,
@@ -81,7 +81,7 @@ impl TemplateFailure {
     }
 
     /// Title and text for the owner.
-    fn said(&self, language: Language) -> (String, String) {
+    fn text(&self, language: Language) -> (String, String) {
         let (name, Fault { line, reason }) = (&self.name, &self.fault);
         let advice = self.advice(language);
         let alert = |before: &str, after: &str| {
@@ -124,14 +124,14 @@ impl TemplateFailure {
     }
 }
 
-/// Notes that a template has failed and tells its owner, unless the same one has failed before. `receiver` was to
-/// get the message.
+/// Records a template failure and notifies its owner, unless the same template has failed before. `receiver` is
+/// the receiver of the original message.
 pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &TemplateFailure) {
     let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
     let state = cluster.state();
     let is_declared = declared(&state, failed.kind, &failed.name) == Some(failed.template.as_str());
-    // A node on its own leaves it to the cluster, where templates are changed.
-    if cluster.below().is_some() || !is_declared {
+    // A node without quorum leaves this to the cluster, where templates are changed.
+    if cluster.without_quorum().is_some() || !is_declared {
         return;
     }
     let object = failed.object();
@@ -150,10 +150,10 @@ pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &Templ
     tracing::warn!(object, reason = %failed.fault, "a template failed");
     let (template, message) = (failed.template.clone(), failed.message());
     let row = Row { v: 1, template, message, since: now };
-    let (n_queued, told) = tell(&state, cluster.node(), receiver, failed, now);
+    let (n_queued, notice) = notice_rows(&state, cluster.node(), receiver, failed, now);
     let unchanged = Precondition::Row(Space::Lease, key.clone(), revision);
     let mut changes = vec![Change::PutRow(Space::Lease, key, encode(&row))];
-    changes.extend(told);
+    changes.extend(notice);
     let deadline = sending.tuning.write_deadline;
     match cluster.write("a template failed", vec![unchanged], changes, deadline).await {
         Ok(_) => sending.metrics.enqueued(n_queued),
@@ -173,8 +173,8 @@ pub fn faults(rows: &dyn Rows, state: &DeclaredState) -> Result<Vec<observed::Fa
         message: row.message,
         since: row.since,
     };
-    let kept = kept(rows)?.into_iter();
-    Ok(kept.filter(|(object, _, row)| is_current(state, object, row)).map(fault).collect())
+    let stored = stored(rows)?.into_iter();
+    Ok(stored.filter(|(object, _, row)| is_current(state, object, row)).map(fault).collect())
 }
 
 /// Keys of rows about templates that were changed or are gone.
@@ -182,14 +182,14 @@ pub(crate) fn past(
     rows: &dyn Rows,
     state: &DeclaredState,
 ) -> Result<Vec<(Bytes, Revision)>, StoreError> {
-    let kept = kept(rows)?.into_iter();
-    let past = kept.filter(|(object, _, row)| !is_current(state, object, row));
+    let stored = stored(rows)?.into_iter();
+    let past = stored.filter(|(object, _, row)| !is_current(state, object, row));
     Ok(past.map(|(object, revision, _)| (format!("{PREFIX}{object}").into(), revision)).collect())
 }
 
 /// By object.
-fn kept(rows: &dyn Rows) -> Result<Vec<(String, Revision, Row)>, StoreError> {
-    let rows = rows.rows(Space::Lease, PREFIX.as_bytes(), MOST)?.into_iter();
+fn stored(rows: &dyn Rows) -> Result<Vec<(String, Revision, Row)>, StoreError> {
+    let rows = rows.rows(Space::Lease, PREFIX.as_bytes(), MAX_ROWS)?.into_iter();
     let object = |key: &[u8]| Some(std::str::from_utf8(key).ok()?.strip_prefix(PREFIX)?.to_owned());
     let ours = rows.map_while(|(key, revision, row)| Some((object(&key)?, revision, row)));
     let read = ours.filter_map(|(object, revision, row)| {
@@ -210,34 +210,36 @@ fn declared<'a>(state: &'a DeclaredState, kind: Kind, name: &str) -> Option<&'a 
 
 /// The rows of a message to the owner, once for each language that its readers have chosen, and how many
 /// deliveries there are.
-fn tell(
+fn notice_rows(
     state: &DeclaredState,
     node: NodeId,
     receiver: &str,
     failed: &TemplateFailure,
     now: UnixMs,
 ) -> (usize, Vec<Change>) {
-    let Some((owner, ways)) = owner(state, receiver, failed, now) else { return (0, Vec::new()) };
+    let Some((owner, destinations)) = owner(state, receiver, failed, now) else {
+        return (0, Vec::new());
+    };
     let notice = Notice {
         receiver: &owner,
-        ways: &ways,
-        text: &|language| failed.said(language),
+        destinations: &destinations,
+        text: &|language| failed.text(language),
         link: page(state, node, failed),
         project: project(state, failed),
         key: None,
     };
-    (ways.len(), notice.rows(state, now))
+    (destinations.len(), notice.rows(state, now))
 }
 
-/// Where it is changed, without a name of its own.
+/// The portal page on which the template is edited.
 fn page(state: &DeclaredState, node: NodeId, failed: &TemplateFailure) -> Option<String> {
     let page = if failed.kind == Kind::Channel { "channels" } else { "people/receiver" };
     let portal = link::portal(state, node)?;
     Some(format!("{portal}/{page}/{}", failed.name))
 }
 
-/// Who looks after a template, and how they are reached: whoever changed its object last, the owner of its project,
-/// the team of that, whoever gets what nobody else does, and in the end those whose messages it is for.
+/// A template's owner and their destinations. The first reachable of: the last editor of its object, the project's
+/// owner, the project's team, the default receiver, and the receiver of the original message.
 fn owner(
     state: &DeclaredState,
     receiver: &str,
@@ -251,16 +253,19 @@ fn owner(
     let settings = state.get(Kind::Settings, "default");
     let settings = settings.and_then(|it| it.spec_as::<Settings>().ok()).unwrap_or_default();
 
-    let is_around = |way: &Destination| failed.kind != Kind::Channel || way.channel != failed.name;
+    let avoids_failed_channel = |destination: &Destination| {
+        failed.kind != Kind::Channel || destination.channel != failed.name
+    };
     // A contact with the name of an account is the same person.
     let person = |name: String| {
-        let way = on_call::own_ways(state, &name, now).into_iter().find(is_around)?;
-        Some((format!("{}/{name}", Kind::Contact), vec![way]))
+        let destination =
+            on_call::own_destinations(state, &name, now).into_iter().find(avoids_failed_channel)?;
+        Some((format!("{}/{name}", Kind::Contact), vec![destination]))
     };
     let readers = |name: String| {
-        let mut ways = recipients::ways(state, &name, now);
-        ways.retain(is_around);
-        (!ways.is_empty()).then_some((name, ways))
+        let mut destinations = recipients::destinations(state, &name, now);
+        destinations.retain(avoids_failed_channel);
+        (!destinations.is_empty()).then_some((name, destinations))
     };
     let people = [Some(by), project.owner].into_iter().flatten();
     let default = settings.alertmanager.default_receiver;

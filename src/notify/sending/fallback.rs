@@ -1,13 +1,13 @@
-//! Channels that take over where one of a receiver's has failed: what it has refused, or not taken for a while,
-//! goes over the next of them, in the same write that ends the first try. Ends do so, too. What went over several
-//! channels goes over the next one once, however many of them failed, and what went to several people only if none
-//! of them got it. That is asked of each alert: messages are split and merged differently on their ways.
+//! Fallback channels. What a receiver's channel has refused, or not accepted for a while, goes over the next
+//! fallback, in the same write that ends the first delivery. So do resolutions. An alert that failed on several
+//! channels goes over the fallback once, and one sent to several people only if none of them got it. This is
+//! decided per alert, because messages are split and merged differently on each channel.
 
 use super::related_deliveries::Others;
 use crate::{
     audience::{
         destination::{Destination, in_parts},
-        recipients::{NEXT_AFTER_MS, channel_ways, fallbacks},
+        recipients::{FALLBACK_AFTER_MS, channel_destinations, fallbacks},
     },
     cluster::encode,
     record::{
@@ -25,8 +25,8 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState};
 /// The channels after the one of `failed`, in order.
 fn following(state: &DeclaredState, failed: &Delivery) -> Vec<String> {
     let mut rest = fallbacks(state, &failed.receiver);
-    if let Some(place) = rest.iter().position(|name| *name == failed.channel) {
-        rest.drain(..=place);
+    if let Some(position) = rest.iter().position(|name| *name == failed.channel) {
+        rest.drain(..=position);
     }
     rest
 }
@@ -36,8 +36,8 @@ pub(crate) fn is_followed(state: &DeclaredState, failed: &Delivery) -> bool {
     !following(state, failed).is_empty()
 }
 
-/// The same message over the next channel, without what `others` say; none where there is no other channel, or it
-/// takes no ends. Its id is the same for all that fail to say the same.
+/// The same message over the next channel, without the alerts that `others` cover. Empty if there is no next channel
+/// or it takes no resolutions. Failed deliveries with the same content get the same id.
 pub(crate) fn pass_on(
     state: &DeclaredState,
     others: &Others,
@@ -52,28 +52,31 @@ pub(crate) fn pass_on(
     else {
         return Vec::new();
     };
-    let said = others.said(failed, next, now);
-    // What people did about an alert is worth no call, nor a text message.
-    let lines: HashSet<Item> =
+    let covered = others.covered(failed, next, now);
+    // Updates about who handles an alert are not worth a call or a text message.
+    let updates: HashSet<Item> =
         episodes.iter().filter(|it| it.is_update()).map(Episode::item).collect();
-    let is_open = |it: &&Item| !said.contains(*it) && !lines.contains(*it);
+    let is_open = |it: &&Item| !covered.contains(*it) && !updates.contains(*it);
     let items: Vec<Item> = failed.items.iter().filter(is_open).copied().collect();
     if items.is_empty() {
         return Vec::new();
     }
-    let lasts_ms = (rest.len() > 1).then_some(NEXT_AFTER_MS);
-    let hears = |way: &Destination| failed.about != NotificationKind::Resolved || way.send_resolved;
-    let ways = channel_ways(state, next, now).into_iter().filter(hears);
-    let ways = ways.map(|way| Destination { lasts_ms, ..way });
-    let over = |way: Destination| {
-        let whole = Delivery { items: items.clone(), ..way.in_place_of(failed, expires_at, now) };
-        in_parts(&way, &whole, worst)
+    let lasts_ms = (rest.len() > 1).then_some(FALLBACK_AFTER_MS);
+    let is_wanted = |destination: &Destination| {
+        failed.about != NotificationKind::Resolved || destination.send_resolved
+    };
+    let destinations = channel_destinations(state, next, now).into_iter().filter(is_wanted);
+    let destinations = destinations.map(|destination| Destination { lasts_ms, ..destination });
+    let over = |destination: Destination| {
+        let whole =
+            Delivery { items: items.clone(), ..destination.in_place_of(failed, expires_at, now) };
+        in_parts(&destination, &whole, worst)
     };
     let named = |next: Delivery| {
-        let said = (&next.receiver, &next.channel, &next.to, next.about, &next.items);
-        Delivery { id: DeliveryId::of(failed.created, &encode(&said)), ..next }
+        let content = (&next.receiver, &next.channel, &next.to, next.about, &next.items);
+        Delivery { id: DeliveryId::of(failed.created, &encode(&content)), ..next }
     };
-    ways.flat_map(over).map(named).collect()
+    destinations.flat_map(over).map(named).collect()
 }
 
 #[cfg(test)]

@@ -1,8 +1,7 @@
 //! Group commit of the sender: what it writes at the same time becomes one entry of the log.
 //!
-//! An entry costs every node the same however little it says: a place in the log, the outcome that is kept
-//! for repeated requests, a step of the state's hash. Most of what the sender writes is one row. While nothing
-//! is under way a write leaves at once, alone; the busier it is, the more go in one.
+//! A log entry has a fixed cost on every node: its place in the log, its stored outcome, and a step of the state
+//! hash. Most of the sender's writes are one row. On an idle node a write goes at once; under load the batches grow.
 //!
 //! Invariant: no write of an entry reads or changes what another one of it changes, so each condition means
 //! what it would mean alone. Where one does not hold, each is written by itself.
@@ -22,17 +21,17 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Entries under way at once. Fewer make larger ones, more let a write leave earlier.
-const UNDER_WAY: usize = 2;
-/// Writes of one entry.
-const WRITES: usize = 64;
-/// An entry grows no further than this.
-const BYTES: usize = 256 << 10;
-/// Why, where several reasons meet.
+/// Entries in flight. A lower limit makes them larger, a higher one lets writes leave sooner.
+const MAX_IN_FLIGHT: usize = 2;
+/// The most writes in one entry.
+const MAX_WRITES: usize = 64;
+/// An entry stops growing at this size.
+const MAX_BYTES: usize = 256 << 10;
+/// The reason recorded for an entry whose writes have different ones.
 const MIXED: &str = "send deliveries";
 
 /// One write.
-struct Waiting {
+struct PendingWrite {
     why: &'static str,
     conditions: Vec<Precondition>,
     changes: Vec<Change>,
@@ -40,14 +39,14 @@ struct Waiting {
     done: oneshot::Sender<Result<Revision, WriteError>>,
 }
 
-/// The way to it. Cheap to clone.
+/// Handle to the batching task. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct GroupCommit(mpsc::Sender<Waiting>);
+pub(crate) struct GroupCommit(mpsc::Sender<PendingWrite>);
 
 impl GroupCommit {
     /// Must be called within a runtime; ends when all clones are gone.
     pub(crate) fn new(cluster: Arc<dyn Cluster>) -> Self {
-        let (lane, inbox) = mpsc::channel(2 * WRITES);
+        let (lane, inbox) = mpsc::channel(2 * MAX_WRITES);
         tokio::spawn(run(cluster, inbox));
         Self(lane)
     }
@@ -60,20 +59,20 @@ impl GroupCommit {
         changes: Vec<Change>,
         deadline: Duration,
     ) -> Result<Revision, WriteError> {
-        let (done, answer) = oneshot::channel();
-        let waiting = Waiting { why, conditions, changes, deadline, done };
-        self.0.send(waiting).await.map_err(|_| WriteError::Closed)?;
-        answer.await.unwrap_or(Err(WriteError::Closed))
+        let (done, result) = oneshot::channel();
+        let pending = PendingWrite { why, conditions, changes, deadline, done };
+        self.0.send(pending).await.map_err(|_| WriteError::Closed)?;
+        result.await.unwrap_or(Err(WriteError::Closed))
     }
 }
 
-async fn run(cluster: Arc<dyn Cluster>, mut inbox: mpsc::Receiver<Waiting>) {
-    let under_way = Arc::new(Semaphore::new(UNDER_WAY));
-    let mut aside = VecDeque::new();
+async fn run(cluster: Arc<dyn Cluster>, mut inbox: mpsc::Receiver<PendingWrite>) {
+    let in_flight = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
+    let mut deferred = VecDeque::new();
     loop {
-        let Some(first) = next(&mut aside, &mut inbox).await else { return };
-        let Ok(permit) = Arc::clone(&under_way).acquire_owned().await else { return };
-        let entry = gather(first, &mut aside, &mut inbox);
+        let Some(first) = next(&mut deferred, &mut inbox).await else { return };
+        let Ok(permit) = Arc::clone(&in_flight).acquire_owned().await else { return };
+        let entry = gather(first, &mut deferred, &mut inbox);
         let cluster = cluster.clone();
         tokio::spawn(async move {
             commit(&*cluster, entry).await;
@@ -83,10 +82,10 @@ async fn run(cluster: Arc<dyn Cluster>, mut inbox: mpsc::Receiver<Waiting>) {
 }
 
 async fn next(
-    aside: &mut VecDeque<Waiting>,
-    inbox: &mut mpsc::Receiver<Waiting>,
-) -> Option<Waiting> {
-    match aside.pop_front() {
+    deferred: &mut VecDeque<PendingWrite>,
+    inbox: &mut mpsc::Receiver<PendingWrite>,
+) -> Option<PendingWrite> {
+    match deferred.pop_front() {
         Some(first) => Some(first),
         None => inbox.recv().await,
     }
@@ -94,24 +93,24 @@ async fn next(
 
 /// `first` and what waits behind it; what would touch the same rows is put aside for the next entry.
 fn gather(
-    first: Waiting,
-    aside: &mut VecDeque<Waiting>,
-    inbox: &mut mpsc::Receiver<Waiting>,
-) -> Vec<Waiting> {
+    first: PendingWrite,
+    deferred: &mut VecDeque<PendingWrite>,
+    inbox: &mut mpsc::Receiver<PendingWrite>,
+) -> Vec<PendingWrite> {
     let mut touched = Touched::default();
     touched.add(&first);
     let mut entry = vec![first];
-    let mut before = std::mem::take(aside);
-    while entry.len() < WRITES && touched.bytes < BYTES {
+    let mut before = std::mem::take(deferred);
+    while entry.len() < MAX_WRITES && touched.bytes < MAX_BYTES {
         let Some(next) = before.pop_front().or_else(|| inbox.try_recv().ok()) else { break };
         if touched.is_free_for(&next) {
             touched.add(&next);
             entry.push(next);
         } else {
-            aside.push_back(next);
+            deferred.push_back(next);
         }
     }
-    aside.append(&mut before);
+    deferred.append(&mut before);
     entry
 }
 
@@ -124,7 +123,7 @@ struct Touched {
 }
 
 impl Touched {
-    fn is_free_for(&self, next: &Waiting) -> bool {
+    fn is_free_for(&self, next: &PendingWrite) -> bool {
         let is_same = |row: (Space, &Bytes), rows: &HashSet<(Space, Bytes)>| {
             rows.contains(&(row.0, row.1.clone()))
         };
@@ -134,7 +133,7 @@ impl Touched {
             })
     }
 
-    fn add(&mut self, next: &Waiting) {
+    fn add(&mut self, next: &PendingWrite) {
         self.read.extend(read(next).map(|(space, key)| (space, key.clone())));
         for (space, key, bytes) in changed(next) {
             self.changed.insert((space, key.clone()));
@@ -143,48 +142,48 @@ impl Touched {
     }
 }
 
-fn read(waiting: &Waiting) -> impl Iterator<Item = (Space, &Bytes)> {
-    waiting.conditions.iter().filter_map(|condition| match condition {
+fn read(pending: &PendingWrite) -> impl Iterator<Item = (Space, &Bytes)> {
+    pending.conditions.iter().filter_map(|condition| match condition {
         Precondition::Row(space, key, _) => Some((*space, key)),
         _ => None,
     })
 }
 
 /// With the size of each new value.
-fn changed(waiting: &Waiting) -> impl Iterator<Item = (Space, &Bytes, usize)> {
-    waiting.changes.iter().filter_map(|change| match change {
+fn changed(pending: &PendingWrite) -> impl Iterator<Item = (Space, &Bytes, usize)> {
+    pending.changes.iter().filter_map(|change| match change {
         Change::PutRow(space, key, value) => Some((*space, key, value.len())),
         Change::DeleteRow(space, key) => Some((*space, key, 0)),
         _ => None,
     })
 }
 
-async fn commit(cluster: &dyn Cluster, mut entry: Vec<Waiting>) {
+async fn commit(cluster: &dyn Cluster, mut entry: Vec<PendingWrite>) {
     if entry.len() == 1
         && let Some(one) = entry.pop()
     {
-        return alone(cluster, one).await;
+        return commit_singly(cluster, one).await;
     }
     let why = entry.iter().map(|one| one.why).reduce(|a, b| if a == b { a } else { MIXED });
     let deadline = entry.iter().map(|one| one.deadline).max().unwrap_or_default();
     let conditions = entry.iter().flat_map(|one| one.conditions.iter().cloned()).collect();
     let changes = entry.iter().flat_map(|one| one.changes.iter().cloned()).collect();
     match cluster.write(why.unwrap_or(MIXED), conditions, changes, deadline).await {
-        // Of one of them, and nothing changed.
+        // One of the writes caused this, and nothing has changed.
         Err(WriteError::Precondition(_) | WriteError::Refused(_) | WriteError::TooNew { .. }) => {
-            join_all(entry.into_iter().map(|one| alone(cluster, one))).await;
+            join_all(entry.into_iter().map(|one| commit_singly(cluster, one))).await;
         }
         result => {
             for one in entry {
-                // Nobody may wait any more.
+                // The caller may have given up.
                 let _ = one.done.send(result.clone());
             }
         }
     }
 }
 
-async fn alone(cluster: &dyn Cluster, one: Waiting) {
-    let Waiting { why, conditions, changes, deadline, done } = one;
+async fn commit_singly(cluster: &dyn Cluster, one: PendingWrite) {
+    let PendingWrite { why, conditions, changes, deadline, done } = one;
     let _ = done.send(cluster.write(why, conditions, changes, deadline).await);
 }
 

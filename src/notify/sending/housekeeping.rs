@@ -24,7 +24,7 @@ const ABANDONED_MS: u64 = 400 * 86_400_000;
 /// Where leaders of 0.3.0 and earlier kept the alerts that they had not decided.
 const UNDECIDED: &[u8] = b"notify/waiting/";
 /// Rows read, and deleted, at once.
-const STRIDE: usize = 500;
+const PAGE_ROWS: usize = 500;
 
 /// Removes what is too old. What fails is tried again next time.
 pub(super) async fn sweep(sending: &SendingTerm) {
@@ -53,16 +53,16 @@ async fn sweep_at(sending: &SendingTerm, now: UnixMs) -> Result<(), StoreError> 
         delete(sending, Space::Episode, old.map(|(key, revision, _)| (key, *revision))).await;
         start = next;
     }
-    let leases = sending.cluster.rows(Space::Lease, UNDECIDED, STRIDE)?;
+    let leases = sending.cluster.rows(Space::Lease, UNDECIDED, PAGE_ROWS)?;
     let undecided = leases.iter().filter(|(key, ..)| key.starts_with(UNDECIDED));
     delete(sending, Space::Lease, undecided.map(|(key, revision, _)| (key, *revision))).await;
-    sweep_care(sending, UnixMs(now.0.saturating_sub(RECEIPTS_MS))).await?;
+    sweep_handling(sending, UnixMs(now.0.saturating_sub(RECEIPTS_MS))).await?;
     sweep_templates(sending).await?;
     sweep_secrets(sending).await
 }
 
 /// Who had alerts that are long over.
-async fn sweep_care(sending: &SendingTerm, oldest: UnixMs) -> Result<(), StoreError> {
+async fn sweep_handling(sending: &SendingTerm, oldest: UnixMs) -> Result<(), StoreError> {
     let mut start = Vec::new();
     while let Some((rows, next)) = page(sending, Space::Care, &start)? {
         let mut past = Vec::new();
@@ -105,7 +105,7 @@ fn page(
     space: Space,
     start: &[u8],
 ) -> Result<Option<(Rows, Vec<u8>)>, StoreError> {
-    let rows = sending.cluster.rows(space, start, STRIDE)?;
+    let rows = sending.cluster.rows(space, start, PAGE_ROWS)?;
     let next = rows.last().map(|(key, ..)| after(key));
     Ok(next.map(|next| (rows, next)))
 }

@@ -1,6 +1,6 @@
-//! Where intake and the sender of one node meet while it leads: a new delivery that can go at once has its
-//! first attempt written together with it, which saves the write that would begin it. Whoever leads next finds
-//! an attempt of which nobody knows how it ended, as after any crash while something was sent.
+//! Connects the leader's intake to its sender. If a new delivery can go at once, its first attempt is written
+//! together with it, which saves a write. After a crash the next leader finds an attempt with an unknown outcome,
+//! as it would after any crash during sending.
 
 use super::{queue::lane_of, term::SendingTerm};
 use crate::record::delivery::{Delivery, DeliveryId};
@@ -11,11 +11,11 @@ use std::{
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 
-/// The sender at work, if this node leads.
+/// The active sender, if this node leads.
 #[derive(Default)]
 pub(crate) struct LeadingSender(Mutex<Option<Arc<SendingTerm>>>);
 
-/// Until this is dropped, the sender is at work.
+/// The sender is active until this is dropped.
 pub(crate) struct ActiveTerm<'a>(&'a LeadingSender);
 
 impl LeadingSender {

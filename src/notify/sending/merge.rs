@@ -43,7 +43,7 @@ async fn merge(sending: &SendingTerm, all: &[(Delivery, Revision)]) -> bool {
     written.inspect_err(|error| tracing::debug!(%error, "deliveries not merged")).is_ok()
 }
 
-/// Adds what `other` tells; alerts beyond [`MAX_ITEMS`] are counted.
+/// Adds the alerts of `other`; those beyond [`MAX_ITEMS`] are only counted.
 fn add(into: &mut Delivery, other: &Delivery) {
     let mut items: BTreeSet<Item> = into.items.iter().copied().collect();
     let mut left_out = 0;
@@ -72,7 +72,7 @@ fn add(into: &mut Delivery, other: &Delivery) {
         into.person = None;
     }
     into.expires_at = match is_followed(into) && is_followed(other) {
-        // Else the next way would wait for as long as there is anything new.
+        // Otherwise new alerts would keep postponing the fallback.
         true => into.expires_at.min(other.expires_at),
         false => into.expires_at.max(other.expires_at),
     };

@@ -20,7 +20,7 @@ pub(crate) const LANGUAGES: [Language; 2] = [Language::En, Language::Zh];
 
 pub(crate) struct Notice<'a> {
     pub(crate) receiver: &'a str,
-    pub(crate) ways: &'a [Destination],
+    pub(crate) destinations: &'a [Destination],
     /// Title and text.
     pub(crate) text: &'a dyn Fn(Language) -> (String, String),
     pub(crate) link: Option<String>,
@@ -52,12 +52,14 @@ pub(crate) fn was_sent_within(
 }
 
 impl Notice<'_> {
-    /// An episode for each language that is read, and a delivery for each way.
+    /// An episode for each language in use, and a delivery for each destination.
     pub(crate) fn rows(&self, state: &DeclaredState, now: UnixMs) -> Vec<Change> {
         let mut changes = Vec::new();
         for language in LANGUAGES {
-            let reads = |way: &&Destination| updates::speaks(state, &way.channel) == language;
-            let readers: Vec<&Destination> = self.ways.iter().filter(reads).collect();
+            let reads = |destination: &&Destination| {
+                updates::language_of(state, &destination.channel) == language
+            };
+            let readers: Vec<&Destination> = self.destinations.iter().filter(reads).collect();
             if readers.is_empty() {
                 continue;
             }
@@ -80,10 +82,10 @@ impl Notice<'_> {
             }
             let (item, expires_at) = (episode.item(), expiry(&episode.alert, now));
             changes.push(Change::PutRow(Space::Episode, episode_key(item), encode(&episode)));
-            for way in readers {
-                let mut delivery = way.delivery(self.receiver, vec![item], now);
+            for destination in readers {
+                let mut delivery = destination.delivery(self.receiver, vec![item], now);
                 delivery.expires_at = expires_at;
-                let delivery = way.in_person(delivery, Severity::Warning);
+                let delivery = destination.in_person(delivery, Severity::Warning);
                 changes.push(Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery)));
             }
         }

@@ -1,9 +1,9 @@
 //! A program's own message to a receiver: through the same queue as alerts, over the same channels,
 //! with the same receipts.
 //!
-//! It is kept like an alert that was closed when it began and has no end: told as something that is so,
-//! never repeated or ended, and gone with the other episodes after a week. For as long its key finds it
-//! again: whoever is not sure whether a message was taken sends it once more, and it is told once.
+//! It is stored as an episode that is closed from the start and has no end: it is never repeated or resolved, and
+//! is removed with the other episodes after a week. During that time its key makes it idempotent, so a client that
+//! is unsure whether it was accepted can send it again.
 
 use super::notice::{self, Notice};
 use crate::{
@@ -39,7 +39,7 @@ const DEADLINE: Duration = Duration::from_secs(5);
 /// Longest text that is kept, in bytes.
 const TEXT_BYTES: usize = 48 << 10;
 
-/// What a program wants to be told.
+/// A program's message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Push {
     /// To whom.
@@ -54,7 +54,7 @@ pub struct Push {
     pub links: Vec<(String, String)>,
     /// Who sends it.
     pub sender: String,
-    /// The same message has the same one.
+    /// An idempotency key.
     pub key: Option<String>,
 }
 
@@ -113,23 +113,19 @@ impl Pushes {
     /// Returns once the message is queued on a majority's disks.
     ///
     /// # Errors
-    /// Nothing was taken, or with [`PushError::Unavailable`] perhaps: the same key makes it sure.
+    /// Nothing was stored, except possibly with [`PushError::Unavailable`]. Retrying with the same key is safe.
     pub async fn push(&self, push: &Push) -> Result<Pushed, PushError> {
         self.push_of(&push.sender, push).await
     }
 
-    /// As [`Self::push`], for a sender that may be called something else the next time: its keys are those
-    /// of `owner`.
-    ///
-    /// # Errors
-    /// As [`Self::push`].
+    /// Like [`Self::push`], for a sender whose name may change. Keys are scoped to `owner`.
     pub async fn push_of(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
         if state.get(Kind::Receiver, &push.receiver).is_none() {
             return Err(PushError::Missing(push.receiver.clone()));
         }
-        let ways = recipients::ways(&state, &push.receiver, now);
-        if ways.is_empty() {
+        let destinations = recipients::destinations(&state, &push.receiver, now);
+        if destinations.is_empty() {
             return Err(PushError::Nobody(push.receiver.clone()));
         }
         let mut episode = episode(&state, push, now);
@@ -137,19 +133,19 @@ impl Pushes {
         let (item, key) = (episode.item(), episode_key(episode.item()));
         let expires_at = expiry(&episode.alert, now);
         let mut changes = vec![Change::PutRow(Space::Episode, key.clone(), encode(&episode))];
-        changes.extend(ways.iter().map(|way| {
-            let mut delivery = way.delivery(&push.receiver, vec![item], now);
+        changes.extend(destinations.iter().map(|destination| {
+            let mut delivery = destination.delivery(&push.receiver, vec![item], now);
             delivery.expires_at = expires_at;
-            let delivery = way.in_person(delivery, Severity::of(&episode.alert.labels));
+            let delivery = destination.in_person(delivery, Severity::of(&episode.alert.labels));
             Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery))
         }));
         let is_new = vec![Precondition::Row(Space::Episode, key, None)];
         match self.cluster.write("a message was pushed", is_new, changes, DEADLINE).await {
             Ok(_) => {
-                self.metrics.enqueued(ways.len());
+                self.metrics.enqueued(destinations.len());
                 Ok(Pushed { id: item.fingerprint, repeated: false })
             }
-            Err(WriteError::Precondition(_)) => self.again(&episode, item).await,
+            Err(WriteError::Precondition(_)) => self.check_repeat(&episode, item).await,
             Err(error) => Err(error.into()),
         }
     }
@@ -169,26 +165,27 @@ impl Pushes {
         if notice::was_sent_within(&*self.cluster, key, pause_ms, now)? {
             return Ok(false);
         }
-        let ways = &admins::ways(&state, now, &|_| true);
+        let destinations = &admins::destinations(&state, now, &|_| true);
         let link =
             link::portal(&state, self.cluster.node()).map(|portal| format!("{portal}{page}"));
-        let changes = Notice { receiver: ADMINS, ways, text, link, project: None, key: Some(key) }
-            .rows(&state, now);
+        let changes =
+            Notice { receiver: ADMINS, destinations, text, link, project: None, key: Some(key) }
+                .rows(&state, now);
         if changes.is_empty() {
             return Ok(false);
         }
         self.cluster.write("a notice to the admins", Vec::new(), changes, DEADLINE).await?;
-        self.metrics.enqueued(ways.len());
+        self.metrics.enqueued(destinations.len());
         Ok(true)
     }
 
-    /// There is a message under the key.
-    async fn again(&self, episode: &Episode, item: Item) -> Result<Pushed, PushError> {
+    /// Handles a push whose key already exists.
+    async fn check_repeat(&self, episode: &Episode, item: Item) -> Result<Pushed, PushError> {
         self.cluster.barrier(DEADLINE).await?;
         let known = read_episode(&*self.cluster, item)?;
-        let says = |it: &Episode| (it.alert.labels.clone(), it.alert.annotations.clone());
+        let content = |it: &Episode| (it.alert.labels.clone(), it.alert.annotations.clone());
         let same = known.is_some_and(|known| {
-            says(&known) == says(episode) && known.told.keys().eq(episode.told.keys())
+            content(&known) == content(episode) && known.notified.keys().eq(episode.notified.keys())
         });
         if same {
             Ok(Pushed { id: item.fingerprint, repeated: true })
@@ -207,7 +204,7 @@ pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episod
         ("severity".to_owned(), push.severity.to_owned()),
         ("sender".to_owned(), push.sender.clone()),
     ]);
-    // Whoever looks after the project sees what became of it.
+    // So that the project's members can see its receipt.
     let project = receiver.and_then(|receiver| receiver.project);
     labels.extend(project.map(|project| ("project".to_owned(), project)));
     let mut text = push.text.clone();
@@ -241,11 +238,11 @@ pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episod
         closed_at: Some(now),
         seen_at: now,
     };
-    let told = BTreeMap::from([(push.receiver.clone(), Notified::at(now))]);
-    Episode { told, ..Episode::new(span, alert) }
+    let notified = BTreeMap::from([(push.receiver.clone(), Notified::at(now))]);
+    Episode { notified, ..Episode::new(span, alert) }
 }
 
-/// Of a sender and its key; of every message without one another.
+/// Derived from the sender and the key. Random if there is no key.
 pub(super) fn id(sender: &str, key: Option<&str>, now: UnixMs) -> Fingerprint {
     let (given, key) = match key {
         Some(key) => ("key", key.to_owned()),

@@ -35,7 +35,7 @@ struct Entry {
     delivery: Delivery,
     revision: Revision,
     busy: bool,
-    /// Of the worst alert that it tells of.
+    /// The severity of its worst alert.
     severity: Severity,
     /// See [`Queue::gather`].
     gathers: bool,
@@ -52,10 +52,10 @@ pub(crate) struct Queue {
     /// Messages that were started.
     n_served: u64,
     busy: usize,
-    /// Entries that tell somebody anew, rather than change a message.
+    /// Entries that send a new message rather than edit one.
     n_new: usize,
-    /// Of what services take.
-    part: Quota,
+    /// This sender's share of each service's rate limit.
+    quota: Quota,
 }
 
 /// What to do next.
@@ -65,18 +65,18 @@ pub(crate) enum Task {
     Send(Box<Delivery>, Revision),
     /// Merge all of them into the first.
     Merge(Vec<(Delivery, Revision)>),
-    /// Another way follows, and nothing may be sent over this one for longer than that waits; or nobody got it,
-    /// although it was taken ([`super::requeue`]).
+    /// End it without an attempt: its fallback is due while the service blocks us, or the service accepted it and
+    /// later reported that it was not delivered ([`super::requeue`]).
     GiveUp(Box<Delivery>, Revision),
 }
 
-/// Messages in a minute up to which pictures may follow them: two do.
-const QUIET: usize = 4;
+/// Pictures are sent only while a minute has fewer messages than this, which allows two pictures.
+const PICTURE_THRESHOLD: usize = 4;
 
 impl Queue {
     /// Says which part of each service's limit may be used.
-    pub(crate) const fn set_part(&mut self, part: Quota) {
-        self.part = part;
+    pub(crate) const fn set_quota(&mut self, quota: Quota) {
+        self.quota = quota;
     }
 
     /// Must be known before a delivery of the channel is put.
@@ -108,7 +108,7 @@ impl Queue {
             budget.rate_limit = Some(rate_limit);
             budget.sent.extend(sent);
             budget.full_until =
-                budget.sent.free_at(self.part.of(rate_limit), now).unwrap_or_default();
+                budget.sent.free_at(self.quota.of(rate_limit), now).unwrap_or_default();
         }
     }
 
@@ -117,8 +117,7 @@ impl Queue {
         self.entries.get(&id).is_some_and(|entry| entry.busy)
     }
 
-    /// A row as read, and how bad the worst is that it tells of. One that is being sent is left alone: its sender
-    /// releases it.
+    /// Adds or replaces a delivery. One that is being sent is left alone until its sender releases it.
     pub(crate) fn put(&mut self, delivery: Delivery, revision: Revision, severity: Severity) {
         if self.is_busy(delivery.id) {
             return;
@@ -179,8 +178,8 @@ impl Queue {
         lanes.iter().find_map(|(_, lane)| self.take_from(lane, now, tuning))
     }
 
-    /// Whether a new delivery would go at once, with `ahead` others of its lane before it. Where a service counts
-    /// messages nobody knows before it is its turn.
+    /// Whether a new delivery would go at once, with `ahead` others before it in its lane. Never for a rate-limited
+    /// service, where that is known only when its turn comes.
     pub(crate) fn is_free_for(&self, new: &Delivery, ahead: usize, tuning: &Tuning) -> bool {
         let is_free = |lane: &Lane| {
             let is_open = !lane.failing && self.closed_until(lane) <= new.next_at;
@@ -229,23 +228,23 @@ impl Queue {
         self.remove(id);
     }
 
-    /// Whether a picture may follow the message of `delivery` that is being sent, where it is one more message
-    /// to the service; it counts then. No attempt tells a new leader of it: so there are no more in a minute
-    /// than a pace leaves below the service's own limit, and none from a node on its own.
+    /// Whether a picture may follow the message of `delivery` as a separate message, and counts it if so. A new
+    /// leader cannot learn of pictures from the attempts. So they must fit in the margin between our rate limit and
+    /// the service's, and a node without quorum sends none.
     pub(crate) fn has_room_for_picture(&mut self, delivery: &Delivery, now: UnixMs) -> bool {
-        let part = self.part;
+        let quota = self.quota;
         let key = self.budget_key(&lane_of(delivery));
         let Some(budget) = self.budgets.get_mut(&key) else { return false };
-        let Some(rate_limit) = budget.rate_limit.map(|whole| part.of(whole)) else { return true };
-        let has_room = part.side == Side::Together
-            && rate_limit.per_minute - budget.sent.left(rate_limit, now) < QUIET;
+        let Some(rate_limit) = budget.rate_limit.map(|whole| quota.of(whole)) else { return true };
+        let has_room = quota.side == Side::Together
+            && rate_limit.per_minute - budget.sent.left(rate_limit, now) < PICTURE_THRESHOLD;
         if has_room {
             budget.sent.add(now);
         }
         has_room
     }
 
-    /// Waiting deliveries of the same channel that tell some of `items` too.
+    /// Waiting deliveries of the same lane that contain some of `items`.
     pub(crate) fn sharing(&self, of: &Delivery, items: &HashSet<Item>) -> Vec<DeliveryId> {
         let Some(lane) = self.lanes.get(&lane_of(of)) else { return Vec::new() };
         let waiting = lane.due.iter().filter_map(|(_, id)| self.entries.get(id));
@@ -268,16 +267,16 @@ impl Queue {
         lanes.filter_map(|lane| Some(lane.due.first()?.0.max(self.closed_until(lane)))).min()
     }
 
-    /// Unfinished ones, and the oldest of them that does not wait for the end of somebody's quiet hours. What
-    /// changes a message tells nobody anything that is late.
+    /// The number of unfinished deliveries, and the oldest that is not delayed by quiet hours. Edits of sent messages
+    /// do not count.
     pub(crate) fn depth(&self) -> (usize, Option<DeliveryId>) {
-        let is_late = |it: &&Delivery| it.changes.is_none() && !it.is_put_off();
+        let is_late = |it: &&Delivery| it.changes.is_none() && !it.is_delayed();
         let late = self.entries.values().map(|entry| &entry.delivery).find(is_late);
         (self.n_new, late.map(|delivery| delivery.id))
     }
 }
 
-/// A channel takes messages again: what it did not take before waits no longer.
+/// Makes a lane's retries due at once, because its channel works again.
 fn make_due(lane: &mut Lane, entries: &mut BTreeMap<DeliveryId, Entry>) {
     for (at, id) in std::mem::take(&mut lane.due) {
         let was_tried = |it: &&mut Entry| it.delivery.n_attempts > 0 && !it.delivery.is_uncertain();

@@ -18,30 +18,30 @@ use watchkeep_store::{StoreError, command::Space};
 
 /// Receipts are in the order in which the alerts came in: what was tried just now may be as old as
 /// this.
-const LOOKED_BACK_MS: u64 = 3_600_000;
+const LOOKBACK_MS: u64 = 3_600_000;
 /// Rows read at once.
-const STRIDE: usize = 500;
+const PAGE_ROWS: usize = 500;
 
 /// By lane.
 pub(crate) type RecentSends = HashMap<LaneKey, (RateLimit, SendWindow)>;
 
 /// Reads it: what the cluster's leaders have sent, or what this node has on its own.
 pub(crate) fn sent(cluster: &dyn Cluster, now: UnixMs) -> Result<RecentSends, StoreError> {
-    let (mut lately, me) = (RecentSends::new(), cluster.node());
-    let Some(below) = cluster.below() else {
-        add(&mut lately, cluster, now, |attempt| attempt.term != ALONE)?;
-        return Ok(lately);
+    let (mut recent, me) = (RecentSends::new(), cluster.node());
+    let Some(cluster_rows) = cluster.without_quorum() else {
+        add(&mut recent, cluster, now, |attempt| attempt.term != ALONE)?;
+        return Ok(recent);
     };
-    // What it sent before it was last among the others lies with them.
-    for rows in [cluster as &dyn Rows, below] {
-        add(&mut lately, rows, now, |attempt| attempt.term == ALONE && attempt.node == me)?;
+    // What it sent during an earlier loss of quorum has been handed over to the cluster's rows.
+    for rows in [cluster as &dyn Rows, cluster_rows] {
+        add(&mut recent, rows, now, |attempt| attempt.term == ALONE && attempt.node == me)?;
     }
-    Ok(lately)
+    Ok(recent)
 }
 
 /// Adds the attempts of `rows` that `counts`.
 fn add(
-    lately: &mut RecentSends,
+    recent: &mut RecentSends,
     rows: &dyn Rows,
     now: UnixMs,
     counts: impl Fn(&Attempt) -> bool,
@@ -50,7 +50,7 @@ fn add(
         let Some(rate_limit) = channel::rate_limit(kind) else { return };
         let is_recent = |attempt: &&Attempt| now.since(attempt.at) < WINDOW_MS;
         for attempt in attempts.iter().filter(is_recent).filter(|attempt| counts(attempt)) {
-            lately
+            recent
                 .entry(lane.clone())
                 .or_insert((rate_limit, SendWindow::default()))
                 .1
@@ -59,7 +59,7 @@ fn add(
     };
     let mut start = Vec::new();
     loop {
-        let found = rows.rows(Space::Delivery, &start, STRIDE)?;
+        let found = rows.rows(Space::Delivery, &start, PAGE_ROWS)?;
         let Some((last, ..)) = found.last() else { break };
         start = after(last);
         for delivery in found.iter().filter_map(|(.., row)| decode::<Delivery>(row, "delivery")) {
@@ -68,11 +68,11 @@ fn add(
     }
     let mut start = Vec::new();
     loop {
-        let found = rows.rows(Space::Receipt, &start, STRIDE)?;
+        let found = rows.rows(Space::Receipt, &start, PAGE_ROWS)?;
         let Some((last, ..)) = found.last() else { break };
         start = after(last);
         for receipt in found.iter().filter_map(|(.., row)| decode::<Receipt>(row, "receipt")) {
-            if now.since(receipt.created) > LOOKED_BACK_MS {
+            if now.since(receipt.created) > LOOKBACK_MS {
                 return Ok(());
             }
             note(&receipt.kind, (receipt.channel, receipt.to), &receipt.attempts);

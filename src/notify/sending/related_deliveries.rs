@@ -1,12 +1,11 @@
-//! What other messages say of the same alerts as one that has failed. Those that fail take turns, since the second
-//! has to see what became of the first; what they look at is read once for all that wait for theirs, and not on the
-//! threads that send.
+//! Finds the other messages that cover the alerts of a failed one. Failures are handled one at a time, because each
+//! must see the result of the one before. The rows are read once for all that are waiting, on a blocking thread.
 //!
-//! Invariant: whoever asks sees rows as they were when its own message had failed already, with all that was decided
-//! since. So of two that say the same the one that fails last never counts on the other.
+//! Invariant: a caller sees the rows as of a time after its own message failed, plus every decision made since. So
+//! of two messages with the same alerts, the one that fails last never relies on the other.
 
 use crate::{
-    audience::{destination::Destination, recipients::NEXT_AFTER_MS},
+    audience::{destination::Destination, recipients::FALLBACK_AFTER_MS},
     cluster::{Cluster, Rows, after, decode},
     receipt::{Receipt, State},
     record::{
@@ -27,33 +26,33 @@ use watchkeep_channel::message::{Item, NotificationKind};
 use watchkeep_model::UnixMs;
 use watchkeep_store::{StoreError, command::Space};
 
-/// What says the same as a message came in, or was passed on, at most so long before it.
-const LOOKED_BACK_MS: u64 = 3 * NEXT_AFTER_MS;
-/// Rows looked at for that; what is further back may be said twice.
-const LOOKED_AT: usize = 5_000;
-/// Alerts that they name, for the same reason.
-const NAMED: usize = 200_000;
+/// How much older than a failed message a related one can be.
+const LOOKBACK_MS: u64 = 3 * FALLBACK_AFTER_MS;
+/// The most rows scanned. Beyond that, an alert may be sent twice.
+const MAX_SCANNED: usize = 5_000;
+/// The most alerts collected from them, with the same consequence.
+const MAX_ITEMS: usize = 200_000;
 /// Rows read at once.
-const STRIDE: usize = 500;
+const PAGE_ROWS: usize = 500;
 
-/// Messages that have failed, one after the other.
+/// Serializes the handling of failed messages.
 #[derive(Default)]
-pub(crate) struct PassingOn {
-    n_asking: AtomicUsize,
+pub(crate) struct FailoverLock {
+    n_waiting: AtomicUsize,
     others: Mutex<Others>,
 }
 
-/// Held from the question what follows a message that has failed until that is written.
+/// Held from deciding what follows a failed message until that is written.
 pub(crate) struct FailoverGuard<'a> {
-    asked: Instant,
-    n_asking: &'a AtomicUsize,
+    requested_at: Instant,
+    n_waiting: &'a AtomicUsize,
     others: MutexGuard<'a, Others>,
 }
 
 /// Other messages, as far as they matter for one that has failed.
 #[derive(Debug, Default)]
 pub(crate) struct Others {
-    /// When they were read, and from which one on.
+    /// When they were read, and the oldest id included.
     read: Option<(Instant, DeliveryId)>,
     all: Vec<Other>,
 }
@@ -68,26 +67,26 @@ struct Other {
     /// A rotation chose its recipient: it has no part in the fallback.
     is_on_call: bool,
     items: Vec<Item>,
-    became: DeliveryState,
+    state: DeliveryState,
 }
 
-/// What became of one.
+/// The state of another message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DeliveryState {
-    /// It is on its way until then at the latest.
-    Waits(UnixMs),
-    /// Somebody has it since then.
-    Told(UnixMs),
-    /// Nobody has got it by then.
+    /// Pending, until this time at the latest.
+    Pending(UnixMs),
+    /// Delivered at this time.
+    Delivered(UnixMs),
+    /// Failed at this time.
     Failed(UnixMs),
 }
 
-impl PassingOn {
+impl FailoverLock {
     /// Waits for those that have failed before.
-    pub(crate) async fn turn(&self) -> FailoverGuard<'_> {
-        let asked = Instant::now();
-        self.n_asking.fetch_add(1, Ordering::Relaxed);
-        FailoverGuard { asked, n_asking: &self.n_asking, others: self.others.lock().await }
+    pub(crate) async fn lock(&self) -> FailoverGuard<'_> {
+        let requested_at = Instant::now();
+        self.n_waiting.fetch_add(1, Ordering::Relaxed);
+        FailoverGuard { requested_at, n_waiting: &self.n_waiting, others: self.others.lock().await }
     }
 }
 
@@ -99,7 +98,7 @@ impl FailoverGuard<'_> {
         failed: &Delivery,
     ) -> &Others {
         let from = oldest(failed);
-        let is_read = |(at, since): (Instant, DeliveryId)| at >= self.asked && since <= from;
+        let is_read = |(at, since): (Instant, DeliveryId)| at >= self.requested_at && since <= from;
         if !self.others.read.is_some_and(is_read) {
             let (at, rows) = (Instant::now(), cluster.clone());
             let reading = tokio::task::spawn_blocking(move || read(&*rows, from)).await;
@@ -117,7 +116,7 @@ impl FailoverGuard<'_> {
     /// Notes for those who wait what follows `failed`.
     pub(crate) fn decided(&mut self, failed: &Delivery, next: &[Delivery], now: UnixMs) {
         self.others.all.retain(|other| other.id != failed.id);
-        let failed = Other { became: DeliveryState::Failed(now), ..Other::waiting(failed.clone()) };
+        let failed = Other { state: DeliveryState::Failed(now), ..Other::waiting(failed.clone()) };
         let next = next.iter().cloned().map(Other::waiting);
         self.others.all.extend(next.chain([failed]));
     }
@@ -130,15 +129,15 @@ impl FailoverGuard<'_> {
 
 impl Drop for FailoverGuard<'_> {
     fn drop(&mut self) {
-        if self.n_asking.fetch_sub(1, Ordering::Relaxed) == 1 {
+        if self.n_waiting.fetch_sub(1, Ordering::Relaxed) == 1 {
             *self.others = Others::default();
         }
     }
 }
 
 impl Others {
-    /// Alerts of `failed` that somebody else gets over the same channel, and those that went over `next` since.
-    pub(crate) fn said(&self, failed: &Delivery, next: &str, now: UnixMs) -> HashSet<Item> {
+    /// Alerts of `failed` that another recipient gets over the same channel, or that have gone over `next` since.
+    pub(crate) fn covered(&self, failed: &Delivery, next: &str, now: UnixMs) -> HashSet<Item> {
         let (from, is_end) = (oldest(failed), failed.about == NotificationKind::Resolved);
         let is_since = |ended: UnixMs| ended >= failed.created;
         let counts = |it: &&Other| {
@@ -147,11 +146,13 @@ impl Others {
             let is_beside = it.channel == failed.channel && it.to != failed.to;
             is_same
                 && is_other
-                && match it.became {
-                    DeliveryState::Waits(_) if it.channel == next => true,
-                    // It is passed on if it fails, too. What waits for a morning helps nobody now.
-                    DeliveryState::Waits(until) => is_beside && until.since(now) <= NEXT_AFTER_MS,
-                    DeliveryState::Told(ended) => {
+                && match it.state {
+                    DeliveryState::Pending(_) if it.channel == next => true,
+                    // If that fails too, it is passed on. One delayed by quiet hours helps nobody now.
+                    DeliveryState::Pending(until) => {
+                        is_beside && until.since(now) <= FALLBACK_AFTER_MS
+                    }
+                    DeliveryState::Delivered(ended) => {
                         (it.channel == next || is_beside) && is_since(ended)
                     }
                     DeliveryState::Failed(ended) => it.channel == next && is_since(ended),
@@ -165,23 +166,27 @@ impl Others {
         self.reaching(failed, |it| it.receiver == failed.receiver)
     }
 
-    /// The same for `way`, whichever receiver they are for.
-    pub(crate) fn reaching_way(&self, failed: &Delivery, way: &Destination) -> HashSet<Item> {
-        self.reaching(failed, |it| it.channel == way.channel && it.to == way.to)
+    /// The same for `destination`, whichever receiver they are for.
+    pub(crate) fn reaching_destination(
+        &self,
+        failed: &Delivery,
+        destination: &Destination,
+    ) -> HashSet<Item> {
+        self.reaching(failed, |it| it.channel == destination.channel && it.to == destination.to)
     }
 
-    /// Whether `way` has failed with alerts of `failed`, too.
-    pub(crate) fn has_failed(&self, failed: &Delivery, way: &Destination) -> bool {
+    /// Whether `destination` has failed with alerts of `failed`, too.
+    pub(crate) fn has_failed(&self, failed: &Delivery, destination: &Destination) -> bool {
         self.all.iter().any(|it| {
-            matches!(it.became, DeliveryState::Failed(_))
-                && (&it.channel, &it.to) == (&way.channel, &way.to)
+            matches!(it.state, DeliveryState::Failed(_))
+                && (&it.channel, &it.to) == (&destination.channel, &destination.to)
                 && it.items.iter().any(|item| failed.items.contains(item))
         })
     }
 
     fn reaching(&self, failed: &Delivery, is_wanted: impl Fn(&Other) -> bool) -> HashSet<Item> {
         let counts = |it: &&Other| {
-            let has_failed = it.id == failed.id || matches!(it.became, DeliveryState::Failed(_));
+            let has_failed = it.id == failed.id || matches!(it.state, DeliveryState::Failed(_));
             !has_failed && !it.is_end && is_wanted(it)
         };
         self.all.iter().filter(counts).flat_map(|it| it.items.iter().copied()).collect()
@@ -194,9 +199,9 @@ fn is_on_call(person: Option<&InPerson>) -> bool {
 
 impl Other {
     fn waiting(delivery: Delivery) -> Self {
-        let became = match delivery.attempts.last().filter(|_| delivery.was_soft_refused()) {
+        let state = match delivery.attempts.last().filter(|_| delivery.was_soft_refused()) {
             Some(attempt) => DeliveryState::Failed(attempt.at),
-            None => DeliveryState::Waits(delivery.expires_at),
+            None => DeliveryState::Pending(delivery.expires_at),
         };
         Self {
             is_on_call: is_on_call(delivery.person.as_deref()),
@@ -206,15 +211,15 @@ impl Other {
             to: delivery.to,
             is_end: delivery.about == NotificationKind::Resolved,
             items: delivery.items,
-            became,
+            state,
         }
     }
 
-    /// None of what says nothing of its own.
+    /// `None` for tests, and for pending or merged receipts.
     fn ended(receipt: Receipt) -> Option<Self> {
         let ended = receipt.ended.filter(|_| !receipt.test)?;
-        let became = match receipt.state {
-            State::Delivered | State::Accepted => DeliveryState::Told(ended),
+        let state = match receipt.state {
+            State::Delivered | State::Accepted => DeliveryState::Delivered(ended),
             State::Failed => DeliveryState::Failed(ended),
             State::Pending | State::Merged => return None,
         };
@@ -228,29 +233,29 @@ impl Other {
             channel: receipt.channel,
             to: receipt.to,
             is_end: receipt.about == NotificationKind::Resolved,
-            became,
+            state,
         })
     }
 }
 
-/// What came in before says nothing of the same.
+/// The oldest id that can be related to `failed`.
 fn oldest(failed: &Delivery) -> DeliveryId {
-    DeliveryId::new(UnixMs(failed.created.0.saturating_sub(LOOKED_BACK_MS)), 0)
+    DeliveryId::new(UnixMs(failed.created.0.saturating_sub(LOOKBACK_MS)), 0)
 }
 
-/// Those from `from` on. Blocking: it may read twice [`LOOKED_AT`] rows.
+/// Those from `from` on. Blocking: it may read twice [`MAX_SCANNED`] rows.
 fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
     let (mut all, mut n_named) = (Vec::new(), 0);
     let mut keep = |other: Other| {
         n_named += other.items.len();
         all.push(other);
-        n_named < NAMED
+        n_named < MAX_ITEMS
     };
-    look(rows, Space::Delivery, from.key().to_vec(), |row| {
+    scan(rows, Space::Delivery, from.key().to_vec(), |row| {
         let delivery = decode::<Delivery>(row, "delivery");
         delivery.filter(|it| it.changes.is_none()).is_none_or(|it| keep(Other::waiting(it)))
     })?;
-    look(rows, Space::Receipt, Vec::new(), |row| {
+    scan(rows, Space::Receipt, Vec::new(), |row| {
         let Some(receipt) = decode::<Receipt>(row, "receipt") else { return true };
         if receipt.id < from {
             return false;
@@ -260,18 +265,18 @@ fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
     Ok(all)
 }
 
-/// Shows rows from `start` on, until one is the last that is wanted.
-fn look(
+/// Visits rows from `start` on, until `visit` returns false.
+fn scan(
     rows: &dyn Rows,
     space: Space,
     mut start: Vec<u8>,
-    mut goes_on: impl FnMut(&[u8]) -> bool,
+    mut visit: impl FnMut(&[u8]) -> bool,
 ) -> Result<(), StoreError> {
-    for _ in 0..LOOKED_AT / STRIDE {
-        let page = rows.rows(space, &start, STRIDE)?;
+    for _ in 0..MAX_SCANNED / PAGE_ROWS {
+        let page = rows.rows(space, &start, PAGE_ROWS)?;
         let Some((last, ..)) = page.last() else { break };
         start = after(last);
-        if !page.iter().all(|(.., row)| goes_on(row)) {
+        if !page.iter().all(|(.., row)| visit(row)) {
             break;
         }
     }

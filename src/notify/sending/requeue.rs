@@ -1,5 +1,5 @@
-//! A service has taken a message, and says later that nobody got it. Then its delivery is back in the queue as one
-//! that was refused: whoever sends ends it like any other, so the receipt says why and the next way follows.
+//! Handles a service that accepts a message and later reports that it was not delivered. The delivery is put back
+//! in the queue as refused, so the sender ends it like any other: the receipt says why, and the fallback follows.
 
 use crate::{
     cluster::{Rows, Writes, decode, encode},
@@ -17,11 +17,11 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Receipts looked at, the newest first: services speak within seconds.
-const LOOKED_AT: usize = 500;
+/// The most receipts scanned, newest first. Services report within seconds.
+const MAX_SCANNED: usize = 500;
 
-/// What has to be written for a message over `channel` that its service calls `number`, and why nobody got it;
-/// `None` while there is none. Blocking for milliseconds.
+/// The write that requeues the message on `channel` with the service's id `number`, as refused for `why`.
+/// `None` if there is no such message yet. Blocking for milliseconds.
 ///
 /// # Errors
 /// The storage failed.
@@ -32,18 +32,18 @@ pub fn put_back(
     why: &str,
 ) -> Result<Option<Writes>, StoreError> {
     let end = format!(" ({number})");
-    let is_meant = |receipt: &Receipt| {
+    let is_match = |receipt: &Receipt| {
         let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
         receipt.channel == channel
             && matches!(receipt.state, State::Delivered | State::Accepted)
             && last.is_some_and(|outcome| outcome.reason.ends_with(&end))
     };
-    let latest = rows.rows(Space::Receipt, &[], LOOKED_AT)?;
-    let meant = latest.into_iter().find_map(|(key, revision, bytes)| {
-        let receipt = decode::<Receipt>(&bytes, "receipt").filter(&is_meant)?;
+    let latest = rows.rows(Space::Receipt, &[], MAX_SCANNED)?;
+    let found = latest.into_iter().find_map(|(key, revision, bytes)| {
+        let receipt = decode::<Receipt>(&bytes, "receipt").filter(&is_match)?;
         Some((key, revision, receipt))
     });
-    let Some((key, revision, receipt)) = meant else { return Ok(None) };
+    let Some((key, revision, receipt)) = found else { return Ok(None) };
     let delivery = refused(receipt, why);
     let unchanged = Precondition::Row(Space::Receipt, key.clone(), Some(revision));
     let put = Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery));

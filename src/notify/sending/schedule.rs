@@ -1,7 +1,7 @@
 //! When to try again.
 
 use crate::{
-    audience::recipients::NEXT_AFTER_MS, content::graph::DEADLINE, record::delivery::Delivery,
+    audience::recipients::FALLBACK_AFTER_MS, content::graph::DEADLINE, record::delivery::Delivery,
 };
 use std::time::Duration;
 use watchkeep_channel::{
@@ -59,7 +59,7 @@ impl Default for Tuning {
 /// What follows from an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Next {
-    /// It is told.
+    /// It was delivered.
     Done,
     /// Try again, not before.
     Again(UnixMs),
@@ -67,7 +67,7 @@ pub(crate) enum Next {
     Fail,
 }
 
-/// So long a name is looked up that does not exist. In closed networks it may be back.
+/// How long a name that does not exist is retried. In a closed network it may come back.
 const NO_NAME_MS: u64 = 3_600_000;
 
 /// With the default waits these span 14 to 29 minutes: DingTalk blocks a robot for ten.
@@ -102,9 +102,9 @@ fn nameless_ms(delivery: &Delivery, now: UnixMs) -> u64 {
     nameless.last().map_or(0, |first| now.since(first.at))
 }
 
-/// Whether another way follows: without one nothing is given up so soon. A digest may be of some minutes.
+/// Whether it has a fallback, judged by its short lifetime. A digest's lifetime may be a few minutes longer.
 pub(crate) fn is_followed(delivery: &Delivery) -> bool {
-    delivery.expires_at.since(delivery.created) <= 2 * NEXT_AFTER_MS
+    delivery.expires_at.since(delivery.created) <= 2 * FALLBACK_AFTER_MS
 }
 
 /// What follows from `outcome` of the latest attempt; `random` is in `[0, 1)`. A limit's wait
@@ -116,17 +116,17 @@ pub(crate) fn next(
     random: f64,
     waits: &[Duration],
 ) -> Next {
-    let asked = outcome.wait_ms.unwrap_or(0);
+    let requested_wait = outcome.wait_ms.unwrap_or(0);
     match outcome.class {
         Class::Delivered | Class::Accepted => Next::Done,
         Class::Rejected => Next::Fail,
         Class::Limited if is_followed(delivery) => {
-            let at = UnixMs(now.0.saturating_add(asked));
+            let at = UnixMs(now.0.saturating_add(requested_wait));
             if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
         }
         Class::Limited => {
-            delivery.expires_at = UnixMs(delivery.expires_at.0.saturating_add(asked));
-            Next::Again(UnixMs(now.0.saturating_add(asked)))
+            delivery.expires_at = UnixMs(delivery.expires_at.0.saturating_add(requested_wait));
+            Next::Again(UnixMs(now.0.saturating_add(requested_wait)))
         }
         Class::Retry if nameless_ms(delivery, now) >= NO_NAME_MS => Next::Fail,
         Class::Retry | Class::Unknown if is_exhausted(delivery) => Next::Fail,
@@ -138,7 +138,7 @@ pub(crate) fn next(
             let least = if is_paid || outcome.is_soft_refusal() { 0.5 } else { 0.02 };
             let longest = waits.get(step).or(waits.last()).copied().unwrap_or_default();
             let drawn = longest.mul_f64(random.clamp(least, 1.0)).as_millis();
-            let wait = u64::try_from(drawn).unwrap_or(u64::MAX).max(asked);
+            let wait = u64::try_from(drawn).unwrap_or(u64::MAX).max(requested_wait);
             let at = UnixMs(now.0.saturating_add(wait));
             if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
         }
@@ -214,7 +214,7 @@ mod tests {
 
     #[test]
     fn a_name_that_does_not_exist_is_tried_for_an_hour_and_a_silent_resolver_for_a_day() {
-        let unresolved = |said: &str| Outcome::with_cause(Class::Retry, Cause::NoName, said);
+        let unresolved = |detail: &str| Outcome::with_cause(Class::Retry, Cause::NoName, detail);
         let minutes = lasts(&unresolved(NO_SUCH_NAME));
         assert!((60..=70).contains(&minutes), "{minutes}");
         assert!(lasts(&unresolved("no answer within 5 s")) > 23 * 60);
@@ -270,7 +270,7 @@ mod tests {
     #[test]
     fn nobody_waits_for_a_limit_where_another_way_follows() {
         let after = |wait_ms| {
-            let mut delivery = Delivery { expires_at: UnixMs(NEXT_AFTER_MS), ..delivery() };
+            let mut delivery = Delivery { expires_at: UnixMs(FALLBACK_AFTER_MS), ..delivery() };
             delivery.begin(UnixMs(0), NodeId(1), 1);
             let limited = outcome(Class::Limited, Some(wait_ms));
             next(&mut delivery, &limited, UnixMs(0), 0.1, &Tuning::default().waits)

@@ -110,16 +110,16 @@ impl Sender {
         let mut changes = self.cluster.watch_rows(Space::Delivery);
         let sending = Arc::new(self.take_over(term).await?);
         let now = UnixMs(now_unix_ms());
-        sending.queue().set_part(sending.part());
+        sending.queue().set_quota(sending.quota());
         let sent = recent_sends::sent(&*self.cluster, now)?;
         sent.keys().for_each(|(channel, _)| sending.note_account(channel));
         sending.queue().restore_sent(sent, now);
         sending.reload_all(self.tuning.grace)?;
-        let at_work = self.leading.open(sending.clone());
+        let active = self.leading.open(sending.clone());
         let mut tasks: JoinSet<Finished> = JoinSet::new();
-        let mut tidy = Instant::now() + HOUSEKEEPING;
+        let mut next_sweep = Instant::now() + HOUSEKEEPING;
         let ended = loop {
-            sending.queue().set_part(sending.part());
+            sending.queue().set_quota(sending.quota());
             start_due(&sending, &mut tasks);
             let (pending, oldest) = sending.queue().depth();
             self.metrics.queue(pending, oldest);
@@ -142,13 +142,13 @@ impl Sender {
                 () = sending.fresh.notified() => {}
                 Some(finished) = tasks.join_next() => release(&sending, finished)?,
                 () = sleep_until(sending.queue().next_at(&self.tuning)) => {}
-                () = tokio::time::sleep_until(tidy) => {
-                    tidy = Instant::now() + HOUSEKEEPING;
+                () = tokio::time::sleep_until(next_sweep) => {
+                    next_sweep = Instant::now() + HOUSEKEEPING;
                     housekeeping::sweep(&sending).await;
                 }
             }
         };
-        drop(at_work);
+        drop(active);
         if shutdown.is_cancelled() {
             let drained = async { while tasks.join_next().await.is_some() {} };
             let _ = tokio::time::timeout(DRAIN, drained).await;

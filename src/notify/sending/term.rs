@@ -2,7 +2,7 @@
 
 use super::{
     daily_limit::DailyCounts, dead_host::SharedHosts, group_commit::GroupCommit, queue::Queue,
-    related_deliveries::PassingOn, schedule::Tuning, sender::Sender,
+    related_deliveries::FailoverLock, schedule::Tuning, sender::Sender,
 };
 use crate::content::describe::Describer;
 use crate::{
@@ -32,7 +32,7 @@ use watchkeep_store::{
 };
 
 /// Rows read at once.
-const STRIDE: usize = 500;
+const PAGE_ROWS: usize = 500;
 
 /// What the attempts of one term share.
 pub(crate) struct SendingTerm {
@@ -46,9 +46,9 @@ pub(crate) struct SendingTerm {
     pub(crate) term: u64,
     /// Holds as long as no other leader has taken over.
     pub(crate) fence: Precondition,
-    /// Writes what single deliveries come to.
-    pub(crate) together: GroupCommit,
-    pub(crate) passing_on: PassingOn,
+    /// Batches the writes of single deliveries.
+    pub(crate) group_commit: GroupCommit,
+    pub(crate) failover: FailoverLock,
     pub(crate) daily: DailyCounts,
     queue: Mutex<Queue>,
     /// Deliveries whose first attempt was written with them and not made yet.
@@ -70,8 +70,8 @@ impl SendingTerm {
             describer: sender.describer.clone(),
             term,
             fence,
-            together: GroupCommit::new(sender.cluster.clone()),
-            passing_on: PassingOn::default(),
+            group_commit: GroupCommit::new(sender.cluster.clone()),
+            failover: FailoverLock::default(),
             daily: DailyCounts::default(),
             queue: Mutex::default(),
             begun: Mutex::default(),
@@ -91,8 +91,12 @@ impl SendingTerm {
         self.begun().extend(ids);
     }
 
-    /// Takes in what this node has just written at `revision`: it would hear of that a little later, too.
-    pub(crate) fn take_in(&self, new: Vec<Delivery>, revision: Revision) -> Result<(), StoreError> {
+    /// Enqueues what this node has just written at `revision`, without waiting for the watch to deliver it.
+    pub(crate) fn enqueue_written(
+        &self,
+        new: Vec<Delivery>,
+        revision: Revision,
+    ) -> Result<(), StoreError> {
         for delivery in new {
             self.enqueue(delivery, revision)?;
         }
@@ -100,7 +104,7 @@ impl SendingTerm {
         Ok(())
     }
 
-    /// They were not written, or nobody knows.
+    /// Forgets begun attempts whose write failed or has an unknown outcome.
     pub(crate) fn forget(&self, ids: &[DeliveryId]) {
         let mut begun = self.begun();
         for id in ids {
@@ -115,8 +119,9 @@ impl SendingTerm {
     }
 
     /// Which part of each service's limit is this sender's.
-    pub(crate) fn part(&self) -> Quota {
-        let side = if self.cluster.below().is_some() { Side::Alone } else { Side::Together };
+    pub(crate) fn quota(&self) -> Quota {
+        let side =
+            if self.cluster.without_quorum().is_some() { Side::Alone } else { Side::Together };
         Quota { side, n_nodes: self.cluster.state().members.len() }
     }
 
@@ -148,7 +153,7 @@ impl SendingTerm {
     pub(crate) fn may_gather(&self, delivery: &Delivery) -> bool {
         let is_new = delivery.n_attempts == 0 && delivery.merged == 0 && delivery.changes.is_none();
         let hosts = || SharedHosts::of(&self.cluster.state());
-        is_new && !delivery.is_put_off() && hosts().may_concern(&delivery.group_labels)
+        is_new && !delivery.is_delayed() && hosts().may_concern(&delivery.group_labels)
     }
 
     fn gathers_until(&self, delivery: &Delivery) -> Result<Option<UnixMs>, StoreError> {
@@ -192,7 +197,7 @@ impl SendingTerm {
         let not_before = UnixMs(now_unix_ms().saturating_add(wait));
         let mut start = Vec::new();
         loop {
-            let rows = self.cluster.rows(Space::Delivery, &start, STRIDE)?;
+            let rows = self.cluster.rows(Space::Delivery, &start, PAGE_ROWS)?;
             let Some((last, ..)) = rows.last() else { return Ok(()) };
             start = after(last);
             for (_, revision, bytes) in rows {

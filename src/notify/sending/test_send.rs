@@ -34,11 +34,11 @@ use watchkeep_store::command::{Change, Space};
 /// The method of [`TestSender::service`].
 pub const METHOD: &str = "notify/test";
 /// Longer than the longest channel may take.
-const PATIENCE: Duration = Duration::from_secs(130);
+const LEADER_TIMEOUT: Duration = Duration::from_secs(130);
 /// For writing a receipt.
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// What is tried.
+/// What to send a test to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TestAttempt {
@@ -48,7 +48,7 @@ pub enum TestAttempt {
     Channel(String),
 }
 
-/// How one of them answered.
+/// The result for one destination.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TestResult {
     /// Name of the channel.
@@ -100,68 +100,81 @@ impl TestSender {
         Self { cluster, channels }
     }
 
-    /// Tries every way of it at once; `by` is named in the message. Returns when the slowest
-    /// channel has answered or its time is up.
+    /// Sends to all its destinations at once; `by` is named in the message. Returns when the slowest has responded
+    /// or timed out.
     ///
     /// # Errors
     /// There is no such thing, or the leader is out of reach.
     pub async fn run(&self, tried: TestAttempt, by: &str) -> Result<Vec<TestResult>, TestError> {
-        // Said before anybody is called.
-        self.ways(&tried)?;
+        // Report a missing receiver or channel before calling the leader.
+        self.destinations(&tried)?;
         let now = *self.cluster.leadership().borrow();
         match now.leader {
             Some(leader) if !now.is_leader => {
                 let call = Call { tried: tried.clone(), by: by.to_owned() };
-                match self.ask(leader, &call).await {
-                    // Nobody was told yet: this node can.
-                    Err(CallError::Unreachable { sent: false, .. }) => self.here(tried, by).await,
+                match self.call_leader(leader, &call).await {
+                    // The request never left, so this node can send without causing a duplicate.
+                    Err(CallError::Unreachable { sent: false, .. }) => {
+                        self.send_locally(tried, by).await
+                    }
                     Err(error) => Err(TestError::Leader(error.to_string())),
-                    Ok(answer) => serde_json::from_slice(&answer)
+                    Ok(response) => serde_json::from_slice(&response)
                         .map_err(|error| TestError::Leader(error.to_string())),
                 }
             }
-            _ => self.here(tried, by).await,
+            _ => self.send_locally(tried, by).await,
         }
     }
 
-    async fn ask(&self, leader: NodeId, call: &Call) -> Result<Bytes, CallError> {
+    async fn call_leader(&self, leader: NodeId, call: &Call) -> Result<Bytes, CallError> {
         let body = encode(call);
-        self.cluster.call(leader, METHOD, body, PATIENCE).await
+        self.cluster.call(leader, METHOD, body, LEADER_TIMEOUT).await
     }
 
-    async fn here(&self, tried: TestAttempt, by: &str) -> Result<Vec<TestResult>, TestError> {
+    async fn send_locally(
+        &self,
+        tried: TestAttempt,
+        by: &str,
+    ) -> Result<Vec<TestResult>, TestError> {
         let receiver = match &tried {
             TestAttempt::Receiver(name) => name.clone(),
             TestAttempt::Channel(_) => String::new(),
         };
-        let ways = self.ways(&tried)?;
-        Ok(join_all(ways.into_iter().map(|way| self.one(&receiver, way, by))).await)
+        let destinations = self.destinations(&tried)?;
+        Ok(join_all(
+            destinations.into_iter().map(|destination| self.one(&receiver, destination, by)),
+        )
+        .await)
     }
 
-    fn ways(&self, tried: &TestAttempt) -> Result<Vec<Destination>, TestError> {
+    fn destinations(&self, tried: &TestAttempt) -> Result<Vec<Destination>, TestError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
-        let (kind, name, ways) = match tried {
+        let (kind, name, destinations) = match tried {
             TestAttempt::Receiver(name) => {
-                (Kind::Receiver, name, recipients::ways(&state, name, now))
+                (Kind::Receiver, name, recipients::destinations(&state, name, now))
             }
             TestAttempt::Channel(name) => {
-                (Kind::Channel, name, recipients::channel_ways(&state, name, now))
+                (Kind::Channel, name, recipients::channel_destinations(&state, name, now))
             }
         };
         match state.get(kind, name) {
-            Some(_) => Ok(ways),
+            Some(_) => Ok(destinations),
             None => Err(TestError::Missing(format!("{kind} `{name}`"))),
         }
     }
 
-    async fn one(&self, receiver: &str, way: Destination, by: &str) -> TestResult {
+    async fn one(&self, receiver: &str, destination: Destination, by: &str) -> TestResult {
         let now = UnixMs(now_unix_ms());
         let state = self.cluster.state();
-        let episode = made_up(by, crate::sending::updates::speaks(&state, &way.channel), now);
-        let mut delivery = way.delivery(receiver, vec![episode.item()], now);
+        let episode = test_episode(
+            by,
+            crate::sending::updates::language_of(&state, &destination.channel),
+            now,
+        );
+        let mut delivery = destination.delivery(receiver, vec![episode.item()], now);
         let term = self.cluster.leadership().borrow().term;
         delivery.begin(now, self.cluster.node(), term);
-        let outcome = match self.channels.find(&state, &way.channel) {
+        let outcome = match self.channels.find(&state, &destination.channel) {
             Err(error) => nothing_sent(error.to_string()),
             Ok(channel) => {
                 match compose(&delivery, std::slice::from_ref(&episode), &state.meta.name) {
@@ -175,11 +188,11 @@ impl TestSender {
             }
         };
         delivery.end(outcome.clone());
-        self.keep(&delivery, episode, &outcome).await;
+        self.store_receipt(&delivery, episode, &outcome).await;
         TestResult {
-            channel: way.channel,
-            kind: way.kind,
-            to: way.to,
+            channel: destination.channel,
+            kind: destination.kind,
+            to: destination.to,
             ok: outcome.class.is_success(),
             answer: outcome.reason,
             cause: outcome.cause,
@@ -188,8 +201,8 @@ impl TestSender {
         }
     }
 
-    /// The receipt; without quorum the answer alone has to do.
-    async fn keep(&self, delivery: &Delivery, episode: Episode, outcome: &Outcome) {
+    /// Stores the receipt. Without quorum, the caller only gets the result.
+    async fn store_receipt(&self, delivery: &Delivery, episode: Episode, outcome: &Outcome) {
         let (state, reason) = match outcome.class {
             Class::Accepted => (State::Accepted, String::new()),
             Class::Delivered => (State::Delivered, String::new()),
@@ -217,7 +230,7 @@ fn nothing_sent(reason: String) -> Outcome {
 }
 
 /// An alert that no rule raised. It has an address like a real one, since some services refuse addresses.
-fn made_up(by: &str, language: Language, now: UnixMs) -> Episode {
+fn test_episode(by: &str, language: Language, now: UnixMs) -> Episode {
     let labels = Labels::from(
         [("alertname", "WatchkeepTest"), ("severity", "info"), ("instance", "192.0.2.1:9100")]
             .map(|(name, value)| (name.to_owned(), value.to_owned())),
@@ -257,11 +270,11 @@ impl Service for Served {
         _: &str,
         body: Bytes,
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
-        let trials = self.0.clone();
+        let sender = self.0.clone();
         Box::pin(async move {
             let call: Call = serde_json::from_slice(&body)
                 .map_err(|error| Refusal(format!("not a test: {error}")))?;
-            let results = trials.here(call.tried, &call.by).await;
+            let results = sender.send_locally(call.tried, &call.by).await;
             results.map(|results| encode(&results)).map_err(|error| Refusal(error.to_string()))
         })
     }

@@ -32,8 +32,8 @@ use watchkeep_store::{
 
 const DAY_MS: u64 = 24 * 3_600_000;
 
-fn is_way_of(failed: &Delivery, way: &Destination) -> bool {
-    failed.lane() == (way.channel.as_str(), way.to.as_str())
+fn is_destination_of(failed: &Delivery, destination: &Destination) -> bool {
+    failed.lane() == (destination.channel.as_str(), destination.to.as_str())
 }
 
 /// Messages to the admins with the alerts of `failed` that still fire, and that no other message brings.
@@ -55,25 +55,29 @@ pub(super) fn forward(
     else {
         return Vec::new();
     };
-    let over = |way: Destination| {
-        let known = others.reaching_way(failed, &way);
+    let over = |destination: Destination| {
+        let known = others.reaching_destination(failed, &destination);
         let items = lost.iter().map(|it| it.item()).filter(|it| !known.contains(it)).collect();
-        let whole = way.in_place_of(failed, expires_at, now);
-        in_parts(&way, &Delivery { receiver: ADMINS.to_owned(), items, ..whole }, worst)
+        let whole = destination.in_place_of(failed, expires_at, now);
+        in_parts(&destination, &Delivery { receiver: ADMINS.to_owned(), items, ..whole }, worst)
     };
-    let usable = |way: &Destination| !is_way_of(failed, way) && !others.has_failed(failed, way);
-    admins::ways(state, now, &usable).into_iter().flat_map(over).collect()
+    let usable = |destination: &Destination| {
+        !is_destination_of(failed, destination) && !others.has_failed(failed, destination)
+    };
+    admins::destinations(state, now, &usable).into_iter().flat_map(over).collect()
 }
 
-fn notice_ways(state: &DeclaredState, failed: &Delivery, now: UnixMs) -> Vec<Destination> {
-    admins::notice_ways(state, &[&failed.receiver], now, &|way| is_way_of(failed, way))
+fn notice_destinations(state: &DeclaredState, failed: &Delivery, now: UnixMs) -> Vec<Destination> {
+    admins::notice_destinations(state, &[&failed.receiver], now, &|destination| {
+        is_destination_of(failed, destination)
+    })
 }
 
 /// Whether [`report`] reaches anyone, or has done so today.
 pub(super) fn can_report(cluster: &dyn Cluster, failed: &Delivery) -> bool {
     failed.receiver != ADMINS
-        && cluster.below().is_none()
-        && !notice_ways(&cluster.state(), failed, UnixMs(now_unix_ms())).is_empty()
+        && cluster.without_quorum().is_none()
+        && !notice_destinations(&cluster.state(), failed, UnixMs(now_unix_ms())).is_empty()
 }
 
 /// Adds to `write` that the admins are notified when the `forwarded` alerts end, and the notice about the channel.
@@ -85,7 +89,7 @@ pub(super) fn report(
     write: &mut Write,
 ) -> Result<(), StoreError> {
     // Episodes are the cluster's: a node without quorum cannot write them.
-    if cluster.below().is_some() {
+    if cluster.without_quorum().is_some() {
         return Ok(());
     }
     let (state, now) = (cluster.state(), UnixMs(now_unix_ms()));
@@ -95,7 +99,7 @@ pub(super) fn report(
         let episode = decode::<Episode>(&row, "episode").filter(|it| it.span.closed_at.is_none());
         let Some(mut episode) = episode else { continue };
         // As for a step: Alertmanager does not know this receiver, so the end is sent from here.
-        episode.told.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
+        episode.notified.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
         let people = forwarded.iter().filter_map(|it| it.person.as_deref());
         for person in people.filter(|person| !person.rotation.is_empty()) {
             episode.add_contact(ADMINS, &person.contact);
@@ -108,11 +112,11 @@ pub(super) fn report(
     if notice::was_sent_within(cluster, &key, DAY_MS, now)? {
         return Ok(());
     }
-    let ways = notice_ways(&state, failed, now);
+    let destinations = notice_destinations(&state, failed, now);
     let receiver = state.get(Kind::Receiver, &failed.receiver);
     let notice = Notice {
         receiver: ADMINS,
-        ways: &ways,
+        destinations: &destinations,
         text: &|language| text(failed, reason, language),
         link: link::portal(&state, cluster.node()).map(|portal| format!("{portal}/notifications")),
         project: receiver.and_then(|it| it.spec["project"].as_str()),
@@ -124,17 +128,17 @@ pub(super) fn report(
 
 fn text(failed: &Delivery, reason: &str, language: Language) -> (String, String) {
     let Delivery { channel, receiver, to, .. } = failed;
-    let way = if to.is_empty() { channel.clone() } else { format!("{channel} ({to})") };
+    let destination = if to.is_empty() { channel.clone() } else { format!("{channel} ({to})") };
     match language {
         Language::En => (
-            format!("Channel {way} did not deliver a message for {receiver}"),
+            format!("Channel {destination} did not deliver a message for {receiver}"),
             format!(
                 "Reason: {reason}. Alerts that reach {receiver} in no other way go to the admins. \
                  This notice is sent at most once a day."
             ),
         ),
         Language::Zh => (
-            format!("通知渠道 {way} 未能送达发给 {receiver} 的消息"),
+            format!("通知渠道 {destination} 未能送达发给 {receiver} 的消息"),
             format!(
                 "原因见通知记录。无法以其他方式送达 {receiver} 的告警会转给管理员。本提醒每天最多发送一次。"
             ),

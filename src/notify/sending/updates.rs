@@ -1,9 +1,8 @@
-//! What people do about an alert, shown to all who were told of it.
+//! Shows what people do about an alert to everyone who was notified of it.
 //!
-//! Where a service lets a message be changed, the message itself says who has the alert: a delivery under
-//! the same id takes its place. Elsewhere a line follows, once for all that is done within some seconds, and
-//! where messages cost nothing ([`channel::takes_updates`]). Both are written with what was done, so no leader
-//! forgets them.
+//! If a service can edit messages, a delivery with the same id updates the original. Otherwise a short follow-up
+//! is sent, which collects the actions of a few seconds, but only on channels that cost nothing
+//! ([`channel::takes_updates`]). Both are written together with the action, so a leader change cannot lose them.
 
 use super::push::{self, Push};
 use crate::{
@@ -30,23 +29,22 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Older binaries would send what is to be changed anew.
+/// Older binaries would send an edit as a new message.
 const LEVEL: u32 = 4;
-/// What is done within this time is one line.
+/// Actions within this time share one follow-up message.
 const GATHERED_MS: u64 = 20_000;
-/// So long it is tried: later nobody needs to know.
+/// How long an update is retried. Later it is of no interest.
 const TRIED_MS: u64 = 30 * 60_000;
-/// Messages about one firing that are shown who has it: the latest.
+/// The most messages of one firing that are updated, latest first.
 const MESSAGES: usize = 50;
-/// Receipts looked at for them.
-const LOOKED_AT: usize = 2_000;
+/// The most receipts scanned to find them.
+const MAX_SCANNED: usize = 2_000;
 /// Read at once.
-const STRIDE: usize = 200;
-/// A Prometheus whose clock is ahead says that an alert began after it was told.
+const PAGE_ROWS: usize = 200;
+/// A Prometheus whose clock is ahead reports a start that is after the notification.
 const SKEW_MS: u64 = 5 * 60_000;
 
-/// What has to be written for all who were told of an alert to see that somebody has done `act`. Blocking for
-/// milliseconds.
+/// The write that shows `act` to everyone who was notified of the alert. Blocking for milliseconds.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -61,23 +59,23 @@ pub fn of(
     let Some(episode) = episode.filter(|_| state.meta.feature_level >= LEVEL) else {
         return Ok(writes);
     };
-    let told = told(rows, episode.item(), began(&episode.span))?;
-    writes.1.extend(told.iter().filter_map(|receipt| change(receipt, act.at)));
+    let sent = sent_receipts(rows, episode.item(), began(&episode.span))?;
+    writes.1.extend(sent.iter().filter_map(|receipt| change(receipt, act.at)));
     let mut lanes = BTreeSet::new();
-    let hears = |receipt: &&Receipt| {
+    let needs_follow_up = |receipt: &&Receipt| {
         channel::takes_updates(&receipt.kind)
-            && !says_it(receipt)
+            && !is_editable(receipt)
             && !is_theirs(state, receipt, &act.by)
             && lanes.insert((receipt.channel.clone(), receipt.to.clone()))
     };
-    let readers: Vec<&Receipt> = told.iter().filter(hears).collect();
+    let readers: Vec<&Receipt> = sent.iter().filter(needs_follow_up).collect();
     for language in [Language::En, Language::Zh] {
-        let speaks = |receipt: &&&Receipt| speaks(state, &receipt.channel) == language;
-        let receipts: Vec<&Receipt> = readers.iter().filter(speaks).copied().collect();
+        let uses_language = |receipt: &&&Receipt| language_of(state, &receipt.channel) == language;
+        let receipts: Vec<&Receipt> = readers.iter().filter(uses_language).copied().collect();
         let Some(name) = receipts.iter().find_map(|it| named(it, episode.item())) else { continue };
         let push = Push {
             receiver: String::new(),
-            title: title(act, &called(name), language),
+            title: title(act, &alert_title(name), language),
             text: act.text.clone(),
             severity: "info",
             links: Vec::new(),
@@ -85,7 +83,8 @@ pub fn of(
             key: None,
         };
         let mut line = push::episode(state, &push, act.at);
-        line.told = receipts.iter().map(|it| (it.receiver.clone(), Notified::at(act.at))).collect();
+        line.notified =
+            receipts.iter().map(|it| (it.receiver.clone(), Notified::at(act.at))).collect();
         line.alert.labels.remove("sender");
         let project = episode.alert.labels.get("project").cloned();
         line.alert.labels.extend(project.map(|project| ("project".to_owned(), project)));
@@ -99,56 +98,56 @@ pub fn of(
     Ok(writes)
 }
 
-/// Messages that said that this firing began or goes on, the latest first.
-fn told(rows: &dyn Rows, item: Item, since: UnixMs) -> Result<Vec<Receipt>, StoreError> {
+/// The receipts of the messages that reported this firing, latest first.
+fn sent_receipts(rows: &dyn Rows, item: Item, since: UnixMs) -> Result<Vec<Receipt>, StoreError> {
     let oldest = UnixMs(since.0.saturating_sub(SKEW_MS));
-    let (mut told, mut start, mut n_rows) = (Vec::new(), Vec::new(), 0);
-    while n_rows < LOOKED_AT {
-        let page = rows.rows(Space::Receipt, &start, STRIDE)?;
+    let (mut sent, mut start, mut n_rows) = (Vec::new(), Vec::new(), 0);
+    while n_rows < MAX_SCANNED {
+        let page = rows.rows(Space::Receipt, &start, PAGE_ROWS)?;
         let Some((last, ..)) = page.last() else { break };
         start = after(last);
         n_rows += page.len();
         for receipt in page.iter().filter_map(|(.., row)| decode::<Receipt>(row, "receipt")) {
-            if receipt.created < oldest || told.len() >= MESSAGES {
-                return Ok(told);
+            if receipt.created < oldest || sent.len() >= MESSAGES {
+                return Ok(sent);
             }
-            let is_told = matches!(receipt.state, State::Delivered | State::Accepted)
+            let is_delivered = matches!(receipt.state, State::Delivered | State::Accepted)
                 && !receipt.local
                 && !receipt.test;
-            if is_told
+            if is_delivered
                 && receipt.about != NotificationKind::Resolved
                 && named(&receipt, item).is_some()
             {
-                told.push(receipt);
+                sent.push(receipt);
             }
         }
     }
-    Ok(told)
+    Ok(sent)
 }
 
 fn named(receipt: &Receipt, item: Item) -> Option<&Named> {
-    let is_meant =
+    let is_match =
         |alert: &&Named| (alert.fingerprint, alert.episode) == (item.fingerprint, item.episode);
-    receipt.alerts.iter().find(is_meant)
+    receipt.alerts.iter().find(is_match)
 }
 
-/// The write that has a message say what holds now, where the service can change it.
-fn change(told: &Receipt, now: UnixMs) -> Option<Change> {
-    let outcome = told.attempts.last()?.outcome.as_ref()?;
+/// The write that queues an edit of a sent message, if the service supports that.
+fn change(receipt: &Receipt, now: UnixMs) -> Option<Change> {
+    let outcome = receipt.attempts.last()?.outcome.as_ref()?;
     let item = |alert: &Named| Item { fingerprint: alert.fingerprint, episode: alert.episode };
     let delivery = Delivery {
-        id: told.id,
-        created: told.created,
-        receiver: told.receiver.clone(),
-        channel: told.channel.clone(),
-        kind: told.kind.clone(),
-        to: told.to.clone(),
-        about: told.about,
+        id: receipt.id,
+        created: receipt.created,
+        receiver: receipt.receiver.clone(),
+        channel: receipt.channel.clone(),
+        kind: receipt.kind.clone(),
+        to: receipt.to.clone(),
+        about: receipt.about,
         group_labels: Labels::new(),
-        items: told.alerts.iter().map(item).collect(),
+        items: receipt.alerts.iter().map(item).collect(),
         truncated_alerts: 0,
         merged: 0,
-        omitted: told.more,
+        omitted: receipt.more,
         expires_at: UnixMs(now.0.saturating_add(TRIED_MS)),
         next_at: now,
         n_attempts: 0,
@@ -160,15 +159,15 @@ fn change(told: &Receipt, now: UnixMs) -> Option<Change> {
     Some(Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery)))
 }
 
-/// The write for a message that was on its way while somebody took one of its alerts, or gave it back.
+/// The edit for a message that was in flight while one of its alerts was taken or released.
 pub(crate) fn overtaken(
     rows: &dyn Rows,
     state: &DeclaredState,
     message: &Message,
-    told: &Receipt,
+    receipt: &Receipt,
     now: UnixMs,
 ) -> Option<Change> {
-    let change = change(told, now).filter(|_| state.meta.feature_level >= LEVEL)?;
+    let change = change(receipt, now).filter(|_| state.meta.feature_level >= LEVEL)?;
     let is_overtaken = message.data.alerts.iter().any(|alert| {
         let Ok(fingerprint) = alert.fingerprint.parse() else { return false };
         let has = handling::holder(rows, fingerprint, alert.starts_at).ok().flatten();
@@ -179,32 +178,33 @@ pub(crate) fn overtaken(
     is_overtaken.then_some(change)
 }
 
-/// Whether the message itself will say it. A card of WeCom's can only once.
-fn says_it(told: &Receipt) -> bool {
-    let last = told.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-    told.kind != ChannelKind::WecomApp.as_str() && last.is_some_and(|it| it.message.is_some())
+/// Whether the original message will be edited. A WeCom card can be edited only once.
+fn is_editable(receipt: &Receipt) -> bool {
+    let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
+    receipt.kind != ChannelKind::WecomApp.as_str() && last.is_some_and(|it| it.message.is_some())
 }
 
-/// Whether nobody reads a message but whoever has just done something.
-fn is_theirs(state: &DeclaredState, told: &Receipt, by: &Person) -> bool {
+/// Whether the message's only recipient is the person who acted.
+fn is_theirs(state: &DeclaredState, receipt: &Receipt, by: &Person) -> bool {
     let name = by.id.strip_prefix("contact/").unwrap_or(&by.id);
     let contact = state.get(Kind::Contact, name);
     let mail = contact.and_then(|contact| contact.spec.get("mail")?.as_str());
-    let is_address = |address: &str| !told.to.is_empty() && told.to.eq_ignore_ascii_case(address);
-    told.person.as_ref().is_some_and(|person| person.contact == name)
+    let is_address =
+        |address: &str| !receipt.to.is_empty() && receipt.to.eq_ignore_ascii_case(address);
+    receipt.person.as_ref().is_some_and(|person| person.contact == name)
         || is_address(&by.id)
         || mail.is_some_and(is_address)
 }
 
-/// In which language a channel does.
-pub(crate) fn speaks(state: &DeclaredState, channel: &str) -> Language {
+/// A channel's language.
+pub(crate) fn language_of(state: &DeclaredState, channel: &str) -> Language {
     let channel = state.get(Kind::Channel, channel);
     let language = channel.and_then(|channel| channel.spec.get("language").cloned());
     language.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
 }
 
 /// `DiskFull (db-1:9100)`
-fn called(alert: &Named) -> String {
+fn alert_title(alert: &Named) -> String {
     let name = alert.labels.get("alertname").map_or("", String::as_str);
     let place = watchkeep_model::monitor::place(&alert.labels);
     place.map_or_else(|| name.to_owned(), |place| format!("{name} ({place})"))
@@ -213,7 +213,7 @@ fn called(alert: &Named) -> String {
 /// What was done, in one line.
 fn title(act: &Act, alert: &str, language: Language) -> String {
     let who = &act.by.name;
-    match (language, &act.wish) {
+    match (language, &act.request) {
         (Language::En, ActionRequest::Take { .. }) => format!("{who} is handling {alert}"),
         (Language::En, ActionRequest::Give(to)) => format!("{who} assigned {alert} to {}", to.name),
         (Language::En, ActionRequest::Comment) => format!("{who} commented on {alert}"),
@@ -225,33 +225,33 @@ fn title(act: &Act, alert: &str, language: Language) -> String {
     }
 }
 
-/// Adds a line to what goes to where `told` went, a few seconds from now.
+/// Adds `line` to the follow-up for the destination of `receipt`, which is due in a few seconds.
 fn add(
     rows: &dyn Rows,
-    told: &Receipt,
+    receipt: &Receipt,
     line: Item,
     now: UnixMs,
 ) -> Result<(Precondition, Change), StoreError> {
     let at = UnixMs((now.0 / GATHERED_MS + 1) * GATHERED_MS);
     // The same for whoever adds a line for the same readers.
-    let id = DeliveryId::of(at, format!("{}\0{}", told.channel, told.to).as_bytes());
+    let id = DeliveryId::of(at, format!("{}\0{}", receipt.channel, receipt.to).as_bytes());
     let found = rows.row(Space::Delivery, &id.key())?;
     let revision = found.as_ref().map(|(revision, _)| *revision);
     let waiting = found.and_then(|(_, row)| decode::<Delivery>(&row, "delivery"));
     let is_sent = rows.row(Space::Receipt, &id.receipt_key())?.is_some();
     if is_sent || waiting.as_ref().is_some_and(|delivery| delivery.n_attempts > 0) {
         // Its id is used: a service would drop it with one line more.
-        return add(rows, told, line, at);
+        return add(rows, receipt, line, at);
     }
     let mut delivery = waiting.unwrap_or_else(|| {
-        let way = Destination {
-            channel: told.channel.clone(),
-            kind: told.kind.clone(),
-            to: told.to.clone(),
+        let destination = Destination {
+            channel: receipt.channel.clone(),
+            kind: receipt.kind.clone(),
+            to: receipt.to.clone(),
             ..Destination::default()
         };
         let expires_at = UnixMs(at.0.saturating_add(TRIED_MS));
-        let new = way.delivery(&told.receiver, Vec::new(), now);
+        let new = destination.delivery(&receipt.receiver, Vec::new(), now);
         Delivery { id, expires_at, next_at: at, ..new }
     });
     match delivery.items.len() {

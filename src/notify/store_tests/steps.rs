@@ -134,10 +134,10 @@ async fn take(store: &Store, item: Item, by: Person) {
     let (alert, at) = (item.fingerprint, UnixMs(now_unix_ms()));
     store.barrier(PATIENCE).await.unwrap();
     let firing = handling::firing(store, alert, UnixMs(0)).unwrap();
-    let mut care = Handling::of(None, firing, at);
-    let act = Act { by, at, wish: ActionRequest::Take { over: false }, text: String::new() };
-    assert_eq!(care.act(&act), Ok(true));
-    let (condition, change) = care.write(alert, None);
+    let mut handling = Handling::of(None, firing, at);
+    let act = Act { by, at, request: ActionRequest::Take { over: false }, text: String::new() };
+    assert_eq!(handling.act(&act), Ok(true));
+    let (condition, change) = handling.write(alert, None);
     write(store, vec![condition], vec![change]).await;
 }
 
@@ -148,8 +148,8 @@ async fn nobody_answers_up_to_the_third_step_whose_card_ends_them_on_all_nodes()
     declare_steps(&three, &bot).await;
     let mut leader = three.leader(None).await;
     assert_eq!(three.post(leader, &[("X", "firing", 1_000)]).await, 200);
-    for told in 1..=2 {
-        ended(&three.notifiers[leader], told).await;
+    for n_sent in 1..=2 {
+        ended(&three.notifiers[leader], n_sent).await;
         leader = three.lose(leader).await;
     }
     ended(&three.notifiers[leader], 3).await;
@@ -160,11 +160,11 @@ async fn nobody_answers_up_to_the_third_step_whose_card_ends_them_on_all_nodes()
     three.lose(leader).await;
     for n in 0..3 {
         let holder = || handling::holder(&three.stores[n], item.fingerprint, UnixMs(0)).unwrap();
-        let is_put_off = || three.next_step(n).is_some_and(|next| next > planned);
+        let is_delayed = || three.next_step(n).is_some_and(|next| next > planned);
         let has_ann = || holder().is_some_and(|holder| holder.person.name == "Ann");
-        eventually("each node to know who has it", || has_ann() && is_put_off()).await;
+        eventually("each node to know who has it", || has_ann() && is_delayed()).await;
     }
-    let told: Vec<String> = three.inbox.messages(0).into_iter().map(|it| it.receiver).collect();
-    assert_eq!((told, bot.shown().len()), (vec!["ops".to_owned(), "lead".to_owned()], 1));
+    let notified: Vec<String> = three.inbox.messages(0).into_iter().map(|it| it.receiver).collect();
+    assert_eq!((notified, bot.shown().len()), (vec!["ops".to_owned(), "lead".to_owned()], 1));
     three.stop().await;
 }

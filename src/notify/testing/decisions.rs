@@ -25,8 +25,8 @@ pub(crate) fn person(id: &str) -> Person {
     Person { id: id.to_owned(), name: id.to_uppercase() }
 }
 
-pub(crate) fn act(by: &str, minute: u64, wish: ActionRequest) -> Act {
-    Act { by: person(by), at: at(minute), wish, text: String::new() }
+pub(crate) fn act(by: &str, minute: u64, request: ActionRequest) -> Act {
+    Act { by: person(by), at: at(minute), request, text: String::new() }
 }
 
 pub(crate) const TAKE: ActionRequest = ActionRequest::Take { over: false };
@@ -47,7 +47,7 @@ impl Decisions {
         self.0.write("test", conditions, changes, Duration::from_secs(1)).await.unwrap();
     }
 
-    /// What `ops` is told when Alertmanager says this of `X` at `minute`.
+    /// The notifications for `ops` when Alertmanager reports `status` for `X` at `minute`.
     pub(crate) async fn post(
         &self,
         status: &str,
@@ -71,13 +71,13 @@ impl Decisions {
         let read = read(&*self.0, x()).unwrap();
         let revision = read.as_ref().map(|(revision, _)| *revision);
         let firing = firing(&*self.0, x(), at(began)).unwrap();
-        let mut care = Handling::of(read.map(|(_, care)| care), firing, act.at);
-        assert_eq!(care.act(&act), Ok(true));
-        let (condition, change) = care.write(x(), revision);
+        let mut handling = Handling::of(read.map(|(_, handling)| handling), firing, act.at);
+        assert_eq!(handling.act(&act), Ok(true));
+        let (condition, change) = handling.write(x(), revision);
         self.write(vec![condition], vec![change]).await;
     }
 
-    /// Who is to be told what, in order of name.
+    /// The queued notifications, sorted by receiver.
     pub(crate) fn queued(&self) -> Vec<(String, NotificationKind)> {
         let rows = self.0.rows(Space::Delivery, &[], 100).unwrap();
         let deliveries = rows.iter().map(|(.., row)| serde_json::from_slice::<Delivery>(row));

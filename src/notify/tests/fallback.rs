@@ -28,11 +28,11 @@ async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {
         within("the message", inbox.arrived(n)).await;
         let receipts = node.ended(usize::try_from(n).unwrap() * 3).await;
         let latest = receipts[receipts.len() - 3..].iter();
-        let mut ways: Vec<_> = latest.map(|it| (it.channel.as_str(), it.state)).collect();
-        ways.sort_unstable();
+        let mut destinations: Vec<_> = latest.map(|it| (it.channel.as_str(), it.state)).collect();
+        destinations.sort_unstable();
         let one =
             [("first", State::Failed), ("second", State::Failed), ("third", State::Delivered)];
-        assert_eq!(ways, one);
+        assert_eq!(destinations, one);
     }
     assert_eq!(inbox.messages(0).len(), 2);
 }

@@ -21,7 +21,7 @@ fn classes(receipt: &Receipt) -> Vec<Class> {
     receipt.attempts.iter().map(|attempt| attempt.outcome.as_ref().unwrap().class).collect()
 }
 
-fn answers(receipt: &Receipt) -> Vec<&str> {
+fn reasons(receipt: &Receipt) -> Vec<&str> {
     receipt
         .attempts
         .iter()
@@ -61,15 +61,15 @@ async fn every_fault_on_the_way_to_the_end_is_in_the_receipt_with_its_answer() {
         classes(receipt),
         [Class::Retry, Class::Limited, Class::Unknown, Class::Unknown, Class::Delivered]
     );
-    let answers = answers(receipt);
-    for (answer, words) in answers.iter().zip([
+    let reasons = reasons(receipt);
+    for (reason, words) in reasons.iter().zip([
         "HTTP 500",
         "HTTP 429",
         "no response in time",
         "may have arrived",
         "HTTP 200",
     ]) {
-        assert!(answer.contains(words), "{answers:?}");
+        assert!(reason.contains(words), "{reasons:?}");
     }
     // The wait that was asked for was kept.
     let at: Vec<u64> = receipt.attempts.iter().map(|attempt| attempt.at.0).collect();
@@ -95,10 +95,10 @@ async fn an_untrusted_certificate_is_tried_again_and_named_until_the_channel_is_
     let right = json!({"type": "webhook", "url": format!("http://{}/hook", server.addr)});
     shared.declared.lock().unwrap().put(Kind::Channel, "hook", right);
     let receipts = node.ended(1).await;
-    let (classes, answers) = (classes(&receipts[0]), answers(&receipts[0]));
+    let (classes, reasons) = (classes(&receipts[0]), reasons(&receipts[0]));
     assert_eq!((receipts[0].state, classes.last()), (State::Delivered, Some(&Class::Delivered)));
     assert!(classes.len() >= 3 && classes[..classes.len() - 1].iter().all(|c| *c == Class::Retry));
-    assert!(answers[0].contains("certificate"), "{answers:?}");
+    assert!(reasons[0].contains("certificate"), "{reasons:?}");
     assert_eq!(server.requests().len(), 1);
 }
 

@@ -13,7 +13,7 @@ async fn an_alert_comes_with_the_graph_of_what_it_watches_unless_the_channel_wan
     let spec = json!({"type": "telegram", "token_secret": "token", "chat": CHAT.to_string(),
         "url": bot.url("")});
     let (shared, node) = with_channel(spec.clone(), bot.addr, &[("token", TOKEN)]).await;
-    node.notify.graphs.ask(Arc::new(Scripted::new(&[1], |_, question| {
+    node.notify.graphs.set_prometheus(Arc::new(Scripted::new(&[1], |_, question| {
         let form = question.form.as_deref().unwrap_or_default();
         let end = form.split('&').find_map(|field| field.strip_prefix("end=")?.parse().ok());
         let values = [[json!(end.unwrap_or(0_u64)), json!("1")]];

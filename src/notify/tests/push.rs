@@ -1,4 +1,4 @@
-//! Messages of programs: told once, whatever is sent twice and whoever dies.
+//! Messages of programs are sent once, despite repeated pushes and crashes.
 
 use crate::{
     flow_tests::{Node, declared, within},
@@ -32,7 +32,7 @@ fn push(key: Option<&str>) -> Push {
 }
 
 #[tokio::test]
-async fn a_message_is_told_once_however_often_it_is_sent_under_its_key() {
+async fn a_message_is_sent_once_however_often_it_is_pushed_with_its_key() {
     let (inbox, shared) = site().await;
     let node = Node::start(&shared, 1).await;
     let first = node.notify.pushes.push(&push(Some("a"))).await.unwrap();
@@ -52,10 +52,10 @@ async fn a_message_is_told_once_however_often_it_is_sent_under_its_key() {
     assert_eq!((own.state, own.about), (State::Delivered, NotificationKind::Firing));
     let message = &inbox.messages(0)[0].body;
     assert_eq!(message["type"], "message");
-    let said = &message["data"]["alerts"][0];
-    assert_eq!(said["labels"]["alertname"], "Backup done");
-    assert_eq!(said["annotations"]["description"], "Log: https://backup.example/42");
-    assert_eq!((&said["message"], &said["acknowledgeURL"]), (&json!(true), &json!(null)));
+    let alert = &message["data"]["alerts"][0];
+    assert_eq!(alert["labels"]["alertname"], "Backup done");
+    assert_eq!(alert["annotations"]["description"], "Log: https://backup.example/42");
+    assert_eq!((&alert["message"], &alert["acknowledgeURL"]), (&json!(true), &json!(null)));
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::Kind;
 
 #[tokio::test]
-async fn whom_a_service_did_not_reach_after_all_is_told_another_way() {
+async fn a_late_delivery_failure_triggers_the_fallback() {
     let (account, _tokens) = wechat::start().await;
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let params = json!({"thing1": "name", "time2": "time", "character_string3": "instance"});

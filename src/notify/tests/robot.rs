@@ -104,9 +104,9 @@ async fn what_the_robot_refuses_is_in_the_receipt_and_holds_no_secret() {
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     let refused = node.ended(1).await.remove(0);
     assert_eq!(refused.state, State::Failed);
-    let said = serde_json::to_string(&refused).unwrap();
-    assert!(said.contains("keyword") && said.contains("310000"), "{said}");
-    assert!(!said.contains(TOKEN) && !said.contains(SECRET), "{said}");
+    let json = serde_json::to_string(&refused).unwrap();
+    assert!(json.contains("keyword") && json.contains("310000"), "{json}");
+    assert!(!json.contains(TOKEN) && !json.contains(SECRET), "{json}");
     let (shared_spec, url) = (&shared, robot.url());
     shared_spec.declared.lock().unwrap().put(
         Kind::Channel,
@@ -115,8 +115,8 @@ async fn what_the_robot_refuses_is_in_the_receipt_and_holds_no_secret() {
             "url": url, "keyword": "告警", "mention": ["13800000000", "all"]}),
     );
     assert_eq!(node.post(&[("Y", "firing", 1_000)], "").await, 200);
-    let told = node.ended(2).await.remove(1);
-    assert_eq!(told.attempts[0].outcome.as_ref().unwrap().class, Class::Delivered);
+    let receipt = node.ended(2).await.remove(1);
+    assert_eq!(receipt.attempts[0].outcome.as_ref().unwrap().class, Class::Delivered);
     let shown = robot.shown().remove(0);
     assert_eq!(shown["at"]["atMobiles"], json!(["13800000000"]));
     assert_eq!(shown["at"]["isAtAll"], true);
@@ -124,7 +124,7 @@ async fn what_the_robot_refuses_is_in_the_receipt_and_holds_no_secret() {
 }
 
 #[tokio::test]
-async fn a_group_that_no_message_can_name_is_told_in_several() {
+async fn a_group_too_large_for_one_message_is_split() {
     let robot = wecom::start().await;
     let spec = json!({"type": "wecom-robot", "address_secret": "address"});
     let address = wecom::address(&robot);

@@ -1,4 +1,4 @@
-//! A template that fails holds nothing up, and whoever looks after it hears of it.
+//! A failing template delays no alert, and its owner is notified.
 
 use crate::{
     cluster::Cluster as _,
@@ -30,7 +30,7 @@ fn to_owner(inbox: &Inbox) -> Vec<Message> {
 }
 
 #[tokio::test]
-async fn an_alert_arrives_whatever_the_template_says_and_its_owner_is_told_once_of_each() {
+async fn an_alert_arrives_despite_its_template_and_the_owner_is_notified_once_per_template() {
     let (inbox, mut declared) = site().await;
     declared.put(Kind::Receiver, "ops", with_template("{{ labels.instance }}"));
     let shared = Shared::new(declared);
@@ -43,8 +43,8 @@ async fn an_alert_arrives_whatever_the_template_says_and_its_owner_is_told_once_
     assert!(receipts.iter().all(|receipt| receipt.state == State::Delivered), "{receipts:?}");
     let to_ops = receipts.iter().filter(|receipt| receipt.receiver == "ops");
     let why: Vec<_> = to_ops.map(|receipt| receipt.reason.as_str()).collect();
-    let is_said = |why: &&str| why.contains("the receiver's template failed (line 1:");
-    assert!(why.len() == 2 && why.iter().all(is_said), "{why:?}");
+    let names_the_failure = |why: &&str| why.contains("the receiver's template failed (line 1:");
+    assert!(why.len() == 2 && why.iter().all(names_the_failure), "{why:?}");
     let found = faults();
     assert_eq!((found.len(), found[0].object.as_str()), (1, "receiver/ops"));
 
@@ -54,12 +54,12 @@ async fn an_alert_arrives_whatever_the_template_says_and_its_owner_is_told_once_
     assert_eq!(faults(), []);
     assert_eq!(node.post(&[("Slow", "firing", 1_000)], "first notification").await, 200);
     within("all messages", inbox.arrived(5)).await;
-    let told = to_owner(&inbox);
-    let said = |n: usize| &told[n].body["data"]["alerts"][0];
-    assert_eq!(told.len(), 2);
-    assert_eq!(said(0)["labels"]["alertname"], "The template of receiver ops fails");
+    let notices = to_owner(&inbox);
+    let alert_of = |n: usize| &notices[n].body["data"]["alerts"][0];
+    assert_eq!(notices.len(), 2);
+    assert_eq!(alert_of(0)["labels"]["alertname"], "The template of receiver ops fails");
     for (n, alert) in [(0, "DiskFull"), (1, "Slow")] {
-        let text = said(n)["annotations"]["summary"].as_str().unwrap();
+        let text = alert_of(n)["annotations"]["summary"].as_str().unwrap();
         assert!(text.starts_with(&format!("Line 1, alert {alert}: ")), "{text}");
     }
     assert_eq!(faults().len(), 1);
@@ -76,7 +76,7 @@ async fn the_owner_of_a_channel_hears_elsewhere_that_its_template_fails() {
     let node = Node::start(&shared, 1).await;
     assert_eq!(node.post(&[("DiskFull", "firing", 1_000)], "first notification").await, 200);
     within("the usual body, and a word to the owner", inbox.arrived(2)).await;
-    let told = to_owner(&inbox);
-    let title = &told[0].body["data"]["alerts"][0]["labels"]["alertname"];
-    assert_eq!((told.len(), title), (1, &json!("The template of channel hook fails")));
+    let notices = to_owner(&inbox);
+    let title = &notices[0].body["data"]["alerts"][0]["labels"]["alertname"];
+    assert_eq!((notices.len(), title), (1, &json!("The template of channel hook fails")));
 }

@@ -1,4 +1,4 @@
-//! What somebody does about an alert, on its way into the message that told of it.
+//! An action on an alert edits the message that reported it.
 
 use crate::{
     cluster::Cluster as _,
@@ -31,13 +31,13 @@ async fn a_message_in_a_chat_says_who_has_taken_its_alert_and_leaves_one_receipt
 
     let cluster = Memory::node(&shared, 1);
     let by = Person { id: "ann".to_owned(), name: "Ann Li".to_owned() };
-    let wish = ActionRequest::Take { over: false };
-    let act = Act { by, at: now(), wish, text: "exchanging the disk".to_owned() };
+    let request = ActionRequest::Take { over: false };
+    let act = Act { by, at: now(), request, text: "exchanging the disk".to_owned() };
     // The alert says that it began a moment from now.
     let began = UnixMs(act.at.0 + 60_000);
-    let mut care = Handling::of(None, began, act.at);
-    care.act(&act).unwrap();
-    let (condition, kept) = care.write(fingerprint, None);
+    let mut handling = Handling::of(None, began, act.at);
+    handling.act(&act).unwrap();
+    let (condition, kept) = handling.write(fingerprint, None);
     let (mut conditions, mut changes) =
         updates::of(&*cluster, &cluster.state(), fingerprint, &act).unwrap();
     conditions.push(condition);

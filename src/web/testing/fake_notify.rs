@@ -76,7 +76,7 @@ impl Notify for FakeNotify {
         Ok(Tally {
             since,
             by_project: [("shop".to_owned(), sums(7, 1)), ("lab".to_owned(), sums(3, 0))].into(),
-            fates: [(notified, Fate::Told)].into(),
+            fates: [(notified, Fate::Notified)].into(),
         })
     }
 

@@ -114,7 +114,7 @@ async fn the_first_to_acknowledge_keeps_the_alert_unless_it_is_taken_over() {
     let deps = site.state.deps().unwrap();
     let ann = handling::Person { id: "ann".into(), name: "Ann <Li>".into() };
     let request = handling::ActionRequest::Take { over: false };
-    let act = handling::Act { by: ann, at: now(), wish: request, text: String::new() };
+    let act = handling::Act { by: ann, at: now(), request, text: String::new() };
     let mut row = handling::Handling::of(None, now(), now());
     row.act(&act).unwrap();
     let (condition, change) = row.write(Fingerprint(FIRING), None);

@@ -1,4 +1,4 @@
-//! Whoever is on call is told, once, and by whatever works.
+//! The person on call is notified once, over a channel that works.
 
 use super::*;
 use crate::{
@@ -42,23 +42,24 @@ fn queued(decisions: &Decisions) -> Vec<Delivery> {
     rows.iter().map(|(.., row)| serde_json::from_slice(row).unwrap()).collect()
 }
 
-fn ways(deliveries: &[Delivery]) -> Vec<(&str, NotificationKind)> {
-    let mut ways: Vec<_> = deliveries.iter().map(|it| (it.channel.as_str(), it.about)).collect();
-    ways.sort_unstable();
-    ways
+fn destinations(deliveries: &[Delivery]) -> Vec<(&str, NotificationKind)> {
+    let mut destinations: Vec<_> =
+        deliveries.iter().map(|it| (it.channel.as_str(), it.about)).collect();
+    destinations.sort_unstable();
+    destinations
 }
 
 #[tokio::test]
-async fn who_is_on_call_then_is_told_and_all_who_were_hear_of_the_end() {
+async fn the_person_on_call_is_notified_and_earlier_ones_get_the_resolution() {
     let decisions = Decisions::new(site(ann()));
     decisions.post("firing", 0, 1).await;
-    assert_eq!(ways(&queued(&decisions)), [("ann-1", NotificationKind::Firing)]);
+    assert_eq!(destinations(&queued(&decisions)), [("ann-1", NotificationKind::Firing)]);
     decisions.post("firing", 0, 2).await;
     assert_eq!(queued(&decisions).len(), 1, "a repeated webhook chooses nobody anew");
     // Repeated after four hours, when somebody else is on call.
     decisions.post("firing", 0, 242).await;
     assert_eq!(
-        ways(&queued(&decisions)),
+        destinations(&queued(&decisions)),
         [("ann-1", NotificationKind::Firing), ("bo-1", NotificationKind::Repeat)]
     );
     decisions.post("resolved", 0, 243).await;
@@ -66,27 +67,27 @@ async fn who_is_on_call_then_is_told_and_all_who_were_hear_of_the_end() {
     let ends: Vec<Delivery> =
         all.into_iter().filter(|it| it.about == NotificationKind::Resolved).collect();
     assert_eq!(
-        ways(&ends),
+        destinations(&ends),
         [("ann-1", NotificationKind::Resolved), ("bo-1", NotificationKind::Resolved)]
     );
 }
 
 #[tokio::test]
-async fn an_end_is_told_to_whoever_heard_of_the_beginning_alone() {
+async fn a_resolution_goes_only_to_those_who_got_the_alert() {
     let decisions = Decisions::new(site(ann()));
     decisions.post("firing", 0, 230).await;
     decisions.post("resolved", 0, 250).await;
     let all = [("ann-1", NotificationKind::Firing), ("ann-1", NotificationKind::Resolved)];
-    assert_eq!(ways(&queued(&decisions)), all);
+    assert_eq!(destinations(&queued(&decisions)), all);
 }
 
 #[test]
-fn who_has_no_way_to_be_reached_is_passed_over_and_named() {
+fn an_unreachable_person_is_skipped_and_listed() {
     let mut declared = site(json!({}));
     let state = declared.state();
-    let way = way(&state, "night", at(1)).unwrap();
-    let person = way.person.as_deref().unwrap();
-    assert_eq!((way.channel.as_str(), person.contact.as_str()), ("bo-1", "bo"));
+    let destination = destination(&state, "night", at(1)).unwrap();
+    let person = destination.person.as_deref().unwrap();
+    assert_eq!((destination.channel.as_str(), person.contact.as_str()), ("bo-1", "bo"));
     assert_eq!(
         person.not_told,
         [NotNotified { contact: "ann".to_owned(), why: WhyNot::Unreachable }]
@@ -95,14 +96,14 @@ fn who_has_no_way_to_be_reached_is_passed_over_and_named() {
     assert_eq!(unreachable(&state, "night", at(300)), None, "Bo can be reached");
     declared.put(Kind::Contact, "ann", ann());
     assert_eq!(unreachable(&declared.state(), "night", at(1)), None);
-    // A project's channel is not for people who are nobody's.
+    // Contacts belong to no project, so they cannot use a project's channel.
     let of_shop = json!({"type": "webhook", "url": "http://192.0.2.1/x", "project": "shop"});
     declared.put(Kind::Channel, "ann-1", of_shop);
-    assert_eq!(super::way(&declared.state(), "night", at(1)).unwrap().channel, "ann-2");
+    assert_eq!(super::destination(&declared.state(), "night", at(1)).unwrap().channel, "ann-2");
 }
 
 #[tokio::test]
-async fn nobody_who_can_be_reached_leaves_a_receipt_that_says_so() {
+async fn an_unreachable_rotation_leaves_a_failed_receipt() {
     let mut declared = site(json!({}));
     declared.remove(Kind::Channel, "bo-1");
     let decisions = Decisions::new(declared);
@@ -124,31 +125,31 @@ async fn quiet_hours_hold_back_what_is_not_worse_than_they_say() {
     for (up_to, minute) in [("critical", 60), ("warning", 1)] {
         let decisions = Decisions::new(site(quiet(up_to)));
         decisions.post("firing", 0, 1).await;
-        let told = queued(&decisions).remove(0);
-        assert_eq!(told.next_at, at(minute), "{up_to}");
-        let until = told.person.as_ref().unwrap().quiet_until;
+        let delivery = queued(&decisions).remove(0);
+        assert_eq!(delivery.next_at, at(minute), "{up_to}");
+        let until = delivery.person.as_ref().unwrap().quiet_until;
         assert_eq!(until, (minute == 60).then(|| at(60)));
-        assert_eq!((told.expires_at, told.is_put_off()), (at(minute + 5), until.is_some()));
+        assert_eq!((delivery.expires_at, delivery.is_delayed()), (at(minute + 5), until.is_some()));
     }
 }
 
 #[tokio::test]
-async fn a_way_that_fails_is_followed_by_the_next_and_the_last_by_none() {
+async fn a_failed_destination_falls_back_to_the_next_until_the_last() {
     let decisions = Decisions::new(site(ann()));
     decisions.post("firing", 0, 1).await;
     let state = decisions.0.state();
-    let mut told = queued(&decisions).remove(0);
-    assert_eq!(told.expires_at, UnixMs(at(1).0 + NEXT_AFTER_MS), "another way follows");
+    let mut delivery = queued(&decisions).remove(0);
+    assert_eq!(delivery.expires_at, UnixMs(at(1).0 + FALLBACK_AFTER_MS), "another way follows");
     let rows = decisions.0.rows(Space::Episode, &[], 10).unwrap();
     let episodes: [Episode; 1] = [serde_json::from_slice(&rows[0].2).unwrap()];
-    let mut tried = vec![told.channel.clone()];
-    while let Some(next) = pass_on(&state, &told, &episodes, at(6)) {
+    let mut tried = vec![delivery.channel.clone()];
+    while let Some(next) = pass_on(&state, &delivery, &episodes, at(6)) {
         tried.push(next.channel.clone());
-        assert!(next.id != told.id && next.items == told.items && next.attempts.is_empty());
-        told = next;
+        assert!(next.id != delivery.id && next.items == delivery.items && next.attempts.is_empty());
+        delivery = next;
     }
     assert_eq!(tried, ["ann-1", "ann-2", "bo-1"]);
-    assert!(told.expires_at > at(60), "the last is tried for a day");
+    assert!(delivery.expires_at > at(60), "the last is tried for a day");
     let end = Delivery { about: NotificationKind::Resolved, ..queued(&decisions).remove(0) };
     assert_eq!(pass_on(&state, &end, &episodes, at(6)), None);
 }

@@ -1,8 +1,8 @@
-//! The picture in a message: what its worst alert watches, over the last hour.
+//! The picture in a message: a graph of the last hour of its worst alert's expression.
 //!
-//! It is asked for when a message is delivered, once for all channels that tell the same, and never holds one
-//! up: there is a second for it, and a Prometheus that is too slow for that is left alone for a while.
-//! Of many alerts at once the first have pictures.
+//! It is queried at delivery, once for all channels that send the same alerts. A message waits at most a second
+//! for it, and a Prometheus that is too slow is not queried again for a while. In a storm only the first
+//! messages get pictures.
 
 mod subject;
 mod unit;
@@ -24,21 +24,21 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_picture::{Chart, Zone, draw};
 
-/// A message waits so long for its picture.
+/// How long a message waits for its picture.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(1);
-/// After waiting in vain nobody is asked for so long.
-const REST: Duration = Duration::from_secs(30);
-/// A picture is good for so long.
-const FRESH: Duration = Duration::from_secs(30);
+/// After a timeout, no queries are made for this long.
+const COOLDOWN: Duration = Duration::from_secs(30);
+/// How long a picture is cached.
+const CACHE_TTL: Duration = Duration::from_secs(30);
 /// More would keep the leader from sending.
 const RATE_LIMIT: RateLimit = RateLimit { per_minute: 60, gap_ms: 0, alerts_at_once: 1 };
 
 /// Draws for all messages of a node.
 pub struct Graphs {
     prometheus: OnceLock<Arc<dyn Prometheus>>,
-    latest: Mutex<Latest>,
-    /// A message waits so long, and half as long for each replica that is asked.
-    patience: Duration,
+    latest: Mutex<Cache>,
+    /// How long a message waits. Each replica's query gets half of it.
+    timeout: Duration,
 }
 
 impl Default for Graphs {
@@ -48,14 +48,14 @@ impl Default for Graphs {
 }
 
 #[derive(Default)]
-struct Latest {
-    drawn: Vec<Arc<Drawn>>,
+struct Cache {
+    drawn: Vec<Arc<CachedChart>>,
     sent: SendWindow,
-    rest_until: Option<Instant>,
+    cooldown_until: Option<Instant>,
 }
 
-/// One picture, by the clocks of its readers.
-struct Drawn {
+/// A cached chart, and its pictures by time zone.
+struct CachedChart {
     subject: Subject,
     since: Instant,
     chart: OnceCell<Option<Arc<Chart>>>,
@@ -63,61 +63,61 @@ struct Drawn {
 }
 
 impl Graphs {
-    pub(crate) fn new(patience: Duration) -> Self {
-        Self { prometheus: OnceLock::new(), latest: Mutex::default(), patience }
+    pub(crate) fn new(timeout: Duration) -> Self {
+        Self { prometheus: OnceLock::new(), latest: Mutex::default(), timeout }
     }
 
-    /// Whom to ask for series; until somebody is known messages go without pictures.
-    pub fn ask(&self, prometheus: Arc<dyn Prometheus>) {
+    /// Sets where series are queried. Until then, messages have no pictures.
+    pub fn set_prometheus(&self, prometheus: Arc<dyn Prometheus>) {
         // The first is as good as any other.
         let _ = self.prometheus.set(prometheus);
     }
 
-    /// Adds a picture to the alert that it is of, if there is one in time.
+    /// Adds a picture to the message's worst alert, if it is ready in time.
     pub(crate) async fn add(&self, message: &mut Message, state: &DeclaredState, zone: Zone) {
         let Some(prometheus) = self.prometheus.get() else { return };
         let Some((at, subject)) = subject::of(&message.data, state) else { return };
         let Some(drawn) = self.find(subject) else { return };
         let began = Instant::now();
-        let for_each = self.patience / 2;
-        let picture = drawn.picture(&**prometheus, for_each, zone);
-        let picture = tokio::time::timeout(self.patience, picture).await.ok().flatten();
-        if picture.is_none() && began.elapsed() >= for_each {
-            self.latest().rest_until = Some(Instant::now() + REST);
+        let query_timeout = self.timeout / 2;
+        let picture = drawn.picture(&**prometheus, query_timeout, zone);
+        let picture = tokio::time::timeout(self.timeout, picture).await.ok().flatten();
+        if picture.is_none() && began.elapsed() >= query_timeout {
+            self.latest().cooldown_until = Some(Instant::now() + COOLDOWN);
         }
         message.data.alerts[at].extras.picture = picture;
     }
 
-    /// The picture of `subject`, which may have to be drawn yet; `None` when it is to have none.
-    fn find(&self, subject: Subject) -> Option<Arc<Drawn>> {
+    /// The cache entry for `subject`, which may still be empty. `None` during the cooldown or over the rate limit.
+    fn find(&self, subject: Subject) -> Option<Arc<CachedChart>> {
         let (now, clock) = (Instant::now(), UnixMs(now_unix_ms()));
         let mut latest = self.latest();
-        latest.drawn.retain(|drawn| now.duration_since(drawn.since) < FRESH);
-        let rests = latest.rest_until.is_some_and(|until| now < until);
+        latest.drawn.retain(|drawn| now.duration_since(drawn.since) < CACHE_TTL);
+        let is_cooling_down = latest.cooldown_until.is_some_and(|until| now < until);
         if let Some(drawn) = latest.drawn.iter().find(|drawn| drawn.subject == subject) {
-            return (!rests || drawn.chart.initialized()).then(|| drawn.clone());
+            return (!is_cooling_down || drawn.chart.initialized()).then(|| drawn.clone());
         }
-        if rests || latest.sent.left(RATE_LIMIT, clock) == 0 {
+        if is_cooling_down || latest.sent.left(RATE_LIMIT, clock) == 0 {
             return None;
         }
         latest.sent.add(clock);
         let (chart, pictures) = (OnceCell::new(), Mutex::default());
-        let drawn = Arc::new(Drawn { subject, since: now, chart, pictures });
+        let drawn = Arc::new(CachedChart { subject, since: now, chart, pictures });
         latest.drawn.push(drawn.clone());
         Some(drawn)
     }
 
-    fn latest(&self) -> std::sync::MutexGuard<'_, Latest> {
+    fn latest(&self) -> std::sync::MutexGuard<'_, Cache> {
         self.latest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Drawn {
-    /// For whoever has these clocks, as the times in the text; `None` when there is nothing to draw.
+impl CachedChart {
+    /// The picture for time zone `zone`; `None` if there is nothing to draw.
     async fn picture(
         &self,
         prometheus: &dyn Prometheus,
-        for_each: Duration,
+        query_timeout: Duration,
         zone: Zone,
     ) -> Option<Bytes> {
         let picture = {
@@ -126,9 +126,9 @@ impl Drawn {
         };
         let drawing = || async {
             let now = UnixMs(now_unix_ms());
-            let asking =
-                || async { self.subject.chart(prometheus, for_each, now).await.map(Arc::new) };
-            let chart = self.chart.get_or_init(asking).await.clone()?;
+            let query =
+                || async { self.subject.chart(prometheus, query_timeout, now).await.map(Arc::new) };
+            let chart = self.chart.get_or_init(query).await.clone()?;
             let png = tokio::task::spawn_blocking(move || draw(&chart, zone)).await;
             png.ok()?.ok().map(Bytes::from)
         };

@@ -1,5 +1,5 @@
-//! What the picture of a message is of: the series that its worst alert watches, those of them that its
-//! alerts are about. Pure but for asking Prometheus.
+//! Chooses what a message's picture shows: the series of its worst alert's expression that its alerts are about.
+//! Pure, except for the query.
 
 use super::unit::unit;
 use std::time::Duration;
@@ -21,38 +21,38 @@ use watchkeep_observe::{
 use watchkeep_picture::{Chart, MAX_SERIES, Series};
 use watchkeep_scope::{Owner, Projects, projects::LABEL, promql::confine};
 
-/// So far back it looks.
+/// The time span of the graph.
 const SPAN_S: u64 = 3_600;
-/// Between two points: nobody scrapes much more often, and closer ones would not be told apart.
+/// Seconds between points. Scrapes are rarely more frequent, and closer points would not be visible.
 const STEP_S: u64 = 15;
-/// More series are not looked at.
-const SERIES: usize = 500;
-/// Alerts of a message that are looked at: further ones are counted, not shown.
-const ALERTS: usize = 50;
+/// The most series that are queried.
+const MAX_QUERIED_SERIES: usize = 500;
+/// The most alerts of a message that are considered. A message only counts further ones.
+const MAX_ALERTS: usize = 50;
 
-/// The same for all who are told the same.
+/// What a picture shows. Equal for all messages with the same alerts.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Subject {
     /// What is drawn: the rule's expression up to its threshold.
     expression: String,
     threshold: Option<Threshold>,
-    /// Of the alerts that watch it.
+    /// The labels of the alerts with this expression.
     alerts: Vec<Labels>,
-    /// When the first of them did.
+    /// When the first of them fired.
     fired: UnixMs,
 }
 
-/// Of the worst alert that has one, which is said by its place.
+/// The subject of the worst alert that has an expression, and that alert's index.
 pub(super) fn of(data: &Notification, state: &DeclaredState) -> Option<(usize, Subject)> {
-    let told = data.alerts.iter().enumerate().take(ALERTS);
-    let watches: Vec<(usize, &AlertView, String)> = told
+    let indexed = data.alerts.iter().enumerate().take(MAX_ALERTS);
+    let watches: Vec<(usize, &AlertView, String)> = indexed
         .filter(|(_, alert)| !alert.extras.is_message)
         .filter_map(|(at, alert)| Some((at, alert, expression(&alert.generator_url)?)))
         .collect();
     let worst = watches.iter().min_by_key(|(_, it, _)| (it.status, Severity::of(&it.labels)))?;
     let (at, _, whole) = worst;
     let alerts = || watches.iter().filter(|(.., other)| other == whole).map(|(_, alert, _)| *alert);
-    // Of a size that can be taken apart: anybody may send alerts.
+    // Check that its size is safe to parse, because anyone may send alerts.
     promql::find(whole).ok()?;
     let seen = alerts().map(seen_by).reduce(|ours, theirs| ours.union(&theirs))?;
     let seen = seen.intersection(&seen_with(&data.receiver, state));
@@ -66,12 +66,12 @@ pub(super) fn of(data: &Notification, state: &DeclaredState) -> Option<(usize, S
     Some((*at, subject))
 }
 
-/// Whoever is told of a project's alert sees the series of that project: its link says any expression.
+/// A project's alert may show only that project's series, because its link can hold any expression.
 fn seen_by(alert: &AlertView) -> Projects {
     alert.labels.get(LABEL).map_or(Projects::All, |project| Projects::only([project]))
 }
 
-/// What is sent to a project's own people shows nobody else's series.
+/// A project's receiver is shown only that project's series.
 fn seen_with(receiver: &str, state: &DeclaredState) -> Projects {
     match Owner::of_declared(state, Kind::Receiver, receiver) {
         Some(Owner::Projects(projects)) => Projects::only(projects),
@@ -80,16 +80,23 @@ fn seen_with(receiver: &str, state: &DeclaredState) -> Projects {
 }
 
 impl Subject {
-    /// What there is to draw at `now`; `None` if nothing is, or nobody says. Each replica that is asked has so long.
+    /// The chart at `now`; `None` if there is no data or the query fails. `query_timeout` is per replica.
     pub(super) async fn chart(
         &self,
         prometheus: &dyn Prometheus,
-        for_each: Duration,
+        query_timeout: Duration,
         now: UnixMs,
     ) -> Option<Chart> {
         let to_s = now.0 / 1_000;
         let span = Span { from_s: to_s.saturating_sub(SPAN_S), to_s, step_s: STEP_S };
-        let found = range_query::series(prometheus, &self.expression, span, SERIES, for_each).await;
+        let found = range_query::series(
+            prometheus,
+            &self.expression,
+            span,
+            MAX_QUERIED_SERIES,
+            query_timeout,
+        )
+        .await;
         match found {
             Ok(found) => self.drawn(found, span),
             Err(error) => {
@@ -100,23 +107,23 @@ impl Subject {
     }
 
     fn drawn(&self, found: Vec<RangeSeries>, span: Span) -> Option<Chart> {
-        let is_cut = found.len() >= SERIES;
-        let (mut meant, others): (Vec<RangeSeries>, Vec<RangeSeries>) =
+        let is_cut = found.len() >= MAX_QUERIED_SERIES;
+        let (mut relevant, others): (Vec<RangeSeries>, Vec<RangeSeries>) =
             found.into_iter().partition(|series| self.is_about(&series.labels));
         // A rule may give its alerts other labels than the series have.
-        if meant.is_empty() && others.len() <= MAX_SERIES && !is_cut {
-            meant = others;
+        if relevant.is_empty() && others.len() <= MAX_SERIES && !is_cut {
+            relevant = others;
         }
-        meant.retain(|series| series.points.iter().any(|(_, value)| value.is_finite()));
-        if meant.is_empty() {
+        relevant.retain(|series| series.points.iter().any(|(_, value)| value.is_finite()));
+        if relevant.is_empty() {
             return None;
         }
-        meant.sort_by(|a, b| self.extreme(b).total_cmp(&self.extreme(a)));
-        let more = meant.len().saturating_sub(MAX_SERIES);
-        meant.truncate(MAX_SERIES);
+        relevant.sort_by(|a, b| self.extreme(b).total_cmp(&self.extreme(a)));
+        let more = relevant.len().saturating_sub(MAX_SERIES);
+        relevant.truncate(MAX_SERIES);
         let series = |RangeSeries { labels, points }: RangeSeries| Series { labels, points };
         Some(Chart {
-            series: meant.into_iter().map(series).collect(),
+            series: relevant.into_iter().map(series).collect(),
             more,
             from_s: seconds(span.from_s),
             to_s: seconds(span.to_s),
@@ -127,7 +134,7 @@ impl Subject {
         })
     }
 
-    /// Whether a series is one that an alert is about: it has none of its labels otherwise.
+    /// Whether a series belongs to one of the alerts: none of its labels has a different value there.
     fn is_about(&self, series: &Labels) -> bool {
         let same = |alert: &Labels, name: &String, value: &String| {
             name == "__name__" || alert.get(name).is_none_or(|own| own == value)
@@ -136,7 +143,7 @@ impl Subject {
         self.alerts.iter().any(is_of)
     }
 
-    /// How far a series went to where the rule fires; without a threshold how high it was.
+    /// A series' furthest value in the direction of the threshold; without one, its maximum.
     fn extreme(&self, series: &RangeSeries) -> f64 {
         let lowest = self.threshold.is_some_and(|it| matches!(it.op, Op::Less | Op::LessEqual));
         let values = series.points.iter().map(|(_, value)| *value).filter(|it| it.is_finite());
@@ -225,7 +232,7 @@ mod tests {
         let own = past("db-1:9100", &[0.95]);
         let all = vec![past("db-2:9100", &[0.99]), own];
         assert_eq!(drawn(all), Some((vec!["db-1:9100".to_owned()], 0)));
-        // The rule has changed the label that tells them apart.
+        // The rule has changed the label that distinguishes them.
         let others = vec![past("a", &[0.1]), past("b", &[0.95, f64::NAN]), past("c", &[f64::NAN])];
         assert_eq!(drawn(others), Some((vec!["b".to_owned(), "a".to_owned()], 0)));
         assert_eq!(drawn((0..9).map(|_| past("other", &[1.0])).collect()), None);

@@ -19,8 +19,8 @@ fn firing(instance: &str) -> Message {
     message(vec![alert])
 }
 
-/// Says that both disks fill.
-fn answer() -> (u16, String) {
+/// A response in which both disks are nearly full.
+fn response() -> (u16, String) {
     let now = now_unix_ms() / 1_000;
     let values: Vec<_> = (0..200).map(|n| json!([now - 3_000 + n * 15, "0.95"])).collect();
     let series = |instance| json!({"metric": {"instance": instance}, "values": values});
@@ -35,11 +35,11 @@ async fn picture(graphs: &Graphs, mut message: Message, zone: Zone) -> Option<By
 }
 
 #[tokio::test(start_paused = true)]
-async fn prometheus_is_asked_once_for_all_who_are_told_the_same() {
-    let prometheus = Arc::new(Scripted::new(&[1], |_, _| Ok(answer())));
+async fn prometheus_is_queried_once_for_messages_with_the_same_alerts() {
+    let prometheus = Arc::new(Scripted::new(&[1], |_, _| Ok(response())));
     let graphs = Graphs::default();
     assert_eq!(picture(&graphs, firing("db-1"), UTC).await, None, "nobody is known yet");
-    graphs.ask(prometheus.clone());
+    graphs.set_prometheus(prometheus.clone());
     let zones = [UTC, CHINA, UTC, CHINA];
     let pictures = zones.map(|zone| picture(&graphs, firing("db-1"), zone));
     let pictures: Vec<Bytes> = join_all(pictures).await.into_iter().map(Option::unwrap).collect();
@@ -54,7 +54,7 @@ async fn prometheus_is_asked_once_for_all_who_are_told_the_same() {
 #[tokio::test(start_paused = true)]
 async fn whatever_is_wrong_with_prometheus_costs_the_picture_alone() {
     let refused = json!({"status": "error", "errorType": "bad_data", "error": "no"}).to_string();
-    for answer in [
+    for response in [
         Err("connection refused".to_owned()),
         Ok((400, refused)),
         Ok((200, "<html>".to_owned())),
@@ -65,12 +65,12 @@ async fn whatever_is_wrong_with_prometheus_costs_the_picture_alone() {
         )),
     ] {
         let graphs = Graphs::default();
-        graphs.ask(Arc::new(Scripted::new(&[1, 2], move |_, _| answer.clone())));
+        graphs.set_prometheus(Arc::new(Scripted::new(&[1, 2], move |_, _| response.clone())));
         assert_eq!(picture(&graphs, firing("db-1"), UTC).await, None);
     }
 }
 
-/// Takes questions and says nothing.
+/// Accepts queries and never responds.
 #[derive(Default)]
 struct Hangs(AtomicUsize);
 
@@ -95,7 +95,7 @@ impl Prometheus for Hangs {
 async fn a_message_waits_a_second_at_most_and_the_next_ones_not_at_all() {
     let prometheus = Arc::new(Hangs::default());
     let graphs = Graphs::default();
-    graphs.ask(prometheus.clone());
+    graphs.set_prometheus(prometheus.clone());
     let began = Instant::now();
     assert_eq!(picture(&graphs, firing("db-1"), UTC).await, None);
     assert!(began.elapsed() <= DEADLINE + Duration::from_millis(10), "{:?}", began.elapsed());
@@ -104,7 +104,7 @@ async fn a_message_waits_a_second_at_most_and_the_next_ones_not_at_all() {
         assert_eq!(picture(&graphs, firing(instance), UTC).await, None);
     }
     assert_eq!((began.elapsed(), prometheus.0.load(Ordering::SeqCst)), (Duration::ZERO, asked));
-    tokio::time::advance(REST).await;
+    tokio::time::advance(COOLDOWN).await;
     assert_eq!(picture(&graphs, firing("db-2"), UTC).await, None);
     assert!(prometheus.0.load(Ordering::SeqCst) > asked);
 }
@@ -112,7 +112,7 @@ async fn a_message_waits_a_second_at_most_and_the_next_ones_not_at_all() {
 #[tokio::test]
 async fn of_many_alerts_the_first_have_pictures() {
     let graphs = Graphs::default();
-    graphs.ask(Arc::new(Scripted::new(&[1], |_, _| Err("down".to_owned()))));
+    graphs.set_prometheus(Arc::new(Scripted::new(&[1], |_, _| Err("down".to_owned()))));
     let state = Declared::new().state();
     let found = (0..RATE_LIMIT.per_minute + 5).filter(|n| {
         let (_, subject) = subject::of(&firing(&format!("db-{n}")).data, &state).unwrap();

@@ -1,11 +1,10 @@
-//! What the values of an expression are, by Prometheus' rules for names of metrics: as on the portal's
-//! graphs.
+//! Derives an expression's unit from Prometheus' naming rules for metrics, as the portal's graphs do.
 
 use promql_parser::parser::Expr;
 use watchkeep_model::promql;
 use watchkeep_picture::Unit;
 
-/// Of an expression that is one metric, perhaps put together or as a rate.
+/// Recognizes a single metric, optionally aggregated or as a rate.
 pub(super) fn unit(expression: &str) -> Unit {
     promql::read(expression).map_or(Unit::Number, |tree| of(&tree, false))
 }

@@ -17,8 +17,8 @@ const LIMITS: Limits = Limits { late_ms: 90_000, idle_ms: 30_000_000 };
 struct Rehearsal {
     book: EpisodeBatch,
     state: DeclaredState,
-    told: BTreeSet<NotifiedLocally>,
-    ways: Vec<Destination>,
+    notified: BTreeSet<NotifiedLocally>,
+    destinations: Vec<Destination>,
     table: Table,
     doubt: Option<Doubt>,
     is_retry: bool,
@@ -40,8 +40,8 @@ impl Rehearsal {
         Self {
             book: EpisodeBatch::default(),
             state: DeclaredState::clone(&declared.state()),
-            told: BTreeSet::new(),
-            ways: channels.iter().map(destination).collect(),
+            notified: BTreeSet::new(),
+            destinations: channels.iter().map(destination).collect(),
             table: Table::default(),
             doubt: None,
             is_retry: false,
@@ -53,7 +53,7 @@ impl Rehearsal {
     /// Over channel `a`, while there was no quorum.
     fn spool_sent(&mut self, statuses: &[Status]) {
         let sent = |&status| NotifiedLocally { channel: "a".to_owned(), to: String::new(), status };
-        self.told = statuses.iter().map(sent).collect();
+        self.notified = statuses.iter().map(sent).collect();
     }
 
     fn post(
@@ -64,10 +64,14 @@ impl Rehearsal {
     ) -> Vec<(NotificationKind, String, usize)> {
         let submission = split(receiver, webhook.clone(), UnixMs(at)).remove(0);
         let input = PlanInput {
-            submission: &Submission { told: self.told.clone(), doubt: self.doubt, ..submission },
+            submission: &Submission {
+                notified: self.notified.clone(),
+                doubt: self.doubt,
+                ..submission
+            },
             state: &self.state,
             authority: Authority::Table { table: &self.table, is_retry: self.is_retry },
-            destinations: &self.ways,
+            destinations: &self.destinations,
             limits: LIMITS,
             is_repeat_due: &|_, since_ms| since_ms >= 14_400_000,
             is_suppressed: &|_| self.is_suppressed,
@@ -95,14 +99,14 @@ fn webhook(alerts: &[(&str, &str)], reason: &str) -> Webhook {
 }
 
 #[test]
-fn a_group_that_no_message_can_name_is_told_in_several() {
+fn a_group_too_large_for_one_message_is_split() {
     let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
-    rehearsal.ways[0].kind = "wecom-robot".to_owned();
+    rehearsal.destinations[0].kind = "wecom-robot".to_owned();
     let names: Vec<String> = (0..70).map(|n| format!("A{n}")).collect();
     let alerts: Vec<_> = names.iter().map(|name| (name.as_str(), "firing")).collect();
-    let told = rehearsal.post("ops", &webhook(&alerts, ""), 11_000);
+    let messages = rehearsal.post("ops", &webhook(&alerts, ""), 11_000);
     let to = |channel: &str| -> Vec<usize> {
-        told.iter().filter(|(_, to, _)| to == channel).map(|(.., n_alerts)| *n_alerts).collect()
+        messages.iter().filter(|(_, to, _)| to == channel).map(|(.., n_alerts)| *n_alerts).collect()
     };
     assert_eq!((to("a"), to("b")), (vec![30, 30, 10], vec![70]));
 }
@@ -138,7 +142,7 @@ fn what_alertmanager_left_out_of_a_webhook_is_not_over() {
 }
 
 #[test]
-fn every_receiver_is_told_of_the_same_episode_once() {
+fn every_receiver_is_notified_of_the_same_episode_once() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     let firing = webhook(&[("X", "firing")], "");
     let resolved = webhook(&[("X", "resolved")], "");
@@ -158,7 +162,7 @@ fn every_receiver_is_told_of_the_same_episode_once() {
 }
 
 #[test]
-fn resolved_that_nobody_was_told_of_tells_nobody_and_its_late_firing_tells_once() {
+fn an_unknown_resolution_notifies_nobody_and_its_late_firing_notifies_once() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
     let firing = webhook(&[("X", "firing")], "");
@@ -193,16 +197,16 @@ fn alert_is_repeated_after_its_interval_whatever_alertmanager_has_to_say_in_betw
 }
 
 #[test]
-fn what_a_spool_told_is_not_told_again_and_what_it_did_not_is() {
+fn only_what_a_spool_did_not_send_is_sent() {
     let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
-    rehearsal.told.insert(NotifiedLocally {
+    rehearsal.notified.insert(NotifiedLocally {
         channel: "a".into(),
         to: String::new(),
         status: Status::Firing,
     });
     let firing = webhook(&[("X", "firing")], "");
     assert_eq!(rehearsal.post("ops", &firing, 11_000), [(NotificationKind::Firing, "b".into(), 1)]);
-    rehearsal.told.clear();
+    rehearsal.notified.clear();
     let over =
         [(NotificationKind::Resolved, "a".into(), 1), (NotificationKind::Resolved, "b".into(), 1)];
     assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), over);
@@ -212,7 +216,7 @@ fn what_a_spool_told_is_not_told_again_and_what_it_did_not_is() {
 fn spool_that_comes_back_after_the_end_still_says_that_it_is_over() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
-    rehearsal.told.insert(NotifiedLocally {
+    rehearsal.notified.insert(NotifiedLocally {
         channel: "a".into(),
         to: String::new(),
         status: Status::Firing,
@@ -237,17 +241,17 @@ fn receiver_without_a_channel_is_reported_once() {
 
 proptest! {
     #[test]
-    fn whatever_the_order_a_receiver_is_told_once_that_it_fires_and_at_most_once_that_it_is_over(
+    fn in_any_order_a_receiver_gets_one_firing_and_at_most_one_resolution(
         posts in prop::collection::vec(any::<bool>(), 1..30)
     ) {
         let mut rehearsal = Rehearsal::new(&[("a", true)]);
-        let mut told = Vec::new();
+        let mut messages = Vec::new();
         for (n, fires) in posts.iter().enumerate() {
             let status = if *fires { "firing" } else { "resolved" };
             let webhook = webhook(&[("X", status)], "");
-            told.extend(rehearsal.post("ops", &webhook, 61_000 + n as u64));
+            messages.extend(rehearsal.post("ops", &webhook, 61_000 + n as u64));
         }
-        let count = |about| told.iter().filter(|(have, ..)| *have == about).count();
+        let count = |about| messages.iter().filter(|(have, ..)| *have == about).count();
         prop_assert_eq!(count(NotificationKind::Firing), usize::from(posts.contains(&true)));
         prop_assert!(count(NotificationKind::Resolved) <= 1);
         // A firing after which a resolved came is over for the receiver, one way or the other.

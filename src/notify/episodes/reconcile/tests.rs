@@ -107,7 +107,7 @@ async fn an_end_waits_for_the_muted_hours_of_its_route() {
     })
     .await;
     let sent = case.round(6, None, Some((5, Some(EndReason::Recovered)))).await;
-    assert_eq!((sent[0].next_at, sent[0].is_put_off()), (at(60), true));
+    assert_eq!((sent[0].next_at, sent[0].is_delayed()), (at(60), true));
 }
 
 #[tokio::test]

@@ -38,17 +38,17 @@ impl Decisions {
     }
 }
 
-fn told(all: &[(&str, NotificationKind)]) -> Vec<(String, NotificationKind)> {
+fn expected(all: &[(&str, NotificationKind)]) -> Vec<(String, NotificationKind)> {
     all.iter().map(|(receiver, about)| ((*receiver).to_owned(), *about)).collect()
 }
 
 #[tokio::test]
-async fn while_nobody_takes_an_alert_the_next_is_told_and_all_of_them_of_its_end() {
+async fn an_untaken_alert_escalates_and_every_step_gets_its_resolution() {
     use NotificationKind::{Firing, Resolved};
     let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(10).await, told(&[("ops", Firing)]));
-    let second = told(&[("lead", Firing), ("ops", Firing)]);
+    assert_eq!(decisions.look(10).await, expected(&[("ops", Firing)]));
+    let second = expected(&[("lead", Firing), ("ops", Firing)]);
     assert_eq!(decisions.look(11).await, second);
     assert_eq!(decisions.look(20).await, second, "once");
     decisions.act(act("ann", 20, TAKE), 0).await;
@@ -56,18 +56,18 @@ async fn while_nobody_takes_an_alert_the_next_is_told_and_all_of_them_of_its_end
     // Given back: ten minutes from then on.
     decisions.act(act("ann", 25, ActionRequest::Release), 0).await;
     assert_eq!(decisions.look(34).await, second);
-    let third = told(&[("boss", Firing), ("lead", Firing), ("ops", Firing)]);
+    let third = expected(&[("boss", Firing), ("lead", Firing), ("ops", Firing)]);
     assert_eq!(decisions.look(35).await, third);
     assert_eq!(decisions.look(500).await, third);
     decisions.post("resolved", 0, 501).await;
     let both = WAYS.map(|name| [(name, Firing), (name, Resolved)]).concat();
-    let mut both = told(&both);
+    let mut both = expected(&both);
     both.sort();
     assert_eq!(decisions.look(502).await, both);
 }
 
 #[tokio::test]
-async fn a_step_tells_whoever_is_on_call_and_that_it_is_over() {
+async fn a_step_notifies_the_person_on_call_of_the_alert_and_its_resolution() {
     let mut declared = ladder("http://127.0.0.1:1", "10m");
     declared.put(Kind::Contact, "ann", json!({"channels": ["boss"]}));
     declared.put(Kind::Rotation, "night", json!({"contacts": ["ann"], "starts": "2027-01-15"}));
@@ -77,10 +77,10 @@ async fn a_step_tells_whoever_is_on_call_and_that_it_is_over() {
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
     let both = |about| [("ops", about), ("rotation/night", about)];
-    assert_eq!(decisions.look(11).await, told(&both(NotificationKind::Firing)));
+    assert_eq!(decisions.look(11).await, expected(&both(NotificationKind::Firing)));
     decisions.post("resolved", 0, 12).await;
     let mut all =
-        told(&[both(NotificationKind::Firing), both(NotificationKind::Resolved)].concat());
+        expected(&[both(NotificationKind::Firing), both(NotificationKind::Resolved)].concat());
     all.sort();
     assert_eq!(decisions.look(13).await, all);
 }
@@ -104,7 +104,7 @@ async fn what_is_over_goes_no_further() {
     let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
     decisions.post("firing", 0, 1).await;
     decisions.post("resolved", 0, 5).await;
-    let all = told(&[("ops", NotificationKind::Firing), ("ops", NotificationKind::Resolved)]);
+    let all = expected(&[("ops", NotificationKind::Firing), ("ops", NotificationKind::Resolved)]);
     assert_eq!(decisions.look(60).await, all);
     assert!(due(&*decisions.0, UnixMs(u64::MAX)).unwrap().is_empty());
 }
@@ -120,11 +120,11 @@ async fn silenced_alerts_and_receivers_that_are_gone_wake_nobody() {
     );
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(11).await, told(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.look(11).await, expected(&[("ops", NotificationKind::Firing)]));
     decisions.0.shared.declared.lock().unwrap().remove(Kind::Channel, "lead");
-    assert_eq!(decisions.look(21).await, told(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.look(21).await, expected(&[("ops", NotificationKind::Firing)]));
     assert_eq!(decisions.0.shared.count(Space::Receipt), 1, "it says why `lead` was not told");
-    let after = told(&[("boss", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
+    let after = expected(&[("boss", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
     assert_eq!(decisions.look(31).await, after);
 }
 
@@ -143,8 +143,8 @@ async fn steps_wait_for_the_end_of_a_maintenance() {
     );
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(11).await, told(&[("ops", NotificationKind::Firing)]));
-    let after = told(&[("lead", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
+    assert_eq!(decisions.look(11).await, expected(&[("ops", NotificationKind::Firing)]));
+    let after = expected(&[("lead", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
     assert_eq!(decisions.look(21).await, after);
 }
 

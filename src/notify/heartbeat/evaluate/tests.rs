@@ -1,23 +1,22 @@
-//! Stages, one after the other, and what must hold whatever is heard.
+//! Detection of each stage, and properties that hold for any reports.
 
 use super::*;
 use proptest::prelude::*;
 
 const UP: u64 = 3_600_000;
 
-/// Of a node that has listened for an hour: seconds since Alertmanager spoke, and since there was news
-/// of each source.
+/// The report of a node that has listened for an hour. Ages are in seconds.
 fn report(silent: Option<u64>, beats: &[(&str, u64)]) -> Report {
     Report {
         listened_ms: UP,
         silent_ms: silent.map(|s| s * 1_000),
         beats: beats.iter().map(|(source, s)| ((*source).to_owned(), s * 1_000)).collect(),
-        on_their_way: BTreeSet::new(),
-        is_elsewhere: false,
+        restarting: BTreeSet::new(),
+        is_external: false,
     }
 }
 
-fn way(reports: Vec<Report>, evaluates: bool) -> Pipeline {
+fn pipeline(reports: Vec<Report>, evaluates: bool) -> Pipeline {
     let names = ["prometheus", "prometheus_1"].map(str::to_owned);
     Pipeline {
         reports,
@@ -29,12 +28,12 @@ fn way(reports: Vec<Report>, evaluates: bool) -> Pipeline {
 }
 
 /// Keys of what has stopped.
-fn stopped(way: &Pipeline) -> Vec<String> {
-    way.judge().stopped.iter().map(Trouble::key).collect()
+fn stopped(pipeline: &Pipeline) -> Vec<String> {
+    pipeline.judge().stopped.iter().map(Trouble::key).collect()
 }
 
 #[test]
-fn each_stage_is_told_by_what_is_still_heard() {
+fn each_stage_is_identified_by_the_heartbeats_that_remain() {
     const BOTH: [&str; 2] = ["prometheus", "prometheus_1"];
     let fresh = [("1/prometheus", 12), ("2/prometheus_1", 20)];
     let half = [("1/prometheus", 70), ("2/prometheus", 90), ("2/prometheus_1", 20)];
@@ -48,7 +47,11 @@ fn each_stage_is_told_by_what_is_still_heard() {
         // It fell silent a moment before there was nothing new for too long.
         ("not certain yet", 45, &old[..], true, &[]),
     ] {
-        assert_eq!(stopped(&way(vec![report(Some(silent), beats)], evaluates)), wanted, "{what}");
+        assert_eq!(
+            stopped(&pipeline(vec![report(Some(silent), beats)], evaluates)),
+            wanted,
+            "{what}"
+        );
     }
 }
 
@@ -59,7 +62,7 @@ fn with_the_real_timers_a_stage_is_named_after_one_minute_and_within_two() {
         let is_named = |seconds: &u64| {
             let silent = if alertmanager_stopped { *seconds } else { 5 };
             let beats = [("1/prometheus", *seconds), ("1/prometheus_1", *seconds)];
-            !stopped(&way(vec![report(Some(silent), &beats)], alertmanager_stopped)).is_empty()
+            !stopped(&pipeline(vec![report(Some(silent), &beats)], alertmanager_stopped)).is_empty()
         };
         let first = (0..600).find(is_named).unwrap();
         // The last heartbeat may arrive 10 s after its Prometheus has stopped, and a check may just have passed.
@@ -74,36 +77,37 @@ fn one_replica_one_alertmanager_and_one_node_are_enough() {
         report(Some(5), &beats)
     };
     let deaf = report(None, &[]);
-    let one = way(vec![deaf.clone(), hears(&["2/prometheus", "3/prometheus_1"]), deaf], true);
-    let Verdict { stopped, well } = one.judge();
+    let one = pipeline(vec![deaf.clone(), hears(&["2/prometheus", "3/prometheus_1"]), deaf], true);
+    let Verdict { stopped, healthy } = one.judge();
     assert_eq!(stopped, []);
-    assert_eq!(well, ["alertmanager", "prometheus", "prometheus_1"].map(str::to_owned).into());
+    assert_eq!(healthy, ["alertmanager", "prometheus", "prometheus_1"].map(str::to_owned).into());
 }
 
 #[test]
-fn a_restart_that_somebody_wants_has_time_and_is_not_taken_for_an_end() {
+fn a_deliberate_restart_gets_a_longer_timeout() {
     let mut restarting = report(Some(20), &[("1/prometheus", 200), ("1/prometheus_1", 5)]);
-    restarting.on_their_way = ["prometheus".to_owned()].into();
-    let verdict = way(vec![restarting.clone()], true).judge();
+    restarting.restarting = ["prometheus".to_owned()].into();
+    let verdict = pipeline(vec![restarting.clone()], true).judge();
     assert_eq!(verdict.stopped, []);
-    assert!(!verdict.well.contains("prometheus"));
+    assert!(!verdict.healthy.contains("prometheus"));
     restarting.beats.insert("1/prometheus".to_owned(), 300_000);
-    assert_eq!(stopped(&way(vec![restarting], true)), ["prometheus"]);
+    assert_eq!(stopped(&pipeline(vec![restarting], true)), ["prometheus"]);
 }
 
 #[test]
 fn what_was_never_there_is_not_missed_and_a_node_that_has_just_started_misses_nothing() {
     let nothing = report(None, &[]);
-    let new = Pipeline { known: BTreeSet::new(), ..way(vec![nothing.clone()], false) };
+    let new = Pipeline { known: BTreeSet::new(), ..pipeline(vec![nothing.clone()], false) };
     assert_eq!(new.judge(), Verdict::default());
     let young = Report { listened_ms: 59_000, ..nothing };
-    assert_eq!(way(vec![young], false).judge(), Verdict::default());
+    assert_eq!(pipeline(vec![young], false).judge(), Verdict::default());
 }
 
 #[test]
 fn what_only_a_node_has_heard_that_went_away_is_missed_a_minute_later() {
     let others = report(Some(5), &[("1/prometheus", 85), ("1/prometheus_1", 5)]);
-    let after = |away_ms| Pipeline { away_ms: Some(away_ms), ..way(vec![others.clone()], true) };
+    let after =
+        |away_ms| Pipeline { away_ms: Some(away_ms), ..pipeline(vec![others.clone()], true) };
     assert_eq!(after(10_000).judge().stopped, []);
     assert_eq!(stopped(&after(60_000)), ["prometheus"]);
 }
@@ -119,41 +123,41 @@ fn any_report() -> impl Strategy<Value = Report> {
     ]);
     let beats = prop::collection::btree_map(source.prop_map(str::to_owned), age.clone(), 0..4);
     let program = prop::sample::select(vec!["prometheus", "prometheus_1", "alertmanager"]);
-    let on_their_way = prop::collection::btree_set(program.prop_map(str::to_owned), 0..2);
-    (age.clone(), prop::option::of(age), beats, on_their_way).prop_map(
-        |(listened_ms, silent_ms, beats, on_their_way)| Report {
+    let restarting = prop::collection::btree_set(program.prop_map(str::to_owned), 0..2);
+    (age.clone(), prop::option::of(age), beats, restarting).prop_map(
+        |(listened_ms, silent_ms, beats, restarting)| Report {
             listened_ms,
             silent_ms,
             beats,
-            on_their_way,
-            is_elsewhere: false,
+            restarting,
+            is_external: false,
         },
     )
 }
 
 proptest! {
     #[test]
-    fn nothing_is_well_and_stopped_and_news_count_whoever_has_them(
+    fn no_stage_is_both_healthy_and_stopped_and_any_nodes_report_counts(
         reports in prop::collection::vec(any_report(), 0..4),
         evaluates in any::<bool>(),
     ) {
-        let way = way(reports, evaluates);
-        let Verdict { stopped, well } = way.judge();
+        let pipeline = pipeline(reports, evaluates);
+        let Verdict { stopped, healthy } = pipeline.judge();
         for trouble in &stopped {
-            prop_assert!(!well.contains(&trouble.key()), "{trouble:?}");
-            prop_assert!(way.reports.iter().any(|report| report.listened_ms >= missing_ms()));
+            prop_assert!(!healthy.contains(&trouble.key()), "{trouble:?}");
+            prop_assert!(pipeline.reports.iter().any(|report| report.listened_ms >= missing_ms()));
         }
-        for report in &way.reports {
+        for report in &pipeline.reports {
             for (source, age) in report.beats.iter().filter(|(_, age)| **age < missing_ms()) {
                 let component = source.split('/').nth(1).unwrap_or_default();
-                let is_expected = way.expected.contains_key(component);
-                prop_assert_eq!(well.contains(component), is_expected, "{} {}", source, age);
+                let is_expected = pipeline.expected.contains_key(component);
+                prop_assert_eq!(healthy.contains(component), is_expected, "{} {}", source, age);
             }
         }
-        // Whoever answers nothing changes nothing of what the others have heard.
-        let mut more = way.clone();
+        // An empty report does not change the result.
+        let mut more = pipeline.clone();
         more.reports.push(Report::default());
-        prop_assert_eq!(more.judge().well, well);
+        prop_assert_eq!(more.judge().healthy, healthy);
     }
 }
 
@@ -168,7 +172,7 @@ fn thanos_rule_is_missed_only_when_both_replicas_are_silent() {
             (&first, seconds[0]),
             (&second, seconds[1]),
         ];
-        let mut pipeline = way(vec![report(Some(5), &beats)], true);
+        let mut pipeline = pipeline(vec![report(Some(5), &beats)], true);
         pipeline.expected.insert(rule.to_owned(), vec!["vm1".to_owned(), "vm2".to_owned()]);
         pipeline.known.insert(rule.to_owned());
         stopped(&pipeline)

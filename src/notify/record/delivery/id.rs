@@ -27,10 +27,10 @@ impl DeliveryId {
         Self::new(at, u128::from_be_bytes(random))
     }
 
-    /// The same for everybody who has the same to say at that time.
+    /// A deterministic id, equal for equal `content` at the same time.
     #[must_use]
-    pub fn of(at: UnixMs, said: &[u8]) -> Self {
-        let hash = Sha256::digest(said);
+    pub fn of(at: UnixMs, content: &[u8]) -> Self {
+        let hash = Sha256::digest(content);
         Self::new(at, hash.iter().take(16).fold(0, |id, byte| (id << 8) | u128::from(*byte)))
     }
 

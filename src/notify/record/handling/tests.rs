@@ -10,58 +10,58 @@ fn decisions() -> Decisions {
     Decisions::new(declared(&[("hook", "http://127.0.0.1:1/".to_owned())]))
 }
 
-fn who(care: &Handling) -> Option<&str> {
-    care.holder.as_ref().map(|holder| holder.person.id.as_str())
+fn who(handling: &Handling) -> Option<&str> {
+    handling.holder.as_ref().map(|holder| holder.person.id.as_str())
 }
 
 #[test]
 fn an_alert_is_taken_once_and_from_somebody_only_on_purpose() {
-    let mut care = Handling::of(None, at(0), at(1));
-    assert_eq!(care.act(&act("ann", 1, TAKE)), Ok(true));
-    assert_eq!(care.act(&act("ann", 2, TAKE)), Ok(false), "it is hers already");
-    let held = care.act(&act("bob", 3, TAKE)).unwrap_err();
+    let mut handling = Handling::of(None, at(0), at(1));
+    assert_eq!(handling.act(&act("ann", 1, TAKE)), Ok(true));
+    assert_eq!(handling.act(&act("ann", 2, TAKE)), Ok(false), "it is hers already");
+    let held = handling.act(&act("bob", 3, TAKE)).unwrap_err();
     assert_eq!((held.0.person.id.as_str(), held.0.since), ("ann", at(1)));
-    assert_eq!(care.act(&act("bob", 4, ActionRequest::Take { over: true })), Ok(true));
-    assert_eq!(who(&care), Some("bob"));
-    assert_eq!(care.act(&act("bob", 5, ActionRequest::Give(person("cho")))), Ok(true));
-    assert_eq!(who(&care), Some("cho"));
-    let said = Act { text: "x".repeat(TEXT_MAX + 1), ..act("ann", 6, ActionRequest::Comment) };
-    assert_eq!(care.act(&said), Ok(true));
-    assert_eq!(who(&care), Some("cho"), "a comment changes nothing else");
-    assert_eq!(care.act(&act("ann", 7, ActionRequest::Release)), Ok(true));
-    assert_eq!(who(&care), None);
-    assert_eq!(care.act(&act("ann", 8, ActionRequest::Release)), Ok(false));
-    let whats: Vec<AlertAction> = care.done.iter().map(|done| done.what).collect();
+    assert_eq!(handling.act(&act("bob", 4, ActionRequest::Take { over: true })), Ok(true));
+    assert_eq!(who(&handling), Some("bob"));
+    assert_eq!(handling.act(&act("bob", 5, ActionRequest::Give(person("cho")))), Ok(true));
+    assert_eq!(who(&handling), Some("cho"));
+    let comment = Act { text: "x".repeat(TEXT_MAX + 1), ..act("ann", 6, ActionRequest::Comment) };
+    assert_eq!(handling.act(&comment), Ok(true));
+    assert_eq!(who(&handling), Some("cho"), "a comment changes nothing else");
+    assert_eq!(handling.act(&act("ann", 7, ActionRequest::Release)), Ok(true));
+    assert_eq!(who(&handling), None);
+    assert_eq!(handling.act(&act("ann", 8, ActionRequest::Release)), Ok(false));
+    let whats: Vec<AlertAction> = handling.done.iter().map(|done| done.what).collect();
     use AlertAction::{Acknowledged, Assigned, Commented, Released};
     assert_eq!(whats, [Acknowledged, Acknowledged, Assigned, Commented, Released]);
-    assert_eq!(care.done[3].text.chars().count(), TEXT_MAX);
+    assert_eq!(handling.done[3].text.chars().count(), TEXT_MAX);
 }
 
 #[test]
 fn what_fires_anew_is_nobodys_and_what_was_done_is_kept() {
-    let mut care = Handling::of(None, at(0), at(1));
-    care.act(&act("ann", 1, TAKE)).unwrap();
+    let mut handling = Handling::of(None, at(0), at(1));
+    handling.act(&act("ann", 1, TAKE)).unwrap();
     // Replicas differ in when it began.
-    assert_eq!(who(&Handling::of(Some(care.clone()), at(1), at(2))), Some("ann"));
-    let anew = Handling::of(Some(care), at(5), at(6));
+    assert_eq!(who(&Handling::of(Some(handling.clone()), at(1), at(2))), Some("ann"));
+    let anew = Handling::of(Some(handling), at(5), at(6));
     assert_eq!((who(&anew), anew.done.len()), (None, 1));
 }
 
 #[test]
 fn a_row_has_room_for_the_latest_comments() {
-    let mut care = Handling::of(None, at(0), at(1));
+    let mut handling = Handling::of(None, at(0), at(1));
     for minute in 0..200 {
         let text = "很".repeat(TEXT_MAX);
-        care.act(&Act { text, ..act("ann", minute, ActionRequest::Comment) }).unwrap();
+        handling.act(&Act { text, ..act("ann", minute, ActionRequest::Comment) }).unwrap();
     }
-    let (_, Change::PutRow(_, _, row)) = care.write(Fingerprint(1), None) else { panic!() };
+    let (_, Change::PutRow(_, _, row)) = handling.write(Fingerprint(1), None) else { panic!() };
     assert!(row.len() <= ROW_BYTES);
     let kept: Handling = serde_json::from_slice(&row).unwrap();
     assert_eq!(kept.done.last().map(|done| done.at), Some(at(199)));
 }
 
 #[tokio::test]
-async fn while_somebody_has_an_alert_it_is_not_repeated_and_its_end_is_told() {
+async fn a_held_alert_is_not_repeated_but_its_resolution_is_sent() {
     let decisions = decisions();
     assert_eq!(decisions.post("firing", 0, 1).await, [NotificationKind::Firing]);
     assert_eq!(decisions.post("firing", 0, 250).await, [NotificationKind::Repeat]);
@@ -82,7 +82,7 @@ async fn while_somebody_has_an_alert_it_is_not_repeated_and_its_end_is_told() {
 }
 
 #[tokio::test]
-async fn an_alert_that_nobody_is_told_of_can_be_had_too() {
+async fn an_alert_without_an_episode_can_be_taken() {
     let decisions = decisions();
     decisions.act(act("ann", 5, TAKE), 0).await;
     let holders = |began| holders(&*decisions.0, [(x(), at(began))].into_iter()).unwrap();

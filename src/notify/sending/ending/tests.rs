@@ -33,7 +33,7 @@ fn sending(cluster: Arc<dyn Cluster>) -> SendingTerm {
 }
 
 #[tokio::test]
-async fn what_another_message_tells_before_it_is_tried_shows_no_attempt() {
+async fn a_delivery_merged_before_it_is_tried_shows_no_attempt() {
     let decisions = Decisions::new(declared(&[("hook", "http://127.0.0.1:1/".to_owned())]));
     decisions.post("firing", 0, 1).await;
     decisions.post("resolved", 0, 2).await;
@@ -41,7 +41,7 @@ async fn what_another_message_tells_before_it_is_tried_shows_no_attempt() {
     let read = |(_, revision, row): &(Bytes, Revision, Bytes)| {
         (serde_json::from_slice::<Delivery>(row).unwrap(), *revision)
     };
-    let (told, revision) = read(&rows[0]);
+    let (sent, revision) = read(&rows[0]);
     let (mut waits, _) = read(&rows[1]);
     let sending = sending(decisions.0.clone());
     // As it is written with what is to go at once.
@@ -50,8 +50,8 @@ async fn what_another_message_tells_before_it_is_tried_shows_no_attempt() {
     sending.note_begun(&[waits.id]);
     sending.queue().put(waits.clone(), Revision(1), Severity::Warning);
 
-    let episodes = episodes(&*decisions.0, &told).unwrap();
-    finish(&sending, &told, revision, &episodes, State::Delivered, String::new()).await;
+    let episodes = episodes(&*decisions.0, &sent).unwrap();
+    finish(&sending, &sent, revision, &episodes, State::Delivered, String::new()).await;
     let receipt = Receipts::new(decisions.0.clone()).one(waits.id).unwrap().unwrap();
     assert_eq!((receipt.state, receipt.n_attempts, receipt.attempts), (State::Merged, 0, vec![]));
 }

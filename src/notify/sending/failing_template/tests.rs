@@ -16,7 +16,7 @@ fn the_owner_is_whoever_is_nearest_and_can_be_reached() {
     for name in channels {
         declared.put(Kind::Channel, name, json!({"type": "webhook", "url": "http://x/y"}));
     }
-    // Whoever puts objects here is called so.
+    // The fixture records `test` as the author of every object.
     declared.put(Kind::Contact, "test", json!({"channels": ["a"]}));
     declared.put(Kind::Contact, "olga", json!({"channels": ["b"]}));
     for (receiver, channel) in [("crew", "c"), ("everybody", "d")] {
@@ -30,8 +30,9 @@ fn the_owner_is_whoever_is_nearest_and_can_be_reached() {
     let failed = failed(Kind::Receiver, "ops");
     let nearest = ["contact/test", "contact/olga", "crew", "everybody", "ops"];
     for (wanted, channel) in nearest.into_iter().zip(channels) {
-        let (found, ways) = owner(&declared.state(), "ops", &failed, UnixMs(0)).unwrap();
-        let over: Vec<_> = ways.iter().map(|way| way.channel.as_str()).collect();
+        let (found, destinations) = owner(&declared.state(), "ops", &failed, UnixMs(0)).unwrap();
+        let over: Vec<_> =
+            destinations.iter().map(|destination| destination.channel.as_str()).collect();
         assert_eq!((found.as_str(), over), (wanted, vec![channel]));
         declared.remove(Kind::Channel, channel);
     }
@@ -46,8 +47,11 @@ fn a_channel_is_not_asked_to_say_that_its_own_template_fails() {
     }
     declared.put(Kind::Contact, "test", json!({"channels": ["hook", "phone"]}));
     let failed = failed(Kind::Channel, "hook");
-    let (_, ways) = owner(&declared.state(), "ops", &failed, UnixMs(0)).unwrap();
-    assert_eq!(ways.iter().map(|way| way.channel.as_str()).collect::<Vec<_>>(), ["phone"]);
+    let (_, destinations) = owner(&declared.state(), "ops", &failed, UnixMs(0)).unwrap();
+    assert_eq!(
+        destinations.iter().map(|destination| destination.channel.as_str()).collect::<Vec<_>>(),
+        ["phone"]
+    );
 }
 
 #[test]
@@ -61,7 +65,7 @@ fn a_fault_is_there_for_as_long_as_the_template_is() {
     let row = Row { v: 1, template, message, since: UnixMs(7) };
     let key = Bytes::from_static(b"notify/template/receiver/ops");
     shared.put(Change::PutRow(Space::Lease, key.clone(), encode(&row)));
-    // Others have theirs behind ours.
+    // An unrelated row that sorts after ours.
     shared.put(Change::PutRow(Space::Lease, Bytes::from_static(b"notify/waiting"), "{}".into()));
     let state = || shared.declared.lock().unwrap().state();
     let found = faults(&*memory, &state()).unwrap();
@@ -85,7 +89,7 @@ fn the_owner_reads_what_is_wrong_where_in_their_language() {
         (Kind::Receiver, Language::Zh, "第 2 行（告警 DiskFull）：undefined value。"),
         (Kind::Channel, Language::Zh, "第 2 行：undefined value。"),
     ] {
-        let (title, text) = failed(kind, "ops").said(language);
+        let (title, text) = failed(kind, "ops").text(language);
         assert!(title.contains("ops") && text.starts_with(wanted), "{title}: {text}");
     }
 }

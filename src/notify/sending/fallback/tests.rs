@@ -4,7 +4,7 @@ use crate::{
     intake::payload::parse,
     receipt::{Receipt, State},
     record::episode::Span,
-    sending::related_deliveries::{FailoverGuard, PassingOn},
+    sending::related_deliveries::{FailoverGuard, FailoverLock},
     testing::{Memory, Shared, body},
 };
 use serde_json::json;
@@ -37,34 +37,34 @@ fn firing(names: &[&str]) -> Vec<Episode> {
 }
 
 fn message(channel: &str, to: &str, episodes: &[Episode]) -> Delivery {
-    let way =
+    let destination =
         Destination { channel: channel.to_owned(), to: to.to_owned(), ..Destination::default() };
-    way.delivery("ops", episodes.iter().map(Episode::item).collect(), now())
+    destination.delivery("ops", episodes.iter().map(Episode::item).collect(), now())
 }
 
 fn queued(delivery: &Delivery) -> Change {
     Change::PutRow(Space::Delivery, delivery.id.key(), encode(delivery))
 }
 
-/// What follows `failed`, which takes its turn.
+/// The deliveries that follow `failed`, decided under `guard`.
 async fn next(
     shared: &Arc<Shared>,
-    turn: &mut FailoverGuard<'_>,
+    guard: &mut FailoverGuard<'_>,
     failed: &Delivery,
     episodes: &[Episode],
 ) -> Vec<Delivery> {
     let state = shared.declared.lock().unwrap().state();
     let cluster: Arc<dyn Cluster> = Memory::node(shared, 1);
-    let next = pass_on(&state, turn.others(&cluster, failed).await, failed, episodes, now());
-    turn.decided(failed, &next, now());
+    let next = pass_on(&state, guard.others(&cluster, failed).await, failed, episodes, now());
+    guard.decided(failed, &next, now());
     next
 }
 
 fn follows(shared: &Arc<Shared>, failed: &Delivery, episodes: &[Episode]) -> Vec<Delivery> {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
-        let passing_on = PassingOn::default();
-        next(shared, &mut passing_on.turn().await, failed, episodes).await
+        let failover = FailoverLock::default();
+        next(shared, &mut failover.lock().await, failed, episodes).await
     })
 }
 
@@ -76,9 +76,9 @@ async fn messages_that_fail_together_read_the_others_once() {
     for delivery in [&ann, &bob, &eve] {
         shared.put(queued(delivery));
     }
-    let passing_on = PassingOn::default();
-    let mut first = passing_on.turn().await;
-    let (mut second, mut third) = (Box::pin(passing_on.turn()), Box::pin(passing_on.turn()));
+    let failover = FailoverLock::default();
+    let mut first = failover.lock().await;
+    let (mut second, mut third) = (Box::pin(failover.lock()), Box::pin(failover.lock()));
     for waits in [&mut second, &mut third] {
         assert!(tokio::time::timeout(Duration::ZERO, waits).await.is_err(), "not its turn");
     }
@@ -95,15 +95,15 @@ fn what_one_of_several_people_gets_goes_over_no_other_channel() {
     let episodes = firing(&["X"]);
     let [ann, bob] =
         ["ann@corp.example", "bob@corp.example"].map(|to| message("mail", to, &episodes));
-    for (became, n) in [(State::Pending, 0), (State::Delivered, 0), (State::Failed, 1)] {
+    for (state, n) in [(State::Pending, 0), (State::Delivered, 0), (State::Failed, 1)] {
         let shared = ops();
-        let mut receipt = Receipt::of(&bob, &episodes, became, String::new());
+        let mut receipt = Receipt::of(&bob, &episodes, state, String::new());
         receipt.ended = Some(now());
-        shared.put(match became {
+        shared.put(match state {
             State::Pending => queued(&bob),
             _ => Change::PutRow(Space::Receipt, bob.id.receipt_key(), encode(&receipt)),
         });
-        assert_eq!(follows(&shared, &ann, &episodes).len(), n, "{became:?}");
+        assert_eq!(follows(&shared, &ann, &episodes).len(), n, "{state:?}");
     }
 }
 

@@ -1,4 +1,4 @@
-//! What of a lane goes next: a message, or a digest of several.
+//! Chooses a lane's next task: one message, or a digest of several.
 
 use super::{Entry, Lane, LaneKey, Queue, Task};
 use crate::{
@@ -16,9 +16,9 @@ use watchkeep_model::UnixMs;
 
 /// Most deliveries merged at once.
 const MERGED_AT_ONCE: usize = 100;
-/// Due deliveries of a lane looked at for one that may go.
-const LOOKED_AT: usize = 32;
-/// Of the messages that a service takes a minute, so many are digests when more is due.
+/// How many due deliveries of a lane are scanned for one that may go.
+const MAX_SCANNED: usize = 32;
+/// The last messages of a minute's rate limit are reserved for digests.
 pub(super) const DIGESTS: usize = 4;
 
 impl Queue {
@@ -33,7 +33,7 @@ impl Queue {
             let (delivery, revision) = self.start(id)?;
             return Some(Task::GiveUp(Box::new(delivery), revision));
         }
-        let part = self.part;
+        let quota = self.quota;
         let lane = self.lanes.get(key)?;
         let budget = self.budgets.entry(lane.budget.clone()).or_default();
         // A failing channel is tried with one message at a time.
@@ -41,7 +41,7 @@ impl Queue {
         if is_full || budget.closed_until() > now {
             return None;
         }
-        let rate_limit = budget.rate_limit.map(|whole| part.of(whole));
+        let rate_limit = budget.rate_limit.map(|whole| quota.of(whole));
         let left = rate_limit.map(|rate_limit| (rate_limit, budget.sent.left(rate_limit, now)));
         let chosen = self.choose(lane, left, now, tuning);
         if chosen.len() > 1 {
@@ -57,8 +57,8 @@ impl Queue {
         Some(Task::Send(Box::new(delivery), revision))
     }
 
-    /// What is due in a lane that may send: several for a digest, or one that goes singly; none while each tells
-    /// of what is being told. `left` is what its service takes, and how many more messages of it this minute.
+    /// The lane's next deliveries: several for a digest, or one. None if each shares an episode with a message in
+    /// flight. `left` is the service's rate limit and the messages that remain this minute.
     fn choose(
         &self,
         lane: &Lane,
@@ -68,10 +68,10 @@ impl Queue {
     ) -> Vec<DeliveryId> {
         let due = || lane.due.iter().take_while(|(at, _)| *at <= now).map(|(_, id)| *id);
         let room = left.map_or(MAX_ITEMS, |(rate_limit, _)| rate_limit.alerts_at_once);
-        // All of them are looked through for it: only where there is any.
-        if lane.n_put_off > 1 {
+        // This scans all due deliveries, so do it only if some were delayed.
+        if lane.n_delayed > 1 {
             let waited = |id: &DeliveryId| {
-                self.entries.get(id).is_some_and(|entry| entry.delivery.is_put_off())
+                self.entries.get(id).is_some_and(|entry| entry.delivery.is_delayed())
             };
             let morning = self.fitting(due().filter(waited), room);
             if morning.len() > 1 {
@@ -84,7 +84,7 @@ impl Queue {
             return gathered;
         }
         let backlog = if lane.failing { tuning.merge_failing } else { tuning.merge_any };
-        let mut first: Vec<DeliveryId> = due().take(LOOKED_AT).collect();
+        let mut first: Vec<DeliveryId> = due().take(MAX_SCANNED).collect();
         let digest = match left {
             Some((rate_limit, left))
                 if lane.failing || self.is_crowded(lane, rate_limit, left, now) =>
@@ -104,7 +104,7 @@ impl Queue {
             let items = self.entries.get(id).map(|entry| &entry.delivery.items);
             items.is_some_and(|items| items.iter().all(|item| !lane.held.contains(item)))
         };
-        first.into_iter().take(LOOKED_AT).find(is_free).into_iter().collect()
+        first.into_iter().take(MAX_SCANNED).find(is_free).into_iter().collect()
     }
 
     /// `first` and what it has waited for, due or not; nothing unless it [gathers](Queue::gather).
@@ -137,7 +137,7 @@ impl Queue {
         self.entries.get(id)?.delivery.refusal().map(|_| *id)
     }
 
-    /// One that another way follows by now, where the service has asked to be left alone.
+    /// A delivery whose fallback is due while the service has asked us to wait.
     fn overdue(&self, key: &LaneKey, now: UnixMs) -> Option<DeliveryId> {
         let lane = self.lanes.get(key)?;
         self.budgets.get(&lane.budget).filter(|budget| budget.blocked_until > now)?;
@@ -146,7 +146,7 @@ impl Queue {
         waiting.find(|id| self.entries.get(id).is_some_and(|entry| is_overdue(&entry.delivery)))
     }
 
-    /// What fires before what is over, the worst first, and else as it came; messages that are changed last.
+    /// Orders by: new messages before edits, firing before resolved, severity, arrival.
     pub(super) fn worst_first(&self, due: impl Iterator<Item = DeliveryId>) -> Vec<DeliveryId> {
         let mut ids: Vec<DeliveryId> = due.collect();
         ids.sort_by_key(|id| {

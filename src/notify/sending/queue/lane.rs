@@ -10,9 +10,9 @@ use watchkeep_model::UnixMs;
 pub(super) struct Lane {
     pub(super) due: BTreeSet<(UnixMs, DeliveryId)>,
     /// Those of `due` that wait, or have waited, for the end of somebody's quiet hours.
-    pub(super) n_put_off: usize,
+    pub(super) n_delayed: usize,
     pub(super) busy: usize,
-    /// Episodes being told.
+    /// Episodes in messages that are being sent.
     pub(super) held: HashSet<Item>,
     pub(super) failing: bool,
     pub(super) budget: BudgetKey,
@@ -23,12 +23,12 @@ pub(super) struct Lane {
 impl Lane {
     pub(super) fn add(&mut self, delivery: &Delivery) {
         self.due.insert((delivery.next_at, delivery.id));
-        self.n_put_off += usize::from(delivery.is_put_off());
+        self.n_delayed += usize::from(delivery.is_delayed());
     }
 
     pub(super) fn take_out(&mut self, delivery: &Delivery) {
         if self.due.remove(&(delivery.next_at, delivery.id)) {
-            self.n_put_off -= usize::from(delivery.is_put_off());
+            self.n_delayed -= usize::from(delivery.is_delayed());
         }
     }
 }

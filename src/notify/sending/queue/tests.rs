@@ -88,14 +88,14 @@ fn a_gathering_message_takes_along_only_its_like_and_delays_no_other() {
     assert_eq!(sent(queue.take(UnixMs(50_000), &tuning)), Some(3));
 }
 
-/// Another way follows for `receiver` after five minutes.
+/// A delivery for `receiver` with a fallback after five minutes.
 fn followed(id: u64, receiver: &str) -> Delivery {
     let receiver = receiver.to_owned();
     Delivery { receiver, expires_at: UnixMs(300_000), ..delivery(id, "a", &[id]) }
 }
 
 #[test]
-fn who_has_another_way_does_not_wait_for_a_long_limit() {
+fn a_delivery_with_a_fallback_does_not_wait_for_a_long_limit() {
     let (mut queue, tuning) = (Queue::default(), Tuning::default());
     let mut limited = delivery(1, "a", &[1]);
     limited.begin(UnixMs(0), NodeId(1), 1);
@@ -112,7 +112,7 @@ fn who_has_another_way_does_not_wait_for_a_long_limit() {
 }
 
 #[test]
-fn what_another_way_follows_is_merged_with_its_like_alone() {
+fn deliveries_with_a_fallback_are_merged_only_within_their_receiver() {
     let tuning = Tuning { merge_any: 2, ..Tuning::default() };
     let mut queue = Queue::default();
     let others = [delivery(2, "a", &[2]), followed(3, "shop"), delivery(5, "a", &[5])];
@@ -202,7 +202,7 @@ fn a_new_delivery_goes_at_once_where_nothing_is_in_its_way() {
 }
 
 #[test]
-fn deliveries_that_tell_the_same_are_found() {
+fn deliveries_that_share_an_alert_are_found() {
     let mut queue = Queue::default();
     for (id, channel, alerts) in [(1, "a", &[1, 2][..]), (2, "a", &[3]), (3, "b", &[1])] {
         queue.put(delivery(id, channel, alerts), Revision(1), Severity::Warning);
@@ -241,14 +241,14 @@ fn once_a_channel_takes_messages_again_nothing_waits_any_longer() {
 }
 
 #[test]
-fn what_is_counted_as_it_comes_and_goes_is_what_is_there() {
+fn the_counters_match_the_entries() {
     let mut queue = Queue::default();
     let counted = |queue: &Queue| {
         let there = || queue.entries.values().map(|entry| &entry.delivery);
-        let waits = |it: &&Delivery| it.is_put_off() && !queue.is_busy(it.id);
-        let n_put_off: usize = queue.lanes.values().map(|lane| lane.n_put_off).sum();
+        let waits = |it: &&Delivery| it.is_delayed() && !queue.is_busy(it.id);
+        let n_delayed: usize = queue.lanes.values().map(|lane| lane.n_delayed).sum();
         assert_eq!(queue.n_new, there().filter(|it| it.changes.is_none()).count());
-        assert_eq!(n_put_off, there().filter(waits).count());
+        assert_eq!(n_delayed, there().filter(waits).count());
     };
     let any = |id: u64| {
         let person = InPerson { quiet_until: Some(NOW), ..InPerson::default() };

@@ -11,8 +11,8 @@ use std::time::Duration;
 use watchkeep_channel::outcome::{Class, Outcome};
 use watchkeep_model::{NodeId, fixture::Declared};
 
-/// `X` fires, and was told over a chat whose messages can be changed, over a robot, and to Ann and Bob by mail.
-async fn told() -> Decisions {
+/// `X` fires, and was sent to a chat whose messages can be edited, to a robot, and to Ann and Bob by mail.
+async fn notified_alert() -> Decisions {
     let mut declared = Declared::new();
     declared.at_level(LEVEL);
     let chat = json!({"type": "telegram", "token_secret": "t", "chat": "-1"});
@@ -32,9 +32,9 @@ async fn told() -> Decisions {
         let message = (delivery.channel == "chat").then(|| "7".to_owned());
         delivery.end(Outcome { message, ..Outcome::new(Class::Delivered, "") });
         let episodes = episodes(&*decisions.0, &delivery).unwrap();
-        let told = Receipt::of(&delivery, &episodes, State::Delivered, String::new());
+        let receipt = Receipt::of(&delivery, &episodes, State::Delivered, String::new());
         changes.push(Change::DeleteRow(Space::Delivery, delivery.id.key()));
-        changes.push(Change::PutRow(Space::Receipt, told.id.receipt_key(), encode(&told)));
+        changes.push(Change::PutRow(Space::Receipt, receipt.id.receipt_key(), encode(&receipt)));
     }
     write(&decisions, (Vec::new(), changes)).await;
     decisions
@@ -69,8 +69,8 @@ fn lines(decisions: &Decisions, delivery: &Delivery) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn all_who_were_told_see_who_takes_an_alert_and_nobody_is_told_of_themselves() {
-    let decisions = told().await;
+async fn every_recipient_except_the_taker_sees_who_took_an_alert() {
+    let decisions = notified_alert().await;
     does(&decisions, &act("ann", 2, TAKE)).await;
     let changed = over(&decisions, "chat");
     assert_eq!(changed.changes.as_deref(), Some("7"));
@@ -84,10 +84,10 @@ async fn all_who_were_told_see_who_takes_an_alert_and_nobody_is_told_of_themselv
 
 #[tokio::test]
 async fn what_is_done_within_seconds_is_one_message() {
-    let decisions = told().await;
+    let decisions = notified_alert().await;
     does(&decisions, &act("cho", 2, TAKE)).await;
-    let said = Act { text: "a new disk".to_owned(), ..act("cho", 2, ActionRequest::Comment) };
-    does(&decisions, &said).await;
+    let comment = Act { text: "a new disk".to_owned(), ..act("cho", 2, ActionRequest::Comment) };
+    does(&decisions, &comment).await;
     let robot = over(&decisions, "robot");
     assert_eq!(lines(&decisions, &robot), ["CHO 正在处理 X", "CHO 为 X 添加了备注"]);
     assert_eq!(queued(&decisions).len(), 4, "the chat, the robot, and two people by mail");
@@ -95,7 +95,7 @@ async fn what_is_done_within_seconds_is_one_message() {
 
 #[tokio::test]
 async fn a_line_that_comes_while_the_others_are_sent_goes_with_the_next() {
-    let decisions = told().await;
+    let decisions = notified_alert().await;
     does(&decisions, &act("cho", 2, TAKE)).await;
     let mut sent = over(&decisions, "robot");
     sent.begin(sent.next_at, NodeId(1), 1);
@@ -111,7 +111,7 @@ async fn a_line_that_comes_while_the_others_are_sent_goes_with_the_next() {
 
 #[tokio::test]
 async fn what_is_over_or_would_confuse_an_older_binary_is_no_news() {
-    let decisions = told().await;
+    let decisions = notified_alert().await;
     decisions.0.shared.declared.lock().unwrap().at_level(LEVEL - 1);
     let take = act("ann", 2, TAKE);
     let news = || of(&*decisions.0, &decisions.0.state(), x(), &take).unwrap();
@@ -123,18 +123,18 @@ async fn what_is_over_or_would_confuse_an_older_binary_is_no_news() {
 }
 
 #[tokio::test]
-async fn a_message_that_somebody_was_faster_than_is_changed_at_once() {
-    let decisions = told().await;
+async fn a_message_whose_alert_was_taken_in_flight_is_edited_at_once() {
+    let decisions = notified_alert().await;
     let (rows, state) = (&*decisions.0, decisions.0.state());
-    let told = super::told(rows, Item { fingerprint: x(), episode: 1 }, at(0)).unwrap();
-    let chat = told.iter().find(|receipt| receipt.channel == "chat").unwrap();
+    let sent = sent_receipts(rows, Item { fingerprint: x(), episode: 1 }, at(0)).unwrap();
+    let chat = sent.iter().find(|receipt| receipt.channel == "chat").unwrap();
     let episode = latest_episode(rows, x()).unwrap().unwrap();
     let sent = Destination::default().delivery("ops", vec![episode.item()], at(1));
     let message = compose(&sent, &[episode], "lab").unwrap();
     assert_eq!(overtaken(rows, &state, &message, chat, at(2)), None);
-    let mut care = Handling::of(None, at(0), at(2));
-    care.act(&act("ann", 2, TAKE)).unwrap();
-    let (condition, change) = care.write(x(), None);
+    let mut handling = Handling::of(None, at(0), at(2));
+    handling.act(&act("ann", 2, TAKE)).unwrap();
+    let (condition, change) = handling.write(x(), None);
     write(&decisions, (vec![condition], vec![change])).await;
     assert!(overtaken(rows, &state, &message, chat, at(2)).is_some());
 }

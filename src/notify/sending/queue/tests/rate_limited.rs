@@ -66,7 +66,7 @@ fn five_hundred_alerts_are_named_within_the_minute_of_a_robot_with_short_message
     let sent = sent_all(&mut filled("wecom-robot", 500), NOW, 500);
     assert!(sent.iter().all(|(_, named)| *named <= rate_limit.alerts_at_once), "{sent:?}");
     assert!(sent.len() <= rate_limit.per_minute && sent.last().unwrap().0 < 60_000, "{sent:?}");
-    // A few are told one by one all the same.
+    // A few are still sent singly.
     let few = sent_all(&mut filled("wecom-robot", 5), NOW, 5);
     assert_eq!(few, [(0, 1); 5]);
 }
@@ -86,11 +86,11 @@ fn where_pictures_count_two_a_minute_follow_their_messages() {
     let mut queue = filled("wecom-robot", 6);
     let mut pictures = |at: u64, n: usize| {
         let of_one = |_| {
-            let Some(Task::Send(told, _)) = queue.take(UnixMs(at), &Tuning::default()) else {
+            let Some(Task::Send(next, _)) = queue.take(UnixMs(at), &Tuning::default()) else {
                 panic!("there is one more")
             };
-            let has_room = queue.has_room_for_picture(&told, UnixMs(at));
-            queue.release(told.id, Some(Class::Delivered));
+            let has_room = queue.has_room_for_picture(&next, UnixMs(at));
+            queue.release(next.id, Some(Class::Delivered));
             usize::from(has_room)
         };
         (0..n).map(of_one).sum::<usize>()
@@ -99,9 +99,9 @@ fn where_pictures_count_two_a_minute_follow_their_messages() {
 }
 
 #[test]
-fn a_node_on_its_own_tells_the_first_at_once_and_the_others_in_digests() {
+fn a_node_without_quorum_sends_the_first_at_once_and_the_rest_in_digests() {
     let mut queue = filled("wecom-robot", 1);
-    queue.set_part(Quota { side: Side::Alone, n_nodes: 3 });
+    queue.set_quota(Quota { side: Side::Alone, n_nodes: 3 });
     assert_eq!(sent_all(&mut queue, NOW, 1), [(0, 1)]);
     for id in 2..=30 {
         let kind = "wecom-robot".to_owned();
@@ -115,15 +115,15 @@ fn a_node_on_its_own_tells_the_first_at_once_and_the_others_in_digests() {
 }
 
 #[test]
-fn what_a_robot_cannot_take_yet_is_told_the_worst_first() {
+fn a_robots_backlog_is_sent_worst_first() {
     let mut queue = Queue::default();
     for id in 1..=600 {
         let kind = "wecom-robot".to_owned();
         let severity = if id % 10 == 0 { Severity::Critical } else { Severity::Info };
         let about =
             if id % 10 == 5 { NotificationKind::Resolved } else { NotificationKind::Firing };
-        let told = Delivery { kind, about, ..delivery(id, "robot", &[id]) };
-        queue.put(told, Revision(1), severity);
+        let queued = Delivery { kind, about, ..delivery(id, "robot", &[id]) };
+        queue.put(queued, Revision(1), severity);
     }
     let Some(Task::Merge(all)) = queue.take(NOW, &Tuning::default()) else { panic!("a digest") };
     assert_eq!(all.len(), 30);

@@ -1,18 +1,18 @@
-//! Tests of a channel, which somebody waits for.
+//! Test messages, whose result the user waits for.
 
 use super::*;
 
 #[tokio::test]
-async fn a_test_is_answered_at_once_and_leaves_a_receipt_that_tells_nobody_of_an_alert() {
+async fn a_test_returns_its_results_and_leaves_a_receipt_but_no_episode() {
     let inbox = inbox().await;
     let refusing = Faulty::start(vec![FakeResponse::status(401, "who are you?")]).await;
     let bad = format!("http://{}/x?token=topsecret", refusing.addr);
     let shared = Shared::new(declared(&[("bad", bad), ("good", hook(&inbox))]));
     let (leader, follower) = (Node::start(&shared, 1).await, Node::start(&shared, 2).await);
-    let tried = sending::test_send::TestAttempt::Receiver("ops".into());
-    let results = within("a test", follower.notify.trials.run(tried, "ann")).await.unwrap();
-    let said: Vec<_> = results.iter().map(|r| (r.channel.as_str(), r.ok)).collect();
-    assert_eq!(said, [("bad", false), ("good", true)]);
+    let target = sending::test_send::TestAttempt::Receiver("ops".into());
+    let results = within("a test", follower.notify.test_sender.run(target, "ann")).await.unwrap();
+    let outcomes: Vec<_> = results.iter().map(|r| (r.channel.as_str(), r.ok)).collect();
+    assert_eq!(outcomes, [("bad", false), ("good", true)]);
     assert!(results[0].answer.contains("401"), "{results:?}");
     assert!(!format!("{results:?}").contains("topsecret"), "{results:?}");
     let message = &inbox.messages(0)[0].body;
@@ -29,7 +29,7 @@ async fn a_test_is_answered_at_once_and_leaves_a_receipt_that_tells_nobody_of_an
     assert_eq!(leader.notify.receipts.episodes_of(fingerprint).unwrap(), []);
     let missing = leader
         .notify
-        .trials
+        .test_sender
         .run(sending::test_send::TestAttempt::Channel("none".into()), "ann")
         .await;
     assert_eq!(missing, Err(sending::test_send::TestError::Missing("channel `none`".into())));
@@ -40,8 +40,8 @@ async fn without_a_leader_in_reach_this_node_sends_the_test() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("good", hook(&inbox))]));
     let node = Node::start(&shared, 2).await;
-    let tried = sending::test_send::TestAttempt::Channel("good".into());
-    let results = within("a test", node.notify.trials.run(tried, "ann")).await.unwrap();
+    let target = sending::test_send::TestAttempt::Channel("good".into());
+    let results = within("a test", node.notify.test_sender.run(target, "ann")).await.unwrap();
     assert!(results[0].ok, "{results:?}");
     assert_eq!(inbox.messages(0).len(), 1);
 }
