@@ -148,7 +148,7 @@ async fn observed_region(
     let seen = deps.regions.seen().remove(&name);
     let region = observed(&deps, &deps.unconfined_state(), &name, seen.as_ref());
     let region = region.ok_or_else(|| Problem::missing(format!("region {name}")))?;
-    let figures = seen.and_then(|seen| seen.said).map(|(_, figures)| figures);
+    let figures = seen.and_then(|seen| seen.last_status).map(|(_, figures)| figures);
     let alerts = figures.as_ref().and_then(|figures| figures.alerts.as_ref());
     Ok(axum::Json(RegionDetail {
         region,
@@ -170,7 +170,7 @@ fn observed(
 ) -> Option<ObservedRegion> {
     let region: Region = state.get(Kind::Region, name)?.spec_as().ok()?;
     let lost = seen.and_then(|seen| seen.lost.as_ref());
-    let last = seen.and_then(|seen| seen.said.as_ref());
+    let last = seen.and_then(|seen| seen.last_status.as_ref());
     Some(ObservedRegion {
         name: name.to_owned(),
         title: region.title,
@@ -208,9 +208,9 @@ impl From<&Lost> for RegionLost {
     fn from(lost: &Lost) -> Self {
         Self {
             since: lost.since.to_string(),
-            meaning: lost.trouble.meaning.as_str().to_owned(),
-            text: lost.trouble.meaning.words().to_owned(),
-            said: lost.trouble.said.clone(),
+            meaning: lost.trouble.kind.as_str().to_owned(),
+            text: lost.trouble.kind.words().to_owned(),
+            said: lost.trouble.detail.clone(),
         }
     }
 }

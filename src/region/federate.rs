@@ -1,6 +1,6 @@
-//! Below `/region` on the loopback port: the Prometheus of this machine scrapes regions there.
+//! Serves `/region` on the loopback port, where the local Prometheus scrapes regions.
 
-use super::{trouble::CODE, watch::Regions};
+use super::{error::CODE, watch::Regions};
 use axum::{
     Router,
     body::Body,
@@ -18,11 +18,13 @@ pub fn router(regions: Arc<Regions>) -> Router {
 
 async fn federate(State(regions): State<Arc<Regions>>, Path(name): Path<String>) -> Response {
     match regions.series(&name).await {
-        Ok(answer) => {
-            let kind = answer.headers().get(CONTENT_TYPE).cloned();
-            let mut passed = Body::from_stream(answer.bytes_stream()).into_response();
-            passed.headers_mut().extend(kind.map(|kind| (CONTENT_TYPE, kind)));
-            passed
+        Ok(upstream) => {
+            let content_type = upstream.headers().get(CONTENT_TYPE).cloned();
+            let mut response = Body::from_stream(upstream.bytes_stream()).into_response();
+            response
+                .headers_mut()
+                .extend(content_type.map(|content_type| (CONTENT_TYPE, content_type)));
+            response
         }
         Err(why) => (StatusCode::BAD_GATEWAY, format!("{CODE}: {why}\n")).into_response(),
     }

@@ -1,20 +1,18 @@
-//! What a region says of itself. Its release may be older or newer: what is missing is left out, and
-//! what is not known is passed over.
+//! A region's status summary. Its release may be older or newer, so missing and unknown fields are tolerated.
 
-use super::{line::Line, trouble::Trouble};
+use super::{client::RegionClient, error::RegionError};
 use serde::Deserialize;
 use serde_json::Value;
 use std::{collections::BTreeMap, time::Duration};
 use tokio::time::timeout;
 
-/// Alerts and receipts that are kept of a region.
-const KEPT: usize = 100;
+/// Alerts and receipts kept per region.
+const MAX_ITEMS: usize = 100;
 
-/// A node there.
+/// A node of the region.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct Node {
-    /// For people.
     pub name: String,
     /// `ready`, `degraded`, `silent` or `gone`.
     pub state: String,
@@ -22,31 +20,28 @@ pub struct Node {
     pub version: String,
 }
 
-/// Alerts that fire there.
+/// The region's firing alerts.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Alerts {
-    /// All of them.
     pub total: usize,
-    /// The same by severity.
+    /// Counts by severity.
     pub severities: BTreeMap<String, usize>,
-    /// The worst, as the region's API has them.
+    /// The most severe ones, as returned by the region's API.
     pub worst: Vec<Value>,
 }
 
-/// What a region says of itself.
+/// A region's status summary.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Figures {
-    /// As it calls itself.
+    /// The region's own cluster name.
     pub cluster: String,
-    /// Whether it can be changed.
     pub quorum: bool,
-    /// Its nodes, by name.
+    /// Sorted by name.
     pub nodes: Vec<Node>,
-    /// What somebody there should look at.
     pub n_faults: usize,
-    /// None where it cannot say.
+    /// `None` if they could not be fetched.
     pub alerts: Option<Alerts>,
-    /// The newest, as the region's API has them.
+    /// The newest ones, as returned by the region's API.
     pub receipts: Vec<Value>,
 }
 
@@ -72,28 +67,31 @@ struct List {
     facets: BTreeMap<String, BTreeMap<String, usize>>,
 }
 
-/// Asks a region everything at once. One whose alerts cannot be had, or not within `patience`, is there all the
-/// same.
-pub(super) async fn ask(line: &Line, patience: Duration) -> Result<Figures, Trouble> {
-    let (alerts, receipts) = (format!("state=firing&limit={KEPT}"), format!("limit={KEPT}"));
+/// Fetches everything concurrently. A region still counts as reachable if its lists fail or exceed `list_timeout`.
+pub(super) async fn fetch(
+    client: &RegionClient,
+    list_timeout: Duration,
+) -> Result<Figures, RegionError> {
+    let (alerts, receipts) =
+        (format!("state=firing&limit={MAX_ITEMS}"), format!("limit={MAX_ITEMS}"));
     let (status, alerts, receipts) = tokio::join!(
-        line.read::<Status>("/api/v1/status", ""),
-        timeout(patience, line.read::<List>("/api/v1/alerts", &alerts)),
-        timeout(patience, line.read::<List>("/api/v1/receipts", &receipts)),
+        client.read::<Status>("/api/v1/status", ""),
+        timeout(list_timeout, client.read::<List>("/api/v1/alerts", &alerts)),
+        timeout(list_timeout, client.read::<List>("/api/v1/receipts", &receipts)),
     );
     let (alerts, receipts) = (alerts.ok().and_then(Result::ok), receipts.ok().and_then(Result::ok));
-    Ok(together(status?, alerts, receipts))
+    Ok(combine(status?, alerts, receipts))
 }
 
-fn together(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figures {
-    let few = |mut items: Vec<Value>| {
-        items.truncate(KEPT);
+fn combine(status: Status, alerts: Option<List>, receipts: Option<List>) -> Figures {
+    let truncated = |mut items: Vec<Value>| {
+        items.truncate(MAX_ITEMS);
         items
     };
     let alerts = alerts.map(|mut list| Alerts {
         total: list.total,
         severities: list.facets.remove("severity").unwrap_or_default(),
-        worst: few(list.items),
+        worst: truncated(list.items),
     });
     Figures {
         cluster: status.cluster.name,
@@ -101,7 +99,7 @@ fn together(status: Status, alerts: Option<List>, receipts: Option<List>) -> Fig
         nodes: status.nodes,
         n_faults: status.faults.len(),
         alerts,
-        receipts: few(receipts.unwrap_or_default().items),
+        receipts: truncated(receipts.unwrap_or_default().items),
     }
 }
 
@@ -111,13 +109,12 @@ mod tests {
     use serde_json::{from_value, json};
 
     #[test]
-    fn answers_of_other_releases_are_read_as_far_as_they_go() {
+    fn responses_of_other_releases_are_tolerated() {
         let status = json!({"cluster": {"name": "eu", "quorum": true, "new": 1},
             "nodes": [{"name": "mon1", "state": "ready", "version": "9.9"}, {"name": "mon2"}]});
         let alerts = json!({"items": [{"name": "Full"}], "total": 7,
             "facets": {"severity": {"critical": 7}, "state": {"firing": 7}}});
-        let figures =
-            together(from_value(status).unwrap(), Some(from_value(alerts).unwrap()), None);
+        let figures = combine(from_value(status).unwrap(), Some(from_value(alerts).unwrap()), None);
         let versions: Vec<&str> = figures.nodes.iter().map(|node| &*node.version).collect();
         assert_eq!((versions, figures.n_faults), (vec!["9.9", ""], 0));
         let alerts = figures.alerts.unwrap();

@@ -1,10 +1,10 @@
-//! Shared rule groups and dashboards that regions get from here: those with the label `regions`, which
-//! names them or says `all`. The leader sends the whole list anew, as a CMDB does; what people in the region
-//! have declared or changed is theirs. Their token needs the role `operator` for it.
+//! Pushes shared rule groups and dashboards to regions: those whose label `regions` names the region or is `all`.
+//! The leader always sends the whole list, as a CMDB does. What users in the region have declared or changed is
+//! preserved. The region's token needs the role `operator`.
 
 use super::{
-    line::Line,
-    trouble::{Meaning, Trouble},
+    client::RegionClient,
+    error::{ErrorKind, RegionError},
     watch::Regions,
 };
 use bytes::Bytes;
@@ -19,39 +19,37 @@ use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState};
 use watchkeep_store::command::{Change, Command, Space};
 use watchkeep_task::{RoundResult, Task};
 
-/// Says to which regions an object is handed down.
+/// Selects the regions that get an object.
 const LABEL: &str = "regions";
 const KINDS: [Kind; 2] = [Kind::RuleGroup, Kind::Dashboard];
-/// Between two looks for changes.
-const LOOK: Duration = Duration::from_secs(5);
-/// The same list is sent again after so long: somebody may have removed what was in it.
-const AGAIN: Duration = Duration::from_mins(5);
-/// Rows of regions begin so.
-const ROW: &str = "region/";
+const INTERVAL: Duration = Duration::from_secs(5);
+/// An unchanged list is resent after this time, in case somebody deleted its objects.
+const RESEND_INTERVAL: Duration = Duration::from_mins(5);
+const ROW_PREFIX: &str = "region/";
 const DEADLINE: Duration = Duration::from_secs(5);
-const TOO_LOW: &str = "the role of the token is too low there: for rules and dashboards it needs \
+const ROLE_TOO_LOW: &str = "the role of the token is too low there: for rules and dashboards it needs \
                        `operator`, everywhere";
-/// Names of what a region keeps that are remembered.
-const KEPT: usize = 100;
-const KEPT_REFUSALS: usize = 5;
-/// Rows of regions that are looked at.
-const REGIONS: usize = 1_000;
+/// Stored names of objects that a region preserves.
+const MAX_PRESERVED: usize = 100;
+const MAX_REFUSALS: usize = 5;
+/// Region rows read at once.
+const MAX_REGIONS: usize = 1_000;
 
-/// What became of a region's list. A row of [`Space::Cluster`], `region/NAME`, which binaries that do not
-/// know it leave alone.
+/// The result of sending a region's list. Stored in [`Space::Cluster`] as `region/NAME`; binaries that do not know
+/// the row ignore it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Handed {
-    /// Since when it is so. Level 4.
+    /// When the result last changed. Level 4.
     pub since: UnixMs,
     /// Objects on the list. Level 4.
     pub n_objects: usize,
-    /// What the region keeps as it is: `rule-group/disks`, `rule-group/disks/spec/rules`. Level 4.
+    /// What the region preserves: `rule-group/disks`, `rule-group/disks/spec/rules`. Level 4.
     pub stays: Vec<String>,
-    /// What it did not take, and why; empty = it took all. Level 4.
+    /// What it refused and why; empty if it accepted everything. Level 4.
     pub trouble: String,
 }
 
-/// What a region is to have, by kind. Looked at all the time, and only written out to be sent: dashboards are large.
+/// A region's objects, by kind. Built every round but serialised only for sending, because dashboards are large.
 struct List(Vec<(Kind, Vec<Arc<Resource>>)>);
 
 impl List {
@@ -72,13 +70,13 @@ impl List {
         self.0.iter().map(|(_, items)| items.len()).sum()
     }
 
-    /// Another one once anything of it was changed.
-    fn sum(&self) -> [u8; 32] {
-        let mut sum = Sha256::new();
+    /// Changes whenever any object changes.
+    fn checksum(&self) -> [u8; 32] {
+        let mut checksum = Sha256::new();
         for it in self.0.iter().flat_map(|(_, items)| items) {
-            sum.update(format!("{}@{}\n", it.key(), it.revision.0));
+            checksum.update(format!("{}@{}\n", it.key(), it.revision.0));
         }
-        sum.finalize().into()
+        checksum.finalize().into()
     }
 }
 
@@ -91,42 +89,41 @@ fn item(it: &Resource) -> Value {
     json!({ "name": it.name, "labels": labels, "spec": it.spec })
 }
 
-/// A region that is to get its list.
+/// A region whose list must be sent.
 struct Due {
     region: String,
     list: List,
-    line: Arc<Line>,
+    client: Arc<RegionClient>,
 }
 
-/// A list that was sent, whatever became of it.
+/// The last attempt to send a list.
 pub struct Sent {
-    sum: [u8; 32],
-    /// With another token it may be taken.
-    line: Arc<Line>,
+    checksum: [u8; 32],
+    /// A new client may have a new token, with which the list could be accepted.
+    client: Arc<RegionClient>,
     at: Instant,
-    /// So many times in turn the region could not take it; another try may go well.
+    /// Consecutive failures that are worth retrying.
     n_failed: u32,
 }
 
-/// When the same list is sent again that has failed so many times in turn.
-fn again(n_failed: u32) -> Duration {
+/// Delay before resending an unchanged list.
+fn resend_delay(n_failed: u32) -> Duration {
     match n_failed {
-        0 => AGAIN,
-        n => LOOK.saturating_mul(2_u32.saturating_pow(n)).min(AGAIN),
+        0 => RESEND_INTERVAL,
+        n => INTERVAL.saturating_mul(2_u32.saturating_pow(n)).min(RESEND_INTERVAL),
     }
 }
 
-/// What came of sending a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum SendOutcome {
-    /// It was taken, or will not be before somebody changes something.
+    /// Accepted, or refused until somebody changes something.
     Settled,
-    /// The region could not take it now.
+    /// Worth retrying.
     Failed,
 }
 
 #[derive(Deserialize)]
-struct Taken {
+struct SyncResponse {
     stays: Vec<String>,
 }
 
@@ -137,68 +134,77 @@ impl Task for RegionSync {
     type State = BTreeMap<String, Sent>;
 
     async fn wait(&mut self, _: &mut BTreeMap<String, Sent>) {
-        sleep(LOOK).await;
+        sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, sent: &mut BTreeMap<String, Sent>) -> RoundResult {
         let (regions, state) = (&self.0, self.0.store.state());
-        regions.forget(&state).await;
+        regions.remove_stale_rows(&state).await;
         let due = regions.due(&state, sent);
-        let outcomes =
-            join_all(due.iter().map(|it| regions.hand(&it.region, &it.list, &it.line))).await;
+        let outcomes = join_all(
+            due.iter().map(|it| regions.send_and_record(&it.region, &it.list, &it.client)),
+        )
+        .await;
         let at = Instant::now();
-        for (Due { region, list, line }, outcome) in due.into_iter().zip(outcomes) {
+        for (Due { region, list, client }, outcome) in due.into_iter().zip(outcomes) {
             let n_failed = match outcome {
                 SendOutcome::Settled => 0,
                 SendOutcome::Failed => sent.get(&region).map_or(0, |it| it.n_failed) + 1,
             };
-            sent.insert(region, Sent { sum: list.sum(), line, at, n_failed });
+            sent.insert(region, Sent { checksum: list.checksum(), client, at, n_failed });
         }
         Ok(())
     }
 }
 
 impl Regions {
-    /// Regions that answer and have not got their list, or not lately.
+    /// Reachable regions that have not received their current list recently.
     fn due(&self, state: &DeclaredState, sent: &BTreeMap<String, Sent>) -> Vec<Due> {
         let seen = self.seen().into_iter().filter(|(_, seen)| seen.lost.is_none());
         let due = seen.filter_map(|(region, _)| {
             let list = List::of(state, &region);
-            let (_, line) = self.line(state, &region).ok()?;
-            let is_known = sent.get(&region).is_some_and(|before| {
-                before.sum == list.sum()
-                    && Arc::ptr_eq(&before.line, &line)
-                    && before.at.elapsed() < again(before.n_failed)
+            let (_, client) = self.client(state, &region).ok()?;
+            let is_up_to_date = sent.get(&region).is_some_and(|before| {
+                before.checksum == list.checksum()
+                    && Arc::ptr_eq(&before.client, &client)
+                    && before.at.elapsed() < resend_delay(before.n_failed)
             });
-            let is_one = list.n_objects() > 0 || self.handed(&region).is_some();
-            (is_one && !is_known).then_some(Due { region, list, line })
+            let has_list = list.n_objects() > 0 || self.handed(&region).is_some();
+            (has_list && !is_up_to_date).then_some(Due { region, list, client })
         });
         due.collect()
     }
 
-    /// What became of a region's list; `None` = it has none.
+    /// The result of sending a region's list; `None` if it has no list.
     #[must_use]
     pub fn handed(&self, region: &str) -> Option<Handed> {
         let row = self.store.row(Space::Cluster, &key(region)).ok()??;
         serde_json::from_slice(&row.1).ok()
     }
 
-    /// Removes what is noted of regions that are no longer declared.
-    async fn forget(&self, state: &DeclaredState) {
-        let rows = self.store.rows(Space::Cluster, ROW.as_bytes(), REGIONS).unwrap_or_default();
-        let names = rows.iter().map_while(|(key, ..)| str::from_utf8(key).ok()?.strip_prefix(ROW));
+    /// Removes the rows of regions that are no longer declared.
+    async fn remove_stale_rows(&self, state: &DeclaredState) {
+        let rows =
+            self.store.rows(Space::Cluster, ROW_PREFIX.as_bytes(), MAX_REGIONS).unwrap_or_default();
+        let names =
+            rows.iter().map_while(|(key, ..)| str::from_utf8(key).ok()?.strip_prefix(ROW_PREFIX));
         for name in names.filter(|name| state.get(Kind::Region, name).is_none()) {
-            if let Err(error) = self.note(name, None).await {
+            if let Err(error) = self.record(name, None).await {
                 tracing::info!(region = name, error, "a region's last row is removed later");
             }
         }
     }
 
-    async fn hand(&self, region: &str, list: &List, line: &Line) -> SendOutcome {
-        let (stays, trouble, end) = match self.send(list, line).await {
+    async fn send_and_record(
+        &self,
+        region: &str,
+        list: &List,
+        client: &RegionClient,
+    ) -> SendOutcome {
+        let (stays, trouble, outcome) = match self.send(list, client).await {
             Ok((stays, refusals)) => (stays, refusals.join("; "), SendOutcome::Settled),
-            Err(Trouble { meaning: Meaning::Role, .. }) => {
-                (Vec::new(), TOO_LOW.to_owned(), SendOutcome::Settled)
+            Err(RegionError { kind: ErrorKind::Role, .. }) => {
+                (Vec::new(), ROLE_TOO_LOW.to_owned(), SendOutcome::Settled)
             }
             Err(trouble) => (Vec::new(), trouble.to_string(), SendOutcome::Failed),
         };
@@ -208,58 +214,62 @@ impl Regions {
         if let Some(before) = &before {
             after.since = before.since;
             if *before == after {
-                return end;
+                return outcome;
             }
             after.since = now;
         }
-        let is_over = after.n_objects == 0 && after.trouble.is_empty();
-        if let Err(error) = self.note(region, (!is_over).then_some(after)).await {
+        let is_cleared = after.n_objects == 0 && after.trouble.is_empty();
+        if let Err(error) = self.record(region, (!is_cleared).then_some(after)).await {
             tracing::info!(region, error, "what a region was handed down is noted later");
         }
-        end
+        outcome
     }
 
-    /// What the region keeps as it is, and what it refuses. A list is taken whole or not at all, so it is sent again
-    /// without the refused objects; nothing is pruned then, or their earlier versions would go.
-    async fn send(&self, list: &List, line: &Line) -> Result<(Vec<String>, Vec<String>), Trouble> {
+    /// Returns what the region preserves and what it refuses. A list is accepted whole or not at all, so it is resent
+    /// without the refused objects. Nothing is pruned then, or their earlier versions would be deleted.
+    async fn send(
+        &self,
+        list: &List,
+        client: &RegionClient,
+    ) -> Result<(Vec<String>, Vec<String>), RegionError> {
         // A region may have several centres, each with its own list.
         let centre: String = self.store.state().meta.cluster_id.chars().take(12).collect();
         let (mut stays, mut refusals) = (Vec::new(), Vec::new());
         for (kind, all) in &list.0 {
             let path = format!("/api/v1/{}", kind.plural());
             let mut rest: Vec<&Resource> = all.iter().map(AsRef::as_ref).collect();
-            let taken: Taken = loop {
+            let response: SyncResponse = loop {
                 let n_sent = rest.len();
                 let query =
                     format!("source=centre-{centre}&prune={}&max_removed=100", n_sent == all.len());
                 let items: Vec<Value> = rest.iter().map(|it| item(it)).collect();
-                let trouble = match line.put(&path, &query, &json!({ "items": items })).await {
-                    Ok(taken) => break taken,
+                let trouble = match client.put(&path, &query, &json!({ "items": items })).await {
+                    Ok(response) => break response,
                     Err(trouble) => trouble,
                 };
                 rest.retain(|it| {
                     let prefix = format!("{}/", it.key());
-                    let mistake = trouble
-                        .mistakes
+                    let error = trouble
+                        .validation_errors
                         .iter()
                         .find(|(path, _)| format!("{path}/").starts_with(&prefix));
                     refusals.extend(
-                        mistake.map(|(path, message)| format!("it refuses {path}: {message}")),
+                        error.map(|(path, message)| format!("it refuses {path}: {message}")),
                     );
-                    mistake.is_none()
+                    error.is_none()
                 });
                 if rest.len() == n_sent {
                     return Err(trouble);
                 }
             };
-            stays.extend(taken.stays);
+            stays.extend(response.stays);
         }
-        stays.truncate(KEPT);
-        refusals.truncate(KEPT_REFUSALS);
+        stays.truncate(MAX_PRESERVED);
+        refusals.truncate(MAX_REFUSALS);
         Ok((stays, refusals))
     }
 
-    async fn note(&self, region: &str, handed: Option<Handed>) -> Result<(), String> {
+    async fn record(&self, region: &str, handed: Option<Handed>) -> Result<(), String> {
         let change = match handed {
             None => Change::DeleteRow(Space::Cluster, key(region)),
             Some(handed) => {
@@ -275,7 +285,7 @@ impl Regions {
 }
 
 fn key(region: &str) -> Bytes {
-    Bytes::from(format!("{ROW}{region}"))
+    Bytes::from(format!("{ROW_PREFIX}{region}"))
 }
 
 #[cfg(test)]
@@ -286,7 +296,7 @@ mod tests {
     use watchkeep_store::testing;
 
     #[tokio::test]
-    async fn what_is_noted_of_a_region_goes_with_it() {
+    async fn the_row_of_a_deleted_region_is_removed() {
         let dir = tempfile::tempdir().unwrap();
         let lookup: Lookup = Arc::new(|name| Box::pin(async move { Err(name) }));
         let store = testing::single(dir.path()).await;
@@ -296,20 +306,20 @@ mod tests {
         for name in ["eu", "gone"] {
             let (since, stays, trouble) = (UnixMs(0), Vec::new(), String::new());
             let handed = Handed { since, n_objects: 1, stays, trouble };
-            regions.note(name, Some(handed)).await.unwrap();
+            regions.record(name, Some(handed)).await.unwrap();
         }
-        regions.forget(&state).await;
+        regions.remove_stale_rows(&state).await;
         assert!(regions.handed("eu").is_some() && regions.handed("gone").is_none());
     }
 
     #[test]
-    fn what_a_region_could_not_take_comes_again_soon_and_then_less_often() {
-        let waits = [0, 1, 2, 40].map(|n| again(n).as_secs());
+    fn failed_sends_back_off() {
+        let waits = [0, 1, 2, 40].map(|n| resend_delay(n).as_secs());
         assert_eq!(waits, [300, 10, 20, 300]);
     }
 
     #[test]
-    fn what_is_shared_and_labelled_is_for_the_regions_it_names() {
+    fn shared_objects_go_to_the_regions_in_their_label() {
         let mut state = fixture::empty();
         for (name, project, regions) in [
             ("everywhere", "", "all"),

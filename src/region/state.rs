@@ -1,35 +1,34 @@
-//! What is known of a region over time. Pure.
+//! The observed state of a region over time. Pure.
 
-use super::{figures::Figures, trouble::Trouble};
+use super::{error::RegionError, figures::Figures};
 use std::sync::Arc;
 use watchkeep_model::UnixMs;
 
 /// A region as this node sees it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct RegionObservation {
-    /// What it said last, and when; none while it has never answered this node.
-    pub said: Option<(UnixMs, Arc<Figures>)>,
-    /// While it cannot be asked.
+    /// The last status and its time; `None` if the region has never responded to this node.
+    pub last_status: Option<(UnixMs, Arc<Figures>)>,
+    /// Set while it is unreachable.
     pub lost: Option<Lost>,
 }
 
-/// A region that cannot be asked.
+/// An unreachable region.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lost {
-    /// Since when.
     pub since: UnixMs,
-    /// Why, as it was seen last.
-    pub trouble: Trouble,
+    /// The latest error.
+    pub trouble: RegionError,
 }
 
 impl RegionObservation {
-    /// Once it was asked again.
-    pub(super) fn after(self, at: UnixMs, answer: Result<Figures, Trouble>) -> Self {
-        match answer {
-            Ok(figures) => Self { said: Some((at, Arc::new(figures))), lost: None },
+    /// The state after another poll.
+    pub(super) fn after(self, at: UnixMs, result: Result<Figures, RegionError>) -> Self {
+        match result {
+            Ok(figures) => Self { last_status: Some((at, Arc::new(figures))), lost: None },
             Err(trouble) => {
                 let since = self.lost.map_or(at, |lost| lost.since);
-                Self { said: self.said, lost: Some(Lost { since, trouble }) }
+                Self { last_status: self.last_status, lost: Some(Lost { since, trouble }) }
             }
         }
     }
@@ -37,18 +36,18 @@ impl RegionObservation {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::trouble::Meaning, *};
+    use super::{super::error::ErrorKind, *};
 
     #[test]
-    fn a_lost_region_keeps_what_it_said_last_and_the_time_of_its_loss() {
-        let trouble = |meaning| Err(Trouble::new(meaning, ""));
+    fn a_lost_region_keeps_its_last_status_and_the_time_of_its_loss() {
+        let trouble = |kind| Err(RegionError::new(kind, ""));
         let seen = RegionObservation::default().after(UnixMs(1), Ok(Figures::default()));
-        let lost = seen.after(UnixMs(2), trouble(Meaning::Late));
-        let lost = lost.after(UnixMs(3), trouble(Meaning::Silent));
-        assert_eq!(lost.said.as_ref().unwrap().0, UnixMs(1));
+        let lost = seen.after(UnixMs(2), trouble(ErrorKind::Timeout));
+        let lost = lost.after(UnixMs(3), trouble(ErrorKind::Unreachable));
+        assert_eq!(lost.last_status.as_ref().unwrap().0, UnixMs(1));
         let found = lost.lost.clone().unwrap();
-        assert_eq!((found.since, found.trouble.meaning), (UnixMs(2), Meaning::Silent));
+        assert_eq!((found.since, found.trouble.kind), (UnixMs(2), ErrorKind::Unreachable));
         let back = lost.after(UnixMs(4), Ok(Figures::default()));
-        assert_eq!((back.lost, back.said.unwrap().0), (None, UnixMs(4)));
+        assert_eq!((back.lost, back.last_status.unwrap().0), (None, UnixMs(4)));
     }
 }

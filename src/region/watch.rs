@@ -1,11 +1,11 @@
-//! Every node asks all regions for itself every few seconds: so each portal shows them, and a node that
-//! is cut off says that it is.
+//! Every node polls all regions itself, so that every portal can show them and a partitioned node reports its own
+//! view.
 
 use super::{
+    client::{ClientSettings, RegionClient},
+    error::{ErrorKind, RegionError},
     figures,
-    line::{Line, LineSettings},
     state::RegionObservation,
-    trouble::{Meaning, Trouble},
 };
 use futures_util::future::join_all;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -22,19 +22,18 @@ use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Regi
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(5);
-/// For all that a region is asked at once, whatever becomes of its servers.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// The same for what it need not say to be there.
-const BESIDE: Duration = Duration::from_secs(7);
+const INTERVAL: Duration = Duration::from_secs(5);
+/// For one whole poll of a region, across all its servers.
+const POLL_TIMEOUT: Duration = Duration::from_secs(10);
+/// For the optional lists of alerts and receipts.
+const LIST_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// All regions as this node sees them.
 pub struct Regions {
     pub(super) store: Store,
     secret: SecretValue,
     lookup: Lookup,
-    lines: Mutex<BTreeMap<String, Arc<Line>>>,
+    clients: Mutex<BTreeMap<String, Arc<RegionClient>>>,
     seen: Mutex<BTreeMap<String, RegionObservation>>,
 }
 
@@ -57,82 +56,82 @@ impl Task for RegionPolling {
     }
 
     async fn round(&mut self, last: &mut Option<(Vec<Revision>, Instant)>) -> RoundResult {
-        *last = Some((self.0.declared(), Instant::now() + LOOK));
-        self.0.look().await;
+        *last = Some((self.0.declared(), Instant::now() + INTERVAL));
+        self.0.poll_all().await;
         Ok(())
     }
 }
 
 impl Regions {
-    /// Nobody is asked yet.
     #[must_use]
     pub fn new(store: Store, secret: SecretValue, lookup: Lookup) -> Self {
-        Self { store, secret, lookup, lines: Mutex::default(), seen: Mutex::default() }
+        Self { store, secret, lookup, clients: Mutex::default(), seen: Mutex::default() }
     }
 
     fn declared(&self) -> Vec<Revision> {
         self.store.state().of(Kind::Region).map(|region| region.revision).collect()
     }
 
-    async fn look(&self) {
+    async fn poll_all(&self) {
         let state = self.store.state();
         let names: Vec<&str> = state.of(Kind::Region).map(|region| region.name.as_str()).collect();
-        let asked = names.iter().map(|name| self.ask(&state, name));
-        join_all(asked).await;
-        let is_there = |name: &String| names.contains(&name.as_str());
-        lock(&self.lines).retain(|name, _| is_there(name));
-        lock(&self.seen).retain(|name, _| is_there(name));
+        let polling = names.iter().map(|name| self.poll(&state, name));
+        join_all(polling).await;
+        let is_declared = |name: &String| names.contains(&name.as_str());
+        lock(&self.clients).retain(|name, _| is_declared(name));
+        lock(&self.seen).retain(|name, _| is_declared(name));
     }
 
-    async fn ask(&self, state: &DeclaredState, name: &str) {
-        let asked = async {
-            let (_, line) = self.line(state, name)?;
-            figures::ask(&line, BESIDE).await
+    async fn poll(&self, state: &DeclaredState, name: &str) {
+        let polling = async {
+            let (_, client) = self.client(state, name)?;
+            figures::fetch(&client, LIST_TIMEOUT).await
         };
-        let late = || Trouble::new(Meaning::Late, format!("{} s", PATIENCE.as_secs()));
-        let answer = timeout(PATIENCE, asked).await.unwrap_or_else(|_| Err(late()));
+        let late = || RegionError::new(ErrorKind::Timeout, format!("{} s", POLL_TIMEOUT.as_secs()));
+        let result = timeout(POLL_TIMEOUT, polling).await.unwrap_or_else(|_| Err(late()));
         let mut seen = lock(&self.seen);
         let before = seen.remove(name).unwrap_or_default();
-        let after = before.after(UnixMs(now_unix_ms()), answer);
+        let after = before.after(UnixMs(now_unix_ms()), result);
         seen.insert(name.to_owned(), after);
     }
 
-    /// What is declared of a region, and the way there.
-    pub(super) fn line(
+    /// A region's spec and client.
+    pub(super) fn client(
         &self,
         state: &DeclaredState,
         name: &str,
-    ) -> Result<(Region, Arc<Line>), Trouble> {
+    ) -> Result<(Region, Arc<RegionClient>), RegionError> {
         let region = state.get(Kind::Region, name).and_then(|it| it.spec_as::<Region>().ok());
-        let region = region.ok_or_else(|| Trouble::new(Meaning::Broken, "it is not declared"))?;
+        let region =
+            region.ok_or_else(|| RegionError::new(ErrorKind::Broken, "it is not declared"))?;
         let token = (self.secret)(&region.token_secret);
-        let token = token.map_err(|why| Trouble::new(Meaning::Secret, why))?;
-        let made = LineSettings::of(&region, &token, Guard::of(state));
-        let mut lines = lock(&self.lines);
-        if let Some(line) = lines.get(name).filter(|line| line.made == made) {
-            return Ok((region, Arc::clone(line)));
+        let token = token.map_err(|why| RegionError::new(ErrorKind::Secret, why))?;
+        let settings = ClientSettings::of(&region, &token, Guard::of(state));
+        let mut clients = lock(&self.clients);
+        if let Some(client) = clients.get(name).filter(|client| client.settings == settings) {
+            return Ok((region, Arc::clone(client)));
         }
-        let line = Arc::new(Line::new(made, &token, &self.lookup)?);
-        lines.insert(name.to_owned(), Arc::clone(&line));
-        Ok((region, line))
+        let client = Arc::new(RegionClient::new(settings, &token, &self.lookup)?);
+        clients.insert(name.to_owned(), Arc::clone(&client));
+        Ok((region, client))
     }
 
-    /// The series of a region that are copied here, as Prometheus reads them.
-    pub(super) async fn series(&self, name: &str) -> Result<Response, Trouble> {
-        let (region, line) = self.line(&self.store.state(), name)?;
+    /// The region's federated series, in Prometheus' exposition format.
+    pub(super) async fn series(&self, name: &str) -> Result<Response, RegionError> {
+        let (region, client) = self.client(&self.store.state(), name)?;
         let encoded = |text| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
         let selectors = region.selectors().map(|text| format!("match%5B%5D={}", encoded(text)));
         let query = selectors.collect::<Vec<_>>().join("&");
-        line.get("/prometheus/federate", &query).await
+        client.get("/prometheus/federate", &query).await
     }
 
-    /// Regions by name, as they were when this node looked last.
+    /// The latest observation of each region, by name.
     #[must_use]
     pub fn seen(&self) -> BTreeMap<String, RegionObservation> {
         lock(&self.seen).clone()
     }
 }
 
-fn lock<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    of.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
