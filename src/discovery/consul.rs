@@ -1,8 +1,7 @@
-//! Consul's catalogue as a list in Prometheus' own form. We ask it ourselves: builds of Prometheus without
-//! its Consul discovery are common, and so one way serves all.
+//! Converts Consul's catalogue to Prometheus' target list format. Watchkeep queries Consul itself because many
+//! Prometheus builds lack Consul discovery.
 //!
-//! A service is its own scrape job, and its metadata are labels. Its address is that of its node where it
-//! names none.
+//! A service becomes a scrape job and its metadata become labels. A service without an address uses its node's.
 
 use super::fetch::{FetchResponse, Server};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
@@ -16,14 +15,14 @@ use std::{
 use tokio::time::sleep;
 use watchkeep_model::spec::Source;
 
-/// Services that are asked for at the same time.
-const AT_ONCE: usize = 8;
-/// Between two questions to a server that does not wait.
+/// Services queried concurrently.
+const CONCURRENCY: usize = 8;
+/// Pause between requests to a server that ignores blocking queries.
 const PAUSE: Duration = Duration::from_secs(1);
-/// It is in its own catalogue, at a port that has no metrics.
-const ITSELF: &str = "consul";
+/// Consul lists itself, with a port that has no metrics.
+const CONSUL_SERVICE: &str = "consul";
 
-/// One instance of a service, as `/v1/health/service/NAME` tells it.
+/// One instance of a service, as returned by `/v1/health/service/NAME`.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Instance {
@@ -71,25 +70,22 @@ struct Service {
     partition: String,
     #[serde(default)]
     address: Option<String>,
-    /// Any number: Consul does not ask whether it is a port.
+    /// Consul does not check that this is a valid port.
     #[serde(default)]
     port: i64,
     #[serde(default)]
     meta: Option<BTreeMap<String, String>>,
 }
 
-/// Reads the whole catalogue, as far as a source wants it.
-///
-/// # Errors
-/// It did not answer everything, in words.
-pub(super) async fn ask(source: &Source, server: &Server) -> Result<FetchResponse, String> {
+/// Fetches the services that the source selects.
+pub(super) async fn fetch(source: &Source, server: &Server) -> Result<FetchResponse, String> {
     let (names, index) = services(source, server, None).await?;
     let wanted = names.into_iter().filter(|name| match &source.services[..] {
-        [] => name != ITSELF,
+        [] => name != CONSUL_SERVICE,
         wanted => wanted.contains(name),
     });
-    let asked = wanted.map(|name| async move {
-        let mut url = below(&server.url, &["health", "service", &name]);
+    let requests = wanted.map(|name| async move {
+        let mut url = api_url(&server.url, &["health", "service", &name]);
         datacenter(source, &mut url);
         {
             let mut query = url.query_pairs_mut();
@@ -101,25 +97,23 @@ pub(super) async fn ask(source: &Source, server: &Server) -> Result<FetchRespons
             }
         }
         let (_, body) = server.get(url, Duration::ZERO).await?;
-        read::<Vec<Instance>>(&body)
+        parse::<Vec<Instance>>(&body)
     });
-    let asked: Vec<_> = asked.collect();
-    let found: Vec<Vec<Instance>> = stream::iter(asked).buffered(AT_ONCE).try_collect().await?;
+    let requests: Vec<_> = requests.collect();
+    let found: Vec<Vec<Instance>> =
+        stream::iter(requests).buffered(CONCURRENCY).try_collect().await?;
     Ok(FetchResponse { index, ..FetchResponse::list(entries(&found.concat())) })
 }
 
 /// Returns once the catalogue has changed since `index`, or may have.
-///
-/// # Errors
-/// It does not answer, in words.
-pub(super) async fn change(
+pub(super) async fn wait_for_change(
     source: &Source,
     server: &Server,
     index: u64,
-    patience: Duration,
+    max_wait: Duration,
 ) -> Result<(), String> {
     loop {
-        let (_, now) = services(source, server, Some((index, patience))).await?;
+        let (_, now) = services(source, server, Some((index, max_wait))).await?;
         if now != Some(index) {
             return Ok(());
         }
@@ -127,35 +121,35 @@ pub(super) async fn change(
     }
 }
 
-/// Names of all services, and the index of that answer.
+/// Names of all services, and the index of the response.
 async fn services(
     source: &Source,
     server: &Server,
     since: Option<(u64, Duration)>,
 ) -> Result<(BTreeSet<String>, Option<u64>), String> {
-    let mut url = below(&server.url, &["catalog", "services"]);
+    let mut url = api_url(&server.url, &["catalog", "services"]);
     datacenter(source, &mut url);
-    let patience = since.map_or(Duration::ZERO, |(_, patience)| patience);
-    if let Some((index, patience)) = since {
-        let wait = format!("{}s", patience.as_secs().max(1));
+    let max_wait = since.map_or(Duration::ZERO, |(_, max_wait)| max_wait);
+    if let Some((index, max_wait)) = since {
+        let wait = format!("{}s", max_wait.as_secs().max(1));
         url.query_pairs_mut().append_pair("index", &index.to_string()).append_pair("wait", &wait);
     }
-    let (answer, body) = server.get(url, patience).await?;
+    let (response, body) = server.get(url, max_wait).await?;
     let index =
-        answer.headers().get("x-consul-index").and_then(|it| it.to_str().ok()?.parse().ok());
-    let names = read::<BTreeMap<String, Value>>(&body)?.into_keys().collect();
+        response.headers().get("x-consul-index").and_then(|it| it.to_str().ok()?.parse().ok());
+    let names = parse::<BTreeMap<String, Value>>(&body)?.into_keys().collect();
     Ok((names, index))
 }
 
-fn read<'b, T: Deserialize<'b>>(body: &'b [u8]) -> Result<T, String> {
+fn parse<'b, T: Deserialize<'b>>(body: &'b [u8]) -> Result<T, String> {
     serde_json::from_slice(body)
         .map_err(|error| format!("it does not answer as Consul does: {error}"))
 }
 
-fn below(server: &Url, way: &[&str]) -> Url {
+fn api_url(server: &Url, path: &[&str]) -> Url {
     let mut url = server.clone();
     if let Ok(mut segments) = url.path_segments_mut() {
-        segments.pop_if_empty().push("v1").extend(way);
+        segments.pop_if_empty().push("v1").extend(path);
     }
     url
 }
@@ -166,7 +160,7 @@ fn datacenter(source: &Source, url: &mut Url) {
     }
 }
 
-/// Instances as Prometheus' own list; those without a port have nothing to scrape.
+/// Instances as Prometheus target groups. Those without a port are skipped.
 pub(super) fn entries(instances: &[Instance]) -> Vec<Value> {
     let port = |it: &Instance| u16::try_from(it.service.port).ok().filter(|port| *port != 0);
     let with_port = instances.iter().filter_map(|it| Some((it, port(it)?)));
@@ -179,7 +173,7 @@ pub(super) fn entries(instances: &[Instance]) -> Vec<Value> {
                 true => format!("[{host}]:{port}"),
                 false => format!("{host}:{port}"),
             };
-            // Whoever registers a service does not decide how it is scraped.
+            // Whoever registers a service must not control how it is scraped.
             let meta = service.meta.iter().flatten().filter(|(name, _)| !name.starts_with("__"));
             let mut labels: Map<String, Value> =
                 meta.map(|(name, value)| (label(name), value.as_str().into())).collect();
@@ -231,7 +225,7 @@ fn health(checks: &[Check]) -> &'static str {
     ["critical", "warning"].into_iter().find(is_reported).unwrap_or("passing")
 }
 
-/// As Prometheus makes label names of metadata.
+/// Sanitises a label name as Prometheus does.
 fn label(name: &str) -> String {
     let text: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '_' }).collect();

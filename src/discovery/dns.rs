@@ -1,4 +1,4 @@
-//! Records of names as a list in Prometheus' own form.
+//! Converts DNS records to Prometheus' target list format.
 
 use super::fetch::FetchResponse;
 use serde_json::json;
@@ -6,11 +6,8 @@ use std::{collections::BTreeMap, net::IpAddr};
 use watchkeep_model::spec::{RecordType, Source};
 use watchkeep_peer::resolve;
 
-/// Looks all names of a source up.
-///
-/// # Errors
-/// One of them has no answer, in words: what the others say is not all there is.
-pub(super) async fn ask(source: &Source) -> Result<FetchResponse, String> {
+/// Resolves all names of a source. Fails if any lookup fails, because the list would be incomplete.
+pub(super) async fn fetch(source: &Source) -> Result<FetchResponse, String> {
     let port = source.port.unwrap_or_default();
     let mut found = BTreeMap::new();
     for name in &source.names {

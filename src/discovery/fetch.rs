@@ -1,4 +1,4 @@
-//! Asking over HTTP. A source's address is somebody's input: only what the notifier may reach is asked.
+//! Fetches sources over HTTP. Their URLs are user input, so the notifier's address restrictions apply.
 
 use super::Puller;
 use reqwest::{
@@ -16,49 +16,44 @@ use watchkeep_base::{
 use watchkeep_egress::outgoing::{BlockedAddress, Guard};
 use watchkeep_model::spec::{Source, SourceType};
 
-/// Longest wait for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// Longest silence of the other side, on top of what it was asked to wait.
-pub(super) const SILENCE: Duration = Duration::from_secs(30);
-/// Largest answer: a hundred thousand hosts are some ten megabytes.
-const ANSWER_MAX: usize = 64 << 20;
-/// Of the other side's own words, in characters.
-const WORDS: usize = 200;
-/// As Consul knows its tokens.
+/// How long the server may send nothing, on top of the wait of a blocking query.
+pub(super) const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// 100,000 hosts take about 10 MB.
+const MAX_RESPONSE_BYTES: usize = 64 << 20;
+/// Characters of an error response that are kept.
+const EXCERPT_CHARS: usize = 200;
 const CONSUL_TOKEN: HeaderName = HeaderName::from_static("x-consul-token");
 
-/// What a source says, as it says it.
+/// The raw response of a source.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct FetchResponse {
-    /// A list in whatever form.
+    /// A target list in any supported format.
     pub(super) bytes: Vec<u8>,
-    /// Consul's index, by which it can be asked to wait for a change.
+    /// Consul's index, for blocking queries.
     pub(super) index: Option<u64>,
 }
 
 impl FetchResponse {
-    /// In Prometheus' own form: `{"targets": […], "labels": {…}}`.
+    /// From Prometheus target groups: `{"targets": […], "labels": {…}}`.
     pub(super) fn list(entries: Vec<Value>) -> Self {
         let bytes = Value::Array(entries).to_string().into_bytes();
         Self { bytes, index: None }
     }
 }
 
-/// One server, with who we are to it.
+/// A source's server and the credentials for it.
 pub(super) struct Server {
     client: Client,
     pub(super) url: Url,
     login: Option<(HeaderName, HeaderValue)>,
     basic: Option<(String, String)>,
-    /// What its words may repeat.
+    /// Scrubbed from error responses.
     secrets: Vec<Secret<String>>,
 }
 
 impl Server {
-    /// That of a source.
-    ///
-    /// # Errors
-    /// Why it cannot be asked, in words.
+    /// The server of a source. The error is for users.
     pub(super) fn of(source: &Source, puller: &Puller) -> Result<Self, String> {
         let url = Url::parse(source.url.as_deref().unwrap_or_default());
         let url = url.map_err(|error| format!("its address cannot be used: {error}"))?;
@@ -68,7 +63,7 @@ impl Server {
         let set = |builder: ClientBuilder| builder.connect_timeout(CONNECT_TIMEOUT);
         let client = guard.client(&url, &puller.lookup, tls, set);
         let client = client.map_err(|error| error.to_string())?;
-        // People's files end with a line break.
+        // Secrets read from files often end with a newline.
         let secret = |name: &str| {
             let value = (puller.secrets)(name).map_err(|why| format!("secret/{name}: {why}"))?;
             Ok::<_, String>(value.expose().trim().to_owned())
@@ -90,35 +85,33 @@ impl Server {
         Ok(Self { client, url, login, basic, secrets })
     }
 
-    /// All that it answers; `patience` is what it was asked to wait.
-    ///
-    /// # Errors
-    /// Why there is no whole answer, in words without the address: it may hold a secret.
+    /// Reads the whole response. `max_wait` is the wait of a blocking query. The error omits the URL, which may
+    /// contain a secret.
     pub(super) async fn get(
         &self,
         url: Url,
-        patience: Duration,
+        max_wait: Duration,
     ) -> Result<(Response, Vec<u8>), String> {
-        let request = self.logged_in(self.client.get(url));
-        let mut answer = within(patience + SILENCE, request.send()).await?;
-        let status = answer.status();
-        let body = whole(&mut answer).await?;
+        let request = self.with_headers(self.client.get(url));
+        let mut response = with_timeout(max_wait + IDLE_TIMEOUT, request.send()).await?;
+        let status = response.status();
+        let body = read_body(&mut response).await?;
         match status {
-            StatusCode::OK => Ok((answer, body)),
+            StatusCode::OK => Ok((response, body)),
             it if it.is_redirection() => {
                 let to = "it leads on to another address, which is not followed: write that one";
                 Err(format!("{to} ({it})"))
             }
             it => {
-                let said = format!("it answers {it} {}", words(&body));
+                let message = format!("it answers {it} {}", excerpt(&body));
                 let secrets: Vec<&str> =
                     self.secrets.iter().map(|secret| secret.expose().as_str()).collect();
-                Err(scrub(said.trim_end(), &secrets))
+                Err(scrub(message.trim_end(), &secrets))
             }
         }
     }
 
-    fn logged_in(&self, request: RequestBuilder) -> RequestBuilder {
+    fn with_headers(&self, request: RequestBuilder) -> RequestBuilder {
         let request = request.header(ACCEPT, "application/json, text/csv;q=0.9, */*;q=0.5");
         let request = match &self.login {
             Some((name, value)) => request.header(name, value),
@@ -131,13 +124,13 @@ impl Server {
     }
 }
 
-/// However long it takes, while more of it comes.
-async fn whole(answer: &mut Response) -> Result<Vec<u8>, String> {
+/// Reads the body with no overall time limit, as long as data keeps arriving.
+async fn read_body(response: &mut Response) -> Result<Vec<u8>, String> {
     let mut body = Vec::new();
-    while let Some(part) = within(SILENCE, answer.chunk()).await? {
+    while let Some(part) = with_timeout(IDLE_TIMEOUT, response.chunk()).await? {
         body.extend_from_slice(&part);
-        if body.len() > ANSWER_MAX {
-            return Err(format!("its answer is larger than {} MiB", ANSWER_MAX >> 20));
+        if body.len() > MAX_RESPONSE_BYTES {
+            return Err(format!("its answer is larger than {} MiB", MAX_RESPONSE_BYTES >> 20));
         }
     }
     Ok(body)
@@ -151,28 +144,27 @@ fn header(text: &str) -> Result<HeaderValue, String> {
     Ok(value)
 }
 
-/// What the other side says, if it does not take longer than that to say something.
-async fn within<T>(
-    most: Duration,
-    said: impl Future<Output = Result<T, reqwest::Error>>,
+async fn with_timeout<T>(
+    limit: Duration,
+    future: impl Future<Output = Result<T, reqwest::Error>>,
 ) -> Result<T, String> {
-    match timeout(most, said).await {
-        Ok(said) => said.map_err(why),
-        Err(_) => Err(format!("it has said nothing for {} s", most.as_secs())),
+    match timeout(limit, future).await {
+        Ok(result) => result.map_err(describe),
+        Err(_) => Err(format!("it has said nothing for {} s", limit.as_secs())),
     }
 }
 
-fn why(error: reqwest::Error) -> String {
+fn describe(error: reqwest::Error) -> String {
     match find::<BlockedAddress>(&error) {
         Some(refused) => refused.to_string(),
         None => ErrorChain(&error.without_url()).to_string(),
     }
 }
 
-/// The beginning of what it says.
-fn words(body: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&body[..body.len().min(4 * WORDS)]).into_owned();
-    text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(WORDS).collect()
+/// The start of a body, on one line.
+fn excerpt(body: &[u8]) -> String {
+    let text = String::from_utf8_lossy(&body[..body.len().min(4 * EXCERPT_CHARS)]).into_owned();
+    text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(EXCERPT_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -188,38 +180,39 @@ mod tests {
     };
 
     #[tokio::test(start_paused = true)]
-    async fn a_list_may_take_long_while_more_of_it_comes() {
-        // Not from a socket: its bytes need real time, in which a paused clock moves on.
-        let answer = |waits: &'static [u32]| {
+    async fn a_slow_body_times_out_only_when_idle() {
+        // No socket: its data needs real time, during which a paused clock would advance.
+        let response = |waits: &'static [u32]| {
             let parts = stream::iter(waits).then(|halves| async move {
-                sleep(SILENCE / 2 * *halves).await;
+                sleep(IDLE_TIMEOUT / 2 * *halves).await;
                 io::Result::Ok("x")
             });
             Response::from(http::Response::new(Body::wrap_stream(parts)))
         };
-        assert_eq!(whole(&mut answer(&[1, 1, 1, 1])).await.unwrap(), b"xxxx");
-        let silent = whole(&mut answer(&[1, 3])).await.unwrap_err();
+        assert_eq!(read_body(&mut response(&[1, 1, 1, 1])).await.unwrap(), b"xxxx");
+        let silent = read_body(&mut response(&[1, 3])).await.unwrap_err();
         assert_eq!(silent, "it has said nothing for 30 s");
     }
 
-    fn known(client: Client, url: Url, secret: &str) -> Server {
+    fn server_with_secret(client: Client, url: Url, secret: &str) -> Server {
         let secrets = vec![Secret::new(secret.to_owned())];
         Server { client, url, login: None, basic: None, secrets }
     }
 
     #[tokio::test]
-    async fn a_token_that_a_server_repeats_is_told_to_nobody() {
+    async fn an_echoed_token_is_scrubbed() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url: Url = format!("http://{}/", listener.local_addr().unwrap()).parse().unwrap();
         tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.unwrap();
             assert!(stream.read(&mut [0; 4096]).await.unwrap() > 0);
-            let answer = "HTTP/1.1 401 Unauthorized\r\ncontent-length: 17\r\n\r\nunknown: hunter22";
-            stream.write_all(answer.as_bytes()).await.unwrap();
+            let response =
+                "HTTP/1.1 401 Unauthorized\r\ncontent-length: 17\r\n\r\nunknown: hunter22";
+            stream.write_all(response.as_bytes()).await.unwrap();
         });
         let client = http_client::build(|builder| builder.no_proxy()).unwrap();
-        let server = known(client, url.clone(), "hunter22");
-        let said = server.get(url, Duration::ZERO).await.unwrap_err();
-        assert_eq!(said, "it answers 401 Unauthorized unknown: <secret>");
+        let server = server_with_secret(client, url.clone(), "hunter22");
+        let error = server.get(url, Duration::ZERO).await.unwrap_err();
+        assert_eq!(error, "it answers 401 Unauthorized unknown: <secret>");
     }
 }

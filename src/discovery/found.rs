@@ -1,5 +1,5 @@
-//! What hosts say runs there is monitored without anybody's doing, where the settings name its pack. Once for each
-//! host: whoever stops that has the last word, until the host is deleted.
+//! Automatically monitors services detected on hosts, if the settings list their pack. This happens once per host
+//! and pack: if a user removes the monitoring, it stays removed until the host is deleted.
 
 use super::{
     refused::{Basis, RefusalCache, why},
@@ -23,32 +23,29 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(30);
-/// Where the rows begin that say what was done.
-const DONE: &str = "found/";
-/// More than there ever are.
-const ROWS: usize = 1_000_000;
+const INTERVAL: Duration = Duration::from_secs(30);
+/// Prefix of the rows that mark a service as already handled.
+const MARKER_PREFIX: &str = "found/";
+/// Effectively unlimited.
+const MAX_ROWS: usize = 1_000_000;
 
-/// Declares services that were found, while this node leads.
+/// On the leader, declares monitoring for detected services.
 #[derive(Clone)]
 pub struct Finder {
-    /// What is declared, and what hosts say.
     pub store: Store,
-    /// Judges what comes of it.
     pub admission: Admission,
 }
 
-/// The row that says that this was done.
+/// Key of the row that marks the service as handled.
 fn key(host: &Name, found: &DetectedService) -> String {
-    format!("{DONE}{host}/{}", found.pack.name)
+    format!("{MARKER_PREFIX}{host}/{}", found.pack.name)
 }
 
 impl Task for Finder {
     type State = RefusalCache;
 
     async fn wait(&mut self, _: &mut RefusalCache) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, refused: &mut RefusalCache) -> RoundResult {
@@ -57,37 +54,38 @@ impl Task for Finder {
 }
 
 impl Finder {
-    /// Monitors what is new.
+    /// Declares monitoring for newly detected services.
     pub async fn look(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
         let settings = render::settings(&self.store.state())?;
         let language = settings.language.unwrap_or_default();
         let mut missing = Vec::new();
         if !settings.monitor.is_empty() {
-            self.forget().await?;
+            self.remove_stale_markers().await?;
             let (me, packs) = (self.clone(), settings.monitor);
             missing = tokio::task::spawn_blocking(move || me.missing(&packs)).await??;
         }
         let wanted = missing.iter().map(|(host, found)| key(&host.name, found)).collect();
-        refused.keep(&wanted);
+        refused.retain(&wanted);
         for (host, found) in missing {
             self.monitor(&host, found, language, refused).await?;
         }
-        refused.tell(&self.store).await
+        refused.report(&self.store).await
     }
 
-    /// Forgets what was done on hosts that are gone: one that comes under the same name is another one.
-    async fn forget(&self) -> Result<(), Failure> {
+    /// Removes the markers of deleted hosts: a new host with the same name is a different host.
+    async fn remove_stale_markers(&self) -> Result<(), Failure> {
         let me = self.clone();
-        let rows = tokio::task::spawn_blocking(move || me.done()).await??;
+        let rows = tokio::task::spawn_blocking(move || me.marker_keys()).await??;
         if rows.is_empty() {
             return Ok(());
         }
-        // Whoever had a row by then was declared before.
+        // Every host with a row was declared before the row was written.
         self.store.barrier(DEADLINE).await?;
         let state = self.store.state();
         let is_gone = |key: &Bytes| {
-            let host =
-                str::from_utf8(&key[DONE.len()..]).ok().and_then(|key| key.split('/').next());
+            let host = str::from_utf8(&key[MARKER_PREFIX.len()..])
+                .ok()
+                .and_then(|key| key.split('/').next());
             host.is_none_or(|host| state.get(Kind::Host, host).is_none())
         };
         let gone = rows.into_iter().filter(is_gone);
@@ -99,13 +97,17 @@ impl Finder {
         }
     }
 
-    /// Keys of the rows that say what was done.
-    fn done(&self) -> Result<Vec<Bytes>, Failure> {
-        let rows = self.store.rows(Space::Discovery, DONE.as_bytes(), ROWS)?.into_iter();
-        Ok(rows.map(|(key, ..)| key).take_while(|key| key.starts_with(DONE.as_bytes())).collect())
+    /// Keys of all marker rows.
+    fn marker_keys(&self) -> Result<Vec<Bytes>, Failure> {
+        let rows =
+            self.store.rows(Space::Discovery, MARKER_PREFIX.as_bytes(), MAX_ROWS)?.into_iter();
+        Ok(rows
+            .map(|(key, ..)| key)
+            .take_while(|key| key.starts_with(MARKER_PREFIX.as_bytes()))
+            .collect())
     }
 
-    /// What of these packs could be monitored and is not, nor ever was by this.
+    /// Detected services of these packs that are not monitored and have no marker.
     fn missing(&self, packs: &[String]) -> Result<Vec<(Resource, DetectedService)>, Failure> {
         let state = self.store.state();
         let monitored = Coverage::of(state.clone(), Packs::of(&state));
@@ -113,8 +115,8 @@ impl Finder {
         for host in state.of(Kind::Host) {
             let agent = host.spec_as::<Host>()?.agent;
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
-            let Ok(kept) = serde_json::from_slice::<StoredHost>(&row) else { continue };
-            for found in monitored.missing(host, &kept.report.listening) {
+            let Ok(stored) = serde_json::from_slice::<StoredHost>(&row) else { continue };
+            for found in monitored.missing(host, &stored.report.listening) {
                 let is_wanted = packs.iter().any(|pack| pack == found.pack.name.as_str());
                 let key = key(&host.name, &found);
                 if is_wanted && self.store.row(Space::Discovery, key.as_bytes())?.is_none() {
@@ -153,26 +155,26 @@ impl Finder {
         };
         let why =
             why.map(|why| format!("{} was found there and cannot be monitored: {why}", pack.name));
-        refused.tried(key, &host.name, basis, why, Instant::now());
+        refused.record_attempt(key, &host.name, basis, why, Instant::now());
         Ok(())
     }
 
-    /// Declares what monitors a service, and that this was done. Gives why it was refused.
+    /// Writes the objects and the marker. Returns the reason if admission refused them.
     async fn submit(
         &self,
         key: &str,
         puts: Vec<Put>,
-        because: String,
+        reason: String,
     ) -> Result<Option<String>, Failure> {
-        let (named, note) = begin(because);
-        let done = Change::PutRow(Space::Discovery, key.to_owned().into(), "{}".into());
-        let rows = vec![(&note).into(), done];
-        let outcome = self.admission.submit(Request { puts, rows, ..named }, DEADLINE).await?;
+        let (request, note) = begin(reason);
+        let marker = Change::PutRow(Space::Discovery, key.to_owned().into(), "{}".into());
+        let rows = vec![(&note).into(), marker];
+        let outcome = self.admission.submit(Request { puts, rows, ..request }, DEADLINE).await?;
         Ok(outcome.written.is_none().then(|| why(&outcome)))
     }
 }
 
-/// What monitors a service; `None` where only people know what is still needed.
+/// The objects that monitor a service; `None` if the pack needs input from a user.
 fn declare(
     host: &Resource,
     found: DetectedService,
@@ -190,12 +192,12 @@ fn declare(
         };
         values.extend(given.map(|given| (field.name.clone(), given)));
     }
-    // Some belong to a project, and this host has none.
+    // Some packs require a project, and this host has none.
     let Ok(answers) = pack.form_values(values, BTreeMap::new()) else { return Ok(None) };
     let service: Name = pack.usual_name(&answers).parse()?;
-    let made = pack.declare(&service, answers, language)?;
-    let shared = made.shared.into_iter();
+    let objects = pack.declare(&service, answers, language)?;
+    let shared = objects.shared.into_iter();
     let shared = shared.filter(|it| state.get(it.kind, it.name.as_str()).is_none());
-    let puts = made.own.into_iter().chain(shared);
+    let puts = objects.own.into_iter().chain(shared);
     Ok(Some(puts.map(|it| Put { expect: Expect::Absent, ..Put::new(it) }).collect()))
 }

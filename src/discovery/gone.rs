@@ -1,7 +1,7 @@
-//! What is kept of a source goes with it; its targets stay. The leader does that, a part at a time: what a source
-//! said of a hundred thousand hosts is as many rows.
+//! Deletes the rows of deleted sources; their targets stay. The leader does this in batches, because a source has
+//! one row per target.
 //!
-//! Invariant: nothing is taken from a source that is declared, also not from one that was made anew meanwhile.
+//! Invariant: no row of a declared source is deleted, even if the source was recreated in the meantime.
 
 use super::{
     rows,
@@ -13,35 +13,35 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Rows of one write.
-const PART: usize = 2_000;
+/// Rows per write.
+const BATCH: usize = 2_000;
 
-/// Takes away what is kept of sources that are gone, or a part of it.
+/// Deletes one batch of rows for each deleted source.
 pub(super) async fn forget(store: &Store) -> Result<(), Failure> {
-    let kept = rows::sources(store)?;
-    // Read after the rows: whoever has one was declared before.
+    let stored = rows::sources(store)?;
+    // Read after the rows: every source with a row was declared before.
     let state = store.state();
-    for name in kept.iter().filter(|name| state.get(Kind::Source, name.as_str()).is_none()) {
-        forget_one(store, name, PART).await?;
+    for name in stored.iter().filter(|name| state.get(Kind::Source, name.as_str()).is_none()) {
+        forget_one(store, name, BATCH).await?;
     }
     Ok(())
 }
 
-/// Takes away at most `most` of what a source said, and at last how it was asked, which is what it is found by.
-async fn forget_one(store: &Store, name: &Name, most: usize) -> Result<(), Failure> {
+/// Deletes up to `limit` sync records. The pull rows go last, because the source is found through them.
+async fn forget_one(store: &Store, name: &Name, limit: usize) -> Result<(), Failure> {
     let (reading, prefix) = (store.clone(), rows::prefix(name, Kind::Target));
     let read = tokio::task::spawn_blocking(move || {
-        let rows = reading.rows(Space::Source, prefix.as_bytes(), most)?.into_iter();
+        let rows = reading.rows(Space::Source, prefix.as_bytes(), limit)?.into_iter();
         let keys = rows.map(|(key, ..)| key).take_while(|key| key.starts_with(prefix.as_bytes()));
         Ok::<Vec<_>, StoreError>(keys.collect())
     });
-    let said = read.await??;
-    let is_last = said.len() < most;
-    let said = said.into_iter().map(|key| Change::DeleteRow(Space::Source, key));
-    let asked = rows::of_source(name).into_iter().filter(|_| is_last);
-    let asked = asked.map(|key| Change::DeleteRow(Space::Discovery, key));
+    let records = read.await??;
+    let is_last = records.len() < limit;
+    let records = records.into_iter().map(|key| Change::DeleteRow(Space::Source, key));
+    let pull_rows = rows::of_source(name).into_iter().filter(|_| is_last);
+    let pull_rows = pull_rows.map(|key| Change::DeleteRow(Space::Discovery, key));
     let is_gone = Precondition::Absent(Key { kind: Kind::Source, name: name.clone() });
-    write(store, "a source is gone", Some(is_gone), said.chain(asked).collect()).await
+    write(store, "a source is gone", Some(is_gone), records.chain(pull_rows).collect()).await
 }
 
 #[cfg(test)]
@@ -55,7 +55,7 @@ mod tests {
     use watchkeep_store::testing::{PATIENCE, single};
 
     #[tokio::test]
-    async fn rows_go_with_their_source_and_stay_with_one_that_is_there_again() {
+    async fn rows_are_deleted_with_their_source_unless_it_is_recreated() {
         let dir = tempfile::tempdir().unwrap();
         let store = single(dir.path()).await;
         let name = |name: &str| -> Name { name.parse().unwrap() };
@@ -71,7 +71,7 @@ mod tests {
             let known: BTreeMap<_, _> = (0..5).map(of).collect();
             changes.extend(learnt(&prefix(&name(source), Kind::Target), &known).unwrap());
         }
-        // Others send their lists: they are nobody's to take.
+        // Sources that push their lists are never cleaned up.
         for source in ["gone", "there"] {
             changes.push(Pull::default().put(source).unwrap());
             changes.push(PullRequest { by: "ann".into(), let_pass: true }.put(source).unwrap());

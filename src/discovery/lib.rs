@@ -1,4 +1,4 @@
-//! What other systems say of targets: lists that they send (`PUT /api/v1/targets?source=…`), and those that
+//! Targets from other systems: lists that they push (`PUT /api/v1/targets?source=…`), and lists that
 //! the leader fetches for each declared `source`.
 //!
 //! ```text
@@ -6,7 +6,7 @@
 //! PUT …?source=NAME ────────────────────────────────────┴─► admission::sync ─► targets, rows
 //! ```
 //!
-//! Invariant: what cannot be read whole removes nothing, and what would take too much away changes nothing.
+//! Invariant: an incomplete list removes nothing, and a list that would remove too much changes nothing.
 
 mod consul;
 mod dns;
@@ -36,34 +36,35 @@ use watchkeep_model::{Kind, Name, Revision, spec::Source};
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task};
 
-/// From one look at what is declared to the next.
-const LOOK: Duration = Duration::from_secs(1);
+/// How often the declared sources are checked for changes.
+const INTERVAL: Duration = Duration::from_secs(1);
 
-/// Fetches what declared sources say, while this node leads.
+/// On the leader, fetches the declared sources.
 #[derive(Clone)]
 pub struct Puller {
-    /// What is declared, and how pulls went.
     pub store: Store,
-    /// Judges what comes of them.
     pub admission: Admission,
-    /// Opens tokens and passwords.
+    /// Decrypts tokens and passwords.
     pub secrets: SecretValue,
-    /// Finds the addresses of other sides.
+    /// Resolves host names.
     pub lookup: Lookup,
 }
 
-/// One source that is being asked again and again.
+/// The polling task of one source.
 struct PullTask {
     revision: Revision,
-    ask: Option<Revision>,
+    pull_request: Option<Revision>,
     task: AbortOnDropHandle<()>,
 }
 
 impl PullTask {
-    /// Whether it does what `turn` wants. An ask that is gone was done.
-    fn does(&self, turn: &PullInput) -> bool {
-        let is_asked = turn.ask.as_ref().is_none_or(|(ask, _)| self.ask == Some(*ask));
-        self.revision == turn.revision && is_asked && !self.task.is_finished()
+    /// Whether the task is up to date with `input`. A pull request that no longer exists was carried out.
+    fn matches(&self, input: &PullInput) -> bool {
+        let has_request = input
+            .pull_request
+            .as_ref()
+            .is_none_or(|(pull_request, _)| self.pull_request == Some(*pull_request));
+        self.revision == input.revision && has_request && !self.task.is_finished()
     }
 }
 
@@ -75,17 +76,22 @@ impl Task for Puller {
     type State = PullTasks;
 
     async fn wait(&mut self, _: &mut PullTasks) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, running: &mut PullTasks) -> RoundResult {
         let (wanted, running) = (self.wanted()?, &mut running.0);
-        running.retain(|name, it| wanted.get(name).is_some_and(|input| it.does(input)));
+        running.retain(|name, it| wanted.get(name).is_some_and(|input| it.matches(input)));
         for (name, input) in wanted {
             running.entry(name).or_insert_with_key(|name| {
-                let (revision, ask) = (input.revision, input.ask.as_ref().map(|it| it.0));
-                let task = Arc::new(self.clone()).follow(name.clone(), input);
-                PullTask { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
+                let (revision, pull_request) =
+                    (input.revision, input.pull_request.as_ref().map(|it| it.0));
+                let task = Arc::new(self.clone()).poll(name.clone(), input);
+                PullTask {
+                    revision,
+                    pull_request,
+                    task: AbortOnDropHandle::new(tokio::spawn(task)),
+                }
             });
         }
         gone::forget(&self.store).await
@@ -97,11 +103,13 @@ impl Puller {
         let state = self.store.state();
         let mut wanted = BTreeMap::new();
         for it in state.of(Kind::Source) {
-            // Of a newer release, it is that one's to ask.
+            // A source that only a newer release understands is left to that release.
             let Ok(source) = it.spec_as::<Source>() else { continue };
-            // One from before its last change was meant for another list, or for another source of this name.
-            let ask = rows::ask(&self.store, it.name.as_str())?.filter(|(at, _)| *at > it.revision);
-            wanted.insert(it.name.clone(), PullInput { revision: it.revision, source, ask });
+            // A request older than the last change was meant for another list, or an earlier source of this name.
+            let pull_request = rows::pull_request(&self.store, it.name.as_str())?
+                .filter(|(at, _)| *at > it.revision);
+            wanted
+                .insert(it.name.clone(), PullInput { revision: it.revision, source, pull_request });
         }
         Ok(wanted)
     }

@@ -1,5 +1,5 @@
-//! What a source answers → the targets that it speaks of. Pure. Read by what reads lists that people
-//! import, so any encoding, separator and form will do.
+//! Parses a source's response into targets. Pure. It uses the import parser, so every encoding, separator and
+//! format that import accepts works here.
 
 use super::fetch::FetchResponse;
 use serde::de::IgnoredAny;
@@ -26,66 +26,64 @@ use watchkeep_model::{
 /// The label of a target object that names its source.
 pub const SOURCE_LABEL: &str = "source";
 
-/// A list that was read.
+/// A parsed target list.
 #[derive(Debug, Default)]
 pub(super) struct List {
-    /// All targets that it speaks of and that are not somebody else's.
-    pub(super) said: BTreeMap<Name, SourceObject>,
-    /// So many that somebody else has declared.
+    /// The listed targets, except those declared elsewhere.
+    pub(super) targets: BTreeMap<Name, SourceObject>,
+    /// Number of listed targets that are declared elsewhere.
     pub(super) elsewhere: usize,
-    /// Addresses that lead into the cluster itself: nobody's list may send Prometheus there.
-    pub(super) inside: Vec<String>,
-    /// Addresses, each with a job that would show them its password: the source does not name that job.
-    pub(super) strangers: Vec<(String, String)>,
-    /// Jobs and projects that it needs and that are missing.
-    pub(super) beside: Vec<Put>,
-    /// What is wrong with some of it: then it does not say what there is not.
+    /// Addresses inside the cluster itself, which no list may make Prometheus scrape.
+    pub(super) blocked: Vec<String>,
+    /// Addresses that would receive the password of a job that the source does not name, with that job.
+    pub(super) untrusted: Vec<(String, String)>,
+    /// Missing jobs and projects that the targets need.
+    pub(super) dependencies: Vec<Put>,
+    /// Errors in parts of the list. With any, the list counts as incomplete and nothing is pruned.
     pub(super) errors: Vec<String>,
-    /// How it was understood, where that had to be guessed.
+    /// Guesses made while parsing.
     pub(super) notes: Vec<String>,
 }
 
-/// Reads all of it.
-///
-/// # Errors
-/// It is no list at all, in words.
+/// Parses the response. Fails if it is not a target list at all.
 pub(super) fn read(
     name: &Name,
     source: &Source,
-    answer: &FetchResponse,
+    response: &FetchResponse,
     known: &BTreeMap<Name, SyncRecord>,
     guard: &Guard,
     state: &DeclaredState,
 ) -> Result<List, String> {
-    if answer.bytes.trim_ascii() == b"[]" {
+    if response.bytes.trim_ascii() == b"[]" {
         return Ok(List::default());
     }
-    let is_json = is_whole(&answer.bytes)?;
-    // Named as if it were there for the first time: the same list has the same names.
+    let is_json = check_json(&response.bytes)?;
+    // Ignore the source's own targets when naming, so that the same list always gets the same names.
     let own = known.iter().filter(|(_, it)| it.made).map(|(name, _)| name.clone());
     let own: Vec<Key> = own.map(|name| Key { kind: Kind::Target, name }).collect();
     let others = state.without(&own);
-    let file = read_file(name, source, answer, &others)?;
-    let errors = file.problems.iter().map(said).collect();
-    let notes = file.notes.iter().filter(|note| note.is_reading).map(said).collect();
+    let file = read_file(name, source, response, &others)?;
+    let errors = file.problems.iter().map(describe).collect();
+    let notes = file.notes.iter().filter(|note| note.is_reading).map(describe).collect();
     let mut list = List { errors, notes, ..List::default() };
-    if !is_json && ends_in_quotes(&answer.bytes) {
+    if !is_json && ends_in_quotes(&response.bytes) {
         list.errors.push("it ends within quotes: only a part of it came".to_owned());
     }
     let (mut needed, mut distinct) = (BTreeSet::new(), BTreeSet::new());
-    let (targets, beside): (Vec<Put>, Vec<Put>) = file.puts.into_iter().partition(is_target);
+    let (targets, dependencies): (Vec<Put>, Vec<Put>) = file.puts.into_iter().partition(is_target);
     for Put { declared, .. } in targets {
         let Ok(target) = serde_json::from_value::<Target>(declared.spec) else { continue };
-        let there = others.get(Kind::Target, declared.name.as_str());
-        if there.and_then(|it| it.spec_as().ok()).is_some_and(|it| is_same(&it, &target, source)) {
+        let existing = others.get(Kind::Target, declared.name.as_str());
+        if existing.and_then(|it| it.spec_as().ok()).is_some_and(|it| is_same(&it, &target, source))
+        {
             list.elsewhere += 1;
             continue;
         }
-        if let Some(address) = target.targets.iter().find(|it| leads_inside(it, guard)) {
-            list.inside.push(address.clone());
+        if let Some(address) = target.targets.iter().find(|it| is_blocked(it, guard)) {
+            list.blocked.push(address.clone());
             continue;
         }
-        let target = settled(target, source, state);
+        let target = apply_overrides(target, source, state);
         // Entries may differ only in `__meta_*` labels that their job does not read.
         let Target { job, project, targets, labels, .. } = target.clone();
         if !distinct.insert((job, project, targets, labels)) {
@@ -93,26 +91,26 @@ pub(super) fn read(
         }
         // Several sources may know the same machine, each for a job of its own.
         let own: Name = format!("{name}-{}", declared.name).parse().unwrap_or(declared.name);
-        if !may_be_shown(&own, &target, source, state) {
-            list.strangers.push((target.targets.join(", "), target.job));
+        if !may_receive_credentials(&own, &target, source, state) {
+            list.untrusted.push((target.targets.join(", "), target.job));
             continue;
         }
         needed.insert((Kind::ScrapeJob, target.job.clone()));
         needed.insert((Kind::Project, target.project.clone()));
         let Value::Object(spec) = json!(target) else { continue };
         let labels = Labels::from([(SOURCE_LABEL.to_owned(), name.to_string())]);
-        list.said.insert(own, SourceObject { labels, spec });
+        list.targets.insert(own, SourceObject { labels, spec });
     }
     needed.retain(|(kind, name)| state.get(*kind, name).is_none());
-    list.beside = needed.into_iter().filter_map(|it| missing(it, &beside)).collect();
+    list.dependencies = needed.into_iter().filter_map(|it| missing(it, &dependencies)).collect();
     Ok(list)
 }
 
-/// The answer as a list that somebody imports.
+/// Parses the response as an imported file.
 fn read_file(
     name: &Name,
     source: &Source,
-    answer: &FetchResponse,
+    response: &FetchResponse,
     others: &DeclaredState,
 ) -> Result<FileRead, String> {
     let options = ImportOptions {
@@ -121,8 +119,9 @@ fn read_file(
         port: source.port,
         ..ImportOptions::default()
     };
-    let ending = if source.system == SourceType::Csv { "csv" } else { "json" };
-    let file = import::Source { name: format!("{name}.{ending}"), bytes: answer.bytes.clone() };
+    let extension = if source.system == SourceType::Csv { "csv" } else { "json" };
+    let file =
+        import::Source { name: format!("{name}.{extension}"), bytes: response.bytes.clone() };
     let mut files = import::read(&[file], &options, others);
     let Some(file) = files.pop() else { return Err("it says nothing".to_owned()) };
     let is_list = file.kind == FileKind::Targets;
@@ -130,7 +129,7 @@ fn read_file(
         return Ok(file);
     }
     let note = file.notes.first().filter(|_| is_list);
-    let why = file.problems.first().or(note).map(said);
+    let why = file.problems.first().or(note).map(describe);
     Err(format!("this is not a list of targets: {}", why.unwrap_or_default())
         .trim_end_matches([' ', ':'])
         .to_owned())
@@ -140,15 +139,20 @@ fn is_target(put: &Put) -> bool {
     put.declared.kind == Kind::Target
 }
 
-/// Whether somebody else has declared what a list says, for the job that the source names or it says.
-fn is_same(there: &Target, said: &Target, source: &Source) -> bool {
-    there.job == *source.job.as_ref().unwrap_or(&said.job)
-        && there.targets.iter().any(|address| said.targets.contains(address))
+/// Whether an existing target has an address of the listed one, in the source's job or else the entry's.
+fn is_same(existing: &Target, listed: &Target, source: &Source) -> bool {
+    existing.job == *source.job.as_ref().unwrap_or(&listed.job)
+        && existing.targets.iter().any(|address| listed.targets.contains(address))
 }
 
-/// Whether a target may be shown what its job shows. Whoever registers a service calls it as they like, so a job
-/// with a password gets targets where the source names it, and keeps those that it has.
-fn may_be_shown(own: &Name, target: &Target, source: &Source, state: &DeclaredState) -> bool {
+/// Whether a target may receive its job's credentials. Anyone who registers a service can choose its name, so a job
+/// with a password gets new targets only if the source names it. It keeps its existing targets.
+fn may_receive_credentials(
+    own: &Name,
+    target: &Target,
+    source: &Source,
+    state: &DeclaredState,
+) -> bool {
     let is_named = source.job.is_some() || source.services.contains(&target.job);
     let has_password = || {
         let job = state.get(Kind::ScrapeJob, &target.job);
@@ -157,16 +161,17 @@ fn may_be_shown(own: &Name, target: &Target, source: &Source, state: &DeclaredSt
         })
     };
     let is_known = || {
-        let there =
+        let existing =
             state.get(Kind::Target, own.as_str()).and_then(|it| it.spec_as::<Target>().ok());
-        there.is_some_and(|there| there.job == target.job && there.targets == target.targets)
+        existing.is_some_and(|existing| {
+            existing.job == target.job && existing.targets == target.targets
+        })
     };
     is_named || !has_password() || is_known()
 }
 
-/// Whether it is JSON. What begins as such has to end so: read as a plain text, half of it would still have
-/// addresses.
-fn is_whole(bytes: &[u8]) -> Result<bool, String> {
+/// Whether the bytes are JSON. Fails for truncated JSON, in which a plain-text parser would still find addresses.
+fn check_json(bytes: &[u8]) -> Result<bool, String> {
     let text = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes).trim_ascii_start();
     let is_plain = str::from_utf8(text).is_ok_and(import::begins_with_ipv6);
     if is_plain || (!text.starts_with(b"[") && !text.starts_with(b"{")) {
@@ -176,13 +181,13 @@ fn is_whole(bytes: &[u8]) -> Result<bool, String> {
     read.map(|_| true).map_err(|error| format!("its JSON is broken: {error}"))
 }
 
-/// Whether a table breaks off within a quoted field, which readers take for the end of it. Quotes that no field
-/// begins with are letters: `24"`.
+/// Whether a table is truncated inside a quoted field, which parsers would accept. Quotes that do not start a field
+/// are ordinary characters: `24"`.
 fn ends_in_quotes(bytes: &[u8]) -> bool {
     let (mut is_quoted, mut may_begin) = (false, true);
     for byte in bytes {
         match byte {
-            // After one that ends a field another one goes on with it.
+            // A second quote right after the closing one continues the field.
             b'"' if is_quoted => (is_quoted, may_begin) = (false, true),
             b'"' => is_quoted = may_begin,
             _ if is_quoted => {}
@@ -194,15 +199,15 @@ fn ends_in_quotes(bytes: &[u8]) -> bool {
     is_quoted && !is_wide && !bytes.ends_with(b"\n")
 }
 
-fn said(finding: &import::Finding) -> String {
+fn describe(finding: &import::Finding) -> String {
     match finding.line {
         Some(line) => format!("line {line}: {}", finding.message),
         None => finding.message.clone(),
     }
 }
 
-/// What its source decides counts more than what an entry says, and what its project says more than both.
-fn settled(mut target: Target, source: &Source, state: &DeclaredState) -> Target {
+/// Applies overrides: the source takes precedence over the entry, and the project over both.
+fn apply_overrides(mut target: Target, source: &Source, state: &DeclaredState) -> Target {
     if let Some(job) = &source.job {
         target.job.clone_from(job);
     }
@@ -225,8 +230,8 @@ fn settled(mut target: Target, source: &Source, state: &DeclaredState) -> Target
     target
 }
 
-/// Takes out what a target cannot say of itself: the dimensions of its project, and what Prometheus sets.
-/// What others call their labels is not chosen with us in mind.
+/// Removes labels that a target may not set: its project's dimensions and those that Prometheus sets. Other systems
+/// choose label names without regard to these.
 pub fn fitting(labels: &mut Labels, dimensions: &Labels) {
     labels.retain(|name, _| {
         let is_taken = dimensions.contains_key(name) || name == "replica" || name == "job";
@@ -234,10 +239,9 @@ pub fn fitting(labels: &mut Labels, dimensions: &Labels) {
     });
 }
 
-/// Whether an address is one that nobody may have asked from inside, or may be read as one: an exporter that
-/// probes takes whole URLs. Names are resolved by Prometheus, long after, and its programs answer nobody without
-/// their password.
-pub(super) fn leads_inside(address: &str, guard: &Guard) -> bool {
+/// Whether an address is blocked, or could be interpreted as a blocked one: probing exporters accept whole URLs.
+/// Names are not checked, because Prometheus resolves them much later and the components require a password.
+pub(super) fn is_blocked(address: &str, guard: &Guard) -> bool {
     let is_refused = |ip, port| guard.check(SocketAddr::new(ip, port)).is_err();
     if let Ok(ip) = address.parse::<IpAddr>() {
         return is_refused(ip, 0);
@@ -250,10 +254,11 @@ pub(super) fn leads_inside(address: &str, guard: &Guard) -> bool {
     }
 }
 
-/// The object that a list needs, as reading it has made it.
-fn missing((kind, name): (Kind, String), made: &[Put]) -> Option<Put> {
-    let made = made.iter().find(|it| it.declared.kind == kind && it.declared.name.as_str() == name);
-    let spec = made.map_or_else(|| json!({}), |it| it.declared.spec.clone());
+/// Creates a missing object, with the spec from the parser if there is one.
+fn missing((kind, name): (Kind, String), parsed: &[Put]) -> Option<Put> {
+    let parsed =
+        parsed.iter().find(|it| it.declared.kind == kind && it.declared.name.as_str() == name);
+    let spec = parsed.map_or_else(|| json!({}), |it| it.declared.spec.clone());
     let declared = Declared { kind, name: name.parse().ok()?, labels: Labels::new(), spec };
     Some(Put { expect: Expect::Absent, ..Put::new(declared) })
 }

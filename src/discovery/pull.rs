@@ -1,4 +1,4 @@
-//! One source, asked again and again: its list becomes targets, and how it went a row and a fault.
+//! Polls one source: its list becomes targets, and the result is stored as a row and, on errors, a fault.
 
 use super::{
     Puller, consul, dns,
@@ -24,39 +24,37 @@ use watchkeep_model::{
 };
 use watchkeep_store::{StoreError, command::Change};
 
-/// Until it is asked again after it gave no list, if that is sooner than usual.
-const AGAIN: Duration = Duration::from_secs(15);
-/// Between two pulls, however often it changes.
+/// Retry delay after a failed pull, if shorter than the interval.
+const RETRY_DELAY: Duration = Duration::from_secs(15);
+/// Minimum time between two pulls.
 const PAUSE: Duration = Duration::from_secs(1);
-/// How often a list is merged anew because others change the same.
-const ATTEMPTS: usize = 5;
-/// Mistakes of a list that are told among the faults; more of them say nothing more.
-const ERRORS: usize = 5;
-/// Those that are kept, as of notes, and how many characters of each.
-const KEPT: (usize, usize) = (50, 500);
+/// Merge attempts when concurrent changes conflict.
+const MAX_ATTEMPTS: usize = 5;
+/// List errors shown in a fault.
+const MAX_FAULT_ERRORS: usize = 5;
+/// How many errors or notes are stored, and how many characters of each.
+const STORED_MESSAGES: (usize, usize) = (50, 500);
 
-/// What is wanted of a source.
 pub(super) struct PullInput {
-    /// Of the declared object.
+    /// Revision of the source object.
     pub(super) revision: Revision,
-    /// What it says.
     pub(super) source: Source,
-    /// Somebody wants a pull now.
-    pub(super) ask: Option<(Revision, PullRequest)>,
+    /// A pending request to pull now.
+    pub(super) pull_request: Option<(Revision, PullRequest)>,
 }
 
 impl Puller {
-    /// Asks a source until it is dropped.
-    pub(super) async fn follow(self: Arc<Self>, name: Name, turn: PullInput) {
-        let PullInput { source, mut ask, .. } = turn;
+    /// Polls a source until the future is dropped.
+    pub(super) async fn poll(self: Arc<Self>, name: Name, input: PullInput) {
+        let PullInput { source, mut pull_request, .. } = input;
         let interval = parse_duration(&source.interval).unwrap_or(Duration::from_mins(1));
         loop {
-            let answer = self.ask(&source).await;
-            let index = answer.as_ref().ok().and_then(|answer| answer.index);
-            let pulled = self.take_over(&name, &source, answer, ask.as_ref()).await;
+            let response = self.fetch(&source).await;
+            let index = response.as_ref().ok().and_then(|response| response.index);
+            let pulled = self.apply(&name, &source, response, pull_request.as_ref()).await;
             let is_read = match pulled {
                 Ok(is_read) => {
-                    ask = None;
+                    pull_request = None;
                     is_read
                 }
                 Err(error) => {
@@ -66,80 +64,89 @@ impl Puller {
                 }
             };
             if !is_read {
-                sleep(interval.min(AGAIN)).await;
+                sleep(interval.min(RETRY_DELAY)).await;
                 continue;
             }
             sleep(PAUSE).await;
             tokio::select! {
                 () = sleep(interval.saturating_sub(PAUSE)) => {}
-                () = self.change(&source, index, interval) => {}
+                () = self.wait_for_change(&source, index, interval) => {}
             }
         }
     }
 
-    async fn ask(&self, source: &Source) -> Result<FetchResponse, String> {
+    async fn fetch(&self, source: &Source) -> Result<FetchResponse, String> {
         if source.system == SourceType::Dns {
-            return dns::ask(source).await;
+            return dns::fetch(source).await;
         }
         let server = Server::of(source, self)?;
         if source.system == SourceType::Consul {
-            return consul::ask(source, &server).await;
+            return consul::fetch(source, &server).await;
         }
         let (_, bytes) = server.get(server.url.clone(), Duration::ZERO).await?;
         Ok(FetchResponse { bytes, index: None })
     }
 
-    /// Returns when a source says that it has changed; never, where it cannot say so.
-    async fn change(&self, source: &Source, index: Option<u64>, patience: Duration) {
+    /// Returns when the source reports a change; never, if it cannot report changes.
+    async fn wait_for_change(&self, source: &Source, index: Option<u64>, max_wait: Duration) {
         if let (Some(index), Ok(server)) = (index, Server::of(source, self))
-            && consul::change(source, &server, index, patience).await.is_ok()
+            && consul::wait_for_change(source, &server, index, max_wait).await.is_ok()
         {
             return;
         }
         pending().await
     }
 
-    /// Makes targets what an answer says. Gives whether there was a list.
-    async fn take_over(
+    /// Applies a response to the targets. Returns whether it contained a list.
+    async fn apply(
         &self,
         name: &Name,
         source: &Source,
-        answer: Result<FetchResponse, String>,
-        wish: Option<&(Revision, PullRequest)>,
+        response: Result<FetchResponse, String>,
+        pending_request: Option<&(Revision, PullRequest)>,
     ) -> Result<bool, Failure> {
-        // What a leader before has written of it counts.
+        // The previous leader's writes must be visible.
         self.store.barrier(DEADLINE).await?;
         let before = rows::pulled(&self.store, name.as_str())?.unwrap_or_default();
         let now = UnixMs(now_unix_ms());
-        let pull = match answer {
-            Ok(answer) => {
-                self.merged(name, source, answer, wish.map(|(_, ask)| ask), &before).await?
+        let pull = match response {
+            Ok(response) => {
+                self.merge_with_retries(
+                    name,
+                    source,
+                    response,
+                    pending_request.map(|(_, pull_request)| pull_request),
+                    &before,
+                )
+                .await?
             }
-            Err(error) => unread(error, before),
+            Err(error) => failed_pull(error, before),
         };
-        let (errors, notes) = (kept(&pull.errors), kept(&pull.notes));
+        let (errors, notes) = (truncated(&pull.errors), truncated(&pull.notes));
         let pull = Pull { at: now, errors, notes, ..pull };
         let mut changes = self.faults(name, &pull)?;
         changes.push(pull.put(name.as_str())?);
-        // A newer wish is still to be carried out.
-        let still = wish.map(|(revision, _)| PullRequest::at(name.as_str(), *revision));
-        changes.extend(wish.map(|_| PullRequest::done(name.as_str())));
-        write(&self.store, "a source was asked", still, changes).await?;
+        // A newer request must still be carried out.
+        let unchanged =
+            pending_request.map(|(revision, _)| PullRequest::at(name.as_str(), *revision));
+        changes.extend(pending_request.map(|_| PullRequest::done(name.as_str())));
+        write(&self.store, "a source was asked", unchanged, changes).await?;
         Ok(pull.is_read)
     }
 
-    /// Merges a list with what is there, anew whenever others have changed that meanwhile.
-    async fn merged(
+    /// Merges a list with the existing targets, retrying on conflicts.
+    async fn merge_with_retries(
         &self,
         name: &Name,
         source: &Source,
-        answer: FetchResponse,
-        ask: Option<&PullRequest>,
+        response: FetchResponse,
+        pull_request: Option<&PullRequest>,
         before: &Pull,
     ) -> Result<Pull, Failure> {
-        let answer = Arc::new(answer);
-        for _ in 0..ATTEMPTS {
-            let merged = self.merge(name, source, Arc::clone(&answer), ask, before.clone());
+        let response = Arc::new(response);
+        for _ in 0..MAX_ATTEMPTS {
+            let merged =
+                self.merge(name, source, Arc::clone(&response), pull_request, before.clone());
             if let Some(pull) = merged.await? {
                 return Ok(pull);
             }
@@ -147,94 +154,99 @@ impl Puller {
         Err("others change the same targets all the time".into())
     }
 
-    /// `None` = others were faster.
+    /// `None` = a concurrent change conflicted.
     async fn merge(
         &self,
         name: &Name,
         source: &Source,
-        answer: Arc<FetchResponse>,
-        ask: Option<&PullRequest>,
+        response: Arc<FetchResponse>,
+        pull_request: Option<&PullRequest>,
         before: Pull,
     ) -> Result<Option<Pull>, Failure> {
-        let (store, called, asked) = (self.store.clone(), name.clone(), source.clone());
-        // A hundred thousand hosts take a while.
+        let (store, name_copy, source_copy) = (self.store.clone(), name.clone(), source.clone());
+        // 100,000 hosts take a while.
         let read = tokio::task::spawn_blocking(move || {
-            let known = rows::known(&store, &rows::prefix(&called, Kind::Target))?;
+            let known = rows::known(&store, &rows::prefix(&name_copy, Kind::Target))?;
             let (state, count) = (store.state(), known.len());
-            let list = list::read(&called, &asked, &answer, &known, &Guard::of(&state), &state);
+            let list =
+                list::read(&name_copy, &source_copy, &response, &known, &Guard::of(&state), &state);
             let read = list.map(|list| {
-                // Half of a list does not say what there is not.
-                let prune = asked.prune && list.errors.is_empty();
-                let changes = changes(Kind::Target, &state, &known, &list.said, prune);
+                // An incomplete list does not show which targets are gone.
+                let prune = source_copy.prune && list.errors.is_empty();
+                let changes = changes(Kind::Target, &state, &known, &list.targets, prune);
                 (list, changes, count)
             });
             Ok::<_, StoreError>(read)
         });
         let (list, changes, count) = match read.await?? {
             Ok(read) => read,
-            Err(error) => return Ok(Some(unread(error, before))),
+            Err(error) => return Ok(Some(failed_pull(error, before))),
         };
-        let left_out = list.inside.len() + list.strangers.len();
-        let found = list.said.len() + list.elsewhere + left_out;
-        let most = if ask.is_some_and(|ask| ask.let_pass) { 100 } else { source.max_removed };
-        let inside = list.inside.iter().map(|address| {
+        let left_out = list.blocked.len() + list.untrusted.len();
+        let found = list.targets.len() + list.elsewhere + left_out;
+        let limit = if pull_request.is_some_and(|pull_request| pull_request.let_pass) {
+            100
+        } else {
+            source.max_removed
+        };
+        let blocked = list.blocked.iter().map(|address| {
             format!(
                 "{address} leads, or may lead, to loopback, link-local or the cluster's own addresses; an \
                  admin can allow it in settings.outgoing.allow"
             )
         });
-        let strangers = list.strangers.iter().map(|(address, job)| {
+        let untrusted = list.untrusted.iter().map(|(address, job)| {
             format!(
                 "scrape job {job} would show its password to {address}: if that is right, name the job in `job` of \
                  the source, or in `services` of a Consul"
             )
         });
-        let errors = list.errors.iter().cloned().chain(inside).chain(strangers).collect();
+        let errors = list.errors.iter().cloned().chain(blocked).chain(untrusted).collect();
         let notes = list.notes.clone();
         let pull = Pull { found, held: None, is_read: true, errors, notes, ..before };
         let all = count - changes.gone;
-        if !may_remove(changes.left_out, all, most) {
+        if !may_remove(changes.left_out, all, limit) {
             let held = Some(HeldRemoval { gone: changes.left_out, of: all });
             return Ok(Some(Pull { held, ..pull }));
         }
         if found == 0 && count == 0 {
             return Ok(Some(Pull { errors: vec!["it names no targets".to_owned()], ..pull }));
         }
-        self.carry_out(name, ask, list, changes, pull).await
+        self.write_changes(name, pull_request, list, changes, pull).await
     }
 
-    /// Writes what changes, with what is known from then on.
-    async fn carry_out(
+    /// Writes the changes and the new sync records.
+    async fn write_changes(
         &self,
         name: &Name,
-        ask: Option<&PullRequest>,
+        pull_request: Option<&PullRequest>,
         list: List,
         changes: Changes,
         mut pull: Pull,
     ) -> Result<Option<Pull>, Failure> {
         pull.stays = changes.stays.len();
-        let mut learnt = rows::learnt(&rows::prefix(name, Kind::Target), &changes.known)?;
-        if !learnt.is_empty() {
-            // By this they are found when the source is gone.
+        let mut records = rows::learnt(&rows::prefix(name, Kind::Target), &changes.known)?;
+        if !records.is_empty() {
+            // The records are found through this row once the source is deleted.
             let at = UnixMs(now_unix_ms());
-            learnt.push(Pull { at, ..pull.clone() }.put(name.as_str())?);
+            records.push(Pull { at, ..pull.clone() }.put(name.as_str())?);
         }
-        let why = match ask.filter(|ask| ask.let_pass) {
-            Some(ask) => format!("as source {name} says; let pass by {}", ask.by),
+        let why = match pull_request.filter(|pull_request| pull_request.let_pass) {
+            Some(pull_request) => format!("as source {name} says; let pass by {}", pull_request.by),
             None => format!("as source {name} says"),
         };
-        let mut puts = list.beside;
+        let mut puts = list.dependencies;
         puts.extend(changes.puts);
         if puts.is_empty() && changes.deletes.is_empty() {
-            if !learnt.is_empty() {
-                write(&self.store, &why, None, learnt).await?;
+            if !records.is_empty() {
+                write(&self.store, &why, None, records).await?;
             }
             return Ok(Some(pull));
         }
-        let (named, note) = begin(why);
-        let at = named.at;
-        let rows = [(&note).into()].into_iter().chain(learnt).collect();
-        let request = Request { puts, deletes: changes.deletes, rows, partial: true, ..named };
+        let (base, note) = begin(why);
+        let at = base.at;
+        let rows = [(&note).into()].into_iter().chain(records).collect();
+        let request = Request { puts, deletes: changes.deletes, rows, partial: true, ..base };
         let outcome = self.admission.submit(request, DEADLINE).await?;
         if !outcome.plan.conflicts.is_empty() {
             return Ok(None);
@@ -253,7 +265,7 @@ impl Puller {
         Ok(Some(Pull { changed_at: Some(at), ..pull }))
     }
 
-    /// What changes of the faults that are kept of a source.
+    /// Changes to the source's stored faults.
     fn faults(&self, name: &Name, pull: &Pull) -> Result<Vec<Change>, Failure> {
         let object = Key { kind: Kind::Source, name: name.clone() }.to_string();
         let held = pull.held.map(|HeldRemoval { gone, of }| {
@@ -262,19 +274,20 @@ impl Puller {
                  it pass: `watchkeep source pull {name} --let-pass`"
             )
         });
-        let errors = pull.errors.iter().take(ERRORS).cloned().collect::<Vec<_>>().join("; ");
+        let errors =
+            pull.errors.iter().take(MAX_FAULT_ERRORS).cloned().collect::<Vec<_>>().join("; ");
         let unreadable = (!errors.is_empty()).then(|| match pull.is_read {
             true => format!("a part of its list was not taken: {errors}"),
             false => format!("there is no list, so nothing was changed: {errors}"),
         });
-        let kept = kept_fault::all(&self.store)?.0;
+        let stored = kept_fault::all(&self.store)?.0;
         let mut changes = Vec::new();
         for (code, message) in [(HELD, held), (UNREADABLE, unreadable)] {
-            let there = kept.iter().find(|fault| fault.code == code && fault.object == object);
-            match (message, there) {
-                (Some(message), Some(there)) if there.message == message => {}
-                (Some(message), there) => {
-                    let since = there.map_or(UnixMs(now_unix_ms()), |there| there.since);
+            let existing = stored.iter().find(|fault| fault.code == code && fault.object == object);
+            match (message, existing) {
+                (Some(message), Some(existing)) if existing.message == message => {}
+                (Some(message), existing) => {
+                    let since = existing.map_or(UnixMs(now_unix_ms()), |existing| existing.since);
                     let (code, object) = (code.to_owned(), object.clone());
                     let fault = KeptFault { code, object, message, since, gone: false };
                     changes.push(fault.put()?);
@@ -287,12 +300,12 @@ impl Puller {
     }
 }
 
-/// A pull that gave no list.
-fn unread(error: String, before: Pull) -> Pull {
+/// A pull that returned no list.
+fn failed_pull(error: String, before: Pull) -> Pull {
     Pull { errors: vec![error], notes: Vec::new(), is_read: false, ..before }
 }
 
-fn kept(said: &[String]) -> Vec<String> {
-    let (most, longest) = KEPT;
-    said.iter().take(most).map(|it| it.chars().take(longest).collect()).collect()
+fn truncated(messages: &[String]) -> Vec<String> {
+    let (limit, max_chars) = STORED_MESSAGES;
+    messages.iter().take(limit).map(|it| it.chars().take(max_chars).collect()).collect()
 }

@@ -1,5 +1,4 @@
-//! What is kept of sources besides what is declared: what each said last, how its last pull went, and
-//! pulls that somebody wants now.
+//! Stored state of sources: each one's last list, the result of its last pull, and pending pull requests.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -11,22 +10,22 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// A list that would take too much away.
+/// A list would remove too many targets.
 pub const HELD: &str = "WK-3033";
-/// A source that gives no list, or one with mistakes.
+/// A source returns no list, or one with errors.
 pub const UNREADABLE: &str = "WK-3042";
-/// Read at once.
-const STRIDE: usize = 5_000;
-/// More than anybody declares.
-const SOURCES: usize = 10_000;
-/// Begins the key of how the last pull went.
-const PULL: &str = "pull/";
-/// Begins the key of a wish for a pull.
-const ASK: &str = "ask/";
-/// Between the parts of a row's key; stands in no name.
-const BETWEEN: char = '/';
+/// Rows read at once.
+const PAGE_SIZE: usize = 5_000;
+/// Effectively unlimited.
+const MAX_SOURCES: usize = 10_000;
+/// Key prefix of the last pull's result.
+const PULL_PREFIX: &str = "pull/";
+/// Key prefix of a pull request.
+const REQUEST_PREFIX: &str = "ask/";
+/// Separates the parts of a key; occurs in no name.
+const SEPARATOR: char = '/';
 
-/// How the last pull of a source went.
+/// The result of a source's last pull.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Pull {
@@ -34,73 +33,70 @@ pub struct Pull {
     pub at: UnixMs,
     /// When targets last changed because of it. Level 4.
     pub changed_at: Option<UnixMs>,
-    /// Targets that it speaks of. Level 4.
+    /// Targets in the list. Level 4.
     pub found: usize,
-    /// Targets that were made by the last change. Level 4.
+    /// Targets added by the last change. Level 4.
     pub added: usize,
     /// Targets that it changed. Level 4.
     pub changed: usize,
     /// Targets that it removed. Level 4.
     pub removed: usize,
-    /// Fields that people have changed and that stay. Level 4.
+    /// Fields that users have changed and that are preserved. Level 4.
     pub stays: usize,
-    /// Nothing was changed, because so many would have gone. Level 4.
+    /// Set if nothing was changed because too many targets would have been removed. Level 4.
     pub held: Option<HeldRemoval>,
-    /// Why there is no list, or what is wrong with some of it. Level 4.
+    /// Why there is no list, or the errors in it. Level 4.
     pub errors: Vec<String>,
-    /// How its list was understood, where that had to be guessed. Level 4.
+    /// Guesses made while parsing the list. Level 4.
     pub notes: Vec<String>,
-    /// There is a list at all. Level 4.
+    /// Whether there was a list. Level 4.
     pub is_read: bool,
 }
 
-/// So many targets that a list leaves out.
+/// A removal that was held back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldRemoval {
-    /// Left out. Level 4.
+    /// Targets missing from the list. Level 4.
     pub gone: usize,
-    /// Of so many. Level 4.
+    /// Total number of targets. Level 4.
     pub of: usize,
 }
 
-/// A pull that somebody wants now.
+/// A request to pull now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PullRequest {
-    /// Who. Level 4.
+    /// The requester. Level 4.
     pub by: String,
-    /// Whatever it takes away. Level 4.
+    /// Apply the list however much it removes. Level 4.
     pub let_pass: bool,
 }
 
-/// Where what a source said of a kind begins.
+/// Key prefix of a source's sync records for one kind.
 #[must_use]
 pub fn prefix(source: &Name, kind: Kind) -> String {
-    format!("{source}{BETWEEN}{kind}{BETWEEN}")
+    format!("{source}{SEPARATOR}{kind}{SEPARATOR}")
 }
 
-/// What a source said last of the objects of a kind. Blocking: that may be a hundred thousand.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The sync records under `prefix`. Blocking: there may be 100,000.
 pub fn known(store: &Store, prefix: &str) -> Result<BTreeMap<Name, SyncRecord>, StoreError> {
-    known_in(store, prefix, STRIDE)
+    known_in(store, prefix, PAGE_SIZE)
 }
 
-/// No more is read than is there: what follows is as much of other sources.
+/// Reads in pages and stops at the end of the prefix, because other sources may have as many rows.
 fn known_in(
     store: &Store,
     prefix: &str,
-    stride: usize,
+    page_size: usize,
 ) -> Result<BTreeMap<Name, SyncRecord>, StoreError> {
     let (mut known, mut start) = (BTreeMap::new(), prefix.as_bytes().to_vec());
     loop {
-        let page = store.rows(Space::Source, &start, stride)?;
+        let page = store.rows(Space::Source, &start, page_size)?;
         for (key, _, row) in &page {
             let Some(name) = key.strip_prefix(prefix.as_bytes()) else { return Ok(known) };
             let name = str::from_utf8(name).ok().and_then(|name| name.parse().ok());
             known.extend(name.zip(serde_json::from_slice(row).ok()));
         }
-        let Some((last, ..)) = page.last().filter(|_| page.len() == stride) else {
+        let Some((last, ..)) = page.last().filter(|_| page.len() == page_size) else {
             return Ok(known);
         };
         start = last.to_vec();
@@ -108,10 +104,7 @@ fn known_in(
     }
 }
 
-/// The changes by which that is known from now on.
-///
-/// # Errors
-/// Never for what can be declared; for JSON's sake.
+/// The changes that store these sync records.
 pub fn learnt(
     prefix: &str,
     known: &BTreeMap<Name, Option<SyncRecord>>,
@@ -124,71 +117,66 @@ pub fn learnt(
     known.iter().map(row).collect()
 }
 
-/// Keys of the rows that say how a source is asked.
+/// Keys of a source's pull result and pull request.
 pub(super) fn of_source(source: &Name) -> [Bytes; 2] {
-    [format!("{PULL}{source}").into(), format!("{ASK}{source}").into()]
+    [format!("{PULL_PREFIX}{source}").into(), format!("{REQUEST_PREFIX}{source}").into()]
 }
 
-/// All declared sources that were asked at any time, or were to be; some may be gone.
+/// All sources with a pull result or a pull request, including deleted ones.
 pub(super) fn sources(store: &Store) -> Result<BTreeSet<Name>, StoreError> {
     let mut sources = BTreeSet::new();
-    for prefix in [PULL, ASK] {
-        let rows = store.rows(Space::Discovery, prefix.as_bytes(), SOURCES)?;
+    for prefix in [PULL_PREFIX, REQUEST_PREFIX] {
+        let rows = store.rows(Space::Discovery, prefix.as_bytes(), MAX_SOURCES)?;
         let names = rows.iter().map_while(|(key, ..)| key.strip_prefix(prefix.as_bytes()));
         sources.extend(names.filter_map(|name| str::from_utf8(name).ok()?.parse::<Name>().ok()));
     }
     Ok(sources)
 }
 
-/// How the last pull of a source went; `None` = there was none.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The result of a source's last pull, if any.
 pub fn pulled(store: &Store, source: &str) -> Result<Option<Pull>, StoreError> {
-    let row = store.row(Space::Discovery, format!("{PULL}{source}").as_bytes())?;
+    let row = store.row(Space::Discovery, format!("{PULL_PREFIX}{source}").as_bytes())?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }
 
-/// The pull that somebody wants now, with the revision of that wish.
-///
-/// # Errors
-/// [`StoreError::Storage`].
-pub fn ask(store: &Store, source: &str) -> Result<Option<(Revision, PullRequest)>, StoreError> {
-    let row = store.row(Space::Discovery, format!("{ASK}{source}").as_bytes())?;
+/// The pending pull request and its revision.
+pub fn pull_request(
+    store: &Store,
+    source: &str,
+) -> Result<Option<(Revision, PullRequest)>, StoreError> {
+    let row = store.row(Space::Discovery, format!("{REQUEST_PREFIX}{source}").as_bytes())?;
     Ok(row.and_then(|(revision, row)| Some((revision, serde_json::from_slice(&row).ok()?))))
 }
 
 impl Pull {
-    /// The change that keeps it.
-    ///
-    /// # Errors
-    /// Never; for JSON's sake.
+    /// The change that stores it.
     pub fn put(&self, source: &str) -> Result<Change, serde_json::Error> {
-        let key = format!("{PULL}{source}").into();
+        let key = format!("{PULL_PREFIX}{source}").into();
         Ok(Change::PutRow(Space::Discovery, key, serde_json::to_vec(self)?.into()))
     }
 }
 
 impl PullRequest {
-    /// The change that wants it.
-    ///
-    /// # Errors
-    /// Never; for JSON's sake.
+    /// The change that stores it.
     pub fn put(&self, source: &str) -> Result<Change, serde_json::Error> {
-        let key = format!("{ASK}{source}").into();
+        let key = format!("{REQUEST_PREFIX}{source}").into();
         Ok(Change::PutRow(Space::Discovery, key, serde_json::to_vec(self)?.into()))
     }
 
-    /// Holds while the wish of that revision is the latest.
+    /// Holds while the request of that revision is the latest.
     #[must_use]
     pub fn at(source: &str, revision: Revision) -> Precondition {
-        Precondition::Row(Space::Discovery, format!("{ASK}{source}").into(), Some(revision))
+        Precondition::Row(
+            Space::Discovery,
+            format!("{REQUEST_PREFIX}{source}").into(),
+            Some(revision),
+        )
     }
 
-    /// The change by which it is done.
+    /// The change that removes the request.
     #[must_use]
     pub fn done(source: &str) -> Change {
-        Change::DeleteRow(Space::Discovery, format!("{ASK}{source}").into())
+        Change::DeleteRow(Space::Discovery, format!("{REQUEST_PREFIX}{source}").into())
     }
 }
 
@@ -200,7 +188,7 @@ mod tests {
     use watchkeep_store::testing::{PATIENCE, single};
 
     #[tokio::test]
-    async fn each_source_is_known_by_its_own_rows_however_many_are_read_at_once() {
+    async fn paging_reads_only_the_rows_of_one_source() {
         let dir = tempfile::tempdir().unwrap();
         let store = single(dir.path()).await;
         let name = |n: usize| -> Name { format!("t{n}").parse().unwrap() };
@@ -214,10 +202,10 @@ mod tests {
         }
         let write = command("test".into(), String::new(), Vec::new(), changes).unwrap();
         store.write(write, PATIENCE).await.unwrap();
-        for stride in 1..7 {
-            let known = known_in(&store, "b/target/", stride).unwrap();
+        for page_size in 1..7 {
+            let known = known_in(&store, "b/target/", page_size).unwrap();
             let wanted: Vec<Name> = (0..5).map(name).collect();
-            assert_eq!(known.into_keys().collect::<Vec<_>>(), wanted, "{stride} at once");
+            assert_eq!(known.into_keys().collect::<Vec<_>>(), wanted, "{page_size} at once");
         }
         store.close().await.unwrap();
     }

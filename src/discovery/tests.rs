@@ -1,9 +1,9 @@
-//! Lists as sources answer them, and the targets that come of them.
+//! Source responses and the targets that they produce.
 
 use super::{
     consul, dns,
     fetch::FetchResponse,
-    list::{List, leads_inside, read},
+    list::{List, is_blocked, read},
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -31,8 +31,8 @@ fn csv() -> Source {
 }
 
 fn list(state: &DeclaredState, source: &Source, bytes: impl Into<Vec<u8>>) -> Result<List, String> {
-    let answer = FetchResponse { bytes: bytes.into(), index: None };
-    read(&name("cmdb"), source, &answer, &BTreeMap::new(), &Guard::of(state), state)
+    let response = FetchResponse { bytes: bytes.into(), index: None };
+    read(&name("cmdb"), source, &response, &BTreeMap::new(), &Guard::of(state), state)
 }
 
 fn name(text: &str) -> Name {
@@ -40,7 +40,10 @@ fn name(text: &str) -> Name {
 }
 
 fn targets(list: &List) -> Vec<String> {
-    list.said.values().map(|said| said.spec["targets"][0].as_str().unwrap().to_owned()).collect()
+    list.targets
+        .values()
+        .map(|object| object.spec["targets"][0].as_str().unwrap().to_owned())
+        .collect()
 }
 
 #[test]
@@ -57,17 +60,20 @@ fn tables_of_any_kind_are_read_and_belong_to_the_project_of_the_source() {
     ] {
         let read = list(&state, &csv(), text.clone()).unwrap();
         assert_eq!(targets(&read), ["10.0.0.5:9100"], "{}", String::from_utf8_lossy(&text));
-        let (_, said) = read.said.first_key_value().unwrap();
-        assert_eq!((&said.spec["project"], &said.spec["job"]), (&json!("shop"), &json!("node")));
-        assert_eq!(said.labels["source"], "cmdb");
-        let labels = said.spec.get("labels").cloned().unwrap_or_default().to_string();
+        let (_, object) = read.targets.first_key_value().unwrap();
+        assert_eq!(
+            (&object.spec["project"], &object.spec["job"]),
+            (&json!("shop"), &json!("node"))
+        );
+        assert_eq!(object.labels["source"], "cmdb");
+        let labels = object.spec.get("labels").cloned().unwrap_or_default().to_string();
         assert!(!labels.contains("environment") && !labels.contains("__meta"), "{labels}");
-        assert!(read.beside.is_empty(), "nothing is made that the source does not need");
+        assert!(read.dependencies.is_empty(), "nothing is made that the source does not need");
     }
 }
 
 #[test]
-fn how_columns_were_understood_is_said_and_nothing_of_what_others_declared() {
+fn notes_cover_guessed_columns_only() {
     let mut state = site();
     let spec = json!({"job": "other", "project": "bank", "targets": ["10.0.0.5:9100"]});
     fixture::put(&mut state, Kind::Target, "theirs", spec);
@@ -87,7 +93,7 @@ fn a_plain_list_may_begin_with_an_ipv6_address() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_and_half_of_one_says_what_is_missing() {
+fn a_non_list_is_refused_and_a_truncated_list_has_errors() {
     let state = site();
     for bad in [
         "<html><body>Sign in</body></html>",
@@ -98,36 +104,36 @@ fn what_is_no_list_is_refused_and_half_of_one_says_what_is_missing() {
     ] {
         assert!(list(&state, &csv(), bad).is_err(), "{bad}");
     }
-    assert!(list(&state, &csv(), " []\n").unwrap().said.is_empty());
+    assert!(list(&state, &csv(), " []\n").unwrap().targets.is_empty());
     let read = list(&state, &csv(), "name,ip\ndb,10.0.0.5\nweb,\"10.0.0.6").unwrap();
     assert!(!read.errors.is_empty(), "{read:?}");
 }
 
 #[test]
-fn quotes_that_are_letters_leave_a_list_whole() {
+fn literal_quotes_do_not_count_as_truncation() {
     for text in [
         r#"[{"targets": ["10.0.0.5:1"], "labels": {"screen": "24\""}}]"#,
         "ip,screen\n10.0.0.5,24\"",
         "ip,screen\n10.0.0.5,\"24\"\"\"",
     ] {
         let read = list(&site(), &csv(), text).unwrap();
-        assert_eq!((read.said.len(), &read.errors), (1, &Vec::new()), "{text}");
+        assert_eq!((read.targets.len(), &read.errors), (1, &Vec::new()), "{text}");
     }
 }
 
 #[test]
-fn nobody_is_led_to_the_cluster_itself_and_nobody_loses_a_target_to_a_source() {
+fn internal_addresses_and_targets_declared_elsewhere_are_skipped() {
     let mut state = site();
     let spec = json!({"job": "node", "project": "shop", "targets": ["10.0.0.6:9100"]});
     fixture::put(&mut state, Kind::Target, "mine", spec);
     let text = "10.0.0.5\n10.0.0.6\n127.0.0.1\nlocalhost\n169.254.169.254\n";
     let read = list(&state, &csv(), text).unwrap();
     assert_eq!(targets(&read), ["10.0.0.5:9100"]);
-    assert_eq!((read.elsewhere, read.inside.len()), (1, 3), "{read:?}");
+    assert_eq!((read.elsewhere, read.blocked.len()), (1, 3), "{read:?}");
 }
 
 #[test]
-fn a_job_shows_its_password_to_what_is_found_where_the_source_names_it() {
+fn a_job_with_a_password_gets_targets_only_if_the_source_names_it() {
     let mut state = site();
     let login = json!({"basic_auth": {"username": "u", "password_secret": "db"}});
     fixture::put(&mut state, Kind::ScrapeJob, "db", login);
@@ -136,7 +142,7 @@ fn a_job_shows_its_password_to_what_is_found_where_the_source_names_it() {
         let mut spec = json!({"type": "consul", "url": "http://c", "project": "shop"});
         spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let read = list(state, &source(spec), entries.clone()).unwrap();
-        (read.said.len(), read.strangers.len())
+        (read.targets.len(), read.untrusted.len())
     };
     assert_eq!(found(&state, json!({})), (0, 1));
     assert_eq!(found(&state, json!({"services": ["db"]})), (1, 0));
@@ -147,23 +153,23 @@ fn a_job_shows_its_password_to_what_is_found_where_the_source_names_it() {
         &source(json!({"type": "consul", "job": "db", "project": "shop"})),
         entries.clone(),
     );
-    for (name, said) in named.unwrap().said {
-        fixture::put(&mut state, Kind::Target, name.as_str(), said.spec.into());
+    for (name, object) in named.unwrap().targets {
+        fixture::put(&mut state, Kind::Target, name.as_str(), object.spec.into());
     }
     let known: BTreeMap<Name, SyncRecord> = state
         .of(Kind::Target)
         .map(|it| (it.name.clone(), SyncRecord { said: SourceObject::default(), made: true }))
         .collect();
-    let answer = FetchResponse { bytes: entries.into_bytes(), index: None };
+    let response = FetchResponse { bytes: entries.into_bytes(), index: None };
     let all = source(json!({"type": "consul", "url": "http://c", "project": "shop"}));
-    let read = read(&name("cmdb"), &all, &answer, &known, &Guard::of(&state), &state).unwrap();
-    assert_eq!((read.said.len(), read.strangers.len()), (1, 0));
+    let read = read(&name("cmdb"), &all, &response, &known, &Guard::of(&state), &state).unwrap();
+    assert_eq!((read.targets.len(), read.untrusted.len()), (1, 0));
 }
 
 #[test]
-fn what_a_prober_is_sent_to_is_judged_as_well() {
+fn probe_urls_are_checked_too() {
     let guard = Guard::of(&site());
-    for inside in [
+    for blocked in [
         "http://127.0.0.1:9090/x",
         "http://a@10.0.0.5/",
         "127.1:80",
@@ -171,10 +177,10 @@ fn what_a_prober_is_sent_to_is_judged_as_well() {
         "a.localhost:1",
         "[::1]:1",
     ] {
-        assert!(leads_inside(inside, &guard), "{inside}");
+        assert!(is_blocked(blocked, &guard), "{blocked}");
     }
     for outside in ["https://shop.example/a", "10.0.0.5:22", "2001:db8::1", "web-1"] {
-        assert!(!leads_inside(outside, &guard), "{outside}");
+        assert!(!is_blocked(outside, &guard), "{outside}");
     }
 }
 
@@ -185,8 +191,8 @@ async fn addresses_of_names_have_the_port_of_their_source() {
     {
         let entry = json!({"targets": [wanted], "labels": {"__meta_dns_name": name}});
         let names = json!({"type": "dns", "names": ["10.0.0.5", "fd00::5"], "record": record, "port": 9100});
-        let answer = dns::ask(&source(names)).await.unwrap();
-        assert_eq!(answer, FetchResponse::list(vec![entry]));
+        let response = dns::fetch(&source(names)).await.unwrap();
+        assert_eq!(response, FetchResponse::list(vec![entry]));
     }
 }
 
@@ -205,13 +211,13 @@ fn instances_of_consul_are_entries_of_prometheus() {
     let entries = consul::entries(&instances);
     let source = source(json!({"type": "consul", "url": "http://c", "project": "shop"}));
     let read = list(&site(), &source, json!(entries).to_string()).unwrap();
-    let specs: Vec<_> = read.said.values().map(|it| &it.spec).collect();
+    let specs: Vec<_> = read.targets.values().map(|it| &it.spec).collect();
     let wanted = json!([
         {"job": "web", "project": "shop", "targets": ["10.0.0.1:80"], "labels": {"rack_id": "r1"}},
         {"job": "web", "project": "shop", "targets": ["[fd00::1]:80"]},
     ]);
     assert_eq!(json!(specs), wanted);
-    assert_eq!(read.beside[0].key().to_string(), "scrape-job/web");
+    assert_eq!(read.dependencies[0].key().to_string(), "scrape-job/web");
 }
 
 #[test]
@@ -228,14 +234,14 @@ fn targets_keep_the_meta_labels_that_their_job_reads() {
     fixture::put(&mut state, Kind::ScrapeJob, "services", job);
     let source = source(json!({"type": "consul", "job": "services", "project": "shop"}));
     let read = list(&state, &source, json!(consul::entries(&instances)).to_string()).unwrap();
-    let labels: Vec<_> = read.said.values().map(|it| &it.spec["labels"]).collect();
+    let labels: Vec<_> = read.targets.values().map(|it| &it.spec["labels"]).collect();
     assert_eq!(labels, [&wanted]);
 }
 
 proptest! {
-    /// The same list, in any order, changes nothing once it was taken over; a part of it removes the rest.
+    /// Once applied, the same list in any order changes nothing; a partial list removes the rest.
     #[test]
-    fn a_list_is_taken_over_once(hosts in prop::collection::btree_set(1_u8..255, 2..20), turn in 0_usize..20) {
+    fn applying_a_list_is_idempotent(hosts in prop::collection::btree_set(1_u8..255, 2..20), rotation in 0_usize..20) {
         let (mut state, source) = (site(), csv());
         let text = |hosts: &[u8]| {
             hosts.iter().map(|it| format!("10.0.0.{it}\n")).collect::<String>().into_bytes()
@@ -244,18 +250,18 @@ proptest! {
         let guard = Guard::of(&state);
         let first = list(&state, &source, text(&hosts)).unwrap();
         let mut known = BTreeMap::new();
-        for (name, said) in &first.said {
-            fixture::put(&mut state, Kind::Target, name.as_str(), said.spec.clone().into());
+        for (name, listed) in &first.targets {
+            fixture::put(&mut state, Kind::Target, name.as_str(), listed.spec.clone().into());
             let object = state.resources.get_mut(&Kind::Target).unwrap().get_mut(name).unwrap();
-            std::sync::Arc::make_mut(object).labels = said.labels.clone();
-            known.insert(name.clone(), SyncRecord { said: said.clone(), made: true });
+            std::sync::Arc::make_mut(object).labels = listed.labels.clone();
+            known.insert(name.clone(), SyncRecord { said: listed.clone(), made: true });
         }
         let n_hosts = hosts.len();
-        hosts.rotate_left(turn % n_hosts);
+        hosts.rotate_left(rotation % n_hosts);
         let again = |hosts: &[u8]| {
-            let answer = FetchResponse { bytes: text(hosts), index: None };
-            let read = read(&name("cmdb"), &source, &answer, &known, &guard, &state).unwrap();
-            changes(Kind::Target, &state, &known, &read.said, true)
+            let response = FetchResponse { bytes: text(hosts), index: None };
+            let read = read(&name("cmdb"), &source, &response, &known, &guard, &state).unwrap();
+            changes(Kind::Target, &state, &known, &read.targets, true)
         };
         prop_assert_eq!(again(&hosts), Changes::default());
         let less = again(&hosts[1..]);

@@ -1,4 +1,4 @@
-//! What is written because of other systems: in the name of nobody, and by the leader alone.
+//! Writes caused by discovery. Only the leader makes them, as the system actor.
 
 use std::time::Duration;
 use watchkeep_admission::Request;
@@ -12,15 +12,14 @@ use watchkeep_store::{
     command::{Change, Command, Precondition},
 };
 
-/// For a write, and for a new leader to have applied everything.
+/// For a write, and for a new leader to catch up.
 pub(super) const DEADLINE: Duration = Duration::from_secs(10);
-/// Who it is in the history.
 const ACTOR: &str = "system";
 
-/// Why something waits for the next look.
+/// An error that is retried in the next round.
 pub(crate) type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// A change of objects that is still to be filled in, and what the history says of it.
+/// An empty admission request and its audit note.
 pub(super) fn begin(why: String) -> (Request, Note) {
     let at = UnixMs(now_unix_ms());
     let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
@@ -28,7 +27,7 @@ pub(super) fn begin(why: String) -> (Request, Note) {
     (Request { actor: ACTOR.into(), why, request, at, ..Request::default() }, note)
 }
 
-/// Writes rows alone.
+/// Writes rows without changing objects.
 pub(super) async fn write(
     store: &Store,
     why: &str,
