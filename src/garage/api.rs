@@ -1,4 +1,4 @@
-//! What we ask of Garage's administration API, version 2: one Garage answers for all.
+//! Client for Garage's administration API, version 2. Any Garage node responds for the whole cluster.
 
 use bytes::Bytes;
 use http::{HeaderValue, Method, Request, StatusCode, header::CONTENT_TYPE};
@@ -10,14 +10,13 @@ use watchkeep_model::NodeId;
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::garage::{BUCKET, NAME};
 
-/// Making a layout takes seconds on a slow machine.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// Computing a layout takes seconds on a slow machine.
+const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Why there is no answer that helps.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Trouble {
+pub(super) enum GarageError {
     #[error("{0}")]
-    Silent(String),
+    Unreachable(String),
     #[error("Garage on node {node} refuses {path}: {message}")]
     Refused { node: NodeId, path: String, code: String, message: String },
     #[error("Garage on node {node} answers {path} with something else: {source}")]
@@ -31,7 +30,7 @@ pub(super) struct Garage<'a> {
     pub(super) node: NodeId,
 }
 
-/// A Garage as another one sees it.
+/// A Garage node as another one sees it.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Peer {
@@ -39,7 +38,6 @@ pub(super) struct Peer {
     pub(super) is_up: bool,
 }
 
-/// Who holds what.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Layout {
@@ -49,19 +47,19 @@ pub(super) struct Layout {
     pub(super) staged_role_changes: Vec<Value>,
 }
 
-/// The part of one Garage in it.
+/// One Garage node's role in the layout.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Role {
     pub(super) id: String,
-    /// The node that it runs on: no two copies are in one.
+    /// The Watchkeep node that it runs on. No zone holds two copies.
     pub(super) zone: String,
-    /// In bytes; none = it holds nothing, and serves its node.
+    /// In bytes; `None` = a gateway, which stores nothing.
     pub(super) capacity: Option<u64>,
     #[serde(default)]
     pub(super) tags: Vec<String>,
 }
 
-/// Another part, or none any more.
+/// A role change in the layout.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub(super) enum Change {
@@ -69,24 +67,22 @@ pub(super) enum Change {
     Remove { id: String, remove: bool },
 }
 
-/// The bucket, as far as we care.
 #[derive(Debug, Deserialize)]
 pub(super) struct Bucket {
     pub(super) id: String,
     #[serde(default)]
-    pub(super) keys: Vec<Allowed>,
+    pub(super) keys: Vec<BucketKey>,
     #[serde(default)]
     pub(super) quotas: Quotas,
 }
 
-/// A key that may do something there.
+/// A key with permissions on the bucket.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Allowed {
+pub(super) struct BucketKey {
     pub(super) access_key_id: String,
 }
 
-/// Part of [`Bucket`].
 #[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Quotas {
@@ -94,19 +90,21 @@ pub(super) struct Quotas {
 }
 
 impl Garage<'_> {
-    /// Its own id: made with its data, and another one when that was lost.
-    pub(super) async fn id(&self) -> Result<String, Trouble> {
+    /// The Garage node's id. It is created with the data, so it changes when the data is lost.
+    pub(super) async fn id(&self) -> Result<String, GarageError> {
         #[derive(Deserialize)]
-        struct Answers {
+        struct NodeInfo {
             success: BTreeMap<String, Value>,
         }
         let path = "/v2/GetNodeInfo?node=self";
-        let Answers { success } = self.get(path).await?;
+        let NodeInfo { success } = self.get(path).await?;
         let id = success.into_keys().next();
-        id.ok_or_else(|| Trouble::Silent(format!("Garage on node {} has no id yet", self.node)))
+        id.ok_or_else(|| {
+            GarageError::Unreachable(format!("Garage on node {} has no id yet", self.node))
+        })
     }
 
-    pub(super) async fn peers(&self) -> Result<Vec<Peer>, Trouble> {
+    pub(super) async fn peers(&self) -> Result<Vec<Peer>, GarageError> {
         #[derive(Deserialize)]
         struct Status {
             nodes: Vec<Peer>,
@@ -115,27 +113,31 @@ impl Garage<'_> {
         Ok(nodes)
     }
 
-    /// Introduces others, each as `ID@ADDRESS:PORT`. Why not, for those that it does not reach.
-    pub(super) async fn connect(&self, others: &[String]) -> Result<Vec<String>, Trouble> {
+    /// Connects to other nodes, each given as `ID@ADDRESS:PORT`. Returns the errors for unreachable ones.
+    pub(super) async fn connect(&self, others: &[String]) -> Result<Vec<String>, GarageError> {
         #[derive(Deserialize)]
         struct Connected {
             error: Option<String>,
         }
-        let answers: Vec<Connected> = self.post("/v2/ConnectClusterNodes", &json!(others)).await?;
-        let failed = others.iter().zip(answers).filter_map(|(other, answer)| {
+        let responses: Vec<Connected> =
+            self.post("/v2/ConnectClusterNodes", &json!(others)).await?;
+        let failed = others.iter().zip(responses).filter_map(|(other, response)| {
             let address = other.split_once('@').map_or("", |(_, address)| address);
-            Some(format!("{address}: {}", answer.error?))
+            Some(format!("{address}: {}", response.error?))
         });
         Ok(failed.collect())
     }
 
-    pub(super) async fn layout(&self) -> Result<Layout, Trouble> {
+    pub(super) async fn layout(&self) -> Result<Layout, GarageError> {
         self.get("/v2/GetClusterLayout").await
     }
 
-    /// Makes `changes` the next version after `layout`. What somebody has begun and not finished is
-    /// dropped.
-    pub(super) async fn lay_out(&self, layout: &Layout, changes: &[Change]) -> Result<(), Trouble> {
+    /// Applies `changes` as the next version after `layout`. Previously staged changes are dropped.
+    pub(super) async fn apply_layout(
+        &self,
+        layout: &Layout,
+        changes: &[Change],
+    ) -> Result<(), GarageError> {
         if !layout.staged_role_changes.is_empty() {
             self.post::<Value>("/v2/RevertClusterLayout", &Value::Null).await?;
         }
@@ -145,8 +147,8 @@ impl Garage<'_> {
         self.post::<Value>("/v2/ApplyClusterLayout", &next).await.map(drop)
     }
 
-    /// Whether an older layout is still in use, since not everybody has what the newer one gives them.
-    pub(super) async fn is_moving(&self) -> Result<bool, Trouble> {
+    /// Whether an older layout is still draining.
+    pub(super) async fn is_draining(&self) -> Result<bool, GarageError> {
         #[derive(Deserialize)]
         struct History {
             versions: Vec<Version>,
@@ -159,83 +161,85 @@ impl Garage<'_> {
         Ok(versions.iter().any(|version| version.status == "Draining"))
     }
 
-    /// Lets the others go on without waiting for who will never answer again.
-    pub(super) async fn forget_dead(&self, layout: &Layout) -> Result<(), Trouble> {
+    /// Stops waiting for nodes that are permanently gone.
+    pub(super) async fn skip_dead_nodes(&self, layout: &Layout) -> Result<(), GarageError> {
         let which = json!({"version": layout.version, "allowMissingData": false});
         self.post::<Value>("/v2/ClusterLayoutSkipDeadNodes", &which).await.map(drop)
     }
 
-    /// Has a Garage fetch at once what it should hold. By itself it begins after ten minutes.
-    pub(super) async fn refill(&self, id: &str) -> Result<(), Trouble> {
+    /// Makes a Garage node fetch its blocks now. By itself it starts after ten minutes.
+    pub(super) async fn refill(&self, id: &str) -> Result<(), GarageError> {
         let path = format!("/v2/LaunchRepairOperation?node={id}");
         self.post::<Value>(&path, &json!({"repairType": "blocks"})).await.map(drop)
     }
 
-    pub(super) async fn has_key(&self, id: &str) -> Result<bool, Trouble> {
+    pub(super) async fn has_key(&self, id: &str) -> Result<bool, GarageError> {
         let found = self.get::<Value>(&format!("/v2/GetKeyInfo?id={id}")).await;
-        Ok(unless(found, "NoSuchAccessKey")?.is_some())
+        Ok(optional(found, "NoSuchAccessKey")?.is_some())
     }
 
-    pub(super) async fn import_key(&self, id: &str, secret: &str) -> Result<(), Trouble> {
+    pub(super) async fn import_key(&self, id: &str, secret: &str) -> Result<(), GarageError> {
         let key = json!({"accessKeyId": id, "secretAccessKey": secret, "name": "thanos"});
         self.post::<Value>("/v2/ImportKey", &key).await.map(drop)
     }
 
-    /// The bucket of Thanos; made where there is none.
-    pub(super) async fn bucket(&self) -> Result<Bucket, Trouble> {
+    /// Thanos' bucket, which is created if it is missing.
+    pub(super) async fn bucket(&self) -> Result<Bucket, GarageError> {
         let path = format!("/v2/GetBucketInfo?globalAlias={BUCKET}");
-        match unless(self.get(&path).await, "NoSuchBucket")? {
+        match optional(self.get(&path).await, "NoSuchBucket")? {
             Some(bucket) => Ok(bucket),
             None => self.post("/v2/CreateBucket", &json!({"globalAlias": BUCKET})).await,
         }
     }
 
-    pub(super) async fn allow(&self, bucket: &Bucket, key: &str) -> Result<(), Trouble> {
+    pub(super) async fn allow(&self, bucket: &Bucket, key: &str) -> Result<(), GarageError> {
         let permissions = json!({"read": true, "write": true, "owner": false});
         let allowed =
             json!({"bucketId": bucket.id, "accessKeyId": key, "permissions": permissions});
         self.post::<Value>("/v2/AllowBucketKey", &allowed).await.map(drop)
     }
 
-    /// Full is said by Garage, before a disk is.
-    pub(super) async fn limit(&self, bucket: &Bucket, bytes: u64) -> Result<(), Trouble> {
+    /// Sets a quota, so that Garage reports being full before a disk is.
+    pub(super) async fn set_quota(&self, bucket: &Bucket, bytes: u64) -> Result<(), GarageError> {
         let path = format!("/v2/UpdateBucket?id={}", bucket.id);
         let quotas = json!({"quotas": {"maxSize": bytes, "maxObjects": null}});
         self.post::<Value>(&path, &quotas).await.map(drop)
     }
 
-    async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Trouble> {
-        self.ask(Method::GET, path, Bytes::new()).await
+    async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, GarageError> {
+        self.call(Method::GET, path, Bytes::new()).await
     }
 
-    async fn post<T: DeserializeOwned>(&self, path: &str, body: &Value) -> Result<T, Trouble> {
+    async fn post<T: DeserializeOwned>(&self, path: &str, body: &Value) -> Result<T, GarageError> {
         let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
-        self.ask(Method::POST, path, body).await
+        self.call(Method::POST, path, body).await
     }
 
-    async fn ask<T: DeserializeOwned>(
+    async fn call<T: DeserializeOwned>(
         &self,
         method: Method,
         path: &str,
         body: Bytes,
-    ) -> Result<T, Trouble> {
+    ) -> Result<T, GarageError> {
         let node = self.node;
         let mut request = Request::new(body);
         *request.method_mut() = method;
         *request.uri_mut() =
-            path.parse().map_err(|error| Trouble::Silent(format!("{path}: {error}")))?;
+            path.parse().map_err(|error| GarageError::Unreachable(format!("{path}: {error}")))?;
         let json = HeaderValue::from_static("application/json");
         request.headers_mut().insert(CONTENT_TYPE, json);
-        let asked = timeout(PATIENCE, self.cluster.forward(node, NAME, request)).await;
-        let answer = asked
-            .map_err(|_| Trouble::Silent(format!("Garage on node {node} does not answer in time")))?
-            .map_err(|error| Trouble::Silent(error.to_string()))?;
-        // Without what was asked for: it may name a key.
+        let result = timeout(TIMEOUT, self.cluster.forward(node, NAME, request)).await;
+        let response = result
+            .map_err(|_| {
+                GarageError::Unreachable(format!("Garage on node {node} does not answer in time"))
+            })?
+            .map_err(|error| GarageError::Unreachable(error.to_string()))?;
+        // Drop the query, which may contain a key id.
         let path = path.split('?').next().unwrap_or_default().to_owned();
-        if answer.status() != StatusCode::OK {
-            return Err(refusal(node, path, answer.body()));
+        if response.status() != StatusCode::OK {
+            return Err(refusal(node, path, response.body()));
         }
-        serde_json::from_slice(answer.body()).map_err(|source| Trouble::Unreadable {
+        serde_json::from_slice(response.body()).map_err(|source| GarageError::Unreadable {
             node,
             path,
             source,
@@ -243,22 +247,25 @@ impl Garage<'_> {
     }
 }
 
-fn refusal(node: NodeId, path: String, said: &[u8]) -> Trouble {
+fn refusal(node: NodeId, path: String, body: &[u8]) -> GarageError {
     #[derive(Default, Deserialize)]
     #[serde(default)]
     struct ErrorResponse {
         code: String,
         message: String,
     }
-    let ErrorResponse { code, message } = serde_json::from_slice(said).unwrap_or_default();
-    Trouble::Refused { node, path, code, message }
+    let ErrorResponse { code, message } = serde_json::from_slice(body).unwrap_or_default();
+    GarageError::Refused { node, path, code, message }
 }
 
-/// None where it refuses with that code.
-fn unless<T>(answer: Result<T, Trouble>, none: &str) -> Result<Option<T>, Trouble> {
-    match answer {
+/// Maps the error with this code to `None`.
+fn optional<T>(
+    response: Result<T, GarageError>,
+    not_found_code: &str,
+) -> Result<Option<T>, GarageError> {
+    match response {
         Ok(found) => Ok(Some(found)),
-        Err(Trouble::Refused { code, .. }) if code == none => Ok(None),
-        Err(trouble) => Err(trouble),
+        Err(GarageError::Refused { code, .. }) if code == not_found_code => Ok(None),
+        Err(error) => Err(error),
     }
 }

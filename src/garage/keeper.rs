@@ -1,8 +1,8 @@
-//! The loop on the Raft leader. It takes no hints: each round reads what is declared and what the Garages
-//! say, and does what is missing, so it can end anywhere and begin again.
+//! The leader's reconcile loop. Each round compares the declared state with Garage's and does what is missing, so
+//! it can be interrupted anywhere.
 
 use super::{
-    api::{Garage, Layout, Trouble},
+    api::{Garage, GarageError, Layout},
     keys::{AccessKey, access_key},
     plan,
 };
@@ -19,35 +19,31 @@ use watchkeep_render::{self as render, garage};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two rounds while something is missing.
-const SOON: Duration = Duration::from_secs(2);
-/// The same once it has been missing for long.
-const SLOWLY: Duration = Duration::from_secs(15);
-/// Otherwise: Garage thinks for a while before it believes a password.
-const LATER: Duration = Duration::from_mins(1);
-/// So many rounds may leave something missing before it is said: Garages take a while to start.
-const ROUNDS: u32 = 15;
+/// Interval while something is missing.
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+/// Interval once it has been missing for long.
+const SLOW_RETRY_INTERVAL: Duration = Duration::from_secs(15);
+/// Interval otherwise. Long, because Garage's password check is slow.
+const IDLE_INTERVAL: Duration = Duration::from_mins(1);
+/// Incomplete rounds before a fault is reported: Garage takes a while to start.
+const GRACE_ROUNDS: u32 = 15;
 
-/// Tells people what keeps it from being in shape; `None` = nothing does.
-pub type Say = Arc<dyn Fn(Option<String>) + Send + Sync>;
+/// Reports a fault, or clears it with `None`.
+pub type FaultReporter = Arc<dyn Fn(Option<String>) + Send + Sync>;
 
-/// Makes one store of the Garages of all nodes while this node leads.
+/// On the leader, joins the Garage nodes into one object store.
 pub struct Keeper {
-    /// What is declared.
     pub store: Store,
-    /// The way to them.
     pub cluster: Arc<dyn Cluster>,
-    /// The key of the bucket is made from it.
+    /// The bucket's access key is derived from it.
     pub key: DataKey,
-    /// See there.
-    pub say: Say,
+    pub say: FaultReporter,
 }
 
-/// What a round leaves.
 enum Round {
     Complete,
-    /// The next one goes on.
-    More(&'static str),
+    /// Continued in the next round.
+    Incomplete(&'static str),
 }
 
 /// What the leader keeps between rounds.
@@ -65,9 +61,9 @@ impl Task for Keeper {
 
     async fn wait(&mut self, progress: &mut Progress) {
         let pause = match progress.incomplete_rounds {
-            0 => LATER,
-            1..=ROUNDS => SOON,
-            _ => SLOWLY,
+            0 => IDLE_INTERVAL,
+            1..=GRACE_ROUNDS => RETRY_INTERVAL,
+            _ => SLOW_RETRY_INTERVAL,
         };
         if let Some(state) = &progress.state {
             let _ = timeout(pause, until_changed(&self.store, state)).await;
@@ -81,14 +77,14 @@ impl Task for Keeper {
             None => None,
             Some(place) => match self.join(state, place, &mut progress.new).await {
                 Ok(Round::Complete) => None,
-                Ok(Round::More(what)) => Some(what.to_owned()),
-                Err(trouble) => Some(trouble.to_string()),
+                Ok(Round::Incomplete(what)) => Some(what.to_owned()),
+                Err(error) => Some(error.to_string()),
             },
         };
         progress.incomplete_rounds =
             if missing.is_some() { progress.incomplete_rounds + 1 } else { 0 };
         // What is missing has a fault of its own, so the round does not fail.
-        if !(1..=ROUNDS).contains(&progress.incomplete_rounds) {
+        if !(1..=GRACE_ROUNDS).contains(&progress.incomplete_rounds) {
             (self.say)(missing);
         }
         Ok(())
@@ -100,45 +96,47 @@ impl Task for Keeper {
 }
 
 impl Keeper {
-    /// `new` are Garages that have got a part and have to fetch what belongs to it.
+    /// `new` holds Garage nodes that got a role and have yet to fetch their data.
     async fn join(
         &self,
         state: &DeclaredState,
         place: &SitePlace,
         new: &mut BTreeSet<String>,
-    ) -> Result<Round, Trouble> {
+    ) -> Result<Round, GarageError> {
         let garages = self.garages(state).await;
         let first = garages.iter().find(|(_, id)| id.is_some());
         let Some((node, _)) = first else {
-            return Ok(Round::More("no node has a Garage that answers"));
+            return Ok(Round::Incomplete("no node has a Garage that answers"));
         };
         let garage = Garage { cluster: &*self.cluster, node: *node };
-        introduce(garage, state, &garages).await?;
+        connect_peers(garage, state, &garages).await?;
         let layout = garage.layout().await?;
         let changes = plan::changes(place, &garages, &layout.roles);
         if !changes.is_empty() {
             tracing::info!(version = layout.version + 1, ?changes, "Garage gets another layout");
-            garage.lay_out(&layout, &changes).await?;
-            new.extend(garages.into_values().flatten().filter(|id| !has(&layout, id)));
-            return Ok(Round::More("the nodes have just got their parts"));
+            garage.apply_layout(&layout, &changes).await?;
+            new.extend(garages.into_values().flatten().filter(|id| !has_role(&layout, id)));
+            return Ok(Round::Incomplete("the nodes have just got their parts"));
         }
         if layout.roles.is_empty() {
-            return Ok(Round::More("too few nodes have a Garage that answers for all copies"));
+            return Ok(Round::Incomplete(
+                "too few nodes have a Garage that answers for all copies",
+            ));
         }
-        self.open_bucket(garage, plan::room(place, &layout.roles)).await?;
-        settle(garage, &layout, new).await
+        self.ensure_bucket(garage, plan::quota(place, &layout.roles)).await?;
+        finish_layout_change(garage, &layout, new).await
     }
 
-    /// Those of all members, by their ids where they answer.
+    /// The Garage id of each member; `None` if its Garage does not respond.
     async fn garages(&self, state: &DeclaredState) -> BTreeMap<NodeId, Option<String>> {
-        let asked = state.members.keys().map(|node| async move {
+        let requests = state.members.keys().map(|node| async move {
             let garage = Garage { cluster: &*self.cluster, node: *node };
             (*node, garage.id().await.ok())
         });
-        join_all(asked).await.into_iter().collect()
+        join_all(requests).await.into_iter().collect()
     }
 
-    async fn open_bucket(&self, garage: Garage<'_>, room: u64) -> Result<(), Trouble> {
+    async fn ensure_bucket(&self, garage: Garage<'_>, quota: u64) -> Result<(), GarageError> {
         let AccessKey { id, secret } = access_key(&self.key);
         let bucket = garage.bucket().await?;
         if bucket.keys.iter().all(|key| key.access_key_id != id) {
@@ -147,31 +145,31 @@ impl Keeper {
             }
             garage.allow(&bucket, &id).await?;
         }
-        if bucket.quotas.max_size != Some(room) {
-            garage.limit(&bucket, room).await?;
+        if bucket.quotas.max_size != Some(quota) {
+            garage.set_quota(&bucket, quota).await?;
         }
         Ok(())
     }
 }
 
-/// Makes known to `garage` whom it does not see; they tell each other.
-async fn introduce(
+/// Connects `garage` to the nodes that it does not see. Gossip does the rest.
+async fn connect_peers(
     garage: Garage<'_>,
     state: &DeclaredState,
     garages: &BTreeMap<NodeId, Option<String>>,
-) -> Result<(), Trouble> {
+) -> Result<(), GarageError> {
     let seen = garage.peers().await?;
     let is_seen = |id: &String| seen.iter().any(|peer| peer.is_up && peer.id == *id);
-    let strangers = garages.iter().filter_map(|(node, id)| {
+    let unconnected = garages.iter().filter_map(|(node, id)| {
         let (id, member) = (id.as_ref()?, state.members.get(node)?);
         (!is_seen(id)).then(|| format!("{id}@{}", garage::rpc_of(member)))
     });
-    let strangers: Vec<String> = strangers.collect();
-    if strangers.is_empty() {
+    let unconnected: Vec<String> = unconnected.collect();
+    if unconnected.is_empty() {
         return Ok(());
     }
-    match garage.connect(&strangers).await?.into_iter().next() {
-        Some(why) => Err(Trouble::Silent(format!(
+    match garage.connect(&unconnected).await?.into_iter().next() {
+        Some(why) => Err(GarageError::Unreachable(format!(
             "the Garage of node {} does not reach {why}; open that port between the nodes",
             garage.node
         ))),
@@ -179,20 +177,20 @@ async fn introduce(
     }
 }
 
-/// After a change of parts: nobody waits for who is gone for good, and who is new is filled.
-async fn settle(
+/// After a layout change, skips nodes that are permanently gone and fills the new ones.
+async fn finish_layout_change(
     garage: Garage<'_>,
     layout: &Layout,
     new: &mut BTreeSet<String>,
-) -> Result<Round, Trouble> {
-    if garage.is_moving().await? {
-        let silent = garage.peers().await?.into_iter().filter(|peer| !peer.is_up);
-        let silent: Vec<_> = silent.collect();
-        // One that only restarts will say itself what it has.
-        if !silent.is_empty() && !silent.iter().any(|peer| has(layout, &peer.id)) {
-            garage.forget_dead(layout).await?;
+) -> Result<Round, GarageError> {
+    if garage.is_draining().await? {
+        let down = garage.peers().await?.into_iter().filter(|peer| !peer.is_up);
+        let down: Vec<_> = down.collect();
+        // A node that is only restarting will report its own progress.
+        if !down.is_empty() && !down.iter().any(|peer| has_role(layout, &peer.id)) {
+            garage.skip_dead_nodes(layout).await?;
         }
-        return Ok(Round::More("what changed its place is still on the way"));
+        return Ok(Round::Incomplete("what changed its place is still on the way"));
     }
     while let Some(id) = new.first().cloned() {
         garage.refill(&id).await?;
@@ -201,7 +199,7 @@ async fn settle(
     Ok(Round::Complete)
 }
 
-fn has(layout: &Layout, id: &str) -> bool {
+fn has_role(layout: &Layout, id: &str) -> bool {
     layout.roles.iter().any(|role| role.id == id)
 }
 

@@ -1,29 +1,27 @@
-//! What the Garages and their clients know and nobody else, made from the cluster's key: the same on every
-//! node, also on one that replaces another, and in no declared object.
+//! Garage's secrets, derived from the cluster's key. They are the same on every node, including a replacement, and
+//! appear in no declared object.
 
 use data_encoding::HEXLOWER;
 use watchkeep_base::redact::Secret;
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_render::garage::{KEY_FILE, RPC_SECRET_FILE};
 
-/// A key of S3.
+/// An S3 access key.
 pub struct AccessKey {
-    /// No secret.
     pub id: String,
-    /// Opens the bucket.
     pub secret: Secret<String>,
 }
 
-/// That of Thanos.
+/// The key that Thanos uses.
 #[must_use]
 pub fn access_key(key: &DataKey) -> AccessKey {
     let id = key.derive("garage: id of the key of the bucket");
-    // As Garage makes them.
+    // The format of Garage's own key ids.
     let id = format!("GK{}", HEXLOWER.encode(&id.expose()[..12]));
     AccessKey { id, secret: hex(key, "garage: key of the bucket") }
 }
 
-/// The files that programs read it from, by name, beside the folders of the components.
+/// Names and contents of the secret files, which are stored next to the components' folders.
 #[must_use]
 pub fn files(key: &DataKey) -> [(&'static str, Secret<String>); 2] {
     let AccessKey { id, secret } = access_key(key);
@@ -43,14 +41,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_node_has_the_same_and_other_clusters_have_others() {
+    fn secrets_are_stable_within_a_cluster_and_differ_between_clusters() {
         let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
-        let [(_, between), (_, bucket)] = files(&key);
-        assert_eq!(between.expose().len(), 64);
+        let [(_, rpc_secret), (_, bucket)] = files(&key);
+        assert_eq!(rpc_secret.expose().len(), 64);
         let AccessKey { id, secret } = access_key(&key);
         assert_eq!((id.len(), secret.expose().len()), (26, 64));
         assert!(bucket.expose().contains(&id) && bucket.expose().contains(secret.expose()));
-        assert!(!bucket.expose().contains(between.expose()));
+        assert!(!bucket.expose().contains(rpc_secret.expose()));
         assert_eq!(access_key(&key).id, id);
         assert_ne!(access_key(&other).id, id);
     }

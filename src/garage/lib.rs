@@ -1,12 +1,12 @@
-//! The site's own S3: what makes a store of the Garages that run on the nodes. The leader sees to it, and
-//! goes on seeing to it: after a node was replaced its Garage gets the place of the old one.
+//! The built-in S3 store: the leader continuously joins the nodes' Garage instances into one cluster. When a node is
+//! replaced, its Garage takes over the old one's role.
 //!
 //! ```text
 //! members, settings ─┐
 //!                    ├─► plan (pure) ─► connect, layout, bucket, key ─► Garage's API on one of the nodes
-//! what they answer ──┘
+//! Garage's status ───┘
 //! ```
-//! How a Garage is run stands in [`watchkeep_render::garage`]. Called by `app` (the loop) and `web` (the key of the bucket).
+//! [`watchkeep_render::garage`] defines how Garage is run. Called by `app` (the loop) and `web` (the bucket's key).
 
 mod api;
 pub mod keeper;

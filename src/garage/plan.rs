@@ -1,4 +1,4 @@
-//! Which Garage should hold how much, against who does. Pure.
+//! Compares the desired Garage layout with the current one. Pure.
 
 use super::api::{Change, Role};
 use std::collections::BTreeMap;
@@ -6,15 +6,14 @@ use watchkeep_model::{NodeId, spec::SitePlace};
 
 const GIB: u64 = 1 << 30;
 
-/// How much a bucket may have in it.
-pub(super) fn room(place: &SitePlace, roles: &[Role]) -> u64 {
+/// The bucket's quota in bytes.
+pub(super) fn quota(place: &SitePlace, roles: &[Role]) -> u64 {
     let n_holding = roles.iter().filter(|role| role.capacity.is_some()).count() as u64;
     u64::from(place.size_gib) * GIB * n_holding / u64::from(place.copies).max(1)
 }
 
-/// What has to change for every node to hold its part. `garages` are those of the members, by their ids
-/// where they answer. A member that is silent keeps its part. None as long as there are too few for all
-/// copies: what is there stays where it is.
+/// The layout changes that give every node its role. `garages` has each member's Garage id, if it responds. A member
+/// that does not respond keeps its role. With too few nodes for all copies, nothing changes.
 pub(super) fn changes(
     place: &SitePlace,
     garages: &BTreeMap<NodeId, Option<String>>,
@@ -25,13 +24,15 @@ pub(super) fn changes(
         let id = garages.get(&node)?.clone().or_else(|| Some(of(node)?.id.clone()))?;
         Some((node, id))
     };
-    let there: Vec<(NodeId, String)> = garages.keys().filter_map(|node| known(*node)).collect();
+    let present: Vec<(NodeId, String)> = garages.keys().filter_map(|node| known(*node)).collect();
     let holds = |node: NodeId| of(node).is_some_and(|role| role.capacity.is_some());
     let only = match place.copies {
-        1 => there.iter().find(|(node, _)| holds(*node)).or(there.first()).map(|(node, _)| *node),
+        1 => {
+            present.iter().find(|(node, _)| holds(*node)).or(present.first()).map(|(node, _)| *node)
+        }
         _ => None,
     };
-    let wanted: Vec<Role> = there
+    let wanted: Vec<Role> = present
         .into_iter()
         .map(|(node, id)| Role {
             id,
@@ -45,10 +46,10 @@ pub(super) fn changes(
     if wanted.iter().filter(|role| role.capacity.is_some()).count() < usize::from(place.copies) {
         return Vec::new();
     }
-    let left = roles.iter().filter(|role| wanted.iter().all(|it| it.id != role.id));
-    let left = left.map(|role| Change::Remove { id: role.id.clone(), remove: true });
+    let removed = roles.iter().filter(|role| wanted.iter().all(|it| it.id != role.id));
+    let removed = removed.map(|role| Change::Remove { id: role.id.clone(), remove: true });
     let new = wanted.iter().filter(|role| !roles.contains(role)).cloned().map(Change::Set);
-    left.chain(new).collect()
+    removed.chain(new).collect()
 }
 
 #[cfg(test)]
@@ -67,39 +68,39 @@ mod tests {
 
     const THREE: SitePlace = SitePlace { size_gib: 5, copies: 3 };
 
-    fn held() -> [Role; 3] {
+    fn current() -> [Role; 3] {
         [role("a", 1, Some(5)), role("b", 2, Some(5)), role("c", 3, Some(5))]
     }
 
     #[test]
-    fn each_node_gets_its_part_once_all_are_there() {
+    fn roles_are_assigned_once_all_nodes_respond() {
         assert_eq!(changes(&THREE, &garages(&[(1, "a"), (2, ""), (3, "c")]), &[]), []);
         let all = garages(&[(1, "a"), (2, "b"), (3, "c")]);
-        assert_eq!(changes(&THREE, &all, &[]), held().map(Change::Set));
-        assert_eq!(changes(&THREE, &all, &held()), []);
-        assert_eq!(room(&THREE, &held()), 5 * GIB);
+        assert_eq!(changes(&THREE, &all, &[]), current().map(Change::Set));
+        assert_eq!(changes(&THREE, &all, &current()), []);
+        assert_eq!(quota(&THREE, &current()), 5 * GIB);
         let larger = SitePlace { size_gib: 6, ..THREE };
-        assert_eq!(changes(&larger, &all, &held()).len(), 3);
+        assert_eq!(changes(&larger, &all, &current()).len(), 3);
     }
 
     #[test]
-    fn who_is_silent_keeps_its_part_and_who_is_replaced_gives_it_to_the_new_one() {
-        assert_eq!(changes(&THREE, &garages(&[(1, "a"), (2, ""), (3, "c")]), &held()), []);
+    fn a_down_node_keeps_its_role_and_a_replacement_takes_it_over() {
+        assert_eq!(changes(&THREE, &garages(&[(1, "a"), (2, ""), (3, "c")]), &current()), []);
         let gone = Change::Remove { id: "b".into(), remove: true };
         let lost_its_disk = garages(&[(1, "a"), (2, "new"), (3, "c")]);
         let new = Change::Set(role("new", 2, Some(5)));
-        assert_eq!(changes(&THREE, &lost_its_disk, &held()), [gone.clone(), new]);
-        assert_eq!(changes(&THREE, &garages(&[(1, "a"), (3, "c")]), &held()), [], "too few");
+        assert_eq!(changes(&THREE, &lost_its_disk, &current()), [gone.clone(), new]);
+        assert_eq!(changes(&THREE, &garages(&[(1, "a"), (3, "c")]), &current()), [], "too few");
         let another_machine = garages(&[(1, "a"), (3, "c"), (4, "d")]);
         let new = Change::Set(role("d", 4, Some(5)));
-        assert_eq!(changes(&THREE, &another_machine, &held()), [gone, new]);
+        assert_eq!(changes(&THREE, &another_machine, &current()), [gone, new]);
     }
 
     #[test]
     fn a_single_copy_stays_where_it_is_and_other_nodes_reach_it() {
         let single = SitePlace { size_gib: 5, copies: 1 };
-        let held = [role("b", 2, Some(5))];
+        let current = [role("b", 2, Some(5))];
         let new = Change::Set(role("a", 1, None));
-        assert_eq!(changes(&single, &garages(&[(1, "a"), (2, "b")]), &held), [new]);
+        assert_eq!(changes(&single, &garages(&[(1, "a"), (2, "b")]), &current), [new]);
     }
 }
