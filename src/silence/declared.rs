@@ -1,4 +1,4 @@
-//! A silence as declared, read once, and which alerts it hides. Pure.
+//! Parsed silence objects, and which alerts they match. Pure.
 
 use watchkeep_model::{
     Kind, UnixMs,
@@ -16,23 +16,19 @@ pub struct DeclaredSilence {
     pub name: String,
     /// Who changed it last.
     pub by: String,
-    /// Holds from.
     pub starts: UnixMs,
-    /// Holds until.
     pub ends: UnixMs,
-    /// All must hold.
+    /// All must match.
     pub matchers: Vec<SilenceMatcher>,
     pub comment: String,
 }
 
-/// Where a silence is in its life.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
     /// Hides alerts.
     Active,
-    /// Begins later.
+    /// Has not started yet.
     Pending,
-    /// Is over.
     Expired,
 }
 
@@ -49,13 +45,12 @@ impl Phase {
 }
 
 impl DeclaredSilence {
-    /// All of `state`, by name. Objects that cannot be read are left out: admission lets none in.
+    /// All silences, sorted by name. Unreadable objects are skipped; admission does not accept any.
     #[must_use]
     pub fn all(state: &DeclaredState) -> Vec<Self> {
         state.of(Kind::Silence).filter_map(Self::of).collect()
     }
 
-    /// One object.
     #[must_use]
     pub fn of(object: &Resource) -> Option<Self> {
         let spec: Silence = object.spec_as().ok()?;
@@ -69,7 +64,6 @@ impl DeclaredSilence {
         })
     }
 
-    /// Where it is at `now`.
     #[must_use]
     pub fn phase(&self, now: UnixMs) -> Phase {
         if now >= self.ends {
@@ -82,10 +76,9 @@ impl DeclaredSilence {
     }
 }
 
-/// Matchers ready to be asked.
 pub type CompiledMatchers = Vec<Test>;
 
-/// Prepares matchers. `None` when a pattern is none.
+/// Compiles matchers. `None` if a pattern is invalid.
 #[must_use]
 pub fn prepare(matchers: &[SilenceMatcher]) -> Option<CompiledMatchers> {
     let one = |matcher: &SilenceMatcher| {
@@ -95,7 +88,7 @@ pub fn prepare(matchers: &[SilenceMatcher]) -> Option<CompiledMatchers> {
     matchers.iter().map(one).collect()
 }
 
-/// Whether all hold; a label that is not there is empty, as in Alertmanager.
+/// Whether all match. A missing label counts as empty, as in Alertmanager.
 #[must_use]
 pub fn all_hold(matchers: &[Test], labels: &Labels) -> bool {
     matchers.iter().all(|matcher| matcher.holds(labels))

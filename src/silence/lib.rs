@@ -1,6 +1,6 @@
-//! Declared silences in Alertmanager: an object of kind `silence` is posted there by the Raft
-//! leader, kept alive, changed and ended. The store is what is true; an Alertmanager that lost
-//! its data gets them again. The windows of a `maintenance` become silences in the same way.
+//! Syncs declared silences to Alertmanager: the Raft leader posts, updates and expires them. The store is the source
+//! of truth, so an Alertmanager that lost its data gets them again. The windows of a `maintenance` become silences in
+//! the same way.
 //!
 //! ```text
 //! silences of the store ─┐
@@ -8,9 +8,8 @@
 //! what each one holds ───┘
 //! ```
 //!
-//! A silence of ours is recognised by a mark in its comment, so that posting is idempotent.
-//! Silences without the mark are somebody else's and never touched. Called by `app` (the loop)
-//! and `web` (reading).
+//! Our silences are recognised by a marker in their comment, which makes posting idempotent. Silences without it are
+//! never touched. Called by `app` (the loop) and `web` (reading).
 
 pub mod declared;
 pub mod maintenance;

@@ -33,8 +33,8 @@ pub fn silences(state: &DeclaredState, now: UnixMs) -> Vec<DeclaredSilence> {
     silences
 }
 
-/// One for each window and list of matchers. Their names have slashes, as no object's name has. A list that changes
-/// gets another name, so its new silence is posted before the old one is ended.
+/// One silence per window and matcher set. Their names contain slashes, unlike object names. A changed set gets a
+/// new name, so its new silence is posted before the old one is expired.
 #[must_use]
 pub fn of_windows(
     maintenance: &DeclaredMaintenance<'_>,

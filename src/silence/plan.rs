@@ -1,10 +1,9 @@
-//! What to do about the silences of Alertmanager, given what each one holds. Pure.
+//! Plans which silences to post and expire, given what each Alertmanager holds. Pure.
 //!
-//! An Alertmanager is *covered* when it holds a copy that says what is declared. Normally one
-//! post covers all of them by gossip, so a second one is made only to an Alertmanager that stays
-//! uncovered for longer than gossip takes. Of two good copies in one Alertmanager the smaller id
-//! stays: all of them see both and choose alike. A good copy is never ended for one that another
-//! Alertmanager alone holds, so nothing flaps while they are cut off from each other.
+//! An Alertmanager is *covered* when it holds a copy that matches the declared silence. Normally one post covers all
+//! of them through gossip, so a second post goes only to one that stays uncovered for longer than gossip takes. Of two
+//! matching copies in one Alertmanager the smaller id stays, so all that see both choose the same. A matching copy is
+//! never expired in favour of one that only another Alertmanager holds, so nothing flaps during a partition.
 
 use super::{
     DeclaredSilence,
@@ -13,65 +12,63 @@ use super::{
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{NodeId, UnixMs};
 
-/// Longer than Alertmanagers take to exchange all they have (once a minute).
+/// Longer than Alertmanager's full state sync, which runs once a minute.
 pub const GOSSIP_MS: u64 = 75_000;
 
-/// What one Alertmanager answered.
+/// The silences of one Alertmanager.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Instance {
-    /// Of which node.
     pub node: NodeId,
-    /// All its silences, ended ones too.
+    /// Including expired ones.
     pub held: Vec<RemoteSilence>,
 }
 
-/// One thing to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
     /// Post it to this node's Alertmanager.
     Post(NodeId, String, PostableSilence),
-    /// End the one with this id there.
+    /// Expire the silence with this id on this node.
     Expire(NodeId, String),
 }
 
-/// Since when (ms since 1970) an Alertmanager has lacked a silence, by name and node.
+/// Since when an Alertmanager has lacked a silence, by name and node.
 pub type MissingSilences = BTreeMap<(String, NodeId), UnixMs>;
 
-/// What to do. `instances` are those that answered, the one to post to first; `lacking` is the
-/// memory between two rounds and is brought up to date.
+/// `instances` are those that responded, the preferred one first. `missing` carries over between rounds and is
+/// updated.
 #[must_use]
 pub fn plan(
     wanted: &[DeclaredSilence],
     instances: &[Instance],
-    lacking: &mut MissingSilences,
+    missing: &mut MissingSilences,
     now: UnixMs,
 ) -> Vec<Step> {
     let alive: Vec<&DeclaredSilence> = wanted.iter().filter(|wanted| wanted.ends > now).collect();
     let mut steps = Vec::new();
-    let mut ended = BTreeSet::new();
-    let mut still = MissingSilences::new();
+    let mut expired = BTreeSet::new();
+    let mut still_missing = MissingSilences::new();
     for wanted in &alive {
-        one(wanted, instances, (lacking, &mut still), now, &mut ended, &mut steps);
+        plan_one(wanted, instances, (missing, &mut still_missing), now, &mut expired, &mut steps);
     }
-    *lacking = still;
+    *missing = still_missing;
     let names: BTreeSet<&str> = alive.iter().map(|wanted| wanted.name.as_str()).collect();
     for instance in instances {
-        let dead = |held: &&RemoteSilence| {
+        let is_obsolete = |held: &&RemoteSilence| {
             held.is_alive() && held.object().is_some_and(|name| !names.contains(name))
         };
-        for held in instance.held.iter().filter(dead) {
-            expire(instance, held, &mut ended, &mut steps);
+        for held in instance.held.iter().filter(is_obsolete) {
+            expire(instance, held, &mut expired, &mut steps);
         }
     }
     steps
 }
 
-fn one(
+fn plan_one(
     wanted: &DeclaredSilence,
     instances: &[Instance],
-    (lacking, still): (&MissingSilences, &mut MissingSilences),
+    (missing, still_missing): (&MissingSilences, &mut MissingSilences),
     now: UnixMs,
-    ended: &mut BTreeSet<String>,
+    expired: &mut BTreeSet<String>,
     steps: &mut Vec<Step>,
 ) {
     let copies = |instance: &'_ Instance| -> (Vec<RemoteSilence>, Vec<RemoteSilence>) {
@@ -87,19 +84,19 @@ fn one(
         let (good, bad) = copies(instance);
         if !good.is_empty() {
             for held in bad.iter().chain(good.iter().skip(1)) {
-                expire(instance, held, ended, steps);
+                expire(instance, held, expired, steps);
             }
             continue;
         }
         let key = (wanted.name.clone(), instance.node);
-        let since = lacking.get(&key).copied().unwrap_or(now);
-        let alone = covered_somewhere || posted;
-        if alone && now.since(since) < GOSSIP_MS {
-            still.insert(key, since);
+        let since = missing.get(&key).copied().unwrap_or(now);
+        let await_gossip = covered_somewhere || posted;
+        if await_gossip && now.since(since) < GOSSIP_MS {
+            still_missing.insert(key, since);
             continue;
         }
-        // Once more after the same time, should it not help.
-        still.insert(key, now);
+        // Retry after the same delay if this post does not help.
+        still_missing.insert(key, now);
         posted = true;
         let post = PostableSilence::of(wanted, bad.first(), now);
         steps.push(Step::Post(instance.node, wanted.name.clone(), post));
@@ -109,10 +106,10 @@ fn one(
 fn expire(
     instance: &Instance,
     held: &RemoteSilence,
-    ended: &mut BTreeSet<String>,
+    expired: &mut BTreeSet<String>,
     steps: &mut Vec<Step>,
 ) {
-    if ended.insert(held.id.clone()) {
+    if expired.insert(held.id.clone()) {
         steps.push(Step::Expire(instance.node, held.id.clone()));
     }
 }

@@ -1,5 +1,3 @@
-//! What is posted and ended, from what is wanted and what Alertmanagers hold.
-
 use super::*;
 use watchkeep_model::spec::SilenceMatcher;
 
@@ -21,7 +19,7 @@ fn wanted(name: &str) -> DeclaredSilence {
     }
 }
 
-/// As an Alertmanager holds what was posted at the time.
+/// The silence as Alertmanager would hold it if it was posted at `posted`.
 fn held(id: &str, wanted: &DeclaredSilence, posted: UnixMs) -> RemoteSilence {
     let json = serde_json::to_value(PostableSilence::of(wanted, None, posted)).unwrap();
     let state = if wanted.starts > NOW { "pending" } else { "active" };
@@ -50,9 +48,9 @@ fn a_new_silence_is_posted_once_and_left_to_gossip() {
         matches!(steps.as_slice(), [Step::Post(NodeId(1), name, post)] if name == "work" && post.id.is_none()),
         "{steps:?}"
     );
-    let there = held("a", &silence, NOW);
-    assert_eq!(there.object(), Some("work"));
-    let all = [instance(1, std::slice::from_ref(&there)), instance(2, &[there])];
+    let remote = held("a", &silence, NOW);
+    assert_eq!(remote.object(), Some("work"));
+    let all = [instance(1, std::slice::from_ref(&remote)), instance(2, &[remote])];
     assert_eq!(planned(&[silence], &all), []);
 }
 
@@ -83,7 +81,7 @@ fn of_two_good_copies_the_smaller_id_stays_and_is_ended_nowhere() {
 }
 
 #[test]
-fn what_is_deleted_or_over_is_ended_and_foreign_ones_are_left_alone() {
+fn deleted_and_finished_silences_are_expired_but_foreign_ones_stay() {
     let gone = held("a", &wanted("gone"), NOW);
     let over = DeclaredSilence { ends: NOW, ..wanted("over") };
     let was = held("b", &wanted("over"), NOW);
@@ -100,21 +98,21 @@ fn one_that_gossip_does_not_reach_gets_its_own_copy_after_a_while() {
     let silence = wanted("work");
     let all = [instance(1, &[held("a", &silence, NOW)]), instance(2, &[])];
     let wanted = [silence];
-    let mut lacking = MissingSilences::new();
-    assert_eq!(plan(&wanted, &all, &mut lacking, NOW), []);
+    let mut missing = MissingSilences::new();
+    assert_eq!(plan(&wanted, &all, &mut missing, NOW), []);
     let soon = UnixMs(NOW.0 + GOSSIP_MS - 1);
-    assert_eq!(plan(&wanted, &all, &mut lacking, soon), []);
+    assert_eq!(plan(&wanted, &all, &mut missing, soon), []);
     let late = UnixMs(NOW.0 + GOSSIP_MS);
-    let steps = plan(&wanted, &all, &mut lacking, late);
+    let steps = plan(&wanted, &all, &mut missing, late);
     assert!(matches!(steps.as_slice(), [Step::Post(NodeId(2), ..)]), "{steps:?}");
-    assert_eq!(plan(&wanted, &all, &mut lacking, UnixMs(late.0 + 1)), []);
+    assert_eq!(plan(&wanted, &all, &mut missing, UnixMs(late.0 + 1)), []);
 }
 
 #[test]
 fn a_silence_that_begins_later_keeps_its_start() {
     let later = DeclaredSilence { starts: UnixMs(2_000_000), ..wanted("later") };
-    let there = held("a", &later, NOW);
-    assert_eq!(planned(std::slice::from_ref(&later), &[instance(1, &[there])]), []);
+    let remote = held("a", &later, NOW);
+    assert_eq!(planned(std::slice::from_ref(&later), &[instance(1, &[remote])]), []);
     let earlier = DeclaredSilence { starts: UnixMs(1_500_000), ..wanted("later") };
     let steps = planned(&[earlier], &[instance(1, &[held("a", &later, NOW)])]);
     assert!(

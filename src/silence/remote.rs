@@ -1,13 +1,12 @@
-//! A silence as an Alertmanager has it (API v2), and the mark by which ours are known. Pure.
+//! Silences in Alertmanager's API v2, and the marker that identifies ours. Pure.
 
 use super::DeclaredSilence;
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{UnixMs, spec::SilenceMatcher};
 
-/// Where they are read and posted.
 pub const PATH: &str = "/api/v2/silences";
 
-/// Path of one, to end it.
+/// The path for expiring a silence.
 #[must_use]
 pub fn path_of(id: &str) -> String {
     format!("/api/v2/silence/{id}")
@@ -17,24 +16,20 @@ pub fn path_of(id: &str) -> String {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RemoteSilence {
-    /// Alertmanager's own.
+    /// Assigned by Alertmanager.
     pub id: String,
-    /// See there.
     pub status: RemoteStatus,
-    /// Why, with our mark.
+    /// Includes our marker.
     #[serde(default)]
     pub comment: String,
     #[serde(default)]
     pub created_by: String,
-    /// From.
     pub starts_at: UnixMs,
-    /// Until.
     pub ends_at: UnixMs,
-    /// All must hold.
+    /// All must match.
     pub matchers: Vec<SilenceMatcher>,
 }
 
-/// Part of [`RemoteSilence`].
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct RemoteStatus {
     /// `active`, `pending` or `expired`.
@@ -42,7 +37,7 @@ pub struct RemoteStatus {
 }
 
 impl RemoteSilence {
-    /// Hides alerts, or will.
+    /// Active or pending.
     #[must_use]
     pub fn is_alive(&self) -> bool {
         self.status.state != "expired"
@@ -56,8 +51,7 @@ impl RemoteSilence {
         (!name.is_empty()).then_some(name)
     }
 
-    /// Whether it says what is declared. Alertmanager moves a start that is in the past to
-    /// the time of posting.
+    /// Whether it matches the declared silence. Alertmanager moves a start in the past to the time of posting.
     #[must_use]
     pub fn says(&self, wanted: &DeclaredSilence, now: UnixMs) -> bool {
         let begins = if wanted.starts > now {
@@ -79,7 +73,7 @@ fn comment(wanted: &DeclaredSilence) -> String {
     format!("{}{MARK}{}{MARK_END}", wanted.comment.trim(), wanted.name)
 }
 
-/// Whatever their order: Alertmanager sorts them.
+/// Ignores the order, because Alertmanager sorts matchers.
 fn same(one: &[SilenceMatcher], other: &[SilenceMatcher]) -> bool {
     let sorted = |matchers: &[SilenceMatcher]| {
         let key = |m: &SilenceMatcher| (m.name.clone(), m.value.clone(), m.is_regex, m.is_equal);
@@ -91,11 +85,10 @@ fn same(one: &[SilenceMatcher], other: &[SilenceMatcher]) -> bool {
     sorted(one) == sorted(other)
 }
 
-/// What is posted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PostableSilence {
-    /// Replaces this one; none = a new one.
+    /// The silence to replace; `None` creates a new one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     matchers: Vec<SilenceMatcher>,
@@ -106,8 +99,7 @@ pub struct PostableSilence {
 }
 
 impl PostableSilence {
-    /// Of a declared one, in place of `old`. An `old` one that has begun keeps its start, so
-    /// that Alertmanager can change it without making another one.
+    /// Replaces `old`, if given. If `old` has started, its start is kept, so that Alertmanager updates it in place.
     #[must_use]
     pub fn of(wanted: &DeclaredSilence, old: Option<&RemoteSilence>, now: UnixMs) -> Self {
         let begun = old.filter(|old| old.starts_at <= now && wanted.starts <= now);

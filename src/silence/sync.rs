@@ -1,5 +1,5 @@
-//! The loop: on the Raft leader, whenever silences change and every few seconds. It takes no
-//! hints: each round reads all that is declared and all that is held.
+//! The leader's sync loop, which runs whenever silences change and every few seconds. Each round compares all
+//! declared silences with all that the Alertmanagers hold.
 
 use super::{
     DeclaredSilence, RemoteSilence, maintenance,
@@ -16,19 +16,18 @@ use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two rounds while nothing changes.
-const ROUND: Duration = Duration::from_secs(5);
-/// An Alertmanager that takes longer is left out.
-const PATIENCE: Duration = Duration::from_secs(5);
-/// For a new leader to have applied everything.
-const CATCH_UP: Duration = Duration::from_secs(5);
+const INTERVAL: Duration = Duration::from_secs(5);
+/// An Alertmanager that takes longer is skipped.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// For a new leader to apply the whole log.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The Alertmanagers of the cluster.
 pub trait Alertmanagers: Send + Sync + 'static {
-    /// Nodes that run one, the one to prefer first.
+    /// Nodes that run one, the preferred node first.
     fn nodes(&self) -> Vec<NodeId>;
 
-    /// A call of its API. The error is for people.
+    /// Calls a node's Alertmanager API. The error is for users.
     fn ask(
         &self,
         node: NodeId,
@@ -38,9 +37,7 @@ pub trait Alertmanagers: Send + Sync + 'static {
 
 /// Keeps the silences of all Alertmanagers as declared, while this node leads.
 pub struct Syncer {
-    /// What is declared.
     pub store: Store,
-    /// Where it is brought to.
     pub alertmanagers: Arc<dyn Alertmanagers>,
 }
 
@@ -56,14 +53,14 @@ impl Task for Syncer {
 
     async fn wait(&mut self, last: &mut LastRound) {
         if let Some(state) = &last.state {
-            let _ = tokio::time::timeout(ROUND, self.until_changed(state)).await;
+            let _ = tokio::time::timeout(INTERVAL, self.until_changed(state)).await;
         }
     }
 
     async fn round(&mut self, last: &mut LastRound) -> RoundResult {
         if last.state.is_none() {
             // A new leader may not have applied all silences yet, and would end them.
-            self.store.barrier(CATCH_UP).await?;
+            self.store.barrier(CATCH_UP_TIMEOUT).await?;
         }
         let state = last.state.insert(self.store.state());
         let instances = read(&*self.alertmanagers).await;
@@ -71,14 +68,14 @@ impl Task for Syncer {
         let mut wanted = DeclaredSilence::all(state);
         wanted.extend(maintenance::silences(state, now));
         for step in plan(&wanted, &instances, &mut last.missing, now) {
-            self.take(step).await;
+            self.execute(step).await;
         }
         Ok(retention::sweep(&self.store, state, now).await?)
     }
 }
 
 impl Syncer {
-    /// Returns when other silences or maintenances are declared than in `before`.
+    /// Returns when the silences or maintenances differ from those in `before`.
     async fn until_changed(&self, before: &DeclaredState) {
         let mut changes = self.store.changes();
         while before.shares(&self.store.state(), &[Kind::Silence, Kind::Maintenance]) {
@@ -88,7 +85,7 @@ impl Syncer {
         }
     }
 
-    async fn take(&self, step: Step) {
+    async fn execute(&self, step: Step) {
         let (node, what, request) = match step {
             Step::Post(node, name, posted) => {
                 let Ok(body) = serde_json::to_vec(&posted) else { return };
@@ -99,15 +96,15 @@ impl Syncer {
                 (node, format!("end silence {id}"), request)
             }
         };
-        let asked = tokio::time::timeout(PATIENCE, self.alertmanagers.ask(node, request)).await;
-        match asked {
-            Ok(Ok(answer)) if answer.status().is_success() => {
+        let result = tokio::time::timeout(TIMEOUT, self.alertmanagers.ask(node, request)).await;
+        match result {
+            Ok(Ok(response)) if response.status().is_success() => {
                 tracing::info!(%node, what, "alertmanager's silences brought up to date");
             }
-            Ok(Ok(answer)) => {
-                let said: String =
-                    String::from_utf8_lossy(answer.body()).chars().take(300).collect();
-                tracing::warn!(%node, what, status = %answer.status(), said, "alertmanager refuses");
+            Ok(Ok(response)) => {
+                let excerpt: String =
+                    String::from_utf8_lossy(response.body()).chars().take(300).collect();
+                tracing::warn!(%node, what, status = %response.status(), said = excerpt, "alertmanager refuses");
             }
             Ok(Err(error)) => tracing::warn!(%node, what, error, "alertmanager not reached"),
             Err(_) => tracing::warn!(%node, what, "alertmanager does not answer"),
@@ -115,21 +112,21 @@ impl Syncer {
     }
 }
 
-/// What every Alertmanager that answers holds, in order of preference.
+/// The silences of every Alertmanager that responds, in order of preference.
 pub async fn read(alertmanagers: &dyn Alertmanagers) -> Vec<Instance> {
     let nodes = alertmanagers.nodes();
-    let asked = nodes.into_iter().map(|node| async move {
+    let requests = nodes.into_iter().map(|node| async move {
         let call = alertmanagers.ask(node, request(Method::GET, PATH, Bytes::new()));
-        let answer = tokio::time::timeout(PATIENCE, call).await.ok()?.ok()?;
-        if !answer.status().is_success() {
+        let response = tokio::time::timeout(TIMEOUT, call).await.ok()?.ok()?;
+        if !response.status().is_success() {
             return None;
         }
-        let held: Vec<RemoteSilence> = serde_json::from_slice(answer.body())
+        let held: Vec<RemoteSilence> = serde_json::from_slice(response.body())
             .inspect_err(|error| tracing::warn!(%node, %error, "silences cannot be read"))
             .ok()?;
         Some(Instance { node, held })
     });
-    join_all(asked).await.into_iter().flatten().collect()
+    join_all(requests).await.into_iter().flatten().collect()
 }
 
 fn request(method: Method, path: &str, body: Bytes) -> Request<Bytes> {

@@ -1,3 +1,3 @@
-//! What needs real programs.
+//! Tests with real programs.
 
 mod real;

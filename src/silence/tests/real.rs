@@ -28,7 +28,7 @@ use watchkeep_store::{
 };
 use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 
-/// The program, and what it expects at fixed places: where that is, where it looks for it.
+/// The binary, and the bind mounts (source, target) that it needs.
 struct Program {
     path: PathBuf,
     binds: Vec<(PathBuf, PathBuf)>,
@@ -48,7 +48,7 @@ fn program() -> Program {
 }
 
 impl Program {
-    /// A command for it that sees its folders where it looks for them, and nobody else does.
+    /// A command that runs it with its bind mounts, in a private mount namespace.
     #[expect(clippy::disallowed_methods, reason = "a test; there is no supervisor here")]
     fn command(&self) -> process::Command {
         if self.binds.is_empty() {
@@ -72,7 +72,7 @@ impl Program {
 struct Three {
     dir: TempDir,
     program: Program,
-    /// All theirs: nobody else takes a port of it before they do.
+    /// A loopback address of their own, so that nothing else takes their ports.
     address: IpAddr,
     /// Web and gossip ports by node, from 0.
     ports: Vec<(u16, u16)>,
@@ -162,29 +162,29 @@ impl Alertmanagers for Handle {
         let url = format!("http://{address}{}", parts.uri);
         Box::pin(async move {
             let sent = self.client.request(parts.method, url).headers(parts.headers).body(body);
-            let answer = sent.send().await.map_err(|error| error.to_string())?;
-            let status = answer.status();
-            let body = answer.bytes().await.map_err(|error| error.to_string())?;
+            let response = sent.send().await.map_err(|error| error.to_string())?;
+            let status = response.status();
+            let body = response.bytes().await.map_err(|error| error.to_string())?;
             Ok(Response::builder().status(status).body(body).unwrap())
         })
     }
 }
 
-/// Waits until every Alertmanager has exactly these living silences of ours: name, comment, end.
+/// Waits until every Alertmanager has exactly these unexpired silences of ours: name, comment, end.
 async fn all_have(handle: &Handle, wanted: &[(&str, &str, UnixMs)]) -> Vec<RemoteSilence> {
     let until = Instant::now() + PATIENCE;
     loop {
         let instances = read(handle).await;
         let ours = |held: &&RemoteSilence| held.is_alive() && held.object().is_some();
         let has = |all: &[RemoteSilence]| {
-            let mut living: Vec<_> = all
+            let mut unexpired: Vec<_> = all
                 .iter()
                 .filter(ours)
                 .map(|held| (held.object().unwrap(), held.ends_at, held.comment.as_str()))
                 .collect();
-            living.sort();
-            living.len() == wanted.len()
-                && living.iter().zip(wanted).all(|(is, (name, comment, ends))| {
+            unexpired.sort();
+            unexpired.len() == wanted.len()
+                && unexpired.iter().zip(wanted).all(|(is, (name, comment, ends))| {
                     is.0 == *name && is.1 == *ends && is.2.starts_with(comment)
                 })
         };
@@ -236,12 +236,12 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     write(&store, silence("work", "takes longer", later)).await;
     all_have(&handle, &[("work", "takes longer", later)]).await;
 
-    // Somebody ends it behind our back: it is declared, so it comes back.
+    // Expired directly in Alertmanager: it is declared, so it comes back.
     let held = all_have(&handle, &[("work", "takes longer", later)]).await;
     let path = super::super::remote::path_of(&held[0].id);
     let end = Request::delete(path).body(Bytes::new()).unwrap();
     assert!(handle.ask(NodeId(2), end).await.unwrap().status().is_success());
-    // One may still show the ended one, until the others have told it.
+    // One may still show the old silence until gossip reaches it.
     let is_back = async {
         while all_have(&handle, &[("work", "takes longer", later)]).await[0].id == held[0].id {
             tokio::time::sleep(Duration::from_millis(100)).await;
@@ -257,7 +257,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     three.run();
     all_have(&handle, &[("work", "takes longer", later)]).await;
 
-    // A silence that is not ours is left alone; ours goes with its object.
+    // A foreign silence is left alone; ours is expired when its object is deleted.
     let foreign = json!({"matchers": [{"name": "a", "value": "b", "isRegex": false}],
                          "startsAt": "2026-01-01T00:00:00Z", "endsAt": later.to_string(),
                          "createdBy": "bob", "comment": "by hand"});
@@ -298,7 +298,7 @@ async fn unsilenced(handle: &Handle, alerts: &[&str]) -> Vec<String> {
     names
 }
 
-/// Waits until every Alertmanager has so many active and pending silences.
+/// Waits until every Alertmanager has these numbers of active and pending silences.
 async fn wait_for_silences(handle: &Handle, active: usize, pending: usize) {
     let until = Instant::now() + PATIENCE;
     loop {
