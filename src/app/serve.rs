@@ -43,7 +43,7 @@ use watchkeep_bundle::{Item, Trust};
 use watchkeep_health::Replicas;
 use watchkeep_health::describe::AlertDescriber;
 use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
-use watchkeep_membership::Patience;
+use watchkeep_membership::Timeouts;
 use watchkeep_model::{cluster::Member, rpc::Transport};
 use watchkeep_notify::{Cluster as _, Notify, OverStore, Tuning};
 use watchkeep_observe::metadata::Metadata;
@@ -271,8 +271,8 @@ impl Node {
         LocalCopies::new(self.data.join("backups"))
     }
 
-    fn patience(&self) -> Patience {
-        Patience::from(self.options.profile)
+    fn patience(&self) -> Timeouts {
+        Timeouts::from(self.options.profile)
     }
 
     fn renewal(&self, shown: CertificateUsers) -> Renewal {

@@ -1,7 +1,7 @@
-//! Lets machines in: judges who asks and writes it down, on any member.
+//! Admits new nodes: any member checks a join request and records the result.
 
 use super::{
-    Patience, command,
+    Timeouts, command,
     judge::{Facts, Verdict, judge},
     rows,
 };
@@ -28,50 +28,50 @@ use watchkeep_store::{Store, WriteError, command::Change};
 
 /// For finding a quorum, and for the write.
 const DEADLINE: Duration = Duration::from_secs(5);
-/// Longest text of a machine's own that is kept, in characters.
-const TEXT_MAX: usize = 300;
+/// Characters kept of text that a joining machine supplies.
+const MAX_TEXT_CHARS: usize = 300;
 
-/// For how long a node has not been heard; `None` = it was never heard of.
+/// How long a node has been silent; `None` = never heard from.
 pub type SilenceOf = Arc<dyn Fn(NodeId) -> Option<Duration> + Send + Sync>;
 
-/// Hears of every machine that was refused, for the audit.
+/// Receives an audit note for every refused machine.
 pub type Refused = Arc<dyn Fn(Note) + Send + Sync>;
 
-/// Told at which address of ours a machine has come that may join, while this node is alone; gives
-/// our own row as it should be. Asked again it says the same.
+/// Called with the local address at which an admitted machine reached this node, while this node is the only member.
+/// Returns this node's corrected member row. Idempotent.
 pub type ReachedAt = Arc<dyn Fn(IpAddr) -> Option<Member> + Send + Sync>;
 
-/// Decides for this member.
+/// Handles join requests on this member.
 pub struct Gate {
     store: Store,
-    heard: SilenceOf,
+    silence_of: SilenceOf,
     current: watch::Receiver<Arc<Current>>,
     data_key: DataKey,
-    patience: Patience,
+    timeouts: Timeouts,
     refused: Refused,
     reached_at: ReachedAt,
     started: Instant,
 }
 
 impl Gate {
-    /// The record in `current` and `data_key` are what a new node is given.
+    /// A new node receives the record in `current` and `data_key`.
     #[must_use]
     pub fn new(
         store: Store,
-        heard: SilenceOf,
+        silence_of: SilenceOf,
         current: watch::Receiver<Arc<Current>>,
         data_key: DataKey,
-        patience: Patience,
+        timeouts: Timeouts,
         refused: Refused,
         reached_at: ReachedAt,
     ) -> Self {
         let started = Instant::now();
-        Self { store, heard, current, data_key, patience, refused, reached_at, started }
+        Self { store, silence_of, current, data_key, timeouts, refused, reached_at, started }
     }
 
     async fn decide(
         &self,
-        ask: &JoinRequest,
+        request: &JoinRequest,
         shown: (&str, &str),
         JoinConnection { from, at }: JoinConnection,
     ) -> anyhow::Result<Verdict> {
@@ -81,11 +81,11 @@ impl Gate {
             if state.members.is_empty() {
                 return Ok(Verdict::Wait("the cluster is still being formed".into()));
             }
-            let unchanged = rows::standing_unchanged(&self.store, ask.member.id)?;
+            let unchanged = rows::standing_unchanged(&self.store, request.member.id)?;
             let token = rows::token(&self.store, shown.0)?;
             let standings = rows::standings(&self.store)?;
             let verdict = judge(&Facts {
-                ask,
+                request,
                 from: from.ip(),
                 shown,
                 token: token.as_ref().map(|(_, token)| token),
@@ -94,16 +94,16 @@ impl Gate {
                 standings: &standings,
                 now: UnixMs(now_unix_ms()),
                 silent: &|node| self.silent(node),
-                patience: self.patience,
+                timeouts: self.timeouts,
             });
-            let (Verdict::LetIn { token: after, replaces, drops }, Some((same, _))) =
+            let (Verdict::Admit { token: after, replaces, drops }, Some((token_unchanged, _))) =
                 (&verdict, token)
             else {
                 return Ok(verdict);
             };
-            let actor = format!("node/{}", ask.member.id);
-            let mut conditions = vec![same, unchanged];
-            let mut changes = joining(&state, ask, (shown.0, after), *replaces)?;
+            let actor = format!("node/{}", request.member.id);
+            let mut conditions = vec![token_unchanged, unchanged];
+            let mut changes = joining(&state, request, (shown.0, after), *replaces)?;
             if let Some(old) = drops {
                 conditions.push(rows::standing_unchanged(&self.store, *old)?);
                 changes.push(leaving(*old, &actor)?);
@@ -112,48 +112,48 @@ impl Gate {
                 changes.push(rows::put_member(&me)?);
             }
             let why = format!("joins with token {}", shown.0);
-            changes.push((&joins(ask, from, &actor, &why)).into());
+            changes.push((&join_note(request, from, &actor, &why)).into());
             let write = command(actor, why, conditions, changes)?;
             match self.store.write(write, DEADLINE).await {
                 Ok(_) => return Ok(verdict),
-                // Somebody else was faster: judge anew.
+                // A concurrent write won: check again.
                 Err(WriteError::Precondition(_)) => {}
                 Err(error) => return Err(error.into()),
             }
         }
     }
 
-    /// Our own row, if we are reached at another address than it says. Who comes in must find us to write
-    /// anything.
+    /// This node's corrected row, if it was reached at a different address than the row says. The new node must be
+    /// able to reach this one, or nothing can be written.
     fn corrected(&self, state: &DeclaredState, at: Option<IpAddr>) -> Option<Member> {
         let at = at.filter(|_| state.members.len() == 1)?;
         let me = (self.reached_at)(at)?;
         state.members.get(&me.id).is_some_and(|known| *known != me).then_some(me)
     }
 
-    /// For how long this node has not heard of `node`; of one never heard of, since our start.
+    /// How long `node` has been silent; counted from this node's start if it was never heard from.
     fn silent(&self, node: NodeId) -> Duration {
-        (self.heard)(node).unwrap_or_else(|| self.started.elapsed())
+        (self.silence_of)(node).unwrap_or_else(|| self.started.elapsed())
     }
 }
 
-/// What the audit says of a machine that is let in.
-fn joins(ask: &JoinRequest, from: SocketAddr, actor: &str, why: &str) -> Note {
+/// The audit note for a join request.
+fn join_note(request: &JoinRequest, from: SocketAddr, actor: &str, why: &str) -> Note {
     let done = Note::done(UnixMs(now_unix_ms()), actor, Verb::MemberJoin);
-    let why = short(why);
-    let said = Note { from: Some(from.ip().to_canonical().to_string()), why, ..done };
-    said.about(short(&format!("node/{} ({})", ask.member.id, ask.member.name)))
+    let why = sanitise(why);
+    let note = Note { from: Some(from.ip().to_canonical().to_string()), why, ..done };
+    note.about(sanitise(&format!("node/{} ({})", request.member.id, request.member.name)))
 }
 
-/// Text of somebody who may be nobody: short, and without control characters.
-fn short(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(TEXT_MAX).collect()
+/// Truncates untrusted text and removes control characters.
+fn sanitise(text: &str) -> String {
+    text.chars().filter(|c| !c.is_control()).take(MAX_TEXT_CHARS).collect()
 }
 
-/// The rows of a machine that is let in with a token, which is `after` afterwards.
+/// The rows for an admitted machine. `after` is the token's new state.
 fn joining(
     state: &DeclaredState,
-    ask: &JoinRequest,
+    request: &JoinRequest,
     (token, after): (&str, &JoinToken),
     replaces: Option<NodeId>,
 ) -> serde_json::Result<Vec<Change>> {
@@ -163,8 +163,8 @@ fn joining(
     let join_order = (state.meta.feature_level >= JOIN_ORDER_LEVEL).then_some(last + 1);
     Ok(vec![
         rows::put_token(token, after)?,
-        rows::put_member(&Member { join_order, ..ask.member.clone() })?,
-        rows::put_standing(ask.member.id, Some(&joining))?,
+        rows::put_member(&Member { join_order, ..request.member.clone() })?,
+        rows::put_standing(request.member.id, Some(&joining))?,
     ])
 }
 
@@ -176,18 +176,18 @@ fn leaving(node: NodeId, by: &str) -> serde_json::Result<Change> {
 impl Gatekeeper for Gate {
     fn admit(
         &self,
-        ask: JoinRequest,
+        request: JoinRequest,
         credential: Credential,
-        way: JoinConnection,
+        connection: JoinConnection,
     ) -> BoxFuture<'_, JoinResponse> {
         Box::pin(async move {
             let (id, hash) = match credential {
                 Credential::Token { id, secret } => (id, token_hash(secret.expose())),
                 Credential::Formation { hash } => (FORMATION_TOKEN_ID.to_owned(), hash),
             };
-            let (node, from) = (ask.member.id, way.from);
-            match self.decide(&ask, (&id, &hash), way).await {
-                Ok(Verdict::Again | Verdict::LetIn { .. }) => {
+            let (node, from) = (request.member.id, connection.from);
+            match self.decide(&request, (&id, &hash), connection).await {
+                Ok(Verdict::AlreadyAdmitted | Verdict::Admit { .. }) => {
                     tracing::info!(%node, %from, token = id, "a machine joins the cluster");
                     let members: Vec<Member> =
                         self.store.state().members.values().cloned().collect();
@@ -200,8 +200,8 @@ impl Gatekeeper for Gate {
                 Ok(Verdict::Wait(reason)) => JoinResponse::Wait { reason },
                 Ok(Verdict::Refuse(reason)) => {
                     tracing::warn!(%node, %from, reason, "a machine may not join");
-                    // Who it is, is only what it says: nobody's name stands for it.
-                    (self.refused)(joins(&ask, from, "", &reason));
+                    // The machine's identity is unverified, so the note has no actor.
+                    (self.refused)(join_note(&request, from, "", &reason));
                     JoinResponse::Refused { reason }
                 }
                 Err(error) => JoinResponse::Wait {

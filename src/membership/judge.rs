@@ -1,6 +1,6 @@
-//! Whether a machine that asks may join. Pure.
+//! Decides whether a machine may join. Pure.
 
-use super::Patience;
+use super::Timeouts;
 use std::{collections::BTreeMap, net::IpAddr, time::Duration};
 use watchkeep_model::{
     NodeId, UnixMs,
@@ -9,31 +9,29 @@ use watchkeep_model::{
 };
 use watchkeep_peer::join::JoinRequest;
 
-/// Everything it depends on.
 pub(super) struct Facts<'a> {
-    pub(super) ask: &'a JoinRequest,
+    pub(super) request: &'a JoinRequest,
     /// Where the connection comes from.
     pub(super) from: IpAddr,
-    /// Id of the token shown, and the hash of the secret.
+    /// Id of the presented token, and the hash of its secret.
     pub(super) shown: (&'a str, &'a str),
     pub(super) token: Option<&'a JoinToken>,
     pub(super) meta: &'a ClusterMeta,
     pub(super) members: &'a BTreeMap<NodeId, Member>,
     pub(super) standings: &'a BTreeMap<NodeId, Standing>,
     pub(super) now: UnixMs,
-    /// Since when a member has not been heard.
+    /// How long a member has been silent.
     pub(super) silent: &'a dyn Fn(NodeId) -> Duration,
-    pub(super) patience: Patience,
+    pub(super) timeouts: Timeouts,
 }
 
-/// What comes of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// Let in before, perhaps without having heard of it.
-    Again,
-    /// With the token as it is afterwards, the dead member whose place it takes, and one at its
-    /// place that never became a member.
-    LetIn {
+    /// Already admitted; the machine may have missed the response.
+    AlreadyAdmitted,
+    /// With the token's new state, the dead member that it replaces, and a node at the same address that never
+    /// finished joining.
+    Admit {
         token: JoinToken,
         replaces: Option<NodeId>,
         drops: Option<NodeId>,
@@ -47,68 +45,72 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
         Ok(token) => token,
         Err(reason) => return Verdict::Refuse(reason),
     };
-    identity(facts).or_else(|| entitled(facts, token)).unwrap_or_else(|| place(facts, token))
+    check_id(facts)
+        .or_else(|| check_eligibility(facts, token))
+        .unwrap_or_else(|| check_address(facts, token))
 }
 
-/// What its id already is.
-fn identity(facts: &Facts<'_>) -> Option<Verdict> {
-    let node = facts.ask.member.id;
-    let fresh = "move its data directory away, it then joins as a new node";
+/// The verdict if the node id is already known.
+fn check_id(facts: &Facts<'_>) -> Option<Verdict> {
+    let node = facts.request.member.id;
+    let advice = "move its data directory away, it then joins as a new node";
     match facts.standings.get(&node) {
-        Some(Standing::Joining { token, .. }) if token == facts.shown.0 => Some(Verdict::Again),
+        Some(Standing::Joining { token, .. }) if token == facts.shown.0 => {
+            Some(Verdict::AlreadyAdmitted)
+        }
         Some(Standing::Joining { .. }) => None,
         Some(Standing::Leaving { .. }) => {
-            Some(Verdict::Refuse(format!("node {node} is being removed: {fresh}")))
+            Some(Verdict::Refuse(format!("node {node} is being removed: {advice}")))
         }
         Some(Standing::Removed { at, by, .. }) => {
-            Some(Verdict::Refuse(format!("node {node} was removed by {by} at {at}: {fresh}")))
+            Some(Verdict::Refuse(format!("node {node} was removed by {by} at {at}: {advice}")))
         }
         None => facts.members.contains_key(&node).then(|| {
             Verdict::Refuse(format!(
-                "node {node} is a member, but this machine has lost what it knew of that: {fresh}"
+                "node {node} is a member, but this machine has lost what it knew of that: {advice}"
             ))
         }),
     }
 }
 
-/// Whether the token lets this machine in now.
-fn entitled(facts: &Facts<'_>, token: &JoinToken) -> Option<Verdict> {
-    let address = facts.ask.member.address;
+/// A refusal if the token or the binary's level does not allow joining now.
+fn check_eligibility(facts: &Facts<'_>, token: &JoinToken) -> Option<Verdict> {
+    let address = facts.request.member.address;
     if let Err(reason) = token.admits(facts.shown.0, facts.now, address, facts.from) {
         return Some(Verdict::Refuse(reason));
     }
-    if facts.ask.level < facts.meta.feature_level {
+    if facts.request.level < facts.meta.feature_level {
         return Some(Verdict::Refuse(format!(
             "its binary ({}) is too old for this cluster (feature level {}): install the version \
              that the members run",
-            facts.ask.version, facts.meta.feature_level
+            facts.request.version, facts.meta.feature_level
         )));
     }
     None
 }
 
-/// Whether its address is free, and what becomes of who was there.
-fn place(facts: &Facts<'_>, token: &JoinToken) -> Verdict {
-    let asking = &facts.ask.member;
-    let same_place = |member: &&Member| {
-        member.id != asking.id
-            && (member.address, member.ports.peer) == (asking.address, asking.ports.peer)
+/// Checks whether the address is free, and decides what happens to a member that has it.
+fn check_address(facts: &Facts<'_>, token: &JoinToken) -> Verdict {
+    let candidate = &facts.request.member;
+    let same_address = |member: &&Member| {
+        member.id != candidate.id
+            && (member.address, member.ports.peer) == (candidate.address, candidate.ports.peer)
     };
     let mut token = token.clone();
     token.uses_left = token.uses_left.map(|left| left.saturating_sub(1));
-    let Some(old) = facts.members.values().find(same_place) else {
-        return Verdict::LetIn { token, replaces: None, drops: None };
+    let Some(old) = facts.members.values().find(same_address) else {
+        return Verdict::Admit { token, replaces: None, drops: None };
     };
-    let who = format!("{} is the address of node {} ({})", asking.address, old.id, old.name);
+    let who = format!("{} is the address of node {} ({})", candidate.address, old.id, old.name);
     match facts.standings.get(&old.id) {
         Some(Standing::Joining { .. }) => {
-            Verdict::LetIn { token, replaces: None, drops: Some(old.id) }
+            Verdict::Admit { token, replaces: None, drops: Some(old.id) }
         }
         Some(Standing::Leaving { .. } | Standing::Removed { .. }) => {
             Verdict::Wait(format!("{who}, which is being removed"))
         }
         None => {
-            let (silent, dead) = ((facts.silent)(old.id), facts.patience.dead);
+            let (silent, dead) = ((facts.silent)(old.id), facts.timeouts.dead);
             if silent < dead {
                 return Verdict::Wait(format!(
                     "{who}, silent for {} s: it is replaced once it counts as dead, after {} s",
@@ -116,7 +118,7 @@ fn place(facts: &Facts<'_>, token: &JoinToken) -> Verdict {
                     dead.as_secs()
                 ));
             }
-            Verdict::LetIn { token, replaces: Some(old.id), drops: None }
+            Verdict::Admit { token, replaces: Some(old.id), drops: None }
         }
     }
 }

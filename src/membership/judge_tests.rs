@@ -18,8 +18,8 @@ fn member(id: u64, last: u8) -> Member {
 }
 
 /// Three members on 10.0.0.1 to .3; node 9 asks from 10.0.0.4 with a good token.
-struct Story {
-    ask: JoinRequest,
+struct Scenario {
+    request: JoinRequest,
     from: IpAddr,
     token: JoinToken,
     standings: BTreeMap<NodeId, Standing>,
@@ -28,10 +28,10 @@ struct Story {
     level: u32,
 }
 
-impl Story {
+impl Scenario {
     fn new() -> Self {
         Self {
-            ask: JoinRequest { member: member(9, 4), version: "1".into(), level: 1 },
+            request: JoinRequest { member: member(9, 4), version: "1".into(), level: 1 },
             from: [10, 0, 0, 4].into(),
             token: JoinToken {
                 role: NODE_ROLE.into(),
@@ -49,7 +49,7 @@ impl Story {
         }
     }
 
-    fn told(&self) -> Verdict {
+    fn verdict(&self) -> Verdict {
         let members = [member(1, 1), member(2, 2), member(3, 3)].map(|m| (m.id, m)).into();
         let meta = ClusterMeta {
             cluster_id: "c".into(),
@@ -59,7 +59,7 @@ impl Story {
             settled: None,
         };
         judge(&Facts {
-            ask: &self.ask,
+            request: &self.request,
             from: self.from,
             shown: ("k7", self.hash),
             token: Some(&self.token),
@@ -68,7 +68,7 @@ impl Story {
             standings: &self.standings,
             now: UnixMs(999),
             silent: &|_| Duration::from_secs(self.silent),
-            patience: Patience {
+            timeouts: Timeouts {
                 stable: Duration::from_secs(10),
                 dead: Duration::from_secs(60),
                 fresh: Duration::from_secs(3),
@@ -77,7 +77,7 @@ impl Story {
     }
 
     fn refusal(&self) -> String {
-        match self.told() {
+        match self.verdict() {
             Verdict::Refuse(reason) => reason,
             other => panic!("{other:?}"),
         }
@@ -86,105 +86,105 @@ impl Story {
 
 #[test]
 fn a_good_token_lets_in_and_is_used_once() {
-    let story = Story::new();
-    let Verdict::LetIn { token, replaces, drops } = story.told() else { panic!() };
+    let scenario = Scenario::new();
+    let Verdict::Admit { token, replaces, drops } = scenario.verdict() else { panic!() };
     assert_eq!((token.uses_left, replaces, drops), (Some(0), None, None));
 }
 
-type Spoil = fn(&mut Story);
+type Spoil = fn(&mut Scenario);
 
 #[test]
 fn every_bad_token_is_refused_with_what_to_do() {
     let cases: [(&str, Spoil); 6] = [
-        ("secret is wrong", |story| story.hash = "ab"),
-        ("is for role agent", |story| story.token.role = "agent".into()),
-        ("has expired", |story| story.token.expires = UnixMs(999)),
-        ("is used up", |story| story.token.uses_left = Some(0)),
-        ("is only for 10.0.0.7", |story| story.token.addresses = vec![[10, 0, 0, 7].into()]),
-        ("binary (1) is too old", |story| story.level = 2),
+        ("secret is wrong", |scenario| scenario.hash = "ab"),
+        ("is for role agent", |scenario| scenario.token.role = "agent".into()),
+        ("has expired", |scenario| scenario.token.expires = UnixMs(999)),
+        ("is used up", |scenario| scenario.token.uses_left = Some(0)),
+        ("is only for 10.0.0.7", |scenario| scenario.token.addresses = vec![[10, 0, 0, 7].into()]),
+        ("binary (1) is too old", |scenario| scenario.level = 2),
     ];
-    for (words, spoil) in cases {
-        let mut story = Story::new();
-        spoil(&mut story);
-        let reason = story.refusal();
-        assert!(reason.contains(words), "{reason}");
+    for (expected, spoil) in cases {
+        let mut scenario = Scenario::new();
+        spoil(&mut scenario);
+        let reason = scenario.refusal();
+        assert!(reason.contains(expected), "{reason}");
         let advice = reason.contains("token new --role node") || reason.contains("install");
         assert!(advice, "{reason}");
     }
 }
 
 #[test]
-fn who_was_let_in_and_did_not_hear_of_it_is_told_again_even_by_a_used_up_token() {
-    let mut story = Story::new();
-    (story.token.uses_left, story.token.expires) = (Some(0), UnixMs(5));
+fn an_admitted_node_can_retry_even_with_a_used_up_token() {
+    let mut scenario = Scenario::new();
+    (scenario.token.uses_left, scenario.token.expires) = (Some(0), UnixMs(5));
     let joining = |token: &str| Standing::Joining {
         since: UnixMs(1),
         token: token.to_owned(),
         replaces: None,
     };
-    story.standings.insert(NodeId(9), joining("k7"));
-    assert_eq!(story.told(), Verdict::Again);
-    story.standings.insert(NodeId(9), joining("other"));
-    assert!(story.refusal().contains("expired"), "another token must be good by itself");
-    story.hash = "ab";
-    assert!(story.refusal().contains("wrong"));
+    scenario.standings.insert(NodeId(9), joining("k7"));
+    assert_eq!(scenario.verdict(), Verdict::AlreadyAdmitted);
+    scenario.standings.insert(NodeId(9), joining("other"));
+    assert!(scenario.refusal().contains("expired"), "another token must be good by itself");
+    scenario.hash = "ab";
+    assert!(scenario.refusal().contains("wrong"));
 }
 
 #[test]
 fn a_removed_a_leaving_and_a_forgetful_id_never_come_back() {
-    let mut story = Story::new();
+    let mut scenario = Scenario::new();
     let removed = Standing::Removed { at: UnixMs(1), by: "ann".into(), name: "mon4".into() };
-    story.standings.insert(NodeId(9), removed);
-    assert!(story.refusal().contains("was removed by ann"));
+    scenario.standings.insert(NodeId(9), removed);
+    assert!(scenario.refusal().contains("was removed by ann"));
     let leaving = Standing::Leaving { since: UnixMs(1), by: "ann".into() };
-    story.standings.insert(NodeId(9), leaving);
-    assert!(story.refusal().contains("is being removed"));
-    story.standings.clear();
-    story.ask.member.id = NodeId(2);
-    assert!(story.refusal().contains("is a member"));
+    scenario.standings.insert(NodeId(9), leaving);
+    assert!(scenario.refusal().contains("is being removed"));
+    scenario.standings.clear();
+    scenario.request.member.id = NodeId(2);
+    assert!(scenario.refusal().contains("is a member"));
 }
 
 #[test]
 fn the_place_of_a_member_is_taken_only_once_that_counts_as_dead() {
-    let mut story = Story::new();
-    story.ask.member = member(9, 3);
-    story.silent = 14;
-    let Verdict::Wait(reason) = story.told() else { panic!() };
+    let mut scenario = Scenario::new();
+    scenario.request.member = member(9, 3);
+    scenario.silent = 14;
+    let Verdict::Wait(reason) = scenario.verdict() else { panic!() };
     assert!(reason.contains("silent for 14 s") && reason.contains("after 60 s"), "{reason}");
-    story.silent = 60;
-    let Verdict::LetIn { replaces, .. } = story.told() else { panic!() };
+    scenario.silent = 60;
+    let Verdict::Admit { replaces, .. } = scenario.verdict() else { panic!() };
     assert_eq!(replaces, Some(NodeId(3)));
-    story.ask.member.ports.peer = 18_421;
-    let Verdict::LetIn { replaces, .. } = story.told() else { panic!() };
+    scenario.request.member.ports.peer = 18_421;
+    let Verdict::Admit { replaces, .. } = scenario.verdict() else { panic!() };
     assert_eq!(replaces, None, "another port is another place");
 }
 
 #[test]
-fn one_that_never_came_to_vote_makes_room_at_once() {
-    let mut story = Story::new();
-    story.ask.member = member(9, 3);
+fn a_node_that_never_voted_is_dropped_at_once() {
+    let mut scenario = Scenario::new();
+    scenario.request.member = member(9, 3);
     let joining = Standing::Joining { since: UnixMs(1), token: "x".into(), replaces: None };
-    story.standings.insert(NodeId(3), joining);
-    let Verdict::LetIn { replaces, drops, .. } = story.told() else { panic!() };
+    scenario.standings.insert(NodeId(3), joining);
+    let Verdict::Admit { replaces, drops, .. } = scenario.verdict() else { panic!() };
     assert_eq!((replaces, drops), (None, Some(NodeId(3))));
     let leaving = Standing::Leaving { since: UnixMs(1), by: "ann".into() };
-    story.standings.insert(NodeId(3), leaving);
-    assert!(matches!(story.told(), Verdict::Wait(_)));
+    scenario.standings.insert(NodeId(3), leaving);
+    assert!(matches!(scenario.verdict(), Verdict::Wait(_)));
 }
 
 #[test]
-fn a_list_of_addresses_binds_who_connects_and_not_only_what_they_say() {
-    let mut story = Story::new();
-    story.token.addresses = vec![[10, 0, 0, 4].into()];
-    assert!(matches!(story.told(), Verdict::LetIn { .. }));
-    story.from = "::ffff:10.0.0.4".parse().unwrap();
-    assert!(matches!(story.told(), Verdict::LetIn { .. }));
-    // It says that it is 10.0.0.4.
-    story.from = [10, 0, 0, 66].into();
-    assert!(story.refusal().contains("connects from 10.0.0.66"));
-    // Nodes of one machine.
-    story.from = [127, 0, 0, 1].into();
-    assert!(matches!(story.told(), Verdict::LetIn { .. }));
-    (story.from, story.token.addresses) = ([10, 0, 0, 66].into(), Vec::new());
-    assert!(matches!(story.told(), Verdict::LetIn { .. }), "without a list from anywhere");
+fn an_address_list_applies_to_the_connection_and_the_claimed_address() {
+    let mut scenario = Scenario::new();
+    scenario.token.addresses = vec![[10, 0, 0, 4].into()];
+    assert!(matches!(scenario.verdict(), Verdict::Admit { .. }));
+    scenario.from = "::ffff:10.0.0.4".parse().unwrap();
+    assert!(matches!(scenario.verdict(), Verdict::Admit { .. }));
+    // It claims to be 10.0.0.4.
+    scenario.from = [10, 0, 0, 66].into();
+    assert!(scenario.refusal().contains("connects from 10.0.0.66"));
+    // Several nodes on one machine.
+    scenario.from = [127, 0, 0, 1].into();
+    assert!(matches!(scenario.verdict(), Verdict::Admit { .. }));
+    (scenario.from, scenario.token.addresses) = ([10, 0, 0, 66].into(), Vec::new());
+    assert!(matches!(scenario.verdict(), Verdict::Admit { .. }), "without a list from anywhere");
 }

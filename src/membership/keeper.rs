@@ -1,7 +1,7 @@
-//! Makes Raft's membership follow the rows, while this node leads: look, decide, do, again.
+//! On the leader, reconciles Raft's membership with the rows.
 
 use super::{
-    Patience, command,
+    Timeouts, command,
     decide::{LeaderView, Step, decide},
     rows,
 };
@@ -19,20 +19,19 @@ use watchkeep_model::{
 use watchkeep_store::{Progress, Store, command::Change};
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_millis(500);
-/// A learner at most so many entries behind is up to date: under load it is never at zero.
-const UP_TO_DATE: u64 = 1000;
+const INTERVAL: Duration = Duration::from_millis(500);
+/// A learner at most this many entries behind is up to date: under load the lag never reaches zero.
+const MAX_LAG: u64 = 1000;
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// A task of the leader.
 pub struct Keeper {
     store: Store,
     me: NodeId,
-    patience: Patience,
-    /// Since when a member has answered in time and been up to date without a break.
+    timeouts: Timeouts,
+    /// Since when each member has been continuously responsive and up to date.
     healthy: BTreeMap<NodeId, Instant>,
-    leading: Option<Instant>,
+    leader_since: Option<Instant>,
 }
 
 impl Task for Keeper {
@@ -40,7 +39,7 @@ impl Task for Keeper {
     const STARTS_AT_ONCE: bool = true;
 
     async fn wait(&mut self, _: &mut ()) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
@@ -50,21 +49,20 @@ impl Task for Keeper {
 
     async fn stop(&mut self, _: ()) {
         self.healthy.clear();
-        self.leading = None;
+        self.leader_since = None;
     }
 }
 
 impl Keeper {
-    /// For this node.
     #[must_use]
-    pub fn new(store: Store, me: NodeId, patience: Patience) -> Self {
-        Self { store, me, patience, healthy: BTreeMap::new(), leading: None }
+    pub fn new(store: Store, me: NodeId, timeouts: Timeouts) -> Self {
+        Self { store, me, timeouts, healthy: BTreeMap::new(), leader_since: None }
     }
 
     async fn advance(&mut self) -> anyhow::Result<()> {
         let Some(progress) = self.store.progress() else { return Ok(()) };
-        let leading = *self.leading.get_or_insert_with(Instant::now);
-        self.note(&progress);
+        let leader_since = *self.leader_since.get_or_insert_with(Instant::now);
+        self.update_health(&progress);
         let standings = rows::standings(&self.store)?;
         let raft = self.store.membership();
         let settled = |standing: &Standing| matches!(standing, Standing::Removed { .. });
@@ -74,23 +72,23 @@ impl Keeper {
         let state = self.store.state();
         let silent = |node: NodeId| {
             let heard = progress.get(&node).and_then(|progress| progress.silent);
-            heard.unwrap_or_else(|| leading.elapsed())
+            heard.unwrap_or_else(|| leader_since.elapsed())
         };
         let fresh = |(node, progress): (&NodeId, &Progress)| {
-            progress.silent.is_some_and(|silent| silent < self.patience.fresh).then_some(*node)
+            progress.silent.is_some_and(|silent| silent < self.timeouts.fresh).then_some(*node)
         };
-        let answering = progress.iter().filter_map(fresh).chain([self.me]).collect();
-        let stable = |(_, since): &(&NodeId, &Instant)| since.elapsed() >= self.patience.stable;
+        let responding = progress.iter().filter_map(fresh).chain([self.me]).collect();
+        let stable = |(_, since): &(&NodeId, &Instant)| since.elapsed() >= self.timeouts.stable;
         let fit = self.healthy.iter().filter(stable).map(|(node, _)| *node).collect();
         let step = decide(&LeaderView {
             me: self.me,
             raft: &raft,
             members: &state.members,
             standings: &standings,
-            answering: &answering,
+            responding: &responding,
             fit: &fit,
             silent: &silent,
-            dead: self.patience.dead,
+            dead: self.timeouts.dead,
         });
         let Some(step) = step else { return Ok(()) };
         tracing::info!(?step, "membership");
@@ -115,14 +113,13 @@ impl Keeper {
         Ok(())
     }
 
-    /// Keeps since when everybody is healthy.
-    fn note(&mut self, progress: &BTreeMap<NodeId, Progress>) {
-        let fresh = self.patience.fresh;
+    fn update_health(&mut self, progress: &BTreeMap<NodeId, Progress>) {
+        let fresh = self.timeouts.fresh;
         let healthy: BTreeSet<NodeId> = progress
             .iter()
             .filter(|(_, progress)| {
                 progress.silent.is_some_and(|silent| silent < fresh)
-                    && progress.behind.is_some_and(|behind| behind <= UP_TO_DATE)
+                    && progress.behind.is_some_and(|behind| behind <= MAX_LAG)
             })
             .map(|(node, _)| *node)
             .collect();
@@ -132,15 +129,15 @@ impl Keeper {
         }
     }
 
-    /// Writes, if `node` still stands where it stood when that was decided.
+    /// Writes only if the standing of `node` is still `expected`.
     async fn write(
         &self,
         changes: Vec<Change>,
         node: NodeId,
-        stood: Option<&Standing>,
+        expected: Option<&Standing>,
     ) -> anyhow::Result<()> {
         let unchanged = rows::standing_unchanged(&self.store, node)?;
-        if rows::standing(&self.store, node)?.as_ref() != stood {
+        if rows::standing(&self.store, node)?.as_ref() != expected {
             return Ok(());
         }
         let (actor, why) = (format!("node/{}", self.me), "membership".to_owned());
@@ -149,13 +146,13 @@ impl Keeper {
     }
 }
 
-/// The member is gone, and its id with it.
+/// Removes the member and retires its id.
 fn forget(state: &DeclaredState, node: NodeId, by: String) -> serde_json::Result<Vec<Change>> {
     let name = state.members.get(&node).map(|member| member.name.clone()).unwrap_or_default();
     let at = UnixMs(now_unix_ms());
-    let gone =
+    let note =
         Note::done(at, by.clone(), Verb::MemberRemove).about(format!("node/{node} ({name})"));
-    let gone = Note { why: "out of the cluster".into(), ..gone };
+    let note = Note { why: "out of the cluster".into(), ..note };
     let removed = Standing::Removed { at, by, name };
-    Ok(vec![(&gone).into(), rows::delete_member(node), rows::put_standing(node, Some(&removed))?])
+    Ok(vec![(&note).into(), rows::delete_member(node), rows::put_standing(node, Some(&removed))?])
 }

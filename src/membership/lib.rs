@@ -1,4 +1,4 @@
-//! Who belongs to the cluster: letting machines in, making them vote, taking them out.
+//! Cluster membership: admitting machines, promoting them to voters and removing them.
 //!
 //! ```text
 //! machine with a token ─► gate (any member): rows member + `joining` ─┐
@@ -7,10 +7,9 @@
 //!   keeper (on the leader): decide (pure) ─► learner ─► voter ─► settled · out ─► `removed`
 //! ```
 //!
-//! Invariants: Raft's membership follows the rows, one step at a time, each step harmless when
-//! repeated, so that a leader may die between any two of them and the next one goes on. A node
-//! votes only after it has been healthy for a while; nobody is taken out by silence alone, but by
-//! an operator or by a new machine at the same address with a token. A removed id stays removed.
+//! Invariants: Raft's membership follows the rows one idempotent step at a time, so a new leader can continue after
+//! any step. A node votes only after it has been healthy for a while. Silence alone never removes a node: that takes
+//! an operator, or a new machine with a token at the same address. A removed id stays removed.
 //!
 //! Used by `app`, which gives it the store and opens the ports, and by `web`, which reads and
 //! writes the rows.
@@ -30,18 +29,18 @@ use watchkeep_store::{
     command::{Change, Command, Precondition},
 };
 
-/// How patient membership is.
+/// Timeouts for membership changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Patience {
-    /// A learner must have been healthy for so long before it votes.
+pub struct Timeouts {
+    /// How long a learner must be healthy before it votes.
     pub stable: Duration,
-    /// A member that was silent for so long counts as dead for one that takes its place.
+    /// How long a member must be silent before another machine may replace it.
     pub dead: Duration,
-    /// An answer not older than this counts as one of now.
+    /// A member that responded within this time counts as responding.
     pub fresh: Duration,
 }
 
-impl From<Profile> for Patience {
+impl From<Profile> for Timeouts {
     fn from(profile: Profile) -> Self {
         let seconds = Duration::from_secs;
         match profile {
@@ -51,10 +50,7 @@ impl From<Profile> for Patience {
     }
 }
 
-/// A write about who belongs here, of now.
-///
-/// # Errors
-/// The system gave no randomness.
+/// A membership write, stamped with the current time. Fails if the system provides no randomness.
 pub fn command(
     actor: String,
     why: String,

@@ -29,7 +29,7 @@ pub const SILENT: Duration = Duration::from_secs(10);
 const WITHOUT_PARTNER: Duration = Duration::from_secs(30);
 /// Earlier releases follow `gone`, but would never clear it.
 const LEVEL: u32 = 5;
-const LOOK: Duration = Duration::from_secs(2);
+const INTERVAL: Duration = Duration::from_secs(2);
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// For how long a node has not been heard.
@@ -88,7 +88,7 @@ impl Task for Relocation {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {

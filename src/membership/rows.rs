@@ -1,5 +1,5 @@
-//! Rows that say who may join, who joins, leaves or was removed. Judged by whoever writes them,
-//! each write guarded by what it was judged on.
+//! Rows for join tokens and for nodes that are joining, leaving or removed. The writer validates each change and
+//! guards it with preconditions on what it read.
 
 use bytes::Bytes;
 use std::collections::BTreeMap;
@@ -13,19 +13,16 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Rows read at once; more machines than that never come and go.
-const MOST: usize = 10_000;
+/// Effectively unlimited.
+const MAX_ROWS: usize = 10_000;
 
 fn row_key(node: NodeId) -> Bytes {
     node.to_string().into()
 }
 
-/// Where every node stands that is no settled member, by id.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The standing of every node that is not a full member.
 pub fn standings(store: &Store) -> Result<BTreeMap<NodeId, Standing>, StoreError> {
-    let rows = store.rows(Space::Standing, b"", MOST)?.into_iter();
+    let rows = store.rows(Space::Standing, b"", MAX_ROWS)?.into_iter();
     let parse = |key: &[u8], row: &[u8]| {
         let node = str::from_utf8(key).ok()?.parse().ok()?;
         Some((node, serde_json::from_slice(row).ok()?))
@@ -33,19 +30,12 @@ pub fn standings(store: &Store) -> Result<BTreeMap<NodeId, Standing>, StoreError
     Ok(rows.filter_map(|(key, _, row)| parse(&key, &row)).collect())
 }
 
-/// Where one node stands.
-///
-/// # Errors
-/// [`StoreError::Storage`].
 pub fn standing(store: &Store, node: NodeId) -> Result<Option<Standing>, StoreError> {
     let row = store.row(Space::Standing, &row_key(node))?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }
 
-/// The change that says where a node stands; `None` = it is settled.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The change that stores a node's standing; `None` = it is a full member.
 pub fn put_standing(node: NodeId, standing: Option<&Standing>) -> serde_json::Result<Change> {
     Ok(match standing {
         Some(standing) => {
@@ -56,57 +46,41 @@ pub fn put_standing(node: NodeId, standing: Option<&Standing>) -> serde_json::Re
     })
 }
 
-/// The condition that nobody has written where `node` stands since this store's state.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// A precondition that the standing of `node` has not changed since now.
 pub fn standing_unchanged(store: &Store, node: NodeId) -> Result<Precondition, StoreError> {
     let revision = store.row(Space::Standing, &row_key(node))?.map(|(revision, _)| revision);
     Ok(Precondition::Row(Space::Standing, row_key(node), revision))
 }
 
-/// The change that makes a member known, with its address.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The change that stores a member and its address.
 pub fn put_member(member: &Member) -> serde_json::Result<Change> {
     let value = serde_json::to_vec(member)?;
     Ok(Change::PutRow(Space::Member, row_key(member.id), value.into()))
 }
 
-/// The change that makes the others forget a member.
 #[must_use]
 pub fn delete_member(node: NodeId) -> Change {
     Change::DeleteRow(Space::Member, row_key(node))
 }
 
-/// All join tokens by id, those that are used up or past included.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// All join tokens by id, including used-up and expired ones.
 pub fn tokens(store: &Store) -> Result<Vec<(String, JoinToken)>, StoreError> {
-    let rows = store.rows(Space::JoinToken, b"", MOST)?.into_iter();
+    let rows = store.rows(Space::JoinToken, b"", MAX_ROWS)?.into_iter();
     let parse = |key: &[u8], row: &[u8]| {
         Some((str::from_utf8(key).ok()?.to_owned(), serde_json::from_slice(row).ok()?))
     };
     Ok(rows.filter_map(|(key, _, row)| parse(&key, &row)).collect())
 }
 
-/// One join token, with the condition that it is still the same.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// One join token, and a precondition that it is unchanged.
 pub fn token(store: &Store, id: &str) -> Result<Option<(Precondition, JoinToken)>, StoreError> {
     let key = Bytes::copy_from_slice(id.as_bytes());
     let Some((revision, row)) = store.row(Space::JoinToken, &key)? else { return Ok(None) };
-    let same = Precondition::Row(Space::JoinToken, key, Some(revision));
-    Ok(serde_json::from_slice(&row).ok().map(|token| (same, token)))
+    let unchanged = Precondition::Row(Space::JoinToken, key, Some(revision));
+    Ok(serde_json::from_slice(&row).ok().map(|token| (unchanged, token)))
 }
 
-/// The change that keeps a join token.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The change that stores a join token.
 pub fn put_token(id: &str, token: &JoinToken) -> serde_json::Result<Change> {
     let key = Bytes::copy_from_slice(id.as_bytes());
     Ok(Change::PutRow(Space::JoinToken, key, serde_json::to_vec(token)?.into()))

@@ -14,7 +14,7 @@ use std::{
 };
 use tempfile::TempDir;
 use watchkeep_demo::api::Api;
-use watchkeep_membership::Patience;
+use watchkeep_membership::Timeouts;
 use watchkeep_store::Profile;
 
 /// Data of the node whose disk runs full: enough for its files, soon filled.
@@ -40,7 +40,7 @@ pub struct Cluster {
     pub ended: Mutex<Vec<String>>,
     pub n_excused_ends: Mutex<u32>,
     /// How soon members count as dead or healthy.
-    pub patience: Patience,
+    pub patience: Timeouts,
     /// Id of a member that was told to go, or lost its disk, until its machine is a voter again.
     pub swapping: Mutex<Option<String>>,
     /// Faults to come, in this order.

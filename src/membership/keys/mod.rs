@@ -25,9 +25,6 @@ const REQUEST: &[u8] = b"keys/request";
 const STAGE: &str = "keys";
 
 /// The stored keys; `row` reads the cluster space.
-///
-/// # Errors
-/// A row is missing or damaged.
 pub fn from_rows(row: impl Fn(&str) -> anyhow::Result<Option<Bytes>>) -> anyhow::Result<Keys> {
     let text = |key: &str| {
         let row = row(key)?.ok_or_else(|| anyhow::anyhow!("there is no cluster row {key}"))?;
@@ -41,10 +38,7 @@ pub fn from_rows(row: impl Fn(&str) -> anyhow::Result<Option<Bytes>>) -> anyhow:
     })
 }
 
-/// The changes that store them.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The changes that store the keys.
 pub fn put(keys: &Keys) -> serde_json::Result<[Change; 3]> {
     let row = |key: &'static str, value: Vec<u8>| {
         Change::PutRow(Space::Cluster, key.into(), value.into())
@@ -78,16 +72,11 @@ pub const fn request() -> Change {
     Change::PutRow(Space::Cluster, Bytes::from_static(REQUEST), Bytes::new())
 }
 
-/// # Errors
-/// [`StoreError::Storage`].
 pub fn is_requested(store: &Store) -> Result<bool, StoreError> {
     Ok(store.row(Space::Cluster, REQUEST)?.is_some())
 }
 
-/// The nodes and programs that have not taken the present step, in words.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// Describes the nodes and components that have not completed the current step.
 pub fn awaited(
     store: &Store,
     replacement: &Replacement,
@@ -95,8 +84,10 @@ pub fn awaited(
 ) -> Result<Vec<String>, StoreError> {
     let mut awaited = Vec::new();
     for member in store.state().members.values() {
-        let taken = taken(store, member.id)?.filter(|(_, step)| *step >= replacement.step);
-        let Some(((since, _), status)) = taken.zip(statuses.iter().find(|it| it.id == member.id))
+        let completed_step =
+            completed_step(store, member.id)?.filter(|(_, step)| *step >= replacement.step);
+        let Some(((since, _), status)) =
+            completed_step.zip(statuses.iter().find(|it| it.id == member.id))
         else {
             awaited.push(format!("node {}", member.name));
             continue;
@@ -112,7 +103,7 @@ fn node_row(node: NodeId) -> Bytes {
     format!("keys/node/{node}").into()
 }
 
-fn taken(store: &Store, node: NodeId) -> Result<Option<(Revision, u64)>, StoreError> {
+fn completed_step(store: &Store, node: NodeId) -> Result<Option<(Revision, u64)>, StoreError> {
     let row = store.row(Space::Cluster, &node_row(node))?;
     Ok(row.and_then(|(revision, step)| Some((revision, serde_json::from_slice(&step).ok()?))))
 }

@@ -1,6 +1,6 @@
 //! Every node takes the stored step of a replacement, and the leader writes the next one.
 
-use super::{REQUEST, STAGE, awaited, is_requested, node_row, put, stored, taken};
+use super::{REQUEST, STAGE, awaited, completed_step, is_requested, node_row, put, stored};
 use crate::command;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -28,16 +28,17 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// The one method: a member gets the data keys. They never pass through the store, where the old key would open them.
+/// The only RPC method, by which a member gets the data keys. They never pass through the store, where the old key
+/// could decrypt them.
 pub const METHODS: &str = "keys/get";
-const EVERY: Duration = Duration::from_secs(1);
+const INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
 const BATCH: usize = 100;
 
 /// The latest status of each node.
 pub type Statuses = Arc<dyn Fn() -> Vec<NodeStatus> + Send + Sync>;
 
-/// A space with sealed values, and what gives a row of it (by key and value) under the new key; `None` = as it is.
+/// A space with sealed values, and a function that reseals a row (key, value) under the new key; `None` = unchanged.
 pub type Resealer = (Space, fn(&DataKey, &[u8], &[u8]) -> Result<Option<Bytes>, KeyError>);
 
 /// Runs on every node. Cheap to clone.
@@ -49,9 +50,9 @@ pub struct Replacer {
     pub dir: NodeDir,
     pub key_file: KeyFile,
     pub data_key: DataKey,
-    /// Set here.
+    /// Updated by this task.
     pub current: watch::Sender<Arc<Current>>,
-    /// The step whose certificates this node shows, and has given to its programs.
+    /// The step whose certificates this node presents and has given to its components.
     pub shown: watch::Receiver<u64>,
     /// Makes this node report its programs as of the present index, without waiting for its timer.
     pub wake_reconciler: Arc<dyn Fn() + Send + Sync>,
@@ -69,7 +70,7 @@ impl Task for Replacer {
     type State = Option<(u64, Instant)>;
 
     async fn wait(&mut self, _: &mut Option<(u64, Instant)>) {
-        sleep(EVERY).await;
+        sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, complete: &mut Option<(u64, Instant)>) -> RoundResult {
@@ -119,10 +120,10 @@ impl Replacer {
 
     async fn begin(&self, revision: Option<Revision>, keys: &Keys) -> anyhow::Result<()> {
         let (new_key, current) = (DataKey::mint()?, self.current.borrow().clone());
-        self.learn(new_key.clone()).await?;
+        self.add_key(new_key.clone()).await?;
         let next = keys.begin(&current.authority, &new_key, now())?;
-        let served = Change::DeleteRow(Space::Cluster, Bytes::from_static(REQUEST));
-        self.write_stage(revision, &next, Some(served)).await
+        let clear_request = Change::DeleteRow(Space::Cluster, Bytes::from_static(REQUEST));
+        self.write_stage(revision, &next, Some(clear_request)).await
     }
 
     async fn follow(&self, keys: &Keys) -> anyhow::Result<()> {
@@ -137,7 +138,10 @@ impl Replacer {
             self.current.send_replace(Arc::new(next.await??));
         }
         let is_shown = keys.replacement.stage != Stage::Done && *self.shown.borrow() == step;
-        if is_shown && taken(&self.store, me)?.is_none_or(|(_, taken)| taken < step) {
+        if is_shown
+            && completed_step(&self.store, me)?
+                .is_none_or(|(_, completed_step)| completed_step < step)
+        {
             let row = Change::PutRow(Space::Cluster, node_row(me), step.to_string().into());
             self.write(Vec::new(), vec![row]).await?;
             (self.wake_reconciler)();
@@ -153,7 +157,7 @@ impl Replacer {
             let text = Secret::new(String::from_utf8(response.unwrap_or_default().to_vec())?);
             let theirs = DataKey::from_base64(text.expose());
             if let Some(theirs) = theirs.filter(|it| keys.open(&self.cluster_id(), it).is_ok()) {
-                return self.learn(theirs).await;
+                return self.add_key(theirs).await;
             }
         }
         anyhow::bail!(
@@ -161,7 +165,7 @@ impl Replacer {
         )
     }
 
-    async fn learn(&self, more: DataKey) -> anyhow::Result<()> {
+    async fn add_key(&self, more: DataKey) -> anyhow::Result<()> {
         let own = self.clone();
         Ok(spawn_blocking(move || own.key_file.extend(&own.cluster_id(), &own.data_key, &more))
             .await??)

@@ -3,7 +3,7 @@
 use super::super::link::Quality;
 use serde::Serialize;
 use std::time::Duration;
-use watchkeep_membership::Patience;
+use watchkeep_membership::Timeouts;
 
 /// A way to go wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -100,7 +100,7 @@ impl Kind {
 
     /// Until all is as it was, where that is more than an election: a run does not begin what it
     /// has no time for.
-    pub fn takes(self, patience: &Patience) -> Duration {
+    pub fn takes(self, patience: &Timeouts) -> Duration {
         match self {
             Self::SwapMember => patience.stable + Duration::from_secs(5),
             Self::LoseDisk => patience.dead + patience.stable + Duration::from_secs(10),
