@@ -98,8 +98,8 @@ impl AgentSettings {
                 nodes,
                 files: Files::new(&data.path, "agent"),
                 data_dir: data.path.clone(),
-                go_on_as: Box::new(move |program, said| {
-                    successor.go_on_as(program, said.takes(&port.borrow()));
+                exec_into: Box::new(move |program, said| {
+                    successor.exec_into(program, said.takes(&port.borrow()));
                 }),
                 own: None,
                 refused: None,

@@ -193,7 +193,7 @@ where
         program(asked.clone()).await?;
         // Here, since signals are heard as long as this runs.
         match asked.successor() {
-            Some(successor) => Err(go_on_as(&successor)),
+            Some(successor) => Err(exec_into(&successor)),
             None => Ok(()),
         }
     });
@@ -206,10 +206,10 @@ where
 
 /// Returns only when this process can neither go on as that program nor begin anew as itself, which then
 /// finds out what became of the upgrade.
-fn go_on_as(Successor { program, ports }: &Successor) -> anyhow::Error {
-    let error = successor::go_on_as(program, ports);
+fn exec_into(Successor { program, ports }: &Successor) -> anyhow::Error {
+    let error = successor::exec_into(program, ports);
     tracing::error!(%error, program = %program.display(), "cannot go on as the new binary");
-    successor::go_on_as(Path::new(OWN), ports).into()
+    successor::exec_into(Path::new(OWN), ports).into()
 }
 
 /// A large request leaves holes in the heaps; they go back soon after.

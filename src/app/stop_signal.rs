@@ -58,7 +58,7 @@ impl StopSignal {
     }
 
     /// Ends the node alone; its process then goes on as `program`, which finds `ports` open.
-    pub fn go_on_as(&self, program: PathBuf, ports: PersistentListeners) {
+    pub fn exec_into(&self, program: PathBuf, ports: PersistentListeners) {
         // The first one counts.
         let _ = self.successor.set(Successor { program, ports });
         self.to_end.cancel();
@@ -133,7 +133,7 @@ mod tests {
         let asked = StopSignal::default();
         let program = |asked: &StopSignal| asked.successor().map(|next| next.program);
         assert_eq!(program(&asked), None);
-        asked.go_on_as("/new".into(), PersistentListeners::default());
+        asked.exec_into("/new".into(), PersistentListeners::default());
         assert!(asked.to_end.is_cancelled() && !asked.programs_end());
         assert_eq!(program(&asked), Some("/new".into()));
         asked.stop();

@@ -130,7 +130,7 @@ pub async fn reap(pid: u32) {
 /// Execs `program` with this process's arguments and environment, keeping `ports` open. Returns only
 /// on failure. Then signal handlers are reset and standard input is replaced, but nothing else has changed.
 #[must_use]
-pub fn go_on_as(program: &Path, ports: &PersistentListeners) -> io::Error {
+pub fn exec_into(program: &Path, ports: &PersistentListeners) -> io::Error {
     let mut args = env::args_os();
     let mut command = inheriting(program);
     if let Some(name) = args.next() {

@@ -1,4 +1,4 @@
-//! Goes on with the plan while this node leads: look, decide, write down, again.
+//! On the leader, advances the upgrade plan.
 
 use super::{
     decide::{Step, UpgradeView, Wait, decide},
@@ -18,16 +18,12 @@ use watchkeep_peer::cluster::Cluster;
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_millis(500);
+const INTERVAL: Duration = Duration::from_millis(500);
 const DEADLINE: Duration = Duration::from_secs(5);
 /// Longest reason in the audit, in characters.
-const WHY_MAX: usize = 1_000;
+const MAX_REASON_CHARS: usize = 1_000;
 
-/// The next step of `plan`, as this node sees the others.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The next step of `plan`, based on this node's view of the cluster.
 pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, StoreError> {
     let (state, raft) = (store.state(), store.raft().borrow().clone());
     let (reports, seen) = (rows::reports(store, &plan.id)?, cluster.nodes());
@@ -41,7 +37,7 @@ pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, S
     }))
 }
 
-/// What the leader waits for. Another leader begins to count anew.
+/// What the leader waits for. A new leader restarts the timer.
 pub struct Waiting {
     plan: String,
     wait: Wait,
@@ -50,9 +46,7 @@ pub struct Waiting {
 
 /// A task of the leader.
 pub struct Conductor {
-    /// Where plan and reports are.
     pub store: Store,
-    /// What the nodes say of themselves.
     pub cluster: Arc<dyn Cluster>,
 }
 
@@ -60,7 +54,7 @@ impl Task for Conductor {
     type State = Option<Waiting>;
 
     async fn wait(&mut self, _: &mut Option<Waiting>) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, waiting: &mut Option<Waiting>) -> RoundResult {
@@ -69,8 +63,8 @@ impl Task for Conductor {
 }
 
 impl Conductor {
-    /// The same step, or the end where it has been the same wait for too long.
-    fn limited(&self, step: Step, plan: &Plan, waiting: &mut Option<Waiting>) -> Step {
+    /// Turns a wait that has lasted too long into a failure; returns other steps unchanged.
+    fn with_timeout(&self, step: Step, plan: &Plan, waiting: &mut Option<Waiting>) -> Step {
         let earlier = waiting.take();
         let Step::Wait(wait) = &step else { return step };
         let earlier = earlier.filter(|it| it.plan == plan.id && it.wait == *wait);
@@ -82,33 +76,34 @@ impl Conductor {
             .map_or(step.clone(), |why| Step::End(Err(why)))
     }
 
-    /// One step. What another leader has written meanwhile stays.
+    /// Takes one step, without overwriting what another leader has written in the meantime.
     async fn advance(&self, waiting: &mut Option<Waiting>) -> anyhow::Result<()> {
-        let (same, plan) = rows::plan(&self.store)?;
+        let (unchanged, plan) = rows::plan(&self.store)?;
         let Some(mut plan) = plan.filter(|plan| plan.end.is_none()) else { return Ok(()) };
         let (at, version) = (UnixMs(now_unix_ms()), plan.to.version.clone());
-        let mut said = None;
-        match self.limited(next(&self.store, &*self.cluster, &plan)?, &plan, waiting) {
+        let mut audit_note = None;
+        match self.with_timeout(next(&self.store, &*self.cluster, &plan)?, &plan, waiting) {
             Step::Wait(_) => return Ok(()),
             Step::Turn(turn) => plan.turn = turn,
             Step::End(outcome) => {
                 let done = outcome.is_ok();
-                let why: String = outcome.err().unwrap_or_default().chars().take(WHY_MAX).collect();
+                let why: String =
+                    outcome.err().unwrap_or_default().chars().take(MAX_REASON_CHARS).collect();
                 let note = Note::done(at, "system", Verb::Upgrade).about(format!("to {version}"));
-                let words = match (done, plan.rehearsal) {
+                let summary = match (done, plan.rehearsal) {
                     (true, true) => "it can run on every node".to_owned(),
                     (true, false) => "it runs on every node".to_owned(),
                     (false, _) => format!("stopped: {why}"),
                 };
-                said = Some(Note { why: words, ..note });
+                audit_note = Some(Note { why: summary, ..note });
                 plan.end = Some(PlanOutcome { at, done, why });
             }
         }
         tracing::info!(version, turn = ?plan.turn, end = ?plan.end, "upgrade");
         let mut changes = vec![rows::put_plan(&plan)?];
-        changes.extend(said.as_ref().map(Into::into));
+        changes.extend(audit_note.as_ref().map(Into::into));
         let why = format!("upgrade to {version}");
-        let write = command("system".to_owned(), why, vec![same], changes)?;
+        let write = command("system".to_owned(), why, vec![unchanged], changes)?;
         self.store.write(write, DEADLINE).await?;
         Ok(())
     }
@@ -132,7 +127,7 @@ mod tests {
 
     const ME: NodeId = NodeId(1);
 
-    /// One node without programs, which was heard just now.
+    /// A single responding node without components.
     struct Alone(tokio::sync::watch::Sender<u64>);
 
     impl Cluster for Alone {
@@ -170,7 +165,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn any_leader_goes_on_from_the_rows_alone() {
+    async fn any_leader_continues_from_the_rows_alone() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
         let put = async |changes| {
@@ -183,7 +178,7 @@ mod tests {
             rows::put_plan(&a_plan("a")).unwrap(),
         ])
         .await;
-        // Each round is that of another leader, which knows nothing else.
+        // Each round simulates a new leader with no memory.
         let round = async || {
             let cluster = Arc::new(Alone(tokio::sync::watch::Sender::new(0)));
             Conductor { store: store.clone(), cluster }.round(&mut None).await.unwrap();
@@ -197,7 +192,7 @@ mod tests {
             let since = Instant::now().checked_sub(Duration::from_mins(minutes));
             let mut waiting =
                 since.map(|since| Waiting { plan: plan.into(), wait: wait.clone(), since });
-            conductor.limited(Step::Wait(wait.clone()), &a_plan("a"), &mut waiting)
+            conductor.with_timeout(Step::Wait(wait.clone()), &a_plan("a"), &mut waiting)
         };
         assert_eq!(
             [after(14, "a"), after(15, "earlier")],

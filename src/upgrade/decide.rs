@@ -1,4 +1,4 @@
-//! The next step of an upgrade, for the leader to do and for everybody to see. Pure.
+//! Picks the next step of an upgrade, which the leader takes and every node can display. Pure.
 
 use super::rows::{Plan, Report, State};
 use std::{collections::BTreeMap, time::Duration};
@@ -9,64 +9,55 @@ use watchkeep_model::{
 };
 use watchkeep_peer::cluster::ObservedNode;
 
-/// A node that has said nothing for so long is not there.
+/// A node whose status is older than this counts as not responding.
 const FRESH_MS: u64 = 10_000;
-/// A program that is down for longer is not waited for: it was not the upgrade that ended it.
+/// A component that has been down for longer is not waited for: the upgrade did not stop it.
 const DOWN_MS: u64 = 3 * 60 * 1000;
 
-/// What is known.
 pub struct UpgradeView<'a> {
     /// Not ended.
     pub plan: &'a Plan,
-    /// Of this plan.
+    /// Reports for this plan.
     pub reports: &'a BTreeMap<NodeId, Report>,
-    /// Who is to have it.
     pub members: &'a BTreeMap<NodeId, Member>,
-    /// Who votes.
     pub voters: &'a [NodeId],
-    /// Who leads.
     pub leader: Option<NodeId>,
-    /// What the nodes say of themselves.
+    /// The nodes' statuses.
     pub seen: &'a [ObservedNode],
 }
 
-/// What comes next.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
-    /// Nothing more: every node did its part, or why not.
+    /// The upgrade is over: it succeeded, or failed for this reason.
     End(Result<(), String>),
-    /// Whose turn it is; none = nobody's any more.
+    /// Give the turn to this node, or clear it.
     Turn(Option<NodeId>),
-    /// Nothing, for now.
     Wait(Wait),
 }
 
-/// What is waited for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Wait {
-    /// Which node.
     pub node: NodeId,
-    /// What of it.
     pub on: WaitsOn,
 }
 
 /// What a node has to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum WaitsOn {
-    /// Answer.
+    /// Respond.
     Answer,
-    /// Answer: without it, and without the one whose turn it is, there would be no quorum.
+    /// Respond, because quorum would be lost while the next node restarts.
     Quorum,
-    /// Fetch the binary and try whether it runs.
+    /// Fetch the binary and check that it runs.
     File,
-    /// Exchange its binary.
+    /// Switch to the new binary.
     Exchange,
-    /// Have this program ready, with the state that it had.
+    /// Have this component ready and caught up.
     Program(String),
 }
 
 impl Wait {
-    /// Why the upgrade ends, once it has waited for this for so long.
+    /// The reason to end the upgrade, if this wait has lasted too long.
     #[must_use]
     pub fn expired(&self, waited: Duration, is_rehearsal: bool, name: &str) -> Option<String> {
         let is_silent = matches!(self.on, WaitsOn::Answer | WaitsOn::Quorum);
@@ -85,35 +76,35 @@ impl Wait {
     }
 }
 
-/// The next step.
 #[must_use]
-pub fn decide(look: &UpgradeView<'_>) -> Step {
-    if let Some(why) = failure(look) {
+pub fn decide(view: &UpgradeView<'_>) -> Step {
+    if let Some(why) = failure(view) {
         return Step::End(Err(why));
     }
-    if let Some(node) = look.plan.turn {
-        // One that was taken out of the cluster meanwhile holds up nobody.
-        let under_way = look.members.contains_key(&node) && look.state(node) != Some(State::Done);
-        return match under_way {
+    if let Some(node) = view.plan.turn {
+        // A node that was removed from the cluster in the meantime blocks nothing.
+        let in_progress = view.members.contains_key(&node) && view.state(node) != Some(State::Done);
+        return match in_progress {
             true => wait(node, WaitsOn::Exchange),
             false => Step::Turn(None),
         };
     }
-    let left: Vec<NodeId> = look.members.keys().copied().filter(|it| !look.has_done(*it)).collect();
-    let unprepared = left.iter().copied().filter(|node| look.state(*node).is_none());
+    let remaining: Vec<NodeId> =
+        view.members.keys().copied().filter(|it| !view.has_done(*it)).collect();
+    let unprepared = remaining.iter().copied().filter(|node| view.state(*node).is_none());
     let unprepared: Vec<NodeId> = unprepared.collect();
-    // All that can be there have it and know that it runs before the first one goes.
-    if let Some(node) = unprepared.iter().find(|node| look.hears(**node)) {
+    // Every responding node must have the binary and know that it runs before the first one restarts.
+    if let Some(node) = unprepared.iter().find(|node| view.is_responding(**node)) {
         return wait(*node, WaitsOn::File);
     }
-    if look.plan.rehearsal {
+    if view.plan.rehearsal {
         let silent = unprepared.first();
         return silent.map_or(Step::End(Ok(())), |node| wait(*node, WaitsOn::Answer));
     }
-    let ready = left.iter().copied().filter(|node| look.hears(*node));
-    // The leader goes last: leadership then moves once.
-    match (ready.min_by_key(|node| (look.leader == Some(*node), *node)), left.first()) {
-        (Some(next), _) => match look.in_the_way_of(next) {
+    let ready = remaining.iter().copied().filter(|node| view.is_responding(*node));
+    // The leader goes last, so that leadership moves only once.
+    match (ready.min_by_key(|node| (view.leader == Some(*node), *node)), remaining.first()) {
+        (Some(next), _) => match view.blocker_for(next) {
             Some(wait) => Step::Wait(wait),
             None => Step::Turn(Some(next)),
         },
@@ -126,14 +117,14 @@ fn wait(node: NodeId, on: WaitsOn) -> Step {
     Step::Wait(Wait { node, on })
 }
 
-/// What stops it. A rehearsal goes on until every node has said what it has to say.
-fn failure(look: &UpgradeView<'_>) -> Option<String> {
-    let all_said = || look.members.keys().all(|node| look.state(*node).is_some());
-    if look.plan.rehearsal && !all_said() {
+/// Why the upgrade has failed, if it has. A rehearsal continues until every node has reported.
+fn failure(view: &UpgradeView<'_>) -> Option<String> {
+    let all_reported = || view.members.keys().all(|node| view.state(*node).is_some());
+    if view.plan.rehearsal && !all_reported() {
         return None;
     }
-    let failed = look.members.iter().filter_map(|(node, member)| {
-        let report = look.reports.get(node)?;
+    let failed = view.members.iter().filter_map(|(node, member)| {
+        let report = view.reports.get(node)?;
         let failed = matches!(report.state, State::Refused | State::Returned);
         failed.then(|| format!("{}: {}", member.name, report.why))
     });
@@ -150,12 +141,12 @@ impl UpgradeView<'_> {
         self.state(node) == Some(State::Done)
     }
 
-    /// What a node says of itself, if it does. What it said before its exchange does not count.
+    /// A node's status, if it is fresh. A status from before its binary was switched does not count.
     fn status(&self, node: NodeId) -> Option<&NodeStatus> {
-        let heard = self.seen.iter().find(|seen| seen.status.id == node)?;
+        let observed = self.seen.iter().find(|seen| seen.status.id == node)?;
         let since = self.reports.get(&node).filter(|report| report.state == State::Done);
-        let is_new = since.is_none_or(|report| heard.status.at >= report.at);
-        (heard.age_ms < FRESH_MS && is_new).then_some(&heard.status)
+        let is_new = since.is_none_or(|report| observed.status.at >= report.at);
+        (observed.age_ms < FRESH_MS && is_new).then_some(&observed.status)
     }
 
     fn is_before_exchange(&self, node: NodeId) -> bool {
@@ -164,15 +155,16 @@ impl UpgradeView<'_> {
         report.is_some_and(|report| last.is_none_or(|last| last.status.at < report.at))
     }
 
-    fn hears(&self, node: NodeId) -> bool {
+    fn is_responding(&self, node: NodeId) -> bool {
         self.status(node).is_some()
     }
 
-    /// Why `next` cannot be away for a moment.
-    fn in_the_way_of(&self, next: NodeId) -> Option<Wait> {
-        let away = |node: &NodeId| *node != next && !self.hears(*node);
+    /// What prevents `next` from restarting now.
+    fn blocker_for(&self, next: NodeId) -> Option<Wait> {
+        let away = |node: &NodeId| *node != next && !self.is_responding(*node);
         if let Some(silent) = self.members.keys().copied().find(away) {
-            let staying = self.voters.iter().filter(|node| **node != next && self.hears(**node));
+            let staying =
+                self.voters.iter().filter(|node| **node != next && self.is_responding(**node));
             if staying.count() <= self.voters.len() / 2 {
                 // Its report can arrive before the first status of its new binary.
                 let is_returning = self.has_done(silent) && self.is_before_exchange(silent);
@@ -181,14 +173,15 @@ impl UpgradeView<'_> {
             }
         }
         let mut statuses = self.members.keys().filter_map(|node| self.status(*node));
-        let (node, program) = statuses.find_map(|status| Some((status.id, coming(status)?)))?;
+        let (node, program) =
+            statuses.find_map(|status| Some((status.id, unsettled_component(status)?)))?;
         Some(Wait { node, on: WaitsOn::Program(program) })
     }
 }
 
-/// A program of a node that is on its way, or has not got its state back.
-fn coming(status: &NodeStatus) -> Option<String> {
-    let is_coming = |component: &&ComponentStatus| match component.state {
+/// A component of the node that is starting, stopping, recently down or not caught up.
+fn unsettled_component(status: &NodeStatus) -> Option<String> {
+    let is_unsettled = |component: &&ComponentStatus| match component.state {
         ProcessState::Ready => {
             let config = status.configs.iter().find(|config| config.component == component.name);
             let caught_up = config.and_then(|config| config.caught_up);
@@ -199,7 +192,7 @@ fn coming(status: &NodeStatus) -> Option<String> {
             status.at.0.saturating_sub(component.since.0) < DOWN_MS
         }
     };
-    status.components.iter().find(is_coming).map(|component| component.name.clone())
+    status.components.iter().find(is_unsettled).map(|component| component.name.clone())
 }
 
 #[cfg(test)]

@@ -8,8 +8,8 @@ use watchkeep_model::{
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 
-/// A cluster as a test tells it; node 1 leads.
-struct Story {
+/// Node 1 leads.
+struct Scenario {
     plan: Plan,
     reports: BTreeMap<NodeId, Report>,
     members: BTreeMap<NodeId, Member>,
@@ -57,7 +57,7 @@ fn seen(node: NodeId) -> ObservedNode {
     ObservedNode { status, age_ms: 0 }
 }
 
-impl Story {
+impl Scenario {
     fn of(n_members: u8) -> Self {
         let members = fixture::cluster(n_members).members;
         let voters: Vec<NodeId> = members.keys().copied().collect();
@@ -67,10 +67,10 @@ impl Story {
 
     /// Three nodes that have the binary.
     fn ready() -> Self {
-        IDS.iter().fold(Self::of(3), |story, node| story.says(*node, State::Ready))
+        IDS.iter().fold(Self::of(3), |scenario, node| scenario.with_report(*node, State::Ready))
     }
 
-    fn says(mut self, node: NodeId, state: State) -> Self {
+    fn with_report(mut self, node: NodeId, state: State) -> Self {
         let why = if matches!(state, State::Ready | State::Done) { "" } else { "it is broken" };
         let report = Report { plan: "a".into(), state, why: why.into(), at: UnixMs(500) };
         self.reports.insert(node, report);
@@ -92,7 +92,7 @@ impl Story {
         self
     }
 
-    /// Changes what a node says of its Prometheus.
+    /// Changes the status of a node's Prometheus.
     fn runs(mut self, node: NodeId, change: impl Fn(&mut ComponentStatus)) -> Self {
         let of_node = self.seen.iter_mut().filter(|seen| seen.status.id == node);
         of_node.for_each(|seen| change(&mut seen.status.components[0]));
@@ -118,63 +118,68 @@ fn turn(node: NodeId) -> Step {
 #[test]
 fn nobody_goes_before_all_have_the_binary_and_the_leader_goes_last() {
     let [one, two, three] = IDS;
-    let story = Story::of(3).says(one, State::Ready);
-    assert_eq!(story.next(), wait(two, WaitsOn::File));
-    let story = Story::ready();
-    assert_eq!(story.next(), turn(two));
-    let story = story.turn(two);
-    assert_eq!(story.next(), wait(two, WaitsOn::Exchange));
-    let mut story = story.says(two, State::Done);
-    assert_eq!(story.next(), Step::Turn(None));
-    story.plan.turn = None;
-    assert_eq!(story.next(), turn(three));
-    let story = story.says(three, State::Done);
-    assert_eq!(story.next(), turn(one));
-    assert_eq!(story.says(one, State::Done).next(), Step::End(Ok(())));
+    let scenario = Scenario::of(3).with_report(one, State::Ready);
+    assert_eq!(scenario.next(), wait(two, WaitsOn::File));
+    let scenario = Scenario::ready();
+    assert_eq!(scenario.next(), turn(two));
+    let scenario = scenario.turn(two);
+    assert_eq!(scenario.next(), wait(two, WaitsOn::Exchange));
+    let mut scenario = scenario.with_report(two, State::Done);
+    assert_eq!(scenario.next(), Step::Turn(None));
+    scenario.plan.turn = None;
+    assert_eq!(scenario.next(), turn(three));
+    let scenario = scenario.with_report(three, State::Done);
+    assert_eq!(scenario.next(), turn(one));
+    assert_eq!(scenario.with_report(one, State::Done).next(), Step::End(Ok(())));
 }
 
 #[test]
-fn one_that_cannot_take_it_or_went_back_stops_it_with_its_words() {
+fn a_refusal_or_rollback_stops_the_upgrade_with_its_reason() {
     for state in [State::Refused, State::Returned] {
-        let story = Story::ready().says(IDS[1], state).turn(IDS[1]);
-        assert_eq!(story.next(), Step::End(Err("vm2: it is broken".into())));
+        let scenario = Scenario::ready().with_report(IDS[1], state).turn(IDS[1]);
+        assert_eq!(scenario.next(), Step::End(Err("vm2: it is broken".into())));
     }
 }
 
 #[test]
-fn a_rehearsal_hears_everybody_and_exchanges_nothing() {
-    assert_eq!(Story::ready().rehearsed().next(), Step::End(Ok(())));
-    let refused = Story::of(3).rehearsed().says(IDS[0], State::Refused);
+fn a_rehearsal_collects_all_reports_and_switches_nothing() {
+    assert_eq!(Scenario::ready().rehearsed().next(), Step::End(Ok(())));
+    let refused = Scenario::of(3).rehearsed().with_report(IDS[0], State::Refused);
     assert_eq!(refused.next(), wait(IDS[1], WaitsOn::File), "the others may have more to say");
-    let silent = refused.says(IDS[1], State::Ready).silent(IDS[2]);
+    let silent = refused.with_report(IDS[1], State::Ready).silent(IDS[2]);
     assert_eq!(silent.next(), wait(IDS[2], WaitsOn::Answer));
-    let all = silent.says(IDS[2], State::Refused).next();
+    let all = silent.with_report(IDS[2], State::Refused).next();
     assert_eq!(all, Step::End(Err("vm1: it is broken; vm3: it is broken".into())));
 }
 
 #[test]
-fn without_the_one_that_goes_the_others_are_a_quorum() {
+fn a_node_restarts_only_if_the_others_keep_quorum() {
     let [one, two, three] = IDS;
-    let away = Story::ready().silent(three);
+    let away = Scenario::ready().silent(three);
     assert_eq!(away.next(), wait(three, WaitsOn::Quorum));
     // Of five one may be away; it has its turn when it is back.
-    let five = (1..=4).fold(Story::of(5), |story, id| story.says(NodeId(id), State::Ready));
+    let five = (1..=4)
+        .fold(Scenario::of(5), |scenario, id| scenario.with_report(NodeId(id), State::Ready));
     let mut five = five.silent(NodeId(5));
     assert_eq!(five.next(), turn(two));
     for node in [one, two, three, NodeId(4)] {
-        five = five.says(node, State::Done);
+        five = five.with_report(node, State::Done);
     }
     assert_eq!(five.next(), wait(NodeId(5), WaitsOn::Answer));
     // One and two have nobody to spare, and are exchanged all the same.
-    assert_eq!(Story::of(1).says(one, State::Ready).next(), turn(one));
-    assert_eq!(Story::of(2).says(one, State::Ready).says(two, State::Ready).next(), turn(two));
+    assert_eq!(Scenario::of(1).with_report(one, State::Ready).next(), turn(one));
+    assert_eq!(
+        Scenario::of(2).with_report(one, State::Ready).with_report(two, State::Ready).next(),
+        turn(two)
+    );
 }
 
 #[test]
 fn programs_have_their_state_before_the_next_node_goes() {
     let [_, two, three] = IDS;
-    let program = |story: Story| story.next() == wait(three, WaitsOn::Program("prometheus".into()));
-    let of_three = |change: fn(&mut ComponentStatus)| Story::ready().runs(three, change);
+    let program =
+        |scenario: Scenario| scenario.next() == wait(three, WaitsOn::Program("prometheus".into()));
+    let of_three = |change: fn(&mut ComponentStatus)| Scenario::ready().runs(three, change);
     assert!(program(of_three(|it| it.pid = Some(8))), "it was restarted and has not caught up");
     assert!(program(of_three(|it| it.state = ProcessState::Starting)));
     assert!(program(of_three(|it| it.state = ProcessState::BackOff)));
@@ -184,65 +189,65 @@ fn programs_have_their_state_before_the_next_node_goes() {
 }
 
 #[test]
-fn what_a_node_said_before_its_exchange_does_not_count() {
+fn a_status_from_before_the_switch_does_not_count() {
     let [_, two, three] = IDS;
-    let mut story = Story::ready().says(two, State::Done);
-    story.reports.get_mut(&two).unwrap().at = UnixMs(5_000);
-    assert_eq!(story.next(), wait(two, WaitsOn::Exchange), "the new one has said nothing yet");
-    story.seen[1].status.at = UnixMs(5_000);
-    assert_eq!(story.next(), turn(three));
+    let mut scenario = Scenario::ready().with_report(two, State::Done);
+    scenario.reports.get_mut(&two).unwrap().at = UnixMs(5_000);
+    assert_eq!(scenario.next(), wait(two, WaitsOn::Exchange), "the new one has said nothing yet");
+    scenario.seen[1].status.at = UnixMs(5_000);
+    assert_eq!(scenario.next(), turn(three));
 }
 
 #[test]
-fn a_node_that_is_taken_out_holds_up_nobody() {
-    let mut story = Story::ready().turn(IDS[2]);
-    story.members.remove(&IDS[2]);
-    assert_eq!(story.next(), Step::Turn(None));
+fn a_removed_node_blocks_nothing() {
+    let mut scenario = Scenario::ready().turn(IDS[2]);
+    scenario.members.remove(&IDS[2]);
+    assert_eq!(scenario.next(), Step::Turn(None));
 }
 
 #[test]
 fn whatever_happens_one_goes_at_a_time_and_it_ends() {
     use proptest::prelude::*;
-    let fates = proptest::collection::vec((0..4_u8, 0..5_u8), 60);
-    proptest!(|(n_members in 1..=5_u8, fates in fates)| {
-        let mut story = Story::of(n_members);
+    let events = proptest::collection::vec((0..4_u8, 0..5_u8), 60);
+    proptest!(|(n_members in 1..=5_u8, events in events)| {
+        let mut scenario = Scenario::of(n_members);
         let mut gone = BTreeSet::new();
-        for (fate, who) in fates {
+        for (event, who) in events {
             let node = NodeId(u64::from(who % n_members) + 1);
-            match (fate, story.plan.turn) {
-                // Whoever has the turn finishes, others only prepare.
-                (0 | 1, Some(turn)) => story = story.says(turn, State::Done),
-                (0 | 1, None) if !story.reports.contains_key(&node) => {
-                    story = story.says(node, State::Ready);
+            match (event, scenario.plan.turn) {
+                // The node with the turn finishes; the others only prepare.
+                (0 | 1, Some(turn)) => scenario = scenario.with_report(turn, State::Done),
+                (0 | 1, None) if !scenario.reports.contains_key(&node) => {
+                    scenario = scenario.with_report(node, State::Ready);
                 }
                 (2, _) if gone.len() + 1 < usize::from(n_members) => { gone.insert(node); }
                 _ => gone.clear(),
             }
-            for seen in &mut story.seen {
+            for seen in &mut scenario.seen {
                 seen.age_ms = if gone.contains(&seen.status.id) { FRESH_MS } else { 0 };
             }
-            let before = story.plan.turn;
-            if let Step::Turn(next) = story.next() {
+            let before = scenario.plan.turn;
+            if let Step::Turn(next) = scenario.next() {
                 prop_assert!(before.is_none() || next.is_none(), "two at a time");
                 if let Some(next) = next {
-                    let others = story.voters.iter().filter(|it| **it != next && !gone.contains(it));
-                    let enough = others.count() > story.voters.len() / 2;
+                    let others = scenario.voters.iter().filter(|it| **it != next && !gone.contains(it));
+                    let enough = others.count() > scenario.voters.len() / 2;
                     prop_assert!(enough || gone.is_empty(), "no quorum left");
                 }
-                story.plan.turn = next;
+                scenario.plan.turn = next;
             }
         }
-        // Once everybody answers, it comes to its end.
-        story.seen.iter_mut().for_each(|seen| seen.age_ms = 0);
+        // Once all nodes respond, the upgrade finishes.
+        scenario.seen.iter_mut().for_each(|seen| seen.age_ms = 0);
         let mut end = None;
         for _ in 0..100 {
-            match story.next() {
+            match scenario.next() {
                 Step::End(how) => end = Some(how),
-                Step::Turn(turn) => story.plan.turn = turn,
-                Step::Wait(Wait { node, on: WaitsOn::File }) => story = story.says(node, State::Ready),
+                Step::Turn(turn) => scenario.plan.turn = turn,
+                Step::Wait(Wait { node, on: WaitsOn::File }) => scenario = scenario.with_report(node, State::Ready),
                 Step::Wait(Wait { node, on }) => {
                     prop_assert_eq!(on, WaitsOn::Exchange);
-                    story = story.says(node, State::Done);
+                    scenario = scenario.with_report(node, State::Done);
                 }
             }
         }

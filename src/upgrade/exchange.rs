@@ -1,4 +1,4 @@
-//! A node's turn: it ends for the new binary, which has to prove itself before it stays.
+//! A node's turn: it execs the new binary, which must become healthy before it is installed.
 
 use super::{
     files::{self, OWN, Staged},
@@ -14,37 +14,37 @@ use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::observed::{ComponentStatus, ProcessState};
 use watchkeep_supervise::successor::{self, Watch};
 
-/// A new binary must be healthy so long after the old one has begun to end; a bit more and the old one
-/// runs again.
-const PATIENCE: Duration = Duration::from_secs(20);
-/// Between two looks of a new binary whether it is healthy.
-const LOOK: Duration = Duration::from_millis(200);
+/// The new binary must be healthy this long after the old one began to shut down; shortly afterwards the old one is
+/// started again.
+const HEALTH_TIMEOUT: Duration = Duration::from_secs(20);
+/// Interval of the new binary's health checks.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Notes a try, and has somebody watch over this process before it goes on as the new binary.
+/// Records an attempt and starts the watchdog, before this process execs the new binary.
 pub(super) async fn begin(mut trial: Probation, data_dir: &Path) -> anyhow::Result<()> {
     trial.write(data_dir)?;
     let watch = Watch {
         mark: trial.mark.clone(),
         lock: data_dir.join("lock"),
         before: trial.installed.clone(),
-        timeout: PATIENCE,
+        timeout: HEALTH_TIMEOUT,
     };
-    // As a list: the iterator must stay on its thread.
+    // Collected because the iterator is not `Send`.
     let args: Vec<OsString> = env::args_os().skip(1).collect();
-    let began = watch.start(Path::new(OWN), args).await;
-    trial.watch = Some(began.context("nobody would watch over the new binary")?);
+    let started = watch.start(Path::new(OWN), args).await;
+    trial.watch = Some(started.context("nobody would watch over the new binary")?);
     Ok(trial.write(data_dir)?)
 }
 
-/// The try that is under way here, and which binary this process is.
-pub(super) async fn under_way(data_dir: &Path) -> anyhow::Result<Option<(Probation, Runs)>> {
+/// The attempt in progress, and which binary this process is.
+pub(super) async fn in_progress(data_dir: &Path) -> anyhow::Result<Option<(Probation, Runs)>> {
     let Some(trial) = Probation::read(data_dir) else { return Ok(None) };
-    let looked = trial.clone();
-    let runs = spawn_blocking(move || looked.runs()).await??;
+    let copy = trial.clone();
+    let runs = spawn_blocking(move || copy.runs()).await??;
     Ok(Some((trial, runs)))
 }
 
-/// Nothing of it is left to do.
+/// Cleans up after an attempt.
 pub(super) async fn end(trial: &Probation, data_dir: &Path) -> anyhow::Result<()> {
     trial.end(data_dir)?;
     if let Some(watch) = trial.watch {
@@ -54,9 +54,9 @@ pub(super) async fn end(trial: &Probation, data_dir: &Path) -> anyhow::Result<()
 }
 
 impl Taker {
-    /// Ends this node for the new binary, unless that has had its chances.
+    /// Restarts this node as the new binary, unless that has used up its attempts.
     pub(super) async fn exchange(&self, plan: &Plan) -> anyhow::Result<()> {
-        // Nobody has stopped it meanwhile, and there is a quorum for the new binary to find.
+        // Confirms that the plan was not stopped, and that the new binary will find a quorum.
         self.store.barrier(DEADLINE).await?;
         if rows::plan(&self.store)?.1.as_ref() != Some(plan) {
             return Ok(());
@@ -74,16 +74,16 @@ impl Taker {
             Ok(staged) => staged,
             Err(why) => return self.report(plan, State::Returned, why).await,
         };
-        // Once more: the conf file may be another than when the plan began.
-        let said = match probe::ask(&staged, &probe::own_line()).await {
-            Ok(said) => said,
+        // Probe again: the conf file may have changed since the plan began.
+        let probe_report = match probe::ask(&staged, &probe::own_line()).await {
+            Ok(probe_report) => probe_report,
             Err(error) => {
                 let why = ErrorChain(&error).to_string();
                 return self.report(plan, State::Returned, why).await;
             }
         };
         let files = self.files.clone();
-        // The way back of this very node.
+        // For this node's own rollback.
         spawn_blocking(move || files.keep_own()).await?.context("cannot keep the old binary")?;
         let tries = before.map_or(0, |before| before.tries) + 1;
         let trial = Probation {
@@ -98,17 +98,17 @@ impl Taker {
         };
         begin(trial, &self.data_dir).await?;
         tracing::warn!(version = plan.to.version, tries, "this node goes on as a new binary");
-        (self.go_on_as)(staged, &said);
+        (self.exec_into)(staged, &probe_report);
         std::future::pending().await
     }
 
-    /// The first thing of a new binary: what is said of it depends on it.
+    /// A new binary must do this first, because its report depends on it.
     pub(super) async fn finish_exchange(&self) -> anyhow::Result<()> {
-        let Some((trial, runs)) = under_way(&self.data_dir).await? else { return Ok(()) };
+        let Some((trial, runs)) = in_progress(&self.data_dir).await? else { return Ok(()) };
         match runs {
             Runs::Old => return Ok(()),
             Runs::New => {
-                self.get_healthy(&trial).await;
+                self.wait_until_healthy(&trial).await;
                 trial.install()?;
                 tracing::info!(program = %trial.installed.display(), "the new binary stays");
             }
@@ -117,17 +117,17 @@ impl Taker {
         end(&trial, &self.data_dir).await
     }
 
-    /// Returns once the programs of before are there and the cluster takes writes of this node. If
-    /// that never happens, the watch ends this process.
-    async fn get_healthy(&self, trial: &Probation) {
+    /// Returns once the previously ready components are back and this node reaches a quorum. If that never happens,
+    /// the watchdog kills this process.
+    async fn wait_until_healthy(&self, trial: &Probation) {
         let mut missing = trial.programs.clone();
         loop {
-            let there = self.components();
-            missing.retain(|name, pid| !there.iter().any(|it| is_back(it, name, *pid)));
+            let components = self.components();
+            missing.retain(|name, pid| !components.iter().any(|it| is_back(it, name, *pid)));
             if missing.is_empty() && self.store.barrier(DEADLINE).await.is_ok() {
                 return;
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -141,13 +141,13 @@ impl Taker {
         ready.filter_map(|component| Some((component.name, component.pid?))).collect()
     }
 
-    /// Nothing is under way here any more.
+    /// Discards any attempt in progress.
     pub(super) fn forget_exchange(&self) -> anyhow::Result<()> {
         Ok(Probation::read(&self.data_dir).map_or(Ok(()), |trial| trial.end(&self.data_dir))?)
     }
 }
 
-/// Ready, or the very process that ran before: bundles may still be unpacked.
+/// Ready, or still the same process as before, since bundles may still be unpacking.
 fn is_back(component: &ComponentStatus, name: &str, pid: u32) -> bool {
     let is_same = component.pid == Some(pid);
     component.name == name && (component.state == ProcessState::Ready || is_same)

@@ -12,7 +12,7 @@ fn kept(files: &Files, text: &str) -> Build {
 }
 
 #[test]
-fn a_binary_is_found_by_its_sum_and_goes_when_nobody_wants_it() {
+fn binaries_are_found_by_checksum_and_removed_when_unused() {
     let dir = tempfile::tempdir().unwrap();
     let files = Files::new(dir.path(), NodeId(1));
     files.retain(&[], Duration::ZERO).unwrap();
@@ -21,19 +21,19 @@ fn a_binary_is_found_by_its_sum_and_goes_when_nobody_wants_it() {
     files.note(&known).unwrap();
     assert_eq!(files.known(&one.sha256), Some(known));
     assert_eq!((files.known(&two.sha256), files.known("../one")), (None, None));
-    let on_its_way = files.incoming().unwrap();
-    atomic_file::write(on_its_way.path(), b"half", 0o600).unwrap();
+    let partial = files.incoming().unwrap();
+    atomic_file::write(partial.path(), b"half", 0o600).unwrap();
     files.retain(&[], Duration::from_hours(1)).unwrap();
     assert!(files.has(&one), "somebody may be about to take it");
     files.retain(&[&two.sha256], Duration::ZERO).unwrap();
     assert!(files.has(&two) && !files.has(&one) && files.known(&one.sha256).is_none());
-    assert!(on_its_way.path().exists());
+    assert!(partial.path().exists());
     files.sweep().unwrap();
-    assert!(files.has(&two) && !on_its_way.path().exists());
+    assert!(files.has(&two) && !partial.path().exists());
 }
 
 #[test]
-fn what_is_staged_runs_and_a_damaged_copy_is_not_kept() {
+fn a_staged_binary_is_executable_and_a_damaged_one_is_removed() {
     let dir = tempfile::tempdir().unwrap();
     let files = Files::new(dir.path(), NodeId(41));
     let good = kept(&files, "a program");

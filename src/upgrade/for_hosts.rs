@@ -1,4 +1,4 @@
-//! What a node has for the agents of hosts: its own program, once an upgrade has brought that to all nodes.
+//! Serves this node's program to agents, once an upgrade has installed it on all nodes.
 
 use super::{
     files::OWN,
@@ -29,62 +29,62 @@ use watchkeep_bundle::{embed, sum};
 use watchkeep_model::{HostId, Revision, UnixMs, host::StoredHost};
 use watchkeep_store::{Store, StoreError, command::Space};
 
-/// `GET`: the program that hosts are to run, as a [`Build`]; nothing where they go on as they are.
+/// `GET`: the [`Build`] that the host should run; no content if it should keep its current one.
 pub(super) const PROGRAM: &str = "/host/v1/program";
 /// `GET`: that program.
 pub(super) const FILE: &str = "/host/v1/program/file";
-/// So many hosts fetch it at a time; the others come again.
-const AT_ONCE: usize = 4;
-/// Bytes that are sent at once.
-const PART: usize = 64 << 10;
-/// A host that has not taken the next of them for so long has vanished.
-const STALLED: Duration = Duration::from_mins(1);
-/// Between two looks at who runs the program: every host asks again and again.
-const LOOK: Duration = Duration::from_secs(10);
-/// More hosts than there ever are.
-const ROWS: usize = 100_000;
+/// Concurrent downloads; other hosts retry later.
+const MAX_DOWNLOADS: usize = 4;
+const CHUNK_BYTES: usize = 64 << 10;
+/// A host that accepts no chunk for this long counts as gone.
+const STALL_TIMEOUT: Duration = Duration::from_mins(1);
+/// How long the audience is cached, since every host polls.
+const CACHE_TTL: Duration = Duration::from_secs(10);
+/// Effectively unlimited.
+const MAX_HOSTS: usize = 100_000;
 
 struct ForHosts {
     store: Store,
-    /// What runs here does not change.
+    /// Computed once: the running program does not change.
     own: OnceCell<Own>,
-    turns: Arc<Semaphore>,
-    /// Held during a look, so that all hosts that ask meanwhile wait for that one.
-    look: Mutex<Option<CachedAudience>>,
+    permits: Arc<Semaphore>,
+    /// Locked during a refresh, so that concurrent requests share it.
+    cache: Mutex<Option<CachedAudience>>,
 }
 
-/// Who may have the program of a plan, as it was a moment ago.
+/// The hosts that may have a plan's program, as recently computed.
 struct CachedAudience {
     plan: String,
-    told: Audience,
+    audience: Audience,
     at: Instant,
 }
 
 impl CachedAudience {
-    fn holds_for(&self, plan: &Plan) -> bool {
-        self.plan == plan.id && (self.told == Audience::All || self.at.elapsed() < LOOK)
+    fn is_valid_for(&self, plan: &Plan) -> bool {
+        self.plan == plan.id && (self.audience == Audience::All || self.at.elapsed() < CACHE_TTL)
     }
 }
 
 struct Own {
-    /// Sum of the file, with the bundle that may be in it.
+    /// Checksum of the whole file, including any embedded bundle.
     whole: String,
-    /// The program without that.
+    /// The program without the bundle.
     build: Build,
 }
 
-/// For hosts that have enrolled.
+/// Routes for enrolled hosts.
 pub fn routes(store: Store) -> Router {
-    let turns = Arc::new(Semaphore::new(AT_ONCE));
-    let state = Arc::new(ForHosts { store, own: OnceCell::new(), turns, look: Mutex::default() });
+    let permits = Arc::new(Semaphore::new(MAX_DOWNLOADS));
+    let state =
+        Arc::new(ForHosts { store, own: OnceCell::new(), permits, cache: Mutex::default() });
     Router::new().route(PROGRAM, get(program)).route(FILE, get(file)).with_state(state)
 }
 
 async fn program(
-    State(ours): State<Arc<ForHosts>>,
+    State(state): State<Arc<ForHosts>>,
     Extension(host): Extension<HostId>,
 ) -> Response {
-    match ours.build_for(host).await {
+    match state.build_for(host).await {
         Ok(Some(build)) => Json(build).into_response(),
         Ok(None) => StatusCode::NO_CONTENT.into_response(),
         Err(error) => {
@@ -94,11 +94,11 @@ async fn program(
     }
 }
 
-async fn file(State(ours): State<Arc<ForHosts>>) -> Response {
-    let Ok(turn) = Arc::clone(&ours.turns).try_acquire_owned() else {
+async fn file(State(state): State<Arc<ForHosts>>) -> Response {
+    let Ok(permit) = Arc::clone(&state.permits).try_acquire_owned() else {
         return StatusCode::SERVICE_UNAVAILABLE.into_response();
     };
-    let Ok(Some(build)) = ours.build().await else {
+    let Ok(Some(build)) = state.build().await else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let own = match tokio::fs::File::open(OWN).await {
@@ -108,22 +108,22 @@ async fn file(State(ours): State<Arc<ForHosts>>) -> Response {
             return StatusCode::INTERNAL_SERVER_ERROR.into_response();
         }
     };
-    let parts = parts(own.take(build.size), turn);
-    ([(header::CONTENT_LENGTH, build.size)], Body::from_stream(parts)).into_response()
+    let chunks = chunks(own.take(build.size), permit);
+    ([(header::CONTENT_LENGTH, build.size)], Body::from_stream(chunks)).into_response()
 }
 
-/// A file in parts, for a host whose turn ends with the last of them, with the connection, or once it takes nothing
-/// for a while: TCP alone needs a quarter of an hour to give up on a host that has vanished.
-fn parts(
+/// Streams a file in chunks. The permit is released after the last chunk, on disconnect, or when the host stalls: TCP
+/// alone takes 15 minutes to give up on a host that has vanished.
+fn chunks(
     file: impl AsyncRead + Send + Unpin + 'static,
-    turn: OwnedSemaphorePermit,
+    permit: OwnedSemaphorePermit,
 ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
-        let _turn = turn;
-        let mut parts = ReaderStream::with_capacity(file, PART);
-        while let Some(part) = parts.next().await {
-            if !matches!(timeout(STALLED, sender.send(part)).await, Ok(Ok(()))) {
+        let _permit = permit;
+        let mut chunks = ReaderStream::with_capacity(file, CHUNK_BYTES);
+        while let Some(chunk) = chunks.next().await {
+            if !matches!(timeout(STALL_TIMEOUT, sender.send(chunk)).await, Ok(Ok(()))) {
                 return;
             }
         }
@@ -132,43 +132,44 @@ fn parts(
 }
 
 impl ForHosts {
-    /// `None` also while others try it.
+    /// Also `None` while the host's wave has not come yet.
     async fn build_for(&self, host: HostId) -> anyhow::Result<Option<Build>> {
         let Some(build) = self.build().await? else { return Ok(None) };
         let Some(plan) = rows::plan(&self.store)?.1 else { return Ok(None) };
-        let mut look = self.look.lock().await;
-        if let Some(look) = look.as_ref().filter(|look| look.holds_for(&plan)) {
-            return Ok(look.told.has(host).then_some(build));
+        let mut cache = self.cache.lock().await;
+        if let Some(cache) = cache.as_ref().filter(|cache| cache.is_valid_for(&plan)) {
+            return Ok(cache.audience.has(host).then_some(build));
         }
         let (store, id) = (self.store.clone(), plan.id.clone());
-        let told = spawn_blocking(move || told(&store, &plan, UnixMs(now_unix_ms()))).await??;
-        let is_told = told.has(host);
-        *look = Some(CachedAudience { plan: id, told, at: Instant::now() });
-        Ok(is_told.then_some(build))
+        let audience =
+            spawn_blocking(move || audience(&store, &plan, UnixMs(now_unix_ms()))).await??;
+        let is_included = audience.has(host);
+        *cache = Some(CachedAudience { plan: id, audience, at: Instant::now() });
+        Ok(is_included.then_some(build))
     }
 
-    /// `None` also while an upgrade is under way, and where the nodes got their program by hand: then they may
-    /// differ, and hosts would go to and fro between them.
+    /// `None` during an upgrade, and if the nodes were updated by hand: their programs may then differ, and hosts would
+    /// switch back and forth.
     async fn build(&self) -> anyhow::Result<Option<Build>> {
         let Some(plan) = rows::plan(&self.store)?.1.filter(is_everywhere) else { return Ok(None) };
-        let look = || async { anyhow::Ok(spawn_blocking(Own::look).await??) };
-        let own = self.own.get_or_try_init(look).await?;
+        let read = || async { anyhow::Ok(spawn_blocking(Own::read).await??) };
+        let own = self.own.get_or_try_init(read).await?;
         Ok((own.whole == plan.to.sha256).then(|| own.build.clone()))
     }
 }
 
-/// Who may have the program of `plan` at `now`. Blocking.
-fn told(store: &Store, plan: &Plan, now: UnixMs) -> Result<Audience, StoreError> {
-    // Hosts say their version: of two builds of the same one nobody can see which runs.
+/// The hosts that may have the program of `plan` at `now`. Blocking.
+fn audience(store: &Store, plan: &Plan, now: UnixMs) -> Result<Audience, StoreError> {
+    // Hosts report only their version, so two builds of the same version cannot be told apart.
     if plan.back.as_ref().is_some_and(|back| back.version == plan.to.version) {
         return Ok(Audience::All);
     }
     let host = |(key, _, row): (Bytes, Revision, Bytes)| {
         let host: HostId = str::from_utf8(&key).ok()?.parse().ok()?;
-        let kept: StoredHost = serde_json::from_slice(&row).ok()?;
-        kept.may_be_on(now).then(|| (host, kept.report.version == plan.to.version))
+        let stored: StoredHost = serde_json::from_slice(&row).ok()?;
+        stored.may_be_on(now).then(|| (host, stored.report.version == plan.to.version))
     };
-    let hosts = store.rows(Space::Host, b"", ROWS)?.into_iter().filter_map(host).collect();
+    let hosts = store.rows(Space::Host, b"", MAX_HOSTS)?.into_iter().filter_map(host).collect();
     let age = plan.end.as_ref().map_or(0, |end| now.since(end.at));
     Ok(Audience::of(&hosts, Duration::from_millis(age)))
 }
@@ -178,8 +179,8 @@ fn is_everywhere(plan: &Plan) -> bool {
 }
 
 impl Own {
-    /// Blocking: reads all of it.
-    fn look() -> io::Result<Self> {
+    /// Blocking: reads the whole file.
+    fn read() -> io::Result<Self> {
         let (whole, _) = sum::of_reader(&mut File::open(OWN)?)?;
         let (size, sha256) = embed::own_program()?;
         let ProbeReport { version, level, arch, .. } = ProbeReport::own();
@@ -199,15 +200,15 @@ mod tests {
     use watchkeep_store::{command::Change, testing};
 
     #[tokio::test]
-    async fn hosts_are_told_once_the_upgrade_to_this_program_is_done() {
+    async fn hosts_get_the_program_once_the_upgrade_to_it_is_done() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
-        // With a bundle in it the file of a node is not what hosts get.
+        // With an embedded bundle, the node's file differs from what hosts get.
         let (whole, alone) = (build("2"), Build { sha256: "alone".into(), ..build("2") });
         let own = OnceCell::from(Own { whole: whole.sha256.clone(), build: alone.clone() });
-        let turns = Arc::new(Semaphore::new(1));
-        let ours = ForHosts { store: store.clone(), own, turns, look: Mutex::default() };
-        assert_eq!(ours.build().await.unwrap(), None, "no upgrade yet");
+        let permits = Arc::new(Semaphore::new(1));
+        let state = ForHosts { store: store.clone(), own, permits, cache: Mutex::default() };
+        assert_eq!(state.build().await.unwrap(), None, "no upgrade yet");
         let other = Build { sha256: "other".into(), ..whole.clone() };
         for (to, end, wanted) in [
             (&whole, None, None),
@@ -220,50 +221,50 @@ mod tests {
             let put = vec![rows::put_plan(&plan).unwrap()];
             let write = command("test".into(), String::new(), Vec::new(), put).unwrap();
             store.write(write, testing::PATIENCE).await.unwrap();
-            assert_eq!(ours.build().await.unwrap(), wanted, "{plan:?}");
+            assert_eq!(state.build().await.unwrap(), wanted, "{plan:?}");
         }
         store.close().await.unwrap();
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_host_that_vanishes_in_the_middle_keeps_nobody_from_the_program() {
-        let turns = Arc::new(Semaphore::new(1));
-        let turn = || Arc::clone(&turns).try_acquire_owned();
-        let file = || tokio::io::repeat(7).take(8 * PART as u64);
-        let mut taken = Box::pin(parts(file(), turn().unwrap()));
+    async fn a_stalled_download_releases_its_permit() {
+        let permits = Arc::new(Semaphore::new(1));
+        let permit = || Arc::clone(&permits).try_acquire_owned();
+        let file = || tokio::io::repeat(7).take(8 * CHUNK_BYTES as u64);
+        let mut taken = Box::pin(chunks(file(), permit().unwrap()));
         for _ in 0..4 {
-            // Slow, but there.
-            tokio::time::sleep(STALLED * 3 / 4).await;
+            // Slow, but still reading.
+            tokio::time::sleep(STALL_TIMEOUT * 3 / 4).await;
             assert!(!taken.next().await.unwrap().unwrap().is_empty());
-            assert!(turn().is_err());
+            assert!(permit().is_err());
         }
-        tokio::time::sleep(STALLED * 2).await;
-        let next = parts(file(), turn().unwrap());
-        let n_bytes = next.fold(0, |n, part| async move { n + part.unwrap().len() });
-        assert_eq!(n_bytes.await, 8 * PART);
+        tokio::time::sleep(STALL_TIMEOUT * 2).await;
+        let next = chunks(file(), permit().unwrap());
+        let n_bytes = next.fold(0, |n, chunk| async move { n + chunk.unwrap().len() });
+        assert_eq!(n_bytes.await, 8 * CHUNK_BYTES);
         assert!(taken.count().await < 4, "it is not whole");
     }
 
     #[tokio::test]
-    async fn hosts_that_run_it_bring_others_to_it() {
+    async fn upgraded_hosts_widen_the_audience() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
-        let says = async |hosts: std::ops::Range<u128>, version: &str| {
+        let report_version = async |hosts: std::ops::Range<u128>, version: &str| {
             let report = Report { version: version.to_owned(), ..Report::default() };
-            let kept = StoredHost::after(None, report, [10, 0, 0, 1].into(), UnixMs(1));
-            let row = Bytes::from(serde_json::to_vec(&kept.unwrap()).unwrap());
+            let stored = StoredHost::after(None, report, [10, 0, 0, 1].into(), UnixMs(1));
+            let row = Bytes::from(serde_json::to_vec(&stored.unwrap()).unwrap());
             let put = |n| Change::PutRow(Space::Host, HostId(n).to_string().into(), row.clone());
             let puts = hosts.map(put).collect();
             let write = command("test".into(), String::new(), Vec::new(), puts).unwrap();
             store.write(write, testing::PATIENCE).await.unwrap();
         };
         let reached = |plan: &Plan| {
-            let told = told(&store, plan, UnixMs(2)).unwrap();
-            (0..40).filter(|n| told.has(HostId(*n))).count()
+            let audience = audience(&store, plan, UnixMs(2)).unwrap();
+            (0..40).filter(|n| audience.has(HostId(*n))).count()
         };
-        says(0..40, "1.0.0").await;
+        report_version(0..40, "1.0.0").await;
         assert_eq!(reached(&a_plan("a")), 2);
-        says(0..1, "2.0.0").await;
+        report_version(0..1, "2.0.0").await;
         assert_eq!(reached(&a_plan("a")), 6);
         let same = Plan { back: Some(build("2.0.0")), ..a_plan("a") };
         assert_eq!(reached(&same), 40);

@@ -1,5 +1,5 @@
-//! An agent follows its nodes: when an upgrade has brought a program to all of them, it goes on as that program,
-//! in place as they do, so that its exporters go on. One that reaches no node then is taken back.
+//! An agent follows its nodes: once an upgrade has installed a program on all of them, the agent execs that program in
+//! place, so its exporters keep running. It is rolled back if the new program reaches no node.
 
 use super::{
     exchange,
@@ -8,7 +8,7 @@ use super::{
     probation::{Probation, Runs},
     probe::{self, ProbeReport},
     rows::Build,
-    staging::GoOnAs,
+    staging::ExecInto,
 };
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
@@ -23,36 +23,31 @@ use watchkeep_bundle::embed;
 use watchkeep_peer::{blob, host::HostClient};
 use watchkeep_supervise::successor;
 
-/// Between two looks, and as much again at most: hosts come one after the other.
-const LOOK: Duration = Duration::from_secs(15);
-/// The same for a new program that no node has answered yet: it is soon taken back.
-const SOON: Duration = Duration::from_secs(1);
-/// Of the answer that says which program it is.
-const ANSWER_MAX: usize = 64 << 10;
+/// Polling interval. Jitter of up to the same length spreads the hosts out.
+const INTERVAL: Duration = Duration::from_secs(15);
+/// Interval for a new program that has not reached a node yet, and would soon be rolled back.
+const PROBATION_INTERVAL: Duration = Duration::from_secs(1);
+/// Limit for the response that describes the program.
+const MAX_RESPONSE_BYTES: usize = 64 << 10;
 
-/// The way to the nodes, once the agent works.
+/// The client for the nodes, once the agent is running.
 pub type Nodes = watch::Receiver<Option<Arc<HostClient>>>;
 
-/// See the module.
 pub struct Follower {
-    /// See [`Nodes`].
     pub nodes: Nodes,
-    /// The binaries here.
     pub files: Files,
-    /// Of the agent.
     pub data_dir: PathBuf,
-    /// See [`GoOnAs`].
-    pub go_on_as: GoOnAs,
-    /// Sum of the program that runs here, once it was needed.
+    pub exec_into: ExecInto,
+    /// Checksum of the running program, computed on first use.
     pub own: Option<String>,
-    /// Sum of the last one that will not do here. The next start of the agent tries it again.
+    /// Checksum of the last program that failed here. It is retried when the agent next starts.
     pub refused: Option<String>,
 }
 
 impl Follower {
-    /// Never ends by itself. Cancel safe: files say how far it was.
+    /// Cancel safe: progress is recorded in files.
     pub async fn run(mut self) -> Infallible {
-        // Half a file of an earlier life; what stays does no harm.
+        // Partial files of an earlier run; leftovers do no harm.
         let _ = self.files.sweep();
         loop {
             if let Err(error) = self.round().await {
@@ -62,28 +57,27 @@ impl Follower {
         }
     }
 
-    /// Until the next look.
     fn pause(&self) -> Duration {
         let trial = Probation::read(&self.data_dir);
         if trial.is_some_and(|trial| files::is_own(&trial.staged)) {
-            return SOON;
+            return PROBATION_INTERVAL;
         }
-        let more = random::next_u64() % u64::try_from(LOOK.as_millis()).unwrap_or(1);
-        LOOK + Duration::from_millis(more)
+        let jitter = random::next_u64() % u64::try_from(INTERVAL.as_millis()).unwrap_or(1);
+        INTERVAL + Duration::from_millis(jitter)
     }
 
     async fn round(&mut self) -> anyhow::Result<()> {
         let nodes = self.nodes.wait_for(Option::is_some).await.map(|nodes| nodes.clone());
         let nodes = nodes.ok().flatten().context("the agent ends")?;
-        let answer = ask(&nodes, PROGRAM).await?;
-        // What runs here enrolled, listens, and has reached a node: it works.
+        let response = get(&nodes, PROGRAM).await?;
+        // This program has enrolled, listens and has reached a node, so it works.
         self.finish_exchange().await?;
-        if answer.status() != StatusCode::OK {
-            // Nothing new, or a node that knows no such question.
+        if response.status() != StatusCode::OK {
+            // Nothing new, or a node without this endpoint.
             return Ok(());
         }
-        let answer = to_bytes(Body::new(answer.into_body()), ANSWER_MAX).await?;
-        let build: Build = serde_json::from_slice(&answer)?;
+        let response = to_bytes(Body::new(response.into_body()), MAX_RESPONSE_BYTES).await?;
+        let build: Build = serde_json::from_slice(&response)?;
         if self.own.is_none() {
             self.own = Some(spawn_blocking(embed::own_program).await??.1);
         }
@@ -93,11 +87,13 @@ impl Follower {
         {
             return Ok(());
         }
-        let Some((staged, said)) = self.prepare(&nodes, &build).await? else { return Ok(()) };
-        self.exchange(&build, staged, &said).await
+        let Some((staged, probe_report)) = self.prepare(&nodes, &build).await? else {
+            return Ok(());
+        };
+        self.exchange(&build, staged, &probe_report).await
     }
 
-    /// The program beside the installed one and what it says of itself, if it runs here.
+    /// Stages and probes the program. `None` if it does not run here.
     async fn prepare(
         &mut self,
         nodes: &HostClient,
@@ -110,10 +106,10 @@ impl Follower {
         let staged = spawn_blocking(move || files.stage(&sha256, Staged::Next)).await?;
         let why = match staged {
             Ok(staged) => match probe::ask(&staged, &probe::own_line()).await {
-                Ok(said) => return Ok(Some((staged, said))),
+                Ok(probe_report) => return Ok(Some((staged, probe_report))),
                 Err(error) => anyhow::Error::from(error),
             },
-            // To be fetched again.
+            // It will be fetched again.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => return Err(error.into()),
             Err(error) => error.into(),
         };
@@ -125,11 +121,11 @@ impl Follower {
 
     async fn fetch(&self, nodes: &HostClient, build: &Build) -> anyhow::Result<()> {
         let file = self.files.incoming()?;
-        let answer = ask(nodes, FILE).await?;
-        if answer.status() != StatusCode::OK {
-            bail!("a node answers {} to {FILE}", answer.status());
+        let response = get(nodes, FILE).await?;
+        if response.status() != StatusCode::OK {
+            bail!("a node answers {} to {FILE}", response.status());
         }
-        let body = Body::new(answer.into_body());
+        let body = Body::new(response.into_body());
         let (sha256, _) = blob::receive(body, file.path(), build.size).await?;
         if sha256 != build.sha256 {
             bail!("a node has sent another program than it said");
@@ -138,12 +134,12 @@ impl Follower {
         Ok(())
     }
 
-    /// Ends this agent for the new program. Returns only with an error.
+    /// Restarts this agent as the new program. Returns only on error.
     async fn exchange(
         &self,
         build: &Build,
         staged: PathBuf,
-        said: &ProbeReport,
+        probe_report: &ProbeReport,
     ) -> anyhow::Result<()> {
         let plan: String = build.sha256.chars().take(16).collect();
         let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan);
@@ -159,17 +155,17 @@ impl Follower {
             staged: staged.clone(),
             installed: files::installed()?,
             watch: None,
-            // They are adopted before any node is asked.
+            // Exporters are adopted before any node is contacted.
             programs: BTreeMap::new(),
         };
         exchange::begin(trial, &self.data_dir).await?;
         tracing::warn!(version = build.version, tries, "this agent goes on as a new program");
-        (self.go_on_as)(staged, said);
+        (self.exec_into)(staged, probe_report);
         std::future::pending().await
     }
 
     async fn finish_exchange(&mut self) -> anyhow::Result<()> {
-        let Some((trial, runs)) = exchange::under_way(&self.data_dir).await? else {
+        let Some((trial, runs)) = exchange::in_progress(&self.data_dir).await? else {
             return Ok(());
         };
         match runs {
@@ -179,7 +175,7 @@ impl Follower {
             }
             Runs::Installed => {}
             Runs::Old => {
-                // Anything may end once; then it is tried again.
+                // A single exit may have any cause, so it is retried.
                 if trial.failed().is_none() {
                     return Ok(());
                 }
@@ -200,7 +196,7 @@ impl Follower {
     }
 }
 
-async fn ask(nodes: &HostClient, path: &str) -> anyhow::Result<Response<Incoming>> {
+async fn get(nodes: &HostClient, path: &str) -> anyhow::Result<Response<Incoming>> {
     let mut request = Request::new(Body::empty());
     *request.uri_mut() = path.parse()?;
     nodes.send(request).await.map_err(anyhow::Error::msg)
@@ -211,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_program_asks_again_at_once_until_it_has_proven_itself() {
+    fn a_program_on_probation_polls_quickly() {
         let dir = tempfile::tempdir().unwrap();
         let data_dir = dir.path().to_owned();
         let (_, nodes) = watch::channel(None);
@@ -219,11 +215,11 @@ mod tests {
             nodes,
             files: Files::new(&data_dir, "agent"),
             data_dir: data_dir.clone(),
-            go_on_as: Box::new(|_, _| ()),
+            exec_into: Box::new(|_, _| ()),
             own: None,
             refused: None,
         };
-        assert!(follower.pause() >= LOOK);
+        assert!(follower.pause() >= INTERVAL);
         std::fs::create_dir(data_dir.join("run")).unwrap();
         let own = files::installed().unwrap();
         let trial = Probation {
@@ -237,8 +233,8 @@ mod tests {
             programs: BTreeMap::new(),
         };
         trial.write(&data_dir).unwrap();
-        assert_eq!(follower.pause(), SOON);
+        assert_eq!(follower.pause(), PROBATION_INTERVAL);
         trial.end(&data_dir).unwrap();
-        assert!(follower.pause() >= LOOK);
+        assert!(follower.pause() >= INTERVAL);
     }
 }

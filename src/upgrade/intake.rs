@@ -1,5 +1,5 @@
-//! Files that somebody brings to a node: a binary of Watchkeep, or a bundle of programs that may hold one.
-//! A binary is asked what it is before it is kept; a bundle is believed by its signature, like any other.
+//! Accepts uploads: a Watchkeep binary, or a bundle of programs that may contain one. A binary is probed before it is
+//! kept; a bundle is verified by its signature, like any other.
 
 use super::{
     files::{self, Files, Incoming, Kind, Staged, StoredBinary},
@@ -20,70 +20,60 @@ use watchkeep_bundle::{
     Arch, Bundle, BundleError, ImportReport, Item, Library, Trust, manifest::ItemKind, version,
 };
 
-/// Whom this node believes, as of now.
-pub type Believes = Arc<dyn Fn() -> Trust + Send + Sync>;
+/// Returns the node's current trust settings.
+pub type TrustSource = Arc<dyn Fn() -> Trust + Send + Sync>;
 
-/// See the module. Cheap to clone.
+/// Cheap to clone.
 #[derive(Clone)]
 pub struct Intake {
     files: Files,
     data_dir: PathBuf,
-    believes: Believes,
+    current_trust: TrustSource,
     added: Arc<Notify>,
-    /// One file at a time: each is tried from the same place.
-    one: Arc<Mutex<()>>,
+    /// One upload at a time, because all are probed at the same path.
+    lock: Arc<Mutex<()>>,
 }
 
-/// How a file is to be taken.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct IntakeOptions {
-    /// Only check it: programs are not taken, a binary is.
+    /// Dry run: programs are only checked, but a binary is still stored.
     pub rehearsal: bool,
-    /// Also what is older than what runs.
+    /// Also accept versions older than the running ones.
     pub allow_older: bool,
 }
 
-/// What a file held.
+/// The contents of an upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Taken {
-    /// A binary, ready to be planned with.
+    /// A binary that a plan can use.
     pub binary: Option<StoredBinary>,
-    /// Programs of a bundle, and what becomes of them.
+    /// The import result of a bundle's programs.
     pub programs: Option<ImportReport>,
 }
 
-/// Why a file is not taken.
 #[derive(Debug, thiserror::Error)]
 pub enum IntakeError {
-    /// Neither binary nor bundle.
     #[error("it is neither a Watchkeep binary nor a bundle")]
     Foreign,
-    /// A program for other machines.
+    /// A program for another architecture.
     #[error("it is a program for {of}, and this node runs on {here}")]
-    Machine {
-        /// Which machines.
-        of: String,
-        /// What this one is.
-        here: Arch,
-    },
-    /// Watchkeep goes back by its own way.
+    Machine { of: String, here: Arch },
+    /// Downgrades should use rollback.
     #[error(
         "it is version {version}, older than {runs}, which runs here: `watchkeep upgrade --back` \
          returns to what ran before, and --allow-older takes this one all the same"
     )]
     Older {
-        /// Of the file.
+        /// The file's version.
         version: String,
-        /// Of this node.
+        /// The running version.
         runs: String,
     },
-    /// The binary will not do.
     #[error(transparent)]
     Probe(#[from] ProbeError),
-    /// The bundle is not believed, or damaged.
+    /// The bundle is untrusted or damaged.
     #[error(transparent)]
     Bundle(#[from] BundleError),
-    /// It cannot be kept here.
     #[error("it cannot be kept on this node")]
     Io(#[from] io::Error),
 }
@@ -95,7 +85,7 @@ impl IntakeError {
     }
 }
 
-/// A bundle that is believed, with what it holds for `upgrade`.
+/// A verified bundle and the Watchkeep binary in it.
 struct VerifiedBundle {
     bundle: Bundle,
     library: Library,
@@ -103,39 +93,35 @@ struct VerifiedBundle {
 }
 
 impl Intake {
-    /// Of a node with this data directory. `added` is told when programs have come.
+    /// `added` is notified when programs were imported.
     #[must_use]
-    pub fn new(files: Files, data_dir: &Path, believes: Believes, added: Arc<Notify>) -> Self {
+    pub fn new(
+        files: Files,
+        data_dir: &Path,
+        current_trust: TrustSource,
+        added: Arc<Notify>,
+    ) -> Self {
         let data_dir = data_dir.to_owned();
-        Self { files, data_dir, believes, added, one: Arc::default() }
+        Self { files, data_dir, current_trust, added, lock: Arc::default() }
     }
 
     /// The node's programs, under the keys that it trusts now. Blocking.
-    ///
-    /// # Errors
-    /// As [`Library::open`].
     pub fn library(&self) -> Result<Library, BundleError> {
-        Library::open(&self.data_dir, (self.believes)())
+        Library::open(&self.data_dir, (self.current_trust)())
     }
 
-    /// A name to write a file under.
-    ///
-    /// # Errors
-    /// There is no place for it.
+    /// A temporary path for an upload.
     pub fn incoming(&self) -> io::Result<Incoming> {
         self.files.incoming()
     }
 
-    /// A binary that was taken here.
+    /// A binary that was uploaded to this node.
     #[must_use]
     pub fn known(&self, sha256: &str) -> Option<StoredBinary> {
         self.files.known(sha256)
     }
 
-    /// The program that runs here, which is kept for the way back.
-    ///
-    /// # Errors
-    /// There is no room for it.
+    /// The running program, which is stored for rollback.
     pub async fn own(&self) -> io::Result<Build> {
         let files = self.files.clone();
         let kept = spawn_blocking(move || {
@@ -149,62 +135,63 @@ impl Intake {
         kept.await.map_err(io::Error::other)?
     }
 
-    /// Takes the whole file that was written to `file`, with its sum and length.
-    ///
-    /// # Errors
-    /// [`IntakeError`]; nothing was taken.
+    /// Accepts the complete upload in `file`, given its checksum and size. Nothing is kept on error.
     pub async fn take(
         &self,
         file: Incoming,
         (sha256, size): (String, u64),
-        wish: IntakeOptions,
+        options: IntakeOptions,
     ) -> Result<Taken, IntakeError> {
-        let _one = self.one.lock().await;
+        let _guard = self.lock.lock().await;
         match files::kind(file.path())? {
             Kind::Program(arch) if arch != Some(Arch::current()) => Err(IntakeError::machine(arch)),
             Kind::Program(_) => {
                 self.files.keep(&file, &sha256)?;
-                let binary = self.binary((sha256, size), None, wish).await?;
+                let binary = self.binary((sha256, size), None, options).await?;
                 Ok(Taken { binary: Some(binary), programs: None })
             }
-            Kind::Bundle => self.bundle(file, wish).await,
+            Kind::Bundle => self.bundle(file, options).await,
             Kind::Other => Err(IntakeError::Foreign),
         }
     }
 
-    /// Looks at a binary that is kept already; one that will not do goes again.
+    /// Probes a stored binary, and removes it if it is unusable.
     async fn binary(
         &self,
         (sha256, size): (String, u64),
         signer: Option<String>,
-        wish: IntakeOptions,
+        options: IntakeOptions,
     ) -> Result<StoredBinary, IntakeError> {
-        let looked = self.look(&sha256, wish).await;
-        let said = looked.inspect_err(|_| {
+        let probed = self.probe_stored(&sha256, options).await;
+        let report = probed.inspect_err(|_| {
             let _ = std::fs::remove_file(self.files.path(&sha256));
         })?;
-        let known = StoredBinary { build: build(sha256, size, said), signer };
+        let known = StoredBinary { build: build(sha256, size, report), signer };
         self.files.note(&known)?;
         Ok(known)
     }
 
-    async fn look(&self, sha256: &str, wish: IntakeOptions) -> Result<ProbeReport, IntakeError> {
+    async fn probe_stored(
+        &self,
+        sha256: &str,
+        options: IntakeOptions,
+    ) -> Result<ProbeReport, IntakeError> {
         let (files, sum) = (self.files.clone(), sha256.to_owned());
         let staged = spawn_blocking(move || files.stage(&sum, Staged::Look)).await;
-        let said = probe::ask(&staged.map_err(io::Error::other)??, &probe::own_line()).await;
+        let report = probe::ask(&staged.map_err(io::Error::other)??, &probe::own_line()).await;
         self.files.unstage(Staged::Look);
-        let (said, runs) = (said?, ProbeReport::own().version);
-        if version::compare(&said.version, &runs).is_lt() && !wish.allow_older {
-            return Err(IntakeError::Older { version: said.version, runs });
+        let (report, runs) = (report?, ProbeReport::own().version);
+        if version::compare(&report.version, &runs).is_lt() && !options.allow_older {
+            return Err(IntakeError::Older { version: report.version, runs });
         }
-        Ok(said)
+        Ok(report)
     }
 
-    async fn bundle(&self, file: Incoming, wish: IntakeOptions) -> Result<Taken, IntakeError> {
-        let (intake, trust) = (self.clone(), (self.believes)());
+    async fn bundle(&self, file: Incoming, options: IntakeOptions) -> Result<Taken, IntakeError> {
+        let (intake, trust) = (self.clone(), (self.current_trust)());
         let opened = spawn_blocking(move || {
             let opened = intake.open(file.path(), trust);
-            // The bundle holds the file open; its name may go.
+            // The bundle keeps the file open, so it can be unlinked.
             drop(file);
             opened
         });
@@ -213,25 +200,25 @@ impl Intake {
         let binary = match binary {
             Some(item) => {
                 let signer = bundle.signer().map(str::to_owned);
-                Some(self.binary((item.sha256, item.size), signer, wish).await?)
+                Some(self.binary((item.sha256, item.size), signer, options).await?)
             }
             None => None,
         };
         let programs = spawn_blocking(move || {
-            library.has_room(&bundle, wish.allow_older)?;
-            match wish.rehearsal {
-                true => library.dry_run(&mut bundle, wish.allow_older),
-                false => library.import_bundle(&mut bundle, wish.allow_older),
+            library.has_room(&bundle, options.allow_older)?;
+            match options.rehearsal {
+                true => library.dry_run(&mut bundle, options.allow_older),
+                false => library.import_bundle(&mut bundle, options.allow_older),
             }
         });
         let programs = programs.await.map_err(io::Error::other)??;
-        if !wish.rehearsal && !programs.added.is_empty() {
+        if !options.rehearsal && !programs.added.is_empty() {
             self.added.notify_one();
         }
         Ok(Taken { binary, programs: Some(programs) })
     }
 
-    /// Opens a bundle and keeps the binary in it that is for this machine. Blocking.
+    /// Opens a bundle and stores its binary for this architecture. Blocking.
     fn open(&self, path: &Path, trust: Trust) -> Result<VerifiedBundle, IntakeError> {
         let mut bundle = Bundle::open(path, &trust)?;
         let is_ours = |item: &&Item| item.kind == ItemKind::Binary && item.arch.runs_here();
@@ -247,8 +234,8 @@ impl Intake {
     }
 }
 
-fn build(sha256: String, size: u64, said: ProbeReport) -> Build {
-    Build { sha256, size, version: said.version, level: said.level, arch: said.arch }
+fn build(sha256: String, size: u64, report: ProbeReport) -> Build {
+    Build { sha256, size, version: report.version, level: report.level, arch: report.arch }
 }
 
 #[cfg(test)]
@@ -266,7 +253,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_no_binary_of_ours_is_named_and_not_kept() {
+    async fn an_unusable_upload_is_explained_and_not_kept() {
         let dir = tempfile::tempdir().unwrap();
         let intake = intake(dir.path());
         let elf = |machine: u8| [b"\x7fELF".as_slice(), &[0; 14], &[machine, 0, 1, 0]].concat();
@@ -284,7 +271,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_own_program_is_there_to_go_back_to() {
+    async fn the_running_program_is_stored_for_rollback() {
         let dir = tempfile::tempdir().unwrap();
         let intake = intake(dir.path());
         let own = intake.own().await.unwrap();

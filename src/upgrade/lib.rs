@@ -1,4 +1,4 @@
-//! A new binary for all nodes, one after the other, and the way back.
+//! Rolling upgrades of the Watchkeep binary, and rollback.
 //!
 //! ```text
 //! file ─► intake (any node): checked, kept ─► row `plan` ──────────────┐
@@ -11,14 +11,13 @@
 //!                                                  └─► else the old one runs again, and the plan stops
 //! ```
 //!
-//! Invariants: one node at a time, and only while the others can do without it; whatever dies at
-//! whatever step, rows and the files of [`probation`] say how to go on; the installed file is replaced
-//! last, so that any start before finds the old binary. `DESIGN.md` has the reasons.
+//! Invariants: one node restarts at a time, and only while the others can do without it. After a crash at any step,
+//! the rows and the files of [`probation`] determine how to continue. The installed file is replaced last, so any
+//! earlier start runs the old binary. `DESIGN.md` has the reasons.
 //!
 //! Hosts follow once all nodes are done, a few first: `for_hosts` and `host_waves` on nodes, `host` in agents.
 //!
-//! Used by `app`, which ends the node for an exchange, and by `web`, which takes files and shows how far
-//! it is.
+//! Used by `app`, which shuts the node down for the switch, and by `web`, which accepts uploads and shows progress.
 
 pub mod conductor;
 pub mod decide;

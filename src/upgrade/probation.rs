@@ -1,12 +1,11 @@
-//! An exchange of the binary that is under way on this node, in `DATA/run/trial.json`: written by the
-//! binary that goes, read by the one that comes, or by the first one when it is back.
+//! A binary switch in progress on this node, recorded in `DATA/run/trial.json`. The old binary writes it; the new one
+//! reads it, or the old one after a rollback.
 //!
 //! ```text
 //! file written ─► watch begins ─► exec ─► proven ─► staged file renamed over the installed one ─► file gone
 //! ```
-//! Invariant: until that rename any start of the node, by whomever, finds the old binary; from then on
-//! the new one. What is left to do in either case follows from which of the two runs. The format is a
-//! contract between versions: fields are only added.
+//! Invariant: until that rename every start of the node runs the old binary, and afterwards the new one. What remains
+//! to be done follows from which of the two runs. Different versions share the format, so fields are only added.
 
 use super::files::{self, OWN};
 use serde::{Deserialize, Serialize};
@@ -21,25 +20,24 @@ use watchkeep_bundle::sum;
 use watchkeep_supervise::successor::{self, Verdict};
 
 const FILE: &str = "run/trial.json";
-/// A binary that ends is tried again: anything may end once, by a person or for want of memory.
-const TRIES: u32 = 3;
+/// A binary that exits is retried, since a user or the OOM killer may have stopped it.
+const MAX_TRIES: u32 = 3;
 
-/// See the module.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Probation {
     /// Id of the plan.
     pub plan: String,
-    /// How often it was tried, this time included.
+    /// Attempts so far, including this one.
     pub tries: u32,
-    /// Sum of the new binary.
+    /// Checksum of the new binary.
     pub sha256: String,
-    /// From where it runs.
+    /// The path that it runs from.
     pub staged: PathBuf,
-    /// Where it belongs.
+    /// The path that it will be installed at.
     pub installed: PathBuf,
-    /// Exists until it has proven itself; see [`successor`].
+    /// Exists until the binary has become healthy; see [`successor`].
     pub mark: PathBuf,
-    /// Process id of the watch.
+    /// Process id of the watchdog.
     #[serde(default)]
     pub watch: Option<u32>,
     /// Programs that were ready, with their process ids.
@@ -47,44 +45,37 @@ pub struct Probation {
     pub programs: BTreeMap<String, u32>,
 }
 
-/// Which binary runs, in the middle of an exchange.
+/// Which binary is running during a switch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Runs {
-    /// The new one, which has still to prove itself.
+    /// The new one, still on probation.
     New,
-    /// The new one, in its place.
+    /// The new one, already installed.
     Installed,
-    /// The old one.
     Old,
 }
 
 impl Probation {
-    /// The exchange that is under way. One that cannot be read is none. Blocking.
+    /// The switch in progress. An unreadable file counts as none. Blocking.
     #[must_use]
     pub fn read(data_dir: &Path) -> Option<Self> {
         serde_json::from_slice(&fs::read(data_dir.join(FILE)).ok()?).ok()
     }
 
-    /// Where the mark of a try belongs: one of its own, so that no earlier watch takes it for its.
+    /// The marker path for an attempt. Each has its own, so that an earlier watchdog does not mistake it for its own.
     #[must_use]
     pub fn mark(data_dir: &Path, plan: &str, tries: u32) -> PathBuf {
         data_dir.join(format!("run/successor-{plan}-{tries}"))
     }
 
-    /// Notes it, the mark first. Blocking; syncs.
-    ///
-    /// # Errors
-    /// It cannot be written.
+    /// Writes the marker and then the record. Blocking; syncs.
     pub fn write(&self, data_dir: &Path) -> io::Result<()> {
         atomic_file::write_if_changed(&self.mark, b"", 0o600)?;
         let text = serde_json::to_vec_pretty(self).map_err(io::Error::other)?;
         atomic_file::write(&data_dir.join(FILE), &text, 0o600)
     }
 
-    /// Ends it: the watch ends as well, and nothing is left to do. Blocking.
-    ///
-    /// # Errors
-    /// A file cannot be removed; repeat it.
+    /// Removes the marker, which ends the watchdog, and the record. Idempotent. Blocking.
     pub fn end(&self, data_dir: &Path) -> io::Result<()> {
         successor::call_off(&self.mark)?;
         match fs::remove_file(data_dir.join(FILE)) {
@@ -93,10 +84,7 @@ impl Probation {
         }
     }
 
-    /// Which binary this process is. Blocking: may read all of it.
-    ///
-    /// # Errors
-    /// It cannot be read.
+    /// Which binary this process is. Blocking: may read the whole file.
     pub fn runs(&self) -> io::Result<Runs> {
         if files::is_own(&self.staged) {
             return Ok(Runs::New);
@@ -106,23 +94,20 @@ impl Probation {
         Ok(if is_new { Runs::Installed } else { Runs::Old })
     }
 
-    /// The new binary has proven itself: it takes the place of the old one. Blocking; syncs.
-    ///
-    /// # Errors
-    /// Those of the rename.
+    /// Replaces the old binary with the new one. Blocking; syncs.
     pub fn install(&self) -> io::Result<()> {
         fs::rename(&self.staged, &self.installed)?;
         atomic_file::sync_dir(self.installed.parent().unwrap_or(Path::new("/")))
     }
 
-    /// Why it is not tried again, for people; `None` = it is. Blocking.
+    /// Why the binary is not retried, for users; `None` = it is. Blocking.
     #[must_use]
     pub fn failed(&self) -> Option<String> {
         failed(self.tries, successor::verdict(&self.mark))
     }
 }
 
-/// Somebody wants the node to end: a watch must not bring it back. Blocking.
+/// Cancels the watchdog on a requested shutdown, so that it does not restart the node. Blocking.
 pub fn call_off(data_dir: &Path) {
     if let Some(trial) = Probation::read(data_dir)
         && let Err(error) = successor::call_off(&trial.mark)
@@ -138,7 +123,7 @@ fn failed(tries: u32, verdict: Option<Verdict>) -> Option<String> {
              programs of before"
                 .to_owned(),
         ),
-        _ if tries >= TRIES => {
+        _ if tries >= MAX_TRIES => {
             Some(format!("the new binary ended {tries} times soon after its start"))
         }
         _ => None,
@@ -164,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn it_lasts_from_its_note_to_its_end() {
+    fn the_record_exists_from_write_to_end() {
         let dir = tempfile::tempdir().unwrap();
         let trial = trial(dir.path());
         assert_eq!(Probation::read(dir.path()), None);
@@ -212,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_ends_is_tried_again_and_one_that_hangs_is_not() {
+    fn a_binary_that_exits_is_retried_and_one_that_hangs_is_not() {
         assert_eq!(failed(1, None), None, "the power went");
         assert_eq!(failed(2, Some(Verdict::Died)), None);
         assert!(failed(3, Some(Verdict::Died)).unwrap().contains("3 times"));

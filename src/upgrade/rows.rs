@@ -1,5 +1,5 @@
-//! What is to run, and how far each node is: rows of [`Space::Upgrade`]. The plan is written by whoever
-//! asks for it and from then on by the leader, a report by its node alone.
+//! The upgrade plan and each node's progress, as rows of [`Space::Upgrade`]. The requester creates the plan and the
+//! leader updates it; each report is written only by its node.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -13,47 +13,44 @@ use watchkeep_store::{
 
 const PLAN: &[u8] = b"plan";
 const REPORT: &str = "node/";
-/// More nodes than a cluster ever has.
-const MOST: usize = 10_000;
+/// Effectively unlimited.
+const MAX_ROWS: usize = 10_000;
 
 /// A binary of Watchkeep.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Build {
-    /// Sum of the whole file, also of a bundle in it, in lower-case hex.
+    /// Checksum of the whole file, including any embedded bundle, in lower-case hex.
     pub sha256: String,
     /// Length of the file in bytes.
     pub size: u64,
     pub version: String,
     /// Highest feature level that it can apply.
     pub level: u32,
-    /// What it runs on.
     pub arch: Arch,
 }
 
-/// A binary for all nodes.
+/// A plan to install a binary on all nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Plan {
-    /// Random: reports of another plan are none of this one.
+    /// Random, so that reports for other plans are ignored.
     pub id: String,
-    /// What is to run.
     pub to: Build,
-    /// What to go back to: what ran where the plan was made, or what a rehearsal found here.
+    /// The rollback target: what ran on the node where the plan was made, or what a rehearsal found here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub back: Option<Build>,
-    /// Id of the key that has signed the bundle it came in; none = taken by its sum alone.
+    /// Id of the key that signed the bundle it came in; `None` = accepted by its checksum alone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signer: Option<String>,
-    /// Everything but the exchange.
+    /// Dry run: everything except the switch.
     #[serde(default)]
     pub rehearsal: bool,
-    /// Who wanted it.
+    /// The requester.
     pub by: String,
-    /// Since when.
     pub at: UnixMs,
-    /// Who exchanges its binary now.
+    /// The node that is switching its binary now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub turn: Option<NodeId>,
-    /// Present once nothing more happens.
+    /// Set once the plan has ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<PlanOutcome>,
 }
@@ -64,22 +61,21 @@ pub struct PlanOutcome {
     pub at: UnixMs,
     /// Whether every node did its part.
     pub done: bool,
-    /// What stopped it, for people.
+    /// The reason for a failure, for users.
     #[serde(default)]
     pub why: String,
 }
 
-/// How far a node is.
+/// A node's progress.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// With which plan.
+    /// Id of the plan.
     pub plan: String,
-    /// How far.
     pub state: State,
-    /// What is in the way, for people.
+    /// The reason for a failure, for users.
     #[serde(default)]
     pub why: String,
-    /// When, by the node's clock.
+    /// By the node's clock.
     pub at: UnixMs,
 }
 
@@ -94,38 +90,29 @@ pub struct Report {
 pub enum State {
     /// Has the binary, which runs there.
     Ready,
-    /// Cannot take it.
+    /// Cannot use the binary.
     Refused,
     /// Runs it.
     Done,
-    /// Has tried it, and runs the one before again.
+    /// Tried it and rolled back.
     Returned,
 }
 
-/// The newest plan, with the condition that it is still the same.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The latest plan, and a precondition that it is unchanged.
 pub fn plan(store: &Store) -> Result<(Precondition, Option<Plan>), StoreError> {
     let row = store.row(Space::Upgrade, PLAN)?;
     let revision = row.as_ref().map(|(revision, _)| *revision);
-    let same = Precondition::Row(Space::Upgrade, Bytes::from_static(PLAN), revision);
-    Ok((same, row.and_then(|(_, row)| serde_json::from_slice(&row).ok())))
+    let unchanged = Precondition::Row(Space::Upgrade, Bytes::from_static(PLAN), revision);
+    Ok((unchanged, row.and_then(|(_, row)| serde_json::from_slice(&row).ok())))
 }
 
-/// The change that keeps a plan.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The change that stores a plan.
 pub fn put_plan(plan: &Plan) -> serde_json::Result<Change> {
     let row = serde_json::to_vec(plan)?.into();
     Ok(Change::PutRow(Space::Upgrade, Bytes::from_static(PLAN), row))
 }
 
-/// How far the nodes are with the plan called `plan`.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The nodes' reports for the plan with this id.
 pub fn reports(store: &Store, plan: &str) -> Result<BTreeMap<NodeId, Report>, StoreError> {
     let rows = all_reports(store)?.into_iter();
     let parse = |(key, row): (Bytes, Bytes)| {
@@ -135,28 +122,19 @@ pub fn reports(store: &Store, plan: &str) -> Result<BTreeMap<NodeId, Report>, St
     Ok(rows.filter_map(parse).filter(|(_, report)| report.plan == plan).collect())
 }
 
-/// The change that keeps the report of a node.
-///
-/// # Errors
-/// Never for plain data; for JSON's sake.
+/// The change that stores a node's report.
 pub fn put_report(node: NodeId, report: &Report) -> serde_json::Result<Change> {
     let row = serde_json::to_vec(report)?.into();
     Ok(Change::PutRow(Space::Upgrade, format!("{REPORT}{node}").into(), row))
 }
 
-/// The changes that remove what was reported of earlier plans.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The changes that remove all reports.
 pub fn forget_reports(store: &Store) -> Result<Vec<Change>, StoreError> {
     let keys = all_reports(store)?.into_iter().map(|(key, _)| key);
     Ok(keys.map(|key| Change::DeleteRow(Space::Upgrade, key)).collect())
 }
 
-/// The changes that remove everything that is known of an upgrade.
-///
-/// # Errors
-/// [`StoreError::Storage`].
+/// The changes that remove the plan and all reports.
 pub fn forget(store: &Store) -> Result<Vec<Change>, StoreError> {
     let mut changes = forget_reports(store)?;
     changes.push(Change::DeleteRow(Space::Upgrade, Bytes::from_static(PLAN)));
@@ -164,7 +142,7 @@ pub fn forget(store: &Store) -> Result<Vec<Change>, StoreError> {
 }
 
 fn all_reports(store: &Store) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
-    let rows = store.rows(Space::Upgrade, REPORT.as_bytes(), MOST)?.into_iter();
+    let rows = store.rows(Space::Upgrade, REPORT.as_bytes(), MAX_ROWS)?.into_iter();
     let ours = rows.take_while(|(key, ..)| key.starts_with(REPORT.as_bytes()));
     Ok(ours.map(|(key, _, row)| (key, row)).collect())
 }
@@ -206,7 +184,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_plan_of_another_version_may_say_less_and_more() {
+    fn missing_and_unknown_plan_fields_are_tolerated() {
         let text = serde_json::json!({"id": "a", "to": build("2"), "by": "ann", "at": UnixMs(1),
             "of_tomorrow": true});
         let read: Plan = serde_json::from_value(text).unwrap();

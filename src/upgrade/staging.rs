@@ -1,5 +1,5 @@
-//! What a node does for a plan: it fetches the binary, tries whether that runs here, and says so. Its turn
-//! is in `exchange`. Runs on every node.
+//! Each node's part in a plan: it fetches the binary, checks that it runs, and reports. The switch itself is in
+//! `exchange`.
 
 use super::{
     files::{self, Files, OWN, Staged},
@@ -17,36 +17,29 @@ use watchkeep_peer::{blob::fetch_blob, client::PeerClient, cluster::Cluster};
 use watchkeep_store::{Event, Store, command::Space};
 use watchkeep_task::{RoundResult, Task};
 
-/// Looks again for what could not be had.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
+/// Retry interval while no event arrives.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 pub(super) const DEADLINE: Duration = Duration::from_secs(5);
-/// A binary that nobody has planned with stays so long: somebody may be about to.
-const KEPT: Duration = Duration::from_hours(24);
+/// How long an unused binary is kept, since somebody may be about to use it.
+const UNUSED_RETENTION: Duration = Duration::from_hours(24);
 
-/// Ends the node and has its process go on as this program, which says this of itself.
-pub type GoOnAs = Box<dyn Fn(PathBuf, &ProbeReport) + Send + Sync>;
-/// Says what is wrong here, or takes it back.
-pub type Say = Box<dyn Fn(Option<String>) + Send + Sync>;
+/// Shuts the node down and execs this program, given its probe report.
+pub type ExecInto = Box<dyn Fn(PathBuf, &ProbeReport) + Send + Sync>;
+/// Reports a fault, or clears it with `None`.
+pub type FaultReporter = Box<dyn Fn(Option<String>) + Send + Sync>;
 
-/// See the module.
 pub struct Taker {
-    /// This node.
     pub me: NodeId,
-    /// Where plan and reports are.
     pub store: Store,
-    /// The way to the others' binaries.
+    /// Fetches binaries from other nodes.
     pub client: PeerClient,
-    /// What this node says of its programs.
+    /// Provides the status of this node's components.
     pub cluster: Arc<dyn Cluster>,
-    /// The binaries here.
     pub files: Files,
-    /// Of this node.
     pub data_dir: PathBuf,
-    /// See [`GoOnAs`].
-    pub go_on_as: GoOnAs,
-    /// See [`Say`].
-    pub say: Say,
-    /// Sum of the program that runs here, once it was needed.
+    pub exec_into: ExecInto,
+    pub say: FaultReporter,
+    /// Checksum of the running program, computed on first use.
     pub own: Option<String>,
 }
 
@@ -56,7 +49,7 @@ impl Task for Taker {
 
     async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
         if let Some(events) = events {
-            let _ = timeout(LOOK_AGAIN, concerned(events)).await;
+            let _ = timeout(RETRY_INTERVAL, upgrade_changed(events)).await;
         }
     }
 
@@ -76,7 +69,7 @@ impl Taker {
         };
         let mine = rows::reports(&self.store, &plan.id)?.remove(&self.me);
         let state = mine.as_ref().map(|report| report.state);
-        (self.say)(mine.and_then(|report| wrong(&plan, &report)));
+        (self.say)(mine.and_then(|report| fault_message(&plan, &report)));
         if state != Some(State::Done) && self.runs(&plan.to).await? {
             return self.report(&plan, State::Done, String::new()).await;
         }
@@ -95,7 +88,7 @@ impl Taker {
         }
     }
 
-    /// Whether this is the process of that binary.
+    /// Whether this process runs that binary.
     async fn runs(&mut self, build: &Build) -> anyhow::Result<bool> {
         if self.own.is_none() {
             let (own, _) = spawn_blocking(|| sum::of_reader(&mut File::open(OWN)?)).await??;
@@ -114,20 +107,19 @@ impl Taker {
         tracing::info!(version, ?state, why, "upgrade of this node");
         let report = Report { plan: plan.id.clone(), state, why, at: UnixMs(now_unix_ms()) };
         let change = rows::put_report(self.me, &report)?;
-        let (actor, said) = (format!("node/{}", self.me), format!("upgrade to {version}"));
-        self.store.write(command(actor, said, Vec::new(), vec![change])?, DEADLINE).await?;
+        let (actor, reason) = (format!("node/{}", self.me), format!("upgrade to {version}"));
+        self.store.write(command(actor, reason, Vec::new(), vec![change])?, DEADLINE).await?;
         Ok(())
     }
 
-    /// Has the binary beside the installed one, and knows that it runs. The inner error is for people:
-    /// it will not do here.
+    /// Stages the binary and checks that it runs. The inner error tells users why it is unusable here.
     async fn prepare(&self, plan: &Plan) -> anyhow::Result<Result<(), String>> {
         let build = &plan.to;
         if !build.arch.runs_here() {
             let here = Arch::current();
             return Ok(Err(format!("it is for {}, this machine is {here}", build.arch)));
         }
-        // By a package, say. Who comes back after a failure must be what runs.
+        // For example by a package. A rollback must restart the binary that is running now.
         let program = files::installed()?;
         if !files::is_own(&program) {
             let program = program.display();
@@ -145,26 +137,26 @@ impl Taker {
             Ok(staged) => staged,
             Err(why) => return Ok(Err(why)),
         };
-        // Room for the way back is there before the first node goes.
+        // Secure the space for a rollback before the first node restarts.
         let files = self.files.clone();
         if let Err(error) = spawn_blocking(move || files.keep_own()).await? {
             return Ok(Err(format!("it cannot keep the present binary for the way back: {error}")));
         }
-        let said = probe::ask(&staged, &probe::own_line()).await;
+        let probed = probe::ask(&staged, &probe::own_line()).await;
         if plan.rehearsal {
             self.files.unstage(Staged::Next);
         }
-        Ok(match said {
-            Ok(said) if said.level < level => Err(format!(
+        Ok(match probed {
+            Ok(probed) if probed.level < level => Err(format!(
                 "it knows feature level {} at most, and the cluster is at {level}",
-                said.level
+                probed.level
             )),
             Ok(_) => Ok(()),
             Err(error) => Err(ErrorChain(&error).to_string()),
         })
     }
 
-    /// From whoever has it. Nobody may, for now: that is an outer error.
+    /// Fetches from any node that has it. If none has it yet, that is an outer error and is retried.
     async fn fetch(&self, build: &Build) -> anyhow::Result<Result<(), String>> {
         let others = self.store.state().members.keys().copied().collect::<Vec<_>>();
         let place = self.files.place(&build.sha256)?;
@@ -185,12 +177,12 @@ impl Taker {
         Err(anyhow::Error::from(last).context("no node gives the new binary"))
     }
 
-    /// The inner error is for people: the folder cannot be written, the disk is full.
+    /// The inner error is for users: the folder is not writable, or the disk is full.
     pub(super) async fn stage(&self, build: &Build) -> anyhow::Result<Result<PathBuf, String>> {
         let (files, sha256) = (self.files.clone(), build.sha256.clone());
         match spawn_blocking(move || files.stage(&sha256, Staged::Next)).await? {
             Ok(staged) => Ok(Ok(staged)),
-            // To be fetched again.
+            // It will be fetched again.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => Err(error.into()),
             Err(error) => {
                 let program = files::installed().unwrap_or_default();
@@ -199,7 +191,7 @@ impl Taker {
         }
     }
 
-    /// Leaves the way back, and nothing else.
+    /// Removes everything that a rollback does not need.
     async fn tidy(&self, plan: &Plan) -> anyhow::Result<()> {
         self.forget_exchange()?;
         let (files, plan) = (self.files.clone(), plan.clone());
@@ -207,14 +199,14 @@ impl Taker {
             files.unstage(Staged::Next);
             let back = plan.back.as_ref().map(|back| back.sha256.as_str());
             let keep: Vec<&str> = back.into_iter().chain([plan.to.sha256.as_str()]).collect();
-            files.retain(&keep, KEPT)
+            files.retain(&keep, UNUSED_RETENTION)
         });
         Ok(tidied.await??)
     }
 }
 
-/// What people should know of this node when it did not take part.
-fn wrong(plan: &Plan, report: &Report) -> Option<String> {
+/// The fault message for a node that refused or rolled back.
+fn fault_message(plan: &Plan, report: &Report) -> Option<String> {
     let (version, why) = (&plan.to.version, &report.why);
     match report.state {
         _ if plan.rehearsal => None,
@@ -224,8 +216,8 @@ fn wrong(plan: &Plan, report: &Report) -> Option<String> {
     }
 }
 
-/// Returns when something of the plan has changed.
-async fn concerned(events: &mut mpsc::Receiver<Event>) {
+/// Returns when an upgrade row has changed.
+async fn upgrade_changed(events: &mut mpsc::Receiver<Event>) {
     loop {
         match events.recv().await {
             Some(Event::Changed { rows, .. })
@@ -243,12 +235,14 @@ mod tests {
     use crate::rows::tests::{a_plan, report};
 
     #[test]
-    fn people_hear_of_a_node_that_did_not_take_part() {
-        let said = |state| wrong(&a_plan("a"), &Report { why: "why".into(), ..report("a", state) });
-        assert_eq!((said(State::Ready), said(State::Done)), (None, None));
-        assert_eq!(said(State::Refused).unwrap(), "2.0.0 cannot run here: why");
-        assert_eq!(said(State::Returned).unwrap(), "2.0.0 was taken back here: why");
+    fn a_refusal_or_rollback_is_reported_as_a_fault() {
+        let message = |state| {
+            fault_message(&a_plan("a"), &Report { why: "why".into(), ..report("a", state) })
+        };
+        assert_eq!((message(State::Ready), message(State::Done)), (None, None));
+        assert_eq!(message(State::Refused).unwrap(), "2.0.0 cannot run here: why");
+        assert_eq!(message(State::Returned).unwrap(), "2.0.0 was taken back here: why");
         let rehearsal = Plan { rehearsal: true, ..a_plan("a") };
-        assert_eq!(wrong(&rehearsal, &report("a", State::Refused)), None);
+        assert_eq!(fault_message(&rehearsal, &report("a", State::Refused)), None);
     }
 }

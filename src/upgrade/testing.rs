@@ -9,9 +9,9 @@ use watchkeep_model::UnixMs;
 
 /// The intake of a node that takes unsigned bundles.
 pub fn intake(data_dir: &Path) -> Intake {
-    let believes = || Trust { keys: Vec::new(), allow_unsigned: true };
+    let current_trust = || Trust { keys: Vec::new(), allow_unsigned: true };
     let files = Files::new(data_dir, NodeId(1));
-    Intake::new(files, data_dir, Arc::new(believes), Arc::default())
+    Intake::new(files, data_dir, Arc::new(current_trust), Arc::default())
 }
 
 pub fn build(version: &str) -> Build {

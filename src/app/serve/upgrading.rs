@@ -34,7 +34,7 @@ impl Node {
             cluster: Arc::new(self.view()),
             files: self.binaries.clone(),
             data_dir: self.data.path.clone(),
-            go_on_as: Box::new(move |program, said| asked.go_on_as(program, said.takes(&ports))),
+            exec_into: Box::new(move |program, said| asked.exec_into(program, said.takes(&ports))),
             say: Box::new(self.notes.reporter("upgrade", "WK-3034")),
             own: None,
         }
