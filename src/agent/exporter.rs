@@ -1,6 +1,6 @@
 //! How an exporter runs on a host: on loopback, behind the scrape port.
 
-use super::plan::Order;
+use super::plan::Assignment;
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -17,18 +17,18 @@ use watchkeep_render::{
 };
 
 const MEMORY: u64 = 128 << 20;
-/// Those that people declare may have much to say of a large database.
+/// Higher, because a declared exporter may expose many series for a large database.
 const DECLARED_MEMORY: u64 = 256 << 20;
-/// Where ports are looked for: upwards, below those that the system hands out.
+/// Ports are searched upwards from here, below the ephemeral range.
 pub(super) const FIRST_PORT: u16 = 9100;
 const LAST_PORT: u16 = 9999;
 
-/// Asks the system's bus, which turns away users that have no name on the machine, as ours has none.
-const ON_THE_BUS: &str = "systemd_exporter";
+/// Uses the system D-Bus, which rejects users without a passwd entry, such as ours.
+const DBUS_EXPORTER: &str = "systemd_exporter";
 /// `nobody`, on every Linux.
 const NOBODY: RunAs = RunAs { uid: 65_534, gid: 65_534 };
 
-/// Where the exporter on this port is asked.
+/// The loopback address of the exporter on this port.
 pub(super) fn address(port: u16) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, port))
 }
@@ -69,7 +69,7 @@ fn process(
         args: Vec::new(),
         env: BTreeMap::from([("GOMEMLIMIT".to_owned(), (MEMORY / 10 * 9).to_string())]),
         cwd: installed.dir.clone(),
-        run_as: run_as.map(|own| if name == ON_THE_BUS { NOBODY } else { own }),
+        run_as: run_as.map(|own| if name == DBUS_EXPORTER { NOBODY } else { own }),
         binds: installed.binds.clone(),
         memory_limit_bytes: Some(MEMORY),
         ready: Probe::Http { url: format!("http://{listen}/"), login: None },
@@ -84,36 +84,36 @@ fn process(
 /// The process of an exporter that was declared as `name`; `None` when the build lacks the program.
 pub(super) fn declared(
     name: &str,
-    order: &Order,
+    assignment: &Assignment,
     installed: &Installed,
     port: u16,
     run_as: Option<RunAs>,
     secrets: &Path,
 ) -> Option<ProcessSpec> {
-    let usual = process(&order.program, installed, port, run_as)?;
+    let base = process(&assignment.program, installed, port, run_as)?;
     let name = process_name(name);
     let flag = |(flag, value): (&String, &String)| match value.as_str() {
         "" => format!("--{flag}"),
         value => format!("--{flag}={value}"),
     };
-    let files = secret_files(secrets, &name, order, Some(installed));
+    let files = secret_files(secrets, &name, assignment, Some(installed));
     let named = files.iter().map(|(flag, file, _)| format!("--{flag}={}", file.display()));
     let listen = format!("--web.listen-address={}", address(port));
-    let args = [listen].into_iter().chain(order.parameters.iter().map(flag)).chain(named);
-    let mut env = order.environment.clone();
+    let args = [listen].into_iter().chain(assignment.parameters.iter().map(flag)).chain(named);
+    let mut env = assignment.environment.clone();
     env.insert("GOMEMLIMIT".to_owned(), (DECLARED_MEMORY / 10 * 9).to_string());
-    env.extend(order.variables.iter().map(|(name, it)| (name.clone(), it.0.expose().clone())));
+    env.extend(assignment.variables.iter().map(|(name, it)| (name.clone(), it.0.expose().clone())));
     // A program reads its files when it starts.
-    let mut read = Sha256::new();
-    files.iter().for_each(|(_, _, value)| read.update(Sha256::digest(value)));
-    let generation = format!("{} {}", installed.version, HEXLOWER.encode(&read.finalize()[..16]));
+    let mut hasher = Sha256::new();
+    files.iter().for_each(|(_, _, value)| hasher.update(Sha256::digest(value)));
+    let generation = format!("{} {}", installed.version, HEXLOWER.encode(&hasher.finalize()[..16]));
     Some(ProcessSpec {
         args: args.collect(),
         env,
         name,
         memory_limit_bytes: Some(DECLARED_MEMORY),
         generation,
-        ..usual
+        ..base
     })
 }
 
@@ -122,27 +122,28 @@ pub(super) fn declared(
 pub(super) fn secret_files<'o>(
     dir: &Path,
     name: &str,
-    order: &'o Order,
+    assignment: &'o Assignment,
     installed: Option<&Installed>,
 ) -> Vec<(&'o str, PathBuf, &'o str)> {
     let file = |flag: &str| dir.join(format!("{name}.{flag}"));
-    let files = order.files.iter();
+    let files = assignment.files.iter();
     let files = files.map(|(flag, it)| (flag.as_str(), file(flag), it.0.expose().as_str()));
-    let modules = snmp_modules(order, installed).map(|text| (CONFIG_FLAG, file("modules"), text));
+    let modules =
+        snmp_modules(assignment, installed).map(|text| (CONFIG_FLAG, file("modules"), text));
     files.chain(modules).collect()
 }
 
 /// None for an exporter that is given no file: the flag would replace its default.
-fn snmp_modules(order: &Order, installed: Option<&Installed>) -> Option<&'static str> {
-    let named = order.parameters.get(CONFIG_FLAG);
-    let has_file = named.is_some() || order.files.contains_key(CONFIG_FLAG);
-    (order.program == snmp_exporter::PROGRAM && has_file).then(|| {
+fn snmp_modules(assignment: &Assignment, installed: Option<&Installed>) -> Option<&'static str> {
+    let named = assignment.parameters.get(CONFIG_FLAG);
+    let has_file = named.is_some() || assignment.files.contains_key(CONFIG_FLAG);
+    (assignment.program == snmp_exporter::PROGRAM && has_file).then(|| {
         let is_missing = installed.is_some_and(|it| !it.dir.join(UPSTREAM_FILE).exists());
         snmp_exporter::modules(is_missing && named.is_some_and(|file| file == UPSTREAM_FILE))
     })
 }
 
-/// A name that the supervisor takes, for any name of an object.
+/// A valid process name for any object name.
 fn process_name(name: &str) -> String {
     let plain: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).take(40).collect();
@@ -152,18 +153,18 @@ fn process_name(name: &str) -> String {
     format!("exporter-{plain}-{}", HEXLOWER.encode(&Sha256::digest(name)[..4]))
 }
 
-/// Where each exporter listens: where it was told to, else where it was before, else on a free port from `first`
-/// on. `None` when there is none.
+/// Each exporter's port: the declared one, else its previous one, else a free one from `first` on. `None` if no port
+/// is free.
 pub(super) fn ports(
     known: &BTreeMap<String, u16>,
     wanted: &[(&str, Option<u16>)],
     first: u16,
 ) -> Option<BTreeMap<String, u16>> {
-    let told = wanted.iter().filter_map(|(name, port)| Some(((*name).to_owned(), (*port)?)));
-    let mut ports: BTreeMap<String, u16> = told.collect();
-    let told: BTreeSet<u16> = ports.values().copied().collect();
+    let fixed = wanted.iter().filter_map(|(name, port)| Some(((*name).to_owned(), (*port)?)));
+    let mut ports: BTreeMap<String, u16> = fixed.collect();
+    let fixed: BTreeSet<u16> = ports.values().copied().collect();
     for (name, _) in wanted {
-        if let Some(port) = known.get(*name).filter(|port| !told.contains(port)) {
+        if let Some(port) = known.get(*name).filter(|port| !fixed.contains(port)) {
             ports.entry((*name).to_owned()).or_insert(*port);
         }
     }
@@ -191,7 +192,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_that_somebody_has_is_passed_over() {
+    fn a_port_in_use_is_skipped() {
         // Far from where other tests try ports.
         let begin = LAST_PORT - 50;
         let first = free_port(&BTreeMap::new(), begin).unwrap();
@@ -203,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_port_stays_until_another_is_told_to_have_it() {
+    fn a_port_is_kept_until_it_is_declared_for_another_exporter() {
         let known = BTreeMap::from([("a", 9_901), ("b", 9_902), ("gone", 9_903)]);
         let known = known.into_iter().map(|(name, port)| (name.to_owned(), port)).collect();
         let of = |wanted: &[(&str, Option<u16>)]| ports(&known, wanted, FIRST_PORT).unwrap();
@@ -228,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_asks_the_bus_runs_under_a_name() {
+    fn only_the_dbus_exporter_runs_as_nobody() {
         let own = RunAs { uid: 7, gid: 7 };
         let user = |name, run_as| process(name, &installed(name), 9558, run_as).unwrap().run_as;
         assert_eq!(user("redis_exporter", Some(own)), Some(own));
@@ -255,8 +256,9 @@ mod tests {
         let installed = Installed { dir: dir.path().into(), ..installed("snmp_exporter") };
         let has_if_mib = |file: Option<&str>| {
             let parameters = file.map(|it| (CONFIG_FLAG.into(), it.into())).into_iter().collect();
-            let order = Order { program: "snmp_exporter".into(), parameters, ..Order::default() };
-            snmp_modules(&order, Some(&installed)).map(|text| text.contains("if_mib"))
+            let assignment =
+                Assignment { program: "snmp_exporter".into(), parameters, ..Assignment::default() };
+            snmp_modules(&assignment, Some(&installed)).map(|text| text.contains("if_mib"))
         };
         assert_eq!(has_if_mib(None), None);
         assert_eq!(has_if_mib(Some("/etc/own.yml")), Some(false));
@@ -268,18 +270,18 @@ mod tests {
     #[test]
     fn secrets_are_in_no_argument() {
         let installed = installed("mysqld_exporter");
-        let order = |cnf: &str| Order {
+        let assignment = |cnf: &str| Assignment {
             program: "mysqld_exporter".into(),
             parameters: [("collect.heartbeat", ""), ("mysqld.address", "db:3306")]
                 .map(|(flag, value)| (flag.to_owned(), value.to_owned()))
                 .into(),
             files: [("config.my-cnf".to_owned(), cnf.to_owned().into())].into(),
             variables: [("PW".to_owned(), "hunter2".to_owned().into())].into(),
-            ..Order::default()
+            ..Assignment::default()
         };
         let spec = |cnf| {
-            let order = order(cnf);
-            declared("shop.mysql", &order, &installed, 9104, None, Path::new("/m")).unwrap()
+            let assignment = assignment(cnf);
+            declared("shop.mysql", &assignment, &installed, 9104, None, Path::new("/m")).unwrap()
         };
         let one = spec("hunter3");
         let name = &one.name;

@@ -1,4 +1,4 @@
-//! What this machine is, from the kernel's tables and the system's own files. Blocking.
+//! Facts about this machine, from the kernel and system files. Blocking.
 
 use data_encoding::HEXLOWER;
 use procfs::{
@@ -11,11 +11,11 @@ use watchkeep_model::host::{Disk, Report};
 
 const RELEASES: [&str; 2] = ["/etc/os-release", "/usr/lib/os-release"];
 const MACHINE_IDS: [&str; 2] = ["/etc/machine-id", "/var/lib/dbus/machine-id"];
-/// Those that are on disks of this machine. Asking a file server could take for ever.
+/// Local file systems only: querying a file server could hang.
 const LOCAL: [&str; 10] =
     ["ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "overlay"];
 
-/// Everything but what the agent itself knows better.
+/// Everything except the agent's own state.
 pub(super) fn gather() -> Report {
     let system = rustix::system::uname();
     let release = first(&RELEASES);
@@ -41,7 +41,7 @@ fn first(paths: &[&str]) -> Option<String> {
     paths.iter().find_map(|path| fs::read_to_string(path).ok())
 }
 
-/// The id itself is nobody's business.
+/// Hashed, because the machine id is confidential.
 fn machine(id: &str) -> String {
     match id.trim() {
         "" | "uninitialized" => String::new(),
@@ -54,12 +54,12 @@ fn pretty_name(release: &str) -> Option<String> {
     Some(line.trim().trim_matches(['"', '\'']).to_owned())
 }
 
-/// One a file system, under the shortest of its mount points.
+/// One entry per file system, under its shortest mount point.
 fn disks(mounts: Vec<MountInfo>) -> Vec<Disk> {
     let mut found: BTreeMap<String, Disk> = BTreeMap::new();
     for mount in mounts {
         let point = mount.mount_point.to_string_lossy().into_owned();
-        // In a container the root is one; elsewhere they are parts of other disks.
+        // In a container the root is an overlay; other overlays are backed by disks that are listed already.
         if !LOCAL.contains(&mount.fs_type.as_str()) || mount.fs_type == "overlay" && point != "/" {
             continue;
         }
@@ -71,7 +71,7 @@ fn disks(mounts: Vec<MountInfo>) -> Vec<Disk> {
             mount: point,
             size_bytes: size.f_blocks.saturating_mul(size.f_frsize),
             free_bytes: size.f_bavail.saturating_mul(size.f_frsize),
-            // Somebody who wants that says it of the mount point, too.
+            // An intentionally read-only file system also has a read-only mount point.
             read_only: mount.super_options.contains_key("ro")
                 && mount.mount_options.contains_key("rw"),
         };
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn this_machine_says_what_it_is() {
+    fn facts_of_this_machine_are_gathered() {
         let report = gather();
         assert!(!report.kernel.is_empty() && !report.arch.is_empty());
         assert!(report.processors > 0 && report.memory_bytes > 0);
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_is_there_once_and_known_by_its_shortest_place() {
+    fn a_disk_is_listed_once_under_its_shortest_mount_point() {
         let lines = [
             "36 1 8:1 / / rw,relatime - ext4 /dev/sda1 ro,errors=remount-ro",
             "37 36 8:1 /home /home rw,relatime - ext4 /dev/sda1 ro",
@@ -104,8 +104,8 @@ mod tests {
             "40 36 0:41 / /mnt rw - nfs4 server:/x rw",
         ];
         let found = disks(lines.iter().map(|line| MountInfo::from_line(line).unwrap()).collect());
-        let said: Vec<_> = found.iter().map(|it| (it.mount.as_str(), it.read_only)).collect();
-        assert_eq!(said, [("/", true)]);
+        let mounts: Vec<_> = found.iter().map(|it| (it.mount.as_str(), it.read_only)).collect();
+        assert_eq!(mounts, [("/", true)]);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! What a host keeps of itself: `DATA/agent.json`, 0600. Its key is there before anybody hears of it,
-//! so that an agent that dies while it enrols asks again as the same host.
+//! A host's persistent state: `DATA/agent.json`, mode 0600. The key is saved before it is first used, so that an agent
+//! that dies during enrolment retries as the same host.
 
 use super::plan::Plan;
 use anyhow::Context as _;
@@ -12,13 +12,13 @@ use std::{
 use watchkeep_base::{atomic_file, redact::Secret};
 use watchkeep_peer::host::{HostCertificates, HostKey};
 
-/// The file and what is in it. Blocking.
+/// Blocking.
 pub(super) struct IdentityFile {
     path: PathBuf,
     pub(super) key: HostKey,
     /// Missing until it has enrolled.
-    pub(super) papers: Option<HostCertificates>,
-    /// What it was told last.
+    pub(super) certificates: Option<HostCertificates>,
+    /// The last plan received.
     pub(super) plan: Plan,
     /// Where its exporters listen, by name.
     pub(super) ports: BTreeMap<String, u16>,
@@ -27,8 +27,8 @@ pub(super) struct IdentityFile {
 #[derive(Serialize, Deserialize)]
 struct OnDisk {
     key: String,
-    #[serde(default)]
-    papers: Option<HostCertificates>,
+    #[serde(default, rename = "papers")]
+    certificates: Option<HostCertificates>,
     #[serde(default)]
     plan: Plan,
     #[serde(default)]
@@ -36,12 +36,12 @@ struct OnDisk {
 }
 
 impl IdentityFile {
-    /// Reads it, or makes it with a new key.
+    /// Reads the file, or creates it with a new key.
     pub(super) fn open(data_dir: &Path) -> anyhow::Result<Self> {
         let path = data_dir.join("agent.json");
-        let kept = match fs::read(&path) {
+        let stored = match fs::read(&path) {
             Ok(bytes) => {
-                let OnDisk { key, papers, plan, ports } = serde_json::from_slice(&bytes)
+                let OnDisk { key, certificates, plan, ports } = serde_json::from_slice(&bytes)
                     .with_context(|| {
                         format!(
                             "{} is damaged: remove it, and enrol this host again with a token",
@@ -51,7 +51,7 @@ impl IdentityFile {
                 return Ok(Self {
                     path,
                     key: HostKey::open(Secret::new(key))?,
-                    papers,
+                    certificates,
                     plan,
                     ports,
                 });
@@ -59,7 +59,7 @@ impl IdentityFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Self {
                 path,
                 key: HostKey::mint()?,
-                papers: None,
+                certificates: None,
                 plan: Plan::default(),
                 ports: BTreeMap::new(),
             },
@@ -67,15 +67,15 @@ impl IdentityFile {
                 return Err(error).with_context(|| format!("cannot read {}", path.display()));
             }
         };
-        kept.save()?;
-        Ok(kept)
+        stored.save()?;
+        Ok(stored)
     }
 
     /// Durable on return.
     pub(super) fn save(&self) -> anyhow::Result<()> {
         let on_disk = OnDisk {
             key: self.key.pem().expose().clone(),
-            papers: self.papers.clone(),
+            certificates: self.certificates.clone(),
             plan: self.plan.clone(),
             ports: self.ports.clone(),
         };
@@ -92,11 +92,11 @@ mod tests {
     #[test]
     fn a_host_stays_the_same_and_a_damaged_file_is_named() {
         let dir = tempfile::tempdir().unwrap();
-        let mut kept = IdentityFile::open(dir.path()).unwrap();
-        kept.ports.insert("node_exporter".into(), 9101);
-        kept.save().unwrap();
+        let mut stored = IdentityFile::open(dir.path()).unwrap();
+        stored.ports.insert("node_exporter".into(), 9101);
+        stored.save().unwrap();
         let again = IdentityFile::open(dir.path()).unwrap();
-        assert_eq!((again.key.id(), again.ports), (kept.key.id(), kept.ports));
+        assert_eq!((again.key.id(), again.ports), (stored.key.id(), stored.ports));
         atomic_file::write(&dir.path().join("agent.json"), b"{", 0o600).unwrap();
         let error = format!("{:#}", IdentityFile::open(dir.path()).err().unwrap());
         assert!(error.contains("agent.json is damaged"), "{error}");

@@ -1,5 +1,4 @@
-//! Puts the agent into place on a machine, so that it starts at boot, and takes it away again. Doing
-//! either twice does no harm.
+//! Installs the agent as a service that starts at boot, and uninstalls it. Both are idempotent.
 //!
 //! | file | what |
 //! | --- | --- |
@@ -21,27 +20,23 @@ use watchkeep_base::atomic_file;
 use watchkeep_model::process::{RunOnce, RunOutput};
 use watchkeep_supervise as supervise;
 
-/// Where the program is.
 pub const PROGRAM: &str = "/usr/local/bin/watchkeep";
 const SETTINGS: &str = "/etc/watchkeep/agent.env";
 const SERVICE: &str = "watchkeep-agent";
-/// Stopping ends all exporters.
-const PATIENCE: Duration = Duration::from_secs(90);
+/// Generous, because stopping the service stops all exporters.
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// What starts programs at boot.
+/// The service manager.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Manager {
-    /// systemd
     Systemd,
-    /// OpenRC
     OpenRc,
 }
 
-/// One command and its arguments.
-type Line = &'static [&'static str];
+type CommandLine = &'static [&'static str];
 
 impl Manager {
-    /// The one that runs on the machine below `root`.
+    /// Detects the manager of the machine at `root`.
     #[must_use]
     pub fn of(root: &Path) -> Option<Self> {
         if root.join("run/systemd/system").is_dir() {
@@ -53,7 +48,6 @@ impl Manager {
         }
     }
 
-    /// For people.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -62,7 +56,7 @@ impl Manager {
         }
     }
 
-    /// Where the log of the agent is read.
+    /// The command that shows the agent's log.
     #[must_use]
     pub const fn log(self) -> &'static str {
         match self {
@@ -87,8 +81,8 @@ impl Manager {
         }
     }
 
-    /// What starts it, now and at boot; one that runs already takes over what changed.
-    const fn start(self) -> &'static [Line] {
+    /// Commands that enable and start the service, or restart it to apply changes.
+    const fn start(self) -> &'static [CommandLine] {
         match self {
             Self::Systemd => &[
                 &["systemctl", "daemon-reload"],
@@ -101,8 +95,8 @@ impl Manager {
         }
     }
 
-    /// What ends it, now and at boot.
-    const fn stop(self) -> &'static [Line] {
+    /// Commands that stop and disable the service.
+    const fn stop(self) -> &'static [CommandLine] {
         match self {
             Self::Systemd => &[&["systemctl", "disable", "--now", SERVICE]],
             Self::OpenRc => {
@@ -112,7 +106,7 @@ impl Manager {
     }
 }
 
-/// The machine whose files are below `root`, which is `/` but in tests.
+/// The machine whose files are below `root`, which is `/` except in tests.
 #[derive(Debug, Clone)]
 pub struct Machine {
     root: PathBuf,
@@ -120,13 +114,11 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// As it is now.
     #[must_use]
     pub fn at(root: &Path) -> Self {
         Self { root: root.to_owned(), manager: Manager::of(root) }
     }
 
-    /// What starts programs here at boot.
     #[must_use]
     pub const fn manager(&self) -> Option<Manager> {
         self.manager
@@ -136,11 +128,8 @@ impl Machine {
         self.root.join(absolute.trim_start_matches('/'))
     }
 
-    /// Writes program, settings (variables of `watchkeep agent`) and service. Blocking; each file is
-    /// replaced as a whole, and only when it differs.
-    ///
-    /// # Errors
-    /// Which file cannot be written, or which setting cannot be kept.
+    /// Writes the program, the settings (variables of `watchkeep agent`) and the service file. Blocking; each file is
+    /// replaced atomically, and only if it differs.
     pub fn put(&self, program: &[u8], settings: &[(&str, String)]) -> anyhow::Result<()> {
         let settings = lines(settings)?;
         let mut files = vec![(PROGRAM, program, 0o755), (SETTINGS, settings.as_bytes(), 0o644)];
@@ -165,10 +154,7 @@ impl Machine {
         lines.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 
-    /// Removes settings and service, and the program unless `keep_program`. Blocking.
-    ///
-    /// # Errors
-    /// Which file cannot be removed.
+    /// Removes the settings and the service, and the program unless `keep_program`. Blocking.
     pub fn remove(&self, keep_program: bool) -> anyhow::Result<()> {
         let service = self.manager.map(|manager| manager.service().0);
         let program = (!keep_program).then_some(PROGRAM);
@@ -184,47 +170,45 @@ impl Machine {
         Ok(())
     }
 
-    /// Whether the service is there.
     #[must_use]
     pub fn has_service(&self) -> bool {
         self.manager.is_some_and(|manager| self.path(manager.service().0).exists())
     }
 
-    /// Starts the service, now and at boot.
-    ///
-    /// # Errors
-    /// What the service manager says.
+    /// Enables and starts the service.
     pub async fn start(&self) -> anyhow::Result<()> {
         for line in self.manager.map_or(&[][..], Manager::start) {
-            let ended = run(line).await?;
-            if ended.code != Some(0) {
-                bail!("`{}` failed: {}", line.join(" "), said(&ended));
+            let output = run(line).await?;
+            if output.code != Some(0) {
+                bail!("`{}` failed: {}", line.join(" "), message(&output));
             }
         }
         Ok(())
     }
 
-    /// Ends the service, now and at boot, and with it what it runs.
-    ///
-    /// # Errors
-    /// A command cannot be run. One that fails has nothing to end.
+    /// Stops and disables the service, which also stops its exporters. A non-zero exit is ignored: it means that there
+    /// was nothing to stop.
     pub async fn stop(&self) -> anyhow::Result<()> {
         for line in self.manager.map_or(&[][..], Manager::stop) {
-            let ended = run(line).await?;
-            if ended.code != Some(0) {
-                tracing::debug!(command = line.join(" "), said = said(&ended), "nothing to end");
+            let output = run(line).await?;
+            if output.code != Some(0) {
+                tracing::debug!(
+                    command = line.join(" "),
+                    said = message(&output),
+                    "nothing to end"
+                );
             }
         }
         Ok(())
     }
 }
 
-fn said(ended: &RunOutput) -> String {
-    let words = if ended.stderr.trim().is_empty() { &ended.stdout } else { &ended.stderr };
-    words.trim().to_owned()
+fn message(output: &RunOutput) -> String {
+    let text = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    text.trim().to_owned()
 }
 
-/// Both shells and systemd read these, and neither is to find anything in them.
+/// Both shells and systemd read this file, so values must contain nothing that either would interpret.
 fn lines(settings: &[(&str, String)]) -> anyhow::Result<String> {
     let mut text = String::new();
     for (name, value) in settings {
@@ -243,7 +227,7 @@ fn lines(settings: &[(&str, String)]) -> anyhow::Result<String> {
 
 async fn run(line: &[&str]) -> anyhow::Result<RunOutput> {
     let search = std::env::var("PATH").unwrap_or_default();
-    // `sudo` and cron leave out where these are.
+    // `sudo` and cron omit these folders.
     let path = format!("{search}:/usr/sbin:/usr/bin:/sbin:/bin");
     let run = RunOnce {
         exe: "/usr/bin/env".into(),
@@ -252,7 +236,7 @@ async fn run(line: &[&str]) -> anyhow::Result<RunOutput> {
         cwd: "/".into(),
         binds: Vec::new(),
         run_as: None,
-        timeout: PATIENCE,
+        timeout: COMMAND_TIMEOUT,
         stdin: Vec::new(),
     };
     supervise::run_once(run).await.with_context(|| format!("cannot run `{}`", line.join(" ")))
@@ -285,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_put_is_there_once_and_goes_whole() {
+    fn install_and_remove_are_idempotent() {
         for (folder, service) in [
             (Some("run/systemd/system"), &["watchkeep-agent.service"][..]),
             (Some("run/openrc"), &["watchkeep-agent"]),
@@ -311,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn a_setting_that_a_shell_would_read_otherwise_is_refused() {
+    fn a_setting_with_shell_syntax_is_refused() {
         let (root, machine) = machine(None);
         for bad in ["a b", "a;b", "$(x)", "a\nb", "\"", "a'b"] {
             let error = machine.put(b"", &[("WATCHKEEP_NAME", bad.to_owned())]).unwrap_err();

@@ -1,16 +1,16 @@
-//! Hosts: machines that are monitored and run `watchkeep agent`, and what nodes have for them.
+//! Hosts: monitored machines that run `watchkeep agent`, and the services that nodes provide for them.
 //!
 //! ```text
 //!   host                                            node
 //!   enrols with a token ──────────────────────────► service: Registry writes a `host`, certifies its key
 //!   one connection: plan? ◄── held until it changes ─ service: Plan from the store and the library
-//!                   how it is ────────────────────────► service: a row, shown beside the `host`
+//!                   report ───────────────────────────► service: a row, shown beside the `host`
 //!   fetches programs by their sum, runs them        ◄─ blobs
 //!   scrape port 8422 ◄────────────────────────────── Prometheus, both replicas; or through a tunnel that the host opens
 //! ```
 //!
-//! Invariant: a host goes on with what it was told last, whoever can be reached; only a node that is
-//! sure to know the newest state tells it to stop something.
+//! Invariant: a host keeps running its last plan, whichever nodes are reachable. Only a node that is sure to have the
+//! latest state tells it to stop something.
 //!
 //! Uses `supervise`, `bundle` and `peer` as a node does. Called by `app`: [`run`] and [`install`] on
 //! hosts, [`service`] on nodes.
@@ -27,10 +27,10 @@ mod plan;
 mod programs;
 mod redact;
 mod reporter;
+mod requests;
 pub mod run;
 pub mod service;
 mod states;
-mod talk;
 
 pub use enrolment::{Who, ensure_enrolled};
 pub use reporter::Addresses;

@@ -1,7 +1,7 @@
-//! Which programs take connections on this machine: their names and versions, never their arguments. Blocking.
+//! The programs that listen on this machine: their names and versions, never their arguments. Blocking.
 //!
-//! To know whose a socket is, the open files of all processes are looked through. On a busy machine that
-//! takes time, so it is done only when a socket is there that was not.
+//! Finding a socket's owner means scanning the open files of all processes. That is slow on a busy machine, so it is
+//! done only when a new socket appears.
 
 use super::packages::Packages;
 use procfs::{
@@ -18,20 +18,19 @@ use std::{
 use watchkeep_model::host::{Listening, Package};
 
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
-/// From here on the kernel gives out ports by itself. They change, and say nothing of what runs.
-const GIVEN_OUT: u16 = 32_768;
-/// Opens sockets for programs that it starts later, and keeps them.
-const STARTER: &str = "systemd";
+/// Start of the ephemeral range. Such ports change and do not identify a service.
+const FIRST_EPHEMERAL_PORT: u16 = 32_768;
+/// Holds sockets on behalf of the programs that it activates.
+const SOCKET_ACTIVATOR: &str = "systemd";
 
-/// Whose the sockets are.
+/// Cached socket owners.
 #[derive(Debug, Default)]
 pub(super) struct Sockets {
-    /// Inode → process; an empty one where there is none, as for those of the kernel.
+    /// Inode → process; an empty owner if there is none, as for kernel sockets.
     owners: BTreeMap<u64, Owner>,
     packages: Packages,
 }
 
-/// The process that has a socket.
 #[derive(Debug, Clone, Default)]
 struct Owner {
     name: String,
@@ -39,11 +38,10 @@ struct Owner {
 }
 
 impl Sockets {
-    /// What listens at the moment.
-    pub(super) fn look(&mut self) -> Vec<Listening> {
+    pub(super) fn scan(&mut self) -> Vec<Listening> {
         let open = TABLES.iter().filter_map(|table| listening(File::open(table).ok()?).ok());
         let mut open: Vec<TcpNetEntry> = open.flatten().collect();
-        open.retain(|socket| socket.local_address.port() < GIVEN_OUT);
+        open.retain(|socket| socket.local_address.port() < FIRST_EPHEMERAL_PORT);
         // An inode is used again once its socket is closed.
         self.owners.retain(|inode, _| open.iter().any(|socket| socket.inode == *inode));
         let is_new = open.iter().any(|socket| !self.owners.contains_key(&socket.inode));
@@ -54,12 +52,12 @@ impl Sockets {
     }
 }
 
-/// The part of the kernel's table that is about listening: it comes first, and the rest may be long.
+/// The listening entries of the kernel's table. They come first, and the rest may be long.
 fn listening(table: impl io::Read) -> ProcResult<Vec<TcpNetEntry>> {
     let mut part = String::new();
     for line in BufReader::new(table).lines() {
         let line = line?;
-        // Below the headings.
+        // The first line is the header.
         if !part.is_empty() && line.split_whitespace().nth(3) != Some("0A") {
             break;
         }
@@ -71,9 +69,9 @@ fn listening(table: impl io::Read) -> ProcResult<Vec<TcpNetEntry>> {
 
 fn owners(inodes: impl Iterator<Item = u64>, packages: &Packages) -> BTreeMap<u64, Owner> {
     let mut owners: BTreeMap<u64, Owner> = inodes.map(|inode| (inode, Owner::default())).collect();
-    // Processes may end while they are looked at.
+    // Processes may exit during the scan.
     for process in all_processes().into_iter().flatten().flatten() {
-        let is_wanted = |known: &Owner| known.name.is_empty() || known.name == STARTER;
+        let is_wanted = |known: &Owner| known.name.is_empty() || known.name == SOCKET_ACTIVATOR;
         let files = process.fd().into_iter().flatten().flatten();
         let sockets = files.filter_map(|file| match file.target {
             FDTarget::Socket(inode) if owners.get(&inode).is_some_and(is_wanted) => Some(inode),
@@ -90,7 +88,7 @@ fn owners(inodes: impl Iterator<Item = u64>, packages: &Packages) -> BTreeMap<u6
     owners
 }
 
-/// One for each port of a program, however many addresses it has.
+/// One entry per program and port, however many addresses it listens on.
 fn listed(open: &[TcpNetEntry], owners: &BTreeMap<u64, Owner>) -> Vec<Listening> {
     let local = IpAddr::from(Ipv4Addr::LOCALHOST);
     let mut found: BTreeMap<(u16, &str), Listening> = BTreeMap::new();
@@ -136,9 +134,9 @@ mod tests {
         let owners = [(51, "mysqld"), (52, "mysqld"), (53, "")];
         let owners = owners.map(|(inode, name)| (inode, owner(name)));
         let listed = listed(&open, &owners.into());
-        let said: Vec<String> =
+        let entries: Vec<String> =
             listed.iter().map(|it| format!("{} {}:{}", it.process, it.address, it.port)).collect();
-        assert_eq!(said, [" 127.0.0.1:80", "mysqld 127.0.0.1:3306"]);
+        assert_eq!(entries, [" 127.0.0.1:80", "mysqld 127.0.0.1:3306"]);
     }
 
     #[test]
@@ -151,6 +149,6 @@ mod tests {
         let owners = owners([socket.inode].into_iter(), &Packages::default());
         assert_eq!(owners[&socket.inode].name, name);
         drop(listener);
-        assert!(Sockets::default().look().iter().all(|it| it.port < GIVEN_OUT));
+        assert!(Sockets::default().scan().iter().all(|it| it.port < FIRST_EPHEMERAL_PORT));
     }
 }

@@ -1,8 +1,8 @@
-//! With which package a running program was installed, as the package manager knows it. Blocking.
+//! Finds the package that a running program was installed from. Blocking.
 //!
-//! The program itself is not asked. It is known by its file: where several versions are installed it is the one that
-//! runs, and nothing is said of a program that came by other means, that is in a container, or that was replaced
-//! since it was started.
+//! The program is identified by its file and is never run. With several versions installed, the running one is
+//! reported. Nothing is reported for a program that was installed by other means, runs in a container, or was replaced
+//! after it started.
 
 mod rpm;
 
@@ -19,37 +19,37 @@ use watchkeep_model::host::Package;
 use watchkeep_pack::is_packaged;
 
 const DPKG: &str = "var/lib/dpkg/status";
-/// Which files are in a package of dpkg.
+/// dpkg's file lists.
 const DPKG_FILES: &str = "var/lib/dpkg/info";
 const APK: &str = "lib/apk/db/installed";
-/// Folders with programs. Nothing else of a package is kept in mind.
+/// Only files in these folders are remembered.
 const PROGRAMS: [&str; 3] = ["bin", "sbin", "libexec"];
 
 /// Path of a program → its package.
 type Programs = BTreeMap<String, Package>;
 
-/// Programs of those packages that packs know.
+/// The programs of the packages that packs know.
 #[derive(Debug)]
 pub(super) struct Packages {
-    /// `/` but in tests.
+    /// `/` except in tests.
     root: PathBuf,
-    /// When each list was changed, as it was read.
+    /// The modification time of each list when it was read.
     changed: [Option<SystemTime>; 3],
     programs: Programs,
 }
 
 impl Default for Packages {
     fn default() -> Self {
-        Self::below(Path::new("/"))
+        Self::at(Path::new("/"))
     }
 }
 
 impl Packages {
-    fn below(root: &Path) -> Self {
+    fn at(root: &Path) -> Self {
         Self { root: root.to_owned(), changed: [None; 3], programs: Programs::new() }
     }
 
-    /// Reads the lists if they have changed. Says whether they have.
+    /// Reads the lists if they have changed, and returns whether they have.
     pub(super) fn refresh(&mut self) -> bool {
         let changed = |list: &str| fs::metadata(self.root.join(list)).ok()?.modified().ok();
         let changed = [DPKG, APK, rpm::DATABASE].map(changed);
@@ -57,7 +57,7 @@ impl Packages {
             return false;
         }
         self.changed = changed;
-        // What cannot be read to its end is read again once it has changed.
+        // A list that cannot be read is retried once it changes.
         self.programs = of_dpkg(&self.root).unwrap_or_default();
         self.programs.extend(of_apk(&self.root.join(APK)).unwrap_or_default());
         if changed[2].is_some() {
@@ -69,7 +69,6 @@ impl Packages {
         true
     }
 
-    /// That of a process.
     pub(super) fn of(&self, process: &Process) -> Option<Package> {
         let program = process.exe().ok()?;
         let package = self.programs.get(program.to_str()?)?;
@@ -81,13 +80,13 @@ impl Packages {
 
 fn of_dpkg(root: &Path) -> io::Result<Programs> {
     let (mut installed, mut name, mut is_installed) = (Vec::new(), None, false);
-    // Its fields always come in this order.
+    // The fields always come in this order.
     each_line(&root.join(DPKG), |line| match line.split_once(": ") {
         Some(("Package", package)) => {
             name = is_packaged(package).then(|| package.to_owned());
             is_installed = false;
         }
-        // One that was removed leaves its configuration, and stays in the list.
+        // A removed package stays in the list while its configuration remains.
         Some(("Status", status)) => is_installed = status.ends_with(" installed"),
         Some(("Version", version)) if is_installed => {
             let package = |name| Package { name, version: upstream(version) };
@@ -142,7 +141,7 @@ fn upstream(version: &str) -> String {
     version.split_once('+').map_or(version, |(version, _)| version).to_owned()
 }
 
-/// These files are long: a line at a time is in memory.
+/// Streams the file, which may be long.
 fn each_line(path: &Path, mut take: impl FnMut(&str)) -> io::Result<()> {
     let mut file = BufReader::new(File::open(path)?);
     let mut line = Vec::new();
@@ -164,7 +163,7 @@ mod tests {
         atomic_file::write(&path, text.as_bytes(), 0o644).unwrap();
     }
 
-    fn said(packages: &Packages) -> Vec<String> {
+    fn summary(packages: &Packages) -> Vec<String> {
         let programs = packages.programs.iter();
         programs.map(|(path, it)| format!("{path} {} {}", it.name, it.version)).collect()
     }
@@ -190,19 +189,19 @@ Version: 8.0.43-0ubuntu0.24.04.1
     #[test]
     fn programs_of_dpkg_are_known_until_their_package_changes() {
         let root = tempfile::tempdir().unwrap();
-        let mut packages = Packages::below(root.path());
-        assert!(!packages.refresh() && said(&packages).is_empty(), "neither is here");
+        let mut packages = Packages::at(root.path());
+        assert!(!packages.refresh() && summary(&packages).is_empty(), "neither is here");
         let files = "/.\n/usr\n/usr/sbin\n/usr/sbin/mariadbd\n/usr/share/mysql/errmsg.sys\n";
         put(root.path(), "var/lib/dpkg/info/mariadb-server-core.list", files);
         put(root.path(), DPKG, STATUS);
         assert!(packages.refresh());
-        assert_eq!(said(&packages), ["/usr/sbin/mariadbd mariadb-server-core 11.8.3"]);
+        assert_eq!(summary(&packages), ["/usr/sbin/mariadbd mariadb-server-core 11.8.3"]);
         assert!(!packages.refresh(), "it is read once");
         put(root.path(), DPKG, &STATUS.replace("11.8.3", "11.8.4"));
         let later = SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(2_000_000_000);
         File::open(root.path().join(DPKG)).unwrap().set_modified(later).unwrap();
         assert!(packages.refresh());
-        assert_eq!(said(&packages), ["/usr/sbin/mariadbd mariadb-server-core 11.8.4"]);
+        assert_eq!(summary(&packages), ["/usr/sbin/mariadbd mariadb-server-core 11.8.4"]);
     }
 
     #[test]
@@ -212,9 +211,9 @@ Version: 8.0.43-0ubuntu0.24.04.1
                     C:Q1def=\nP:postgresql17\nV:17.5-r0\nA:x86_64\nF:usr/libexec/postgresql17\nM:0:0:755\n\
                     R:postgres\na:0:0:755\nZ:Q1x=\nF:usr/share/postgresql17\nR:postgres.bki\n\n";
         put(root.path(), APK, list);
-        let mut packages = Packages::below(root.path());
+        let mut packages = Packages::at(root.path());
         assert!(packages.refresh());
-        assert_eq!(said(&packages), ["/usr/libexec/postgresql17/postgres postgresql17 17.5"]);
+        assert_eq!(summary(&packages), ["/usr/libexec/postgresql17/postgres postgresql17 17.5"]);
     }
 
     #[test]
@@ -233,7 +232,7 @@ Version: 8.0.43-0ubuntu0.24.04.1
     #[test]
     fn a_process_is_known_by_its_file() {
         let me = Process::myself().unwrap();
-        let mut packages = Packages::below(Path::new("/"));
+        let mut packages = Packages::at(Path::new("/"));
         assert_eq!(packages.of(&me), None, "it came with no package");
         let package = Package { name: "redis-tools".into(), version: "8.0.2".into() };
         let program = me.exe().unwrap().to_str().unwrap().to_owned();

@@ -1,4 +1,4 @@
-//! What a host is told to run, and the paths on which it asks.
+//! The plan of what a host runs, and the endpoints that hosts call.
 
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize, Serializer};
@@ -8,7 +8,7 @@ use watchkeep_base::redact::Secret;
 use watchkeep_bundle::{Arch, Item};
 use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
 
-/// `GET`: the plan, held back while it is the one in `If-None-Match`. `?arch=amd64&declared=true`
+/// `GET`: the plan. Long-polls while it matches `If-None-Match`. `?arch=amd64&declared=true`
 pub(super) const PLAN: &str = "/host/v1/plan";
 /// `POST` with the public key: a new certificate for it.
 pub(super) const CERTIFICATE: &str = "/host/v1/certificate";
@@ -16,54 +16,53 @@ pub(super) const CERTIFICATE: &str = "/host/v1/certificate";
 pub(super) const CLUSTER_HEADER: &str = "x-wk-cluster";
 /// In responses: the tag of the CAs that the node trusts, which a replacement changes.
 pub(super) const TRUST_HEADER: &str = "x-wk-trust";
-/// `POST` of a [`Report`](watchkeep_model::host::Report): how the host is.
+/// `POST` of a [`Report`](watchkeep_model::host::Report).
 pub(super) const REPORT: &str = "/host/v1/report";
-/// `GET`: the time of the node that answers, for comparing clocks.
+/// `GET`: the node's time, for comparing clocks.
 pub(super) const CLOCK: &str = "/host/v1/clock";
 
 /// All that a host runs.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Plan {
-    /// By name; without a program where the node that answers has none for this machine: what runs
-    /// goes on then.
+    /// By name. `None` if the responding node has no build for this machine; the running one is then kept.
     pub(super) exporters: BTreeMap<String, Option<Item>>,
-    /// What people declared, by the name of the object. `None` = nobody asked, or a node answers that
-    /// does not know yet: what runs goes on.
+    /// Declared exporters by object name. `None` if the agent did not request them or the node does not support them;
+    /// the running ones are then kept.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) declared: Option<BTreeMap<String, Order>>,
-    /// It is scraped through tunnels.
+    pub(super) declared: Option<BTreeMap<String, Assignment>>,
+    /// The host is scraped through tunnels.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) outbound: bool,
 }
 
-/// An exporter that somebody declared, as one host is to run it.
+/// A declared exporter, as one host must run it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Order {
+pub(super) struct Assignment {
     /// Name of the program in the bundles.
     pub(super) program: String,
     /// The build for this machine.
     pub(super) item: Option<Item>,
-    /// On loopback; none = a free one.
+    /// On loopback; `None` = any free port.
     pub(super) port: Option<u16>,
     /// Flags without hyphens; an empty value is a switch.
     pub(super) parameters: BTreeMap<String, String>,
     pub(super) environment: BTreeMap<String, String>,
     /// Secrets in files, by the flag that names the file.
-    pub(super) files: BTreeMap<String, Hidden>,
+    pub(super) files: BTreeMap<String, SecretValue>,
     /// Secrets in variables.
-    pub(super) variables: BTreeMap<String, Hidden>,
-    /// Where it answers for other machines, if it asks any.
+    pub(super) variables: BTreeMap<String, SecretValue>,
+    /// The path at which it probes other machines, if it does.
     pub(super) asks: Option<String>,
-    /// Why it cannot be run as it was declared: what runs goes on.
+    /// Why it cannot run as declared; the running process is then kept.
     pub(super) trouble: Option<String>,
 }
 
-impl Order {
-    /// What holds once this was told: a host that can follow it no more goes on with what it had.
+impl Assignment {
+    /// The assignment that takes effect: if this one cannot be followed, the host keeps the previous one.
     pub(super) fn after(self, known: Option<&Self>) -> Self {
-        let had = known.filter(|known| known.item.is_some() && known.program == self.program);
-        match (self.trouble.is_some(), had) {
+        let previous = known.filter(|known| known.item.is_some() && known.program == self.program);
+        match (self.trouble.is_some(), previous) {
             (true, Some(known)) => Self { trouble: self.trouble, ..known.clone() },
             (true, None) => Self { item: None, ..self },
             (false, _) => self,
@@ -76,46 +75,44 @@ impl Order {
         AGENT_PROGRAMS.contains(&self.program.as_str()).then_some(name)
     }
 
-    /// All secrets in it.
-    pub(super) fn secrets(&self) -> impl Iterator<Item = &Hidden> {
+    pub(super) fn secrets(&self) -> impl Iterator<Item = &SecretValue> {
         self.files.values().chain(self.variables.values())
     }
 }
 
-/// The value of a secret on its way to the host that needs it, and in that host's own file. It is
-/// printed nowhere.
+/// A secret's value, as sent to the host that needs it and stored in that host's file. It is never printed.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(from = "String")]
-pub(super) struct Hidden(pub(super) Secret<String>);
+pub(super) struct SecretValue(pub(super) Secret<String>);
 
-impl From<String> for Hidden {
+impl From<String> for SecretValue {
     fn from(value: String) -> Self {
         Self(Secret::new(value))
     }
 }
 
-impl Serialize for Hidden {
+impl Serialize for SecretValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.0.expose())
     }
 }
 
-impl PartialEq for Hidden {
+impl PartialEq for SecretValue {
     fn eq(&self, other: &Self) -> bool {
         self.0.expose() == other.0.expose()
     }
 }
 
-impl Eq for Hidden {}
+impl Eq for SecretValue {}
 
 impl Plan {
-    /// For a machine of this architecture, from the programs that a node has, the first of each unless `versions`
-    /// names another. `orders` are those that were declared for it.
+    /// The plan for a machine of this architecture. It uses the first build of each program in `programs`, unless
+    /// `versions` names another. `assignments` are the exporters declared for the host.
     pub(super) fn of(
         programs: &[Item],
         arch: Arch,
         versions: &BTreeMap<String, String>,
-        orders: Option<&BTreeMap<String, Arc<Order>>>,
+        assignments: Option<&BTreeMap<String, Arc<Assignment>>>,
     ) -> Self {
         let build = |name: &str| {
             let fits =
@@ -125,30 +122,30 @@ impl Plan {
             let named = all().find(|item| wanted == Some(&item.version));
             named.or_else(|| all().next()).cloned()
         };
-        let order = |(name, order): (&String, &Arc<Order>)| {
-            let (item, program) = (build(&order.program), &order.program);
+        let assignment = |(name, assignment): (&String, &Arc<Assignment>)| {
+            let (item, program) = (build(&assignment.program), &assignment.program);
             let missing = || {
                 format!(
                     "no bundle contains {program} for {arch}; import one that does, unless it is being downloaded"
                 )
             };
-            let is_missing = item.is_none() && order.check().is_none();
-            let trouble = order.trouble.clone().or_else(|| is_missing.then(missing));
-            (name.clone(), Order { item, trouble, ..Order::clone(order) })
+            let is_missing = item.is_none() && assignment.check().is_none();
+            let trouble = assignment.trouble.clone().or_else(|| is_missing.then(missing));
+            (name.clone(), Assignment { item, trouble, ..Assignment::clone(assignment) })
         };
         Self {
             exporters: BTreeMap::from([(HOST_EXPORTER.to_owned(), build(HOST_EXPORTER))]),
-            declared: orders.map(|orders| orders.iter().map(order).collect()),
+            declared: assignments.map(|assignments| assignments.iter().map(assignment).collect()),
             outbound: false,
         }
     }
 
-    /// For a host that is declared no more.
+    /// For a deleted host.
     pub(super) fn nothing() -> Self {
         Self { declared: Some(BTreeMap::new()), ..Self::default() }
     }
 
-    /// Names this very plan, as an entity tag.
+    /// The plan's entity tag.
     pub(super) fn tag(&self) -> String {
         let text = serde_json::to_vec(self).unwrap_or_default();
         format!("\"{}\"", HEXLOWER.encode(&Sha256::digest(text)[..16]))
@@ -160,14 +157,14 @@ mod tests {
     use super::*;
     use watchkeep_bundle::manifest::{Install, ItemKind, Source};
 
-    fn order(variable: &str, trouble: Option<&str>) -> Order {
+    fn assignment(variable: &str, trouble: Option<&str>) -> Assignment {
         let variables = BTreeMap::from([("REDIS_PASSWORD".to_owned(), variable.to_owned().into())]);
         let trouble = trouble.map(str::to_owned);
-        Order { program: "redis_exporter".into(), variables, trouble, ..Order::default() }
+        Assignment { program: "redis_exporter".into(), variables, trouble, ..Assignment::default() }
     }
 
     #[test]
-    fn a_plan_says_no_more_to_an_agent_that_does_not_ask() {
+    fn declared_exporters_are_omitted_unless_requested() {
         let plan = Plan::of(&[], Arch::Amd64, &BTreeMap::new(), None);
         assert_eq!(
             serde_json::to_string(&plan).unwrap(),
@@ -179,8 +176,9 @@ mod tests {
 
     #[test]
     fn secrets_arrive_and_are_printed_nowhere() {
-        let orders = BTreeMap::from([("redis".to_owned(), Arc::new(order("hunter2", None)))]);
-        let plan = Plan::of(&[], Arch::Amd64, &BTreeMap::new(), Some(&orders));
+        let assignments =
+            BTreeMap::from([("redis".to_owned(), Arc::new(assignment("hunter2", None)))]);
+        let plan = Plan::of(&[], Arch::Amd64, &BTreeMap::new(), Some(&assignments));
         let sent = serde_json::to_string(&plan).unwrap();
         assert_eq!(serde_json::from_str::<Plan>(&sent).unwrap(), plan);
         assert!(sent.contains("hunter2") && !format!("{plan:?}").contains("hunter2"));
@@ -205,21 +203,24 @@ mod tests {
 
     #[test]
     fn a_host_gets_the_version_that_is_named_for_it_where_there_is_one() {
-        let orders = BTreeMap::from([("redis".to_owned(), Arc::new(order("", None)))]);
-        let told = |named: &str| {
+        let assignments = BTreeMap::from([("redis".to_owned(), Arc::new(assignment("", None)))]);
+        let chosen_version = |named: &str| {
             let versions = [("redis_exporter".to_owned(), named.to_owned())].into();
             let programs = [item("2"), item("1")];
-            let plan = Plan::of(&programs, Arch::Amd64, &versions, Some(&orders));
+            let plan = Plan::of(&programs, Arch::Amd64, &versions, Some(&assignments));
             plan.declared.unwrap()["redis"].item.clone().unwrap().version
         };
-        assert_eq!([told("1"), told("2"), told("gone")], ["1", "2", "2"]);
+        assert_eq!(
+            [chosen_version("1"), chosen_version("2"), chosen_version("gone")],
+            ["1", "2", "2"]
+        );
     }
 
     #[test]
-    fn what_cannot_be_followed_leaves_what_runs() {
+    fn a_broken_assignment_keeps_the_previous_one() {
         let item = item("1");
-        let known = Order { item: Some(item), ..order("old", None) };
-        let (bad, good) = (order("", Some("no value")), order("new", None));
+        let known = Assignment { item: Some(item), ..assignment("old", None) };
+        let (bad, good) = (assignment("", Some("no value")), assignment("new", None));
         let after = bad.clone().after(Some(&known));
         assert_eq!(
             (&after.variables, after.trouble.as_deref()),
@@ -227,7 +228,7 @@ mod tests {
         );
         assert_eq!(bad.clone().after(None), bad);
         assert_eq!(good.clone().after(Some(&known)), good);
-        let other = Order { program: "own_exporter".into(), ..bad.clone() };
+        let other = Assignment { program: "own_exporter".into(), ..bad.clone() };
         assert_eq!(other.clone().after(Some(&known)), other);
     }
 }

@@ -1,9 +1,9 @@
-//! The programs of this host: fetched by their sum, and running as the plan says.
+//! Fetches this host's programs by checksum and runs them according to the plan.
 
 use super::{
     exporter,
-    plan::{Hidden, Order, Plan},
-    talk,
+    plan::{Assignment, Plan, SecretValue},
+    requests,
 };
 use anyhow::{Context as _, bail};
 use axum::body::Body;
@@ -25,47 +25,45 @@ use watchkeep_supervise::{Config, SuperviseError, Supervisor};
 /// Versions of an exporter that stay on the host.
 const KEPT_VERSIONS: usize = 2;
 
-/// See the module.
 pub(super) struct Programs {
     data_dir: PathBuf,
-    /// Files with secrets; in memory, where the machine has such a place.
+    /// For files with secrets; on tmpfs if the machine has one.
     secrets_dir: PathBuf,
     /// User of the exporters; `None` = ours.
     run_as: Option<RunAs>,
     library: Library,
-    /// Where it unpacks them.
+    /// Where the library unpacks programs.
     programs_dir: PathBuf,
-    /// Nobody else has use for what is in the library.
+    /// The library is not shared with a node, so it may be pruned.
     is_own_library: bool,
     pub(super) supervisor: Supervisor,
-    /// The processes of those that were declared, as they were started last.
+    /// The specs with which declared exporters were last started.
     started: BTreeMap<String, ProcessSpec>,
 }
 
-/// What became of an exporter that is to run here.
+/// How an exporter is set up on this host.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(super) struct Place {
-    /// Name of its process; empty where it has none.
+pub(super) struct Instance {
+    /// Name of its process; empty if it has none.
     pub(super) process: String,
-    /// Where that writes its log.
     pub(super) log: PathBuf,
     pub(super) version: String,
     pub(super) port: Option<u16>,
-    /// The folder with its program, and with those of all others.
+    /// The folder that holds all programs.
     pub(super) programs: PathBuf,
-    /// Why it does not run as it was declared.
+    /// Why it does not run as declared.
     pub(super) trouble: Option<String>,
-    /// What its words may repeat.
-    pub(super) secrets: Vec<Hidden>,
+    /// Scrubbed from its output.
+    pub(super) secrets: Vec<SecretValue>,
     /// It runs within the agent.
     pub(super) is_check: bool,
 }
 
-/// All of them, by name: no object has that of [`HOST_EXPORTER`](watchkeep_model::spec::HOST_EXPORTER).
-pub(super) type ProgramPlaces = BTreeMap<String, Place>;
+/// By name; no object may be named [`HOST_EXPORTER`](watchkeep_model::spec::HOST_EXPORTER).
+pub(super) type Instances = BTreeMap<String, Instance>;
 
 impl Programs {
-    /// What an earlier life has left running goes on until the first [`Programs::run`].
+    /// Processes left by an earlier run keep running until the first [`Programs::run`].
     pub(super) async fn open(
         owner: &str,
         data_dir: PathBuf,
@@ -77,7 +75,7 @@ impl Programs {
         Ok(Self { is_own_library: true, ..programs })
     }
 
-    /// The same with the programs of a node, whose folder `library_dir` is.
+    /// Like [`Programs::open`], but uses a node's library in `library_dir`.
     pub(super) async fn of_node(
         owner: &str,
         library_dir: PathBuf,
@@ -86,7 +84,7 @@ impl Programs {
         run_as: Option<RunAs>,
     ) -> anyhow::Result<Self> {
         let programs_dir = library_dir.join(bundle::PROGRAMS);
-        // What the plan names is vouched for by the nodes, whose certificates are checked.
+        // The nodes vouch for the plan's programs, and their certificates are verified.
         let library = move || Library::open(&library_dir, Trust::release_and(Vec::new(), true));
         let library = tokio::task::spawn_blocking(library).await??;
         let supervisor = supervisor(owner, &data_dir).await?;
@@ -102,31 +100,31 @@ impl Programs {
         })
     }
 
-    /// Ends all of them, and forgets their secrets.
+    /// Stops all exporters and deletes their secrets.
     pub(super) async fn end(&self) -> anyhow::Result<()> {
         self.supervisor.stop_all().await?;
         forget_secrets(&self.secrets_dir)
     }
 
-    /// Gets a build from the nodes, unless it is here.
+    /// Fetches a build from the nodes, unless it is already stored.
     pub(super) async fn fetch(&self, item: &Item, nodes: &HostClient) -> anyhow::Result<()> {
         let library = self.library.clone();
         let wanted = item.sha256.clone();
-        let here = tokio::task::spawn_blocking(move || library.items()).await??;
-        if here.iter().any(|row| row.item.sha256 == wanted) {
+        let stored = tokio::task::spawn_blocking(move || library.items()).await??;
+        if stored.iter().any(|row| row.item.sha256 == wanted) {
             return Ok(());
         }
-        let answer = talk::get(nodes, &blob::path(&item.sha256)).await?;
+        let response = requests::get(nodes, &blob::path(&item.sha256)).await?;
         let incoming = self.data_dir.join("blobs-incoming");
         tokio::fs::create_dir_all(&incoming).await?;
         let file = incoming.join(&item.sha256);
         let _ = tokio::fs::remove_file(&file).await;
-        blob::receive(Body::new(answer.into_body()), &file, item.size)
+        blob::receive(Body::new(response.into_body()), &file, item.size)
             .await
             .with_context(|| format!("{item} arrived incomplete"))?;
         let (library, row) = (self.library.clone(), Accepted { item: item.clone(), signer: None });
         tokio::task::spawn_blocking(move || {
-            // Its sum is compared there.
+            // `add_blob` verifies the checksum.
             let added = library.add_blob(row, &mut File::open(&file)?);
             fs::remove_file(&file)?;
             Ok::<_, anyhow::Error>(added?)
@@ -136,96 +134,99 @@ impl Programs {
         Ok(())
     }
 
-    /// Makes what runs match `plan`. One that was declared and cannot be run as it was goes on as it
-    /// is, and holds up no other.
+    /// Makes the running processes match `plan`. A declared exporter that cannot run as declared keeps running
+    /// unchanged, and does not block the others.
     pub(super) async fn run(
         &mut self,
         plan: &Plan,
         ports: &BTreeMap<String, u16>,
-    ) -> anyhow::Result<ProgramPlaces> {
-        let (mut specs, mut places) = (Vec::new(), ProgramPlaces::new());
+    ) -> anyhow::Result<Instances> {
+        let (mut specs, mut instances) = (Vec::new(), Instances::new());
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
             if let Some(obstacle) = self.obstacle(name).await? {
                 let (version, trouble) = (item.version.clone(), Some(obstacle));
-                places.insert(name.clone(), Place { version, trouble, ..Place::default() });
+                instances
+                    .insert(name.clone(), Instance { version, trouble, ..Instance::default() });
                 continue;
             }
             let installed = self.installed(item).await?;
             let spec =
                 exporter::of_machine(name, &installed, *port, self.run_as, exporter::sources());
             let spec = spec.with_context(|| format!("the build of {name} lacks its program"))?;
-            let place = Place {
+            let instance = Instance {
                 process: spec.name.clone(),
                 log: self.supervisor.log_path(&spec.name),
                 version: item.version.clone(),
                 port: Some(*port),
                 programs: self.programs_dir.clone(),
-                ..Place::default()
+                ..Instance::default()
             };
-            places.insert(name.clone(), place);
+            instances.insert(name.clone(), instance);
             specs.push(spec);
         }
         let mut started = BTreeMap::new();
-        for (name, order) in plan.declared.iter().flatten() {
+        for (name, assignment) in plan.declared.iter().flatten() {
             let port = ports.get(name).copied();
-            let mut place = Place {
+            let mut instance = Instance {
                 port,
                 programs: self.programs_dir.clone(),
-                trouble: order.trouble.clone(),
-                secrets: order.secrets().cloned().collect(),
-                is_check: order.check().is_some(),
-                ..Place::default()
+                trouble: assignment.trouble.clone(),
+                secrets: assignment.secrets().cloned().collect(),
+                is_check: assignment.check().is_some(),
+                ..Instance::default()
             };
             let mut spec = None;
-            if let Some(item) = &order.item {
-                place.version.clone_from(&item.version);
-                spec = match self.ready(name, order, item, port).await {
+            if let Some(item) = &assignment.item {
+                instance.version.clone_from(&item.version);
+                spec = match self.prepare(name, assignment, item, port).await {
                     Ok(spec) => Some(spec),
                     Err(error) => {
-                        place.trouble = Some(format!("{error:#}"));
+                        instance.trouble = Some(format!("{error:#}"));
                         self.started.remove(name)
                     }
                 };
             }
             if let Some(spec) = spec {
-                place.process.clone_from(&spec.name);
-                place.log = self.supervisor.log_path(&spec.name);
+                instance.process.clone_from(&spec.name);
+                instance.log = self.supervisor.log_path(&spec.name);
                 specs.push(spec.clone());
                 started.insert(name.clone(), spec);
             }
-            places.insert(name.clone(), place);
+            instances.insert(name.clone(), instance);
         }
         self.started = started;
         self.supervisor.apply(specs)?;
         let (library, dir) = (self.library.clone(), self.secrets_dir.clone());
-        let (read, prunes) = (self.files_of(plan, &places), self.is_own_library);
+        let (in_use, prunes) = (self.files_of(plan, &instances), self.is_own_library);
         tokio::task::spawn_blocking(move || {
-            remove_others(&dir, &read);
+            remove_others(&dir, &in_use);
             if prunes { library.prune(KEPT_VERSIONS).map(drop) } else { Ok(()) }
         })
         .await??;
-        Ok(places)
+        Ok(instances)
     }
 
-    /// The process of a declared exporter, once everything is there that it reads.
-    async fn ready(
+    /// Installs a declared exporter and writes its files. Returns its process spec.
+    async fn prepare(
         &self,
         name: &str,
-        order: &Order,
+        assignment: &Assignment,
         item: &Item,
         port: Option<u16>,
     ) -> anyhow::Result<ProcessSpec> {
         let port = port.context("no port is free")?;
-        if order.variables.values().any(|value| value.0.expose().contains('\0')) {
+        if assignment.variables.values().any(|value| value.0.expose().contains('\0')) {
             bail!("a secret with a null byte cannot be passed in an environment variable");
         }
         let installed = self.installed(item).await?;
         let (user, dir) = (self.run_as, self.secrets_dir.as_path());
-        let spec = exporter::declared(name, order, &installed, port, user, dir)
+        let spec = exporter::declared(name, assignment, &installed, port, user, dir)
             .with_context(|| format!("the build of {} lacks its program", item.name))?;
         let reader = spec.run_as.map(|user| (user.uid, user.gid));
-        for (_, file, value) in exporter::secret_files(dir, &spec.name, order, Some(&installed)) {
+        for (_, file, value) in
+            exporter::secret_files(dir, &spec.name, assignment, Some(&installed))
+        {
             private_file::write(&file, value.as_bytes(), reader)
                 .with_context(|| format!("cannot write {}", file.display()))?;
         }
@@ -252,12 +253,12 @@ impl Programs {
         installed.await?
     }
 
-    fn files_of(&self, plan: &Plan, places: &ProgramPlaces) -> BTreeSet<PathBuf> {
-        let orders = plan.declared.iter().flatten();
-        let processes =
-            orders.filter_map(|(name, order)| Some((&places.get(name)?.process, order)));
-        let files = processes.flat_map(|(process, order)| {
-            exporter::secret_files(&self.secrets_dir, process, order, None)
+    fn files_of(&self, plan: &Plan, instances: &Instances) -> BTreeSet<PathBuf> {
+        let assignments = plan.declared.iter().flatten();
+        let processes = assignments
+            .filter_map(|(name, assignment)| Some((&instances.get(name)?.process, assignment)));
+        let files = processes.flat_map(|(process, assignment)| {
+            exporter::secret_files(&self.secrets_dir, process, assignment, None)
         });
         files.map(|(_, file, _)| file).collect()
     }
@@ -267,7 +268,7 @@ async fn supervisor(owner: &str, data_dir: &Path) -> Result<Supervisor, Supervis
     Supervisor::open(Config::new(owner, data_dir)).await
 }
 
-/// Ends what an earlier life of `owner` has left running.
+/// Stops the processes that an earlier run of `owner` left behind.
 pub(super) async fn end_all(
     owner: &str,
     data_dir: &Path,
@@ -286,16 +287,16 @@ fn forget_secrets(dir: &Path) -> anyhow::Result<()> {
     }
 }
 
-/// Removes the files that nobody reads any more. What cannot be removed is left for the next time.
-fn remove_others(dir: &Path, read: &BTreeSet<PathBuf>) {
+/// Removes the files that are no longer used. Failures are retried next time.
+fn remove_others(dir: &Path, in_use: &BTreeSet<PathBuf>) {
     for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
-        if !read.contains(&entry.path()) {
+        if !in_use.contains(&entry.path()) {
             let _ = fs::remove_file(entry.path());
         }
     }
 }
 
-/// What can be scraped here.
+/// The endpoints that can be scraped on this host.
 pub(super) fn table(plan: &Plan, ports: &BTreeMap<String, u16>) -> ScrapeTable {
     let target = |name: &str, path: &str| {
         let address = exporter::address(*ports.get(name)?);
@@ -306,12 +307,12 @@ pub(super) fn table(plan: &Plan, ports: &BTreeMap<String, u16>) -> ScrapeTable {
     for name in plan.exporters.keys() {
         exporters.extend(target(name, "/metrics").map(|target| (name.clone(), target)));
     }
-    for (name, order) in plan.declared.iter().flatten() {
-        let path = order.parameters.get("web.telemetry-path");
+    for (name, assignment) in plan.declared.iter().flatten() {
+        let path = assignment.parameters.get("web.telemetry-path");
         let path = path.map_or("/metrics", |path| path.trim_end_matches('/'));
         exporters.extend(target(name, path).map(|target| (name.clone(), target)));
-        let asked = order.asks.as_ref().and_then(|path| target(name, path));
-        exporters.extend(asked.map(|target| (RemoteTargets::place(name), target)));
+        let probe_target = assignment.asks.as_ref().and_then(|path| target(name, path));
+        exporters.extend(probe_target.map(|target| (RemoteTargets::place(name), target)));
     }
     ScrapeTable { exporters, ..ScrapeTable::default() }
 }
@@ -321,9 +322,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_that_asks_others_is_scraped_for_them_and_for_itself() {
-        let order = Order { asks: Some("/snmp".to_owned()), ..Order::default() };
-        let declared = Some(BTreeMap::from([("switches".to_owned(), order)]));
+    fn a_probing_exporter_has_two_scrape_targets() {
+        let assignment = Assignment { asks: Some("/snmp".to_owned()), ..Assignment::default() };
+        let declared = Some(BTreeMap::from([("switches".to_owned(), assignment)]));
         let plan = Plan { declared, ..Plan::default() };
         let ports = BTreeMap::from([("switches".to_owned(), 9116)]);
         let found = table(&plan, &ports).exporters;

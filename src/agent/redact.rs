@@ -1,22 +1,22 @@
-//! Programs repeat secrets in what they say: the password of a URL that they cannot parse, a line of a
-//! file that they cannot read. It is taken out before anybody hears it.
+//! Programs echo secrets in their output: the password of a URL that they cannot parse, or a line of a file that they
+//! cannot read. This removes them before the output leaves the host.
 
-use super::plan::Hidden;
+use super::plan::SecretValue;
 use serde_json::Value;
 use watchkeep_base::redact;
 
-/// Settings whose values stand beside a password and are none.
+/// Settings that appear next to a password but are not secret.
 const PLAIN: [&str; 6] = ["user", "username", "host", "port", "socket", "database"];
 
 /// `text` without the secrets, and without the passwords within them.
-pub(super) fn scrub(text: &str, secrets: &[Hidden]) -> String {
-    let values: Vec<String> = secrets.iter().flat_map(|it| within(it.0.expose())).collect();
+pub(super) fn scrub(text: &str, secrets: &[SecretValue]) -> String {
+    let values: Vec<String> = secrets.iter().flat_map(|it| parts(it.0.expose())).collect();
     let values: Vec<&str> = values.iter().map(String::as_str).collect();
     redact::scrub(text, &values)
 }
 
-/// All of a secret, and what of it is one by itself.
-fn within(secret: &str) -> Vec<String> {
+/// The secret itself, and its parts that are secrets on their own.
+fn parts(secret: &str) -> Vec<String> {
     let mut found = vec![secret.to_owned()];
     if let Ok(json) = serde_json::from_str(secret) {
         texts(&json, &mut found);
@@ -50,15 +50,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_taken_out_of_whatever_it_came_in() {
+    fn a_password_is_scrubbed_whatever_format_it_came_in() {
         for secret in [
             "hunter2",
             "postgresql://exporter:hunter2@db:5432/postgres",
             "[client]\nuser = exporter\npassword = \"hunter2\"",
             r#"{"redis://cache:6379": "hunter2"}"#,
         ] {
-            let said = scrub("exporter cannot use hunter2 here", &[secret.to_owned().into()]);
-            assert_eq!(said, "exporter cannot use <secret> here", "{secret}");
+            let scrubbed = scrub("exporter cannot use hunter2 here", &[secret.to_owned().into()]);
+            assert_eq!(scrubbed, "exporter cannot use <secret> here", "{secret}");
         }
     }
 }

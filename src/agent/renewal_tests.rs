@@ -18,14 +18,14 @@ use watchkeep_peer::{
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const PORT: u16 = 8422;
 
-/// As if the clock had moved on by so many days since the host enrolled. Gives its certificate.
+/// Enrols a host as if that happened `days` ago. Returns its certificate.
 fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
     let then = Duration::from_millis(now_unix_ms()) - days * DAY;
-    let mut kept = IdentityFile::open(data_dir).unwrap();
-    let papers = papers_at(authority, &kept.key.public(), then);
-    let certificate = papers.certificate.clone();
-    kept.papers = Some(papers);
-    kept.save().unwrap();
+    let mut stored = IdentityFile::open(data_dir).unwrap();
+    let issued = papers_at(authority, &stored.key.public(), then);
+    let certificate = issued.certificate.clone();
+    stored.certificates = Some(issued);
+    stored.save().unwrap();
     certificate
 }
 
@@ -34,9 +34,9 @@ fn who(listen: IpAddr) -> Who {
 }
 
 async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
-    let kept = IdentityFile::open(data_dir).unwrap();
+    let stored = IdentityFile::open(data_dir).unwrap();
     let secrets_dir = data_dir.join("secrets");
-    let (owner, secrets) = (owner(&kept), secrets_dir.clone());
+    let (owner, secrets) = (owner(&stored), secrets_dir.clone());
     let programs = Programs::open(&owner, data_dir.to_owned(), secrets, None).await.unwrap();
     let options = Options {
         data_dir: data_dir.to_owned(),
@@ -50,20 +50,20 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         addresses: Arc::new(Vec::<IpAddr>::new),
     };
     let (nodes, plan_status) = (watch::Sender::new(None), watch::Sender::default());
-    let (port, lasting) = (watch::Sender::new(None), watch::Sender::default());
+    let (port, listeners) = (watch::Sender::new(None), watch::Sender::default());
     Agent {
         options,
-        kept,
+        stored,
         programs,
         checks: crate::checks::Checks::new(None),
         nodes,
         plan_status,
         port,
-        lasting,
+        listeners,
     }
 }
 
-/// The certificate that Prometheus is shown.
+/// The certificate presented to Prometheus.
 async fn shown(listen: IpAddr, authority: &Authority) -> CertificateDer<'static> {
     let config = node_identity(authority, 1).client_config().unwrap();
     let name = ServerName::from(LOOPBACK);
@@ -78,8 +78,8 @@ async fn a_host_renews_its_certificate_without_a_restart() {
     let (authority, shutdown) = (Arc::new(authority()), Shutdown::new());
     let certifier = Arc::clone(&authority);
     let certify = move |key: String| {
-        let papers = papers(&certifier, &key);
-        async move { Json(papers) }
+        let issued = papers(&certifier, &key);
+        async move { Json(issued) }
     };
     let routes = Router::new()
         .route(CERTIFICATE, post(certify))
@@ -92,7 +92,7 @@ async fn a_host_renews_its_certificate_without_a_restart() {
     let der = |pem: &str| ca::parse_certificate(pem).unwrap();
     assert_eq!(shown(listen, &authority).await, der(&old));
     agent.sync(&mut session).await.unwrap();
-    let renewed = IdentityFile::open(dir.path()).unwrap().papers.unwrap();
+    let renewed = IdentityFile::open(dir.path()).unwrap().certificates.unwrap();
     assert!(!renewed.is_due());
     assert_eq!(shown(listen, &authority).await, der(&renewed.certificate));
     shutdown.cancel();
@@ -111,8 +111,8 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
     let before = IdentityFile::open(dir.path()).unwrap().key.id();
     let who = who(own_loopback());
     enrolment::ensure_enrolled(dir.path(), &who, &nodes, token, PATIENCE).await.unwrap();
-    let kept = IdentityFile::open(dir.path()).unwrap();
-    let papers = kept.papers.unwrap();
-    assert!(kept.key.id() == before && papers.certificate != old && !papers.is_due());
+    let stored = IdentityFile::open(dir.path()).unwrap();
+    let certificates = stored.certificates.unwrap();
+    assert!(stored.key.id() == before && certificates.certificate != old && !certificates.is_due());
     shutdown.cancel();
 }

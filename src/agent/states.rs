@@ -1,8 +1,8 @@
-//! How the exporters do that were declared for this host, for its report.
+//! The states of this host's exporters, for its report.
 
 use super::{
     exporter,
-    programs::{Place, ProgramPlaces},
+    programs::{Instance, Instances},
     redact,
 };
 use std::{collections::BTreeMap, path::Path};
@@ -15,92 +15,92 @@ use watchkeep_model::{
 use watchkeep_peer::port_clash;
 use watchkeep_supervise as supervise;
 
-/// What a program says whose port somebody else has.
+/// The error text for a port that is taken.
 const IN_USE: &str = "address already in use";
 
 /// All processes of this host, by name.
 pub(super) type Processes = BTreeMap<String, ProcessStatus>;
 
-/// Remembers since when each is as it is: one that fails is started again and again.
+/// Remembers since when each exporter has been in its state, because a failing one is restarted repeatedly.
 #[derive(Debug, Default)]
 pub(super) struct States(BTreeMap<String, (ExporterState, UnixMs)>);
 
 impl States {
-    /// How they do, without their logs. Blocking where somebody else has a port.
-    pub(super) fn look(
+    /// The reports, without logs. Blocking if a port is taken by another program.
+    pub(super) fn reports(
         &mut self,
-        places: &ProgramPlaces,
+        instances: &Instances,
         processes: &Processes,
     ) -> BTreeMap<String, ExporterReport> {
         let now = UnixMs(now_unix_ms());
-        self.0.retain(|name, _| places.contains_key(name));
-        let report = |(name, place): (&String, &Place)| {
-            let process = processes.get(&place.process);
-            let state = state(place, process);
+        self.0.retain(|name, _| instances.contains_key(name));
+        let report = |(name, instance): (&String, &Instance)| {
+            let process = processes.get(&instance.process);
+            let state = state(instance, process);
             let known = self.0.get(name).filter(|(known, _)| *known == state).map(|known| known.1);
             let since = known.or_else(|| Some(process?.since)).unwrap_or(now);
             self.0.insert(name.clone(), (state, since));
-            // Where it runs, that is how its last start ended.
+            // For a running process, the error belongs to an earlier start.
             let is_over = state == ExporterState::Running;
             let failed = || process?.error.clone().filter(|_| !is_over);
-            let error = place.trouble.clone().or_else(failed);
-            let error = error.map(|error| explained(error, place, Path::new("/")));
+            let error = instance.trouble.clone().or_else(failed);
+            let error = error.map(|error| explained(error, instance, Path::new("/")));
             let report = ExporterReport {
                 state,
-                version: place.version.clone(),
+                version: instance.version.clone(),
                 since,
-                port: place.port,
+                port: instance.port,
                 scraped: None,
-                error: error.map(|error| redact::scrub(&error, &place.secrets)),
+                error: error.map(|error| redact::scrub(&error, &instance.secrets)),
                 log: Vec::new(),
             };
             (name.clone(), report)
         };
-        places.iter().map(report).collect()
+        instances.iter().map(report).collect()
     }
 }
 
-fn state(place: &Place, process: Option<&ProcessStatus>) -> ExporterState {
+fn state(instance: &Instance, process: Option<&ProcessStatus>) -> ExporterState {
     match process.map(|it| (it.state, it.error.is_some())) {
-        _ if place.is_check => ExporterState::Running,
+        _ if instance.is_check => ExporterState::Running,
         Some((ProcessState::Ready, _)) => ExporterState::Running,
         Some(
             (ProcessState::Unhealthy | ProcessState::BackOff, _) | (ProcessState::Starting, true),
         ) => ExporterState::Failing,
-        None if place.process.is_empty() => ExporterState::Waiting,
+        None if instance.process.is_empty() => ExporterState::Waiting,
         _ => ExporterState::Starting,
     }
 }
 
-/// Those that cannot start since somebody else has their port.
-pub(super) fn displaced(places: &ProgramPlaces, processes: &Processes) -> Vec<String> {
-    let is_lost = |place: &Place| {
-        let (port, process) = (place.port?, processes.get(&place.process)?);
+/// The exporters that cannot start because another program has their port.
+pub(super) fn displaced(instances: &Instances, processes: &Processes) -> Vec<String> {
+    let is_lost = |instance: &Instance| {
+        let (port, process) = (instance.port?, processes.get(&instance.process)?);
         let error = process.error.as_deref().filter(|error| error.contains(IN_USE))?;
-        // That of a start on another port is history.
+        // An error for a different port is outdated.
         let is_own = error.contains(&format!(":{port}:"));
-        // A port that is free again is as good as any: the next start will have it.
+        // If the port is free again, the next start will get it.
         Some(process.state == ProcessState::BackOff && is_own && !exporter::is_free(port))
     };
-    let lost = places.iter().filter(|(_, place)| is_lost(place).unwrap_or(false));
+    let lost = instances.iter().filter(|(_, instance)| is_lost(instance).unwrap_or(false));
     lost.map(|(name, _)| name.clone()).collect()
 }
 
-/// An exporter says that its port is taken, and not by whom; that it may not do something, and not why. `root` is
-/// `/` but in tests.
-fn explained(error: String, place: &Place, root: &Path) -> String {
-    let holder = || port_clash::holder(exporter::address(place.port?));
+/// Adds what an exporter's error omits: who holds its port, or that SELinux denied something. `root` is `/` except in
+/// tests.
+fn explained(error: String, instance: &Instance, root: &Path) -> String {
+    let holder = || port_clash::holder(exporter::address(instance.port?));
     if let Some(holder) = error.contains(IN_USE).then(holder).flatten() {
         return format!("its port is in use by {holder}: {error}");
     }
     if error.contains(selinux::FORBIDS_PROGRAM) {
-        let label = selinux::labelling(&place.programs);
+        let label = selinux::labelling(&instance.programs);
         return format!("where SELinux forbids its program, `{label}` allows it: {error}");
     }
     selinux::advised(error, root)
 }
 
-/// When each was first scraped.
+/// Adds when each exporter was first scraped.
 pub(super) fn add_scrapes(
     reports: &mut BTreeMap<String, ExporterReport>,
     scraped: &BTreeMap<String, UnixMs>,
@@ -110,14 +110,15 @@ pub(super) fn add_scrapes(
     }
 }
 
-/// The ends of their logs. Blocking.
-pub(super) fn add_logs(reports: &mut BTreeMap<String, ExporterReport>, places: &ProgramPlaces) {
+/// Adds the last lines of each log. Blocking.
+pub(super) fn add_logs(reports: &mut BTreeMap<String, ExporterReport>, instances: &Instances) {
     for (name, report) in reports {
-        let Some(place) = places.get(name).filter(|place| !place.process.is_empty()) else {
+        let Some(instance) = instances.get(name).filter(|instance| !instance.process.is_empty())
+        else {
             continue;
         };
-        let lines = supervise::tail(&place.log, LOG_LINES).unwrap_or_default();
-        report.log = lines.iter().map(|line| redact::scrub(line, &place.secrets)).collect();
+        let lines = supervise::tail(&instance.log, LOG_LINES).unwrap_or_default();
+        report.log = lines.iter().map(|line| redact::scrub(line, &instance.secrets)).collect();
     }
 }
 
@@ -141,35 +142,36 @@ mod tests {
     }
 
     #[test]
-    fn one_that_is_started_again_and_again_fails_since_the_first_time() {
-        let place = Place {
+    fn a_restart_loop_counts_as_failing_since_the_first_failure() {
+        let instance = Instance {
             process: "exporter-mysql".into(),
             port: Some(9104),
             secrets: vec!["hunter2".to_owned().into()],
-            ..Place::default()
+            ..Instance::default()
         };
-        let places: ProgramPlaces = [("mysql".to_owned(), place)].into();
+        let instances: Instances = [("mysql".to_owned(), instance)].into();
         let mut states = States::default();
-        let mut look = |processes| {
-            let report = states.look(&places, &processes).remove("mysql").unwrap();
+        let mut observe = |processes| {
+            let report = states.reports(&instances, &processes).remove("mysql").unwrap();
             (report.state, report.since.0, report.error)
         };
         let (starting, back_off) = (ProcessState::Starting, ProcessState::BackOff);
-        assert_eq!(look(process(starting, 5, None)), (ExporterState::Starting, 5, None));
+        assert_eq!(observe(process(starting, 5, None)), (ExporterState::Starting, 5, None));
         let denied = |who: &str| Some(format!("access denied for {who}"));
         let failed = process(back_off, 6, denied("hunter2").as_deref());
-        assert_eq!(look(failed), (ExporterState::Failing, 6, denied("<secret>")));
+        assert_eq!(observe(failed), (ExporterState::Failing, 6, denied("<secret>")));
         let again = process(starting, 7, Some("x"));
-        assert_eq!(look(again), (ExporterState::Failing, 6, Some("x".into())));
+        assert_eq!(observe(again), (ExporterState::Failing, 6, Some("x".into())));
         let ready = process(ProcessState::Ready, 8, Some("x"));
-        assert_eq!(look(ready), (ExporterState::Running, 8, None));
+        assert_eq!(observe(ready), (ExporterState::Running, 8, None));
     }
 
     #[test]
     fn one_that_cannot_be_started_says_why() {
-        let place = Place { trouble: Some("no bundle has it".into()), ..Place::default() };
-        let places: ProgramPlaces = [("mysql".to_owned(), place)].into();
-        let report = States::default().look(&places, &Processes::new()).remove("mysql").unwrap();
+        let instance = Instance { trouble: Some("no bundle has it".into()), ..Instance::default() };
+        let instances: Instances = [("mysql".to_owned(), instance)].into();
+        let report =
+            States::default().reports(&instances, &Processes::new()).remove("mysql").unwrap();
         assert_eq!(
             (report.state, report.error.as_deref()),
             (ExporterState::Waiting, Some("no bundle has it"))
@@ -177,14 +179,17 @@ mod tests {
     }
 
     #[test]
-    fn one_whose_port_is_lost_is_known_until_it_has_another() {
-        let place =
-            |port| Place { process: "exporter-mysql".into(), port: Some(port), ..Place::default() };
-        let of = |port, state, error| {
-            let places: ProgramPlaces = [("mysql".to_owned(), place(port))].into();
-            displaced(&places, &process(state, 1, Some(error))).len()
+    fn an_exporter_is_displaced_while_its_port_is_taken() {
+        let instance = |port| Instance {
+            process: "exporter-mysql".into(),
+            port: Some(port),
+            ..Instance::default()
         };
-        // Such ports the system gives to nobody by itself.
+        let of = |port, state, error| {
+            let instances: Instances = [("mysql".to_owned(), instance(port))].into();
+            displaced(&instances, &process(state, 1, Some(error))).len()
+        };
+        // Below the ephemeral range.
         let mut ports = 20_000..30_000_u16;
         let bind = |port| std::net::TcpListener::bind(("127.0.0.1", port)).ok();
         let held = ports.find_map(bind).unwrap();
@@ -203,9 +208,9 @@ mod tests {
     fn whoever_has_the_port_is_named() {
         let held = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let port = held.local_addr().unwrap().port();
-        let place = Place { port: Some(port), ..Place::default() };
-        let said = explained("bind: address already in use".into(), &place, Path::new("/"));
-        assert!(said.contains(&format!("(process {})", std::process::id())), "{said}");
+        let instance = Instance { port: Some(port), ..Instance::default() };
+        let message = explained("bind: address already in use".into(), &instance, Path::new("/"));
+        assert!(message.contains(&format!("(process {})", std::process::id())), "{message}");
     }
 
     #[test]
@@ -214,19 +219,20 @@ mod tests {
         let enforce = root.path().join("sys/fs/selinux/enforce");
         std::fs::create_dir_all(enforce.parent().unwrap()).unwrap();
         atomic_file::write(&enforce, b"1", 0o644).unwrap();
-        let place = Place { programs: "/var/lib/agent/programs".into(), ..Place::default() };
-        let said = |error: &str| explained(error.into(), &place, root.path());
+        let instance =
+            Instance { programs: "/var/lib/agent/programs".into(), ..Instance::default() };
+        let message = |error: &str| explained(error.into(), &instance, root.path());
         let launcher = format!("exit status 125; its last words: {}", selinux::FORBIDS_PROGRAM);
-        let program = said(&launcher);
-        for words in [
+        let program = message(&launcher);
+        for expected in [
             selinux::SHOW_DENIALS,
             "semanage fcontext -a -t bin_t '/var/lib/agent/programs(/.*)?'",
             "restorecon -R /var/lib/agent/programs",
         ] {
-            assert!(program.contains(words), "{program}");
+            assert!(program.contains(expected), "{program}");
         }
-        let read = said("exit status 1; its last words: open /etc/x: permission denied");
+        let read = message("exit status 1; its last words: open /etc/x: permission denied");
         assert!(read.contains(selinux::SHOW_DENIALS) && !read.contains("semanage"), "{read}");
-        assert_eq!(said("no such flag"), "no such flag");
+        assert_eq!(message("no such flag"), "no such flag");
     }
 }

@@ -63,7 +63,7 @@ fn of_script(output: &RunOutput) -> Result<Outcome, String> {
     Ok(Outcome::of_metrics(metrics))
 }
 
-/// From the file alone: a static program cannot load the modules for other sources.
+/// Reads only `/etc/passwd`: a static binary cannot load NSS modules.
 fn account(name: &str) -> Result<RunAs, String> {
     let accounts = std::fs::read("/etc/passwd").map_err(|error| format!("/etc/passwd: {error}"))?;
     let read = |line: &str| {

@@ -12,7 +12,7 @@ use watchkeep_model::exposition::Exposition;
 const MAX_CONTAINERS: usize = MAX_SERIES / 10;
 const MAX_RESPONSE_BYTES: usize = 8 << 20;
 /// Engines before Docker 25 take a second or two for the figures of one container.
-const AT_ONCE: usize = 32;
+const CONCURRENCY: usize = 32;
 
 #[derive(Deserialize)]
 struct Listed {
@@ -118,8 +118,11 @@ async fn all(client: &Client) -> Result<Outcome, String> {
     }
     let listed =
         listed.into_iter().filter(|it| it.id.bytes().all(|byte| byte.is_ascii_alphanumeric()));
-    let found: Vec<_> =
-        stream::iter(listed).map(|it| one(client, it.id)).buffered(AT_ONCE).try_collect().await?;
+    let found: Vec<_> = stream::iter(listed)
+        .map(|it| one(client, it.id))
+        .buffered(CONCURRENCY)
+        .try_collect()
+        .await?;
     let mut metrics = Exposition::default();
     for (inspection, stats) in found.iter().flatten() {
         add(&mut metrics, inspection, stats.as_ref());

@@ -112,7 +112,7 @@ impl Definition {
 }
 
 impl File {
-    /// Leaves what does not belong to it.
+    /// Takes the source's fields and leaves all others.
     fn take_source(&mut self) -> Result<Source, String> {
         if let Some(command) = self.command.take() {
             let mut words = command.into_iter();

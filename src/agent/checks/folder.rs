@@ -8,7 +8,7 @@ use watchkeep_model::exposition::Exposition;
 const MAX_FILES: usize = 100;
 const MAX_FILE_BYTES: usize = 1 << 20;
 
-/// A broken file gives no metrics, and does not keep the others' away.
+/// A broken file yields no metrics, but the other files still do.
 pub(super) fn read(folder: &Folder) -> Result<Outcome, String> {
     let shown = folder.path.display();
     let listed = fs::read_dir(&folder.path).map_err(|error| format!("{shown}: {error}"))?.flatten();

@@ -18,7 +18,7 @@ const MARK_BYTES: u64 = 64;
 
 pub(super) struct Tail {
     path: PathBuf,
-    /// Kept open, since a program goes on writing into a renamed file until it is told.
+    /// Kept open, since a program keeps writing to a renamed file until it is signalled.
     current: Option<Reader>,
     rotated: Option<Reader>,
     has_begun: bool,
@@ -30,7 +30,7 @@ struct Reader {
     file: File,
     position: u64,
     mark: Vec<u8>,
-    /// Has no end yet.
+    /// The incomplete last line.
     line: Vec<u8>,
 }
 

@@ -27,12 +27,12 @@ use watchkeep_model::{exposition::Exposition, process::RunAs};
 use watchkeep_peer::scrape_port::InnerExporters;
 
 const FOLDER: &str = "/etc/watchkeep/checks";
-/// Of one check.
+/// Per check.
 const MAX_SERIES: usize = 5_000;
 const MAX_TEXT_CHARS: usize = 300;
-/// Each wording is a series of its own, so the text follows only this often while the state stays the same.
+/// Each distinct text is a new series, so it is updated only this often while the state stays the same.
 const TEXT_REFRESH: Duration = Duration::from_mins(10);
-/// While its file cannot be used.
+/// Retry interval while a check's file is unusable.
 const RETRY: Duration = Duration::from_secs(10);
 
 /// Nagios' exit codes.
@@ -79,7 +79,7 @@ impl Outcome {
 struct Running {
     check: String,
     task: AbortHandle,
-    /// The metrics, and until when they count; none before the first run has ended.
+    /// The metrics and their expiry; `None` until the first run has ended.
     result: Option<(String, Instant)>,
 }
 
@@ -105,9 +105,9 @@ impl Checks {
     }
 
     pub(super) fn follow(&self, plan: &Plan) {
-        let orders = plan.declared.iter().flatten();
+        let assignments = plan.declared.iter().flatten();
         let wanted: BTreeMap<&String, &str> =
-            orders.filter_map(|(name, it)| Some((name, it.check()?))).collect();
+            assignments.filter_map(|(name, it)| Some((name, it.check()?))).collect();
         let mut table = self.table.lock();
         let outdated =
             table.extract_if(.., |name, it| wanted.get(name) != Some(&it.check.as_str()));

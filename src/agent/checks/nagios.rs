@@ -10,7 +10,7 @@ const MAX_LABEL_BYTES: usize = 200;
 pub(super) fn read(output: &RunOutput) -> Outcome {
     let (first, details) = output.stdout.split_once('\n').unwrap_or((&output.stdout, ""));
     let (text, data) = first.split_once('|').unwrap_or((first, ""));
-    // A plugin that cannot start says why only there.
+    // A plugin that cannot start gives the reason only on stderr.
     let text = [text, output.stderr.lines().next().unwrap_or_default()].map(str::trim);
     let text = text.into_iter().find(|it| !it.is_empty());
     let mut outcome = match (output.code, text) {
@@ -55,7 +55,7 @@ fn items(mut data: &str) -> impl Iterator<Item = (String, &str)> {
     })
 }
 
-/// The metric for its unit, and the value in that. `None` for `U` and for units that nobody knows.
+/// The metric for the unit, and the value in base units. `None` for `U` and for unknown units.
 fn value(text: &str) -> Option<(&'static str, f64)> {
     let text = text.split(';').next()?;
     let number = text.trim_end_matches(|c: char| c.is_alphabetic() || c == '%');

@@ -1,4 +1,4 @@
-//! Which files the agent, which is root, believes and reads.
+//! Which files the agent, running as root, trusts and reads.
 
 use rustix::fs::{Mode, OFlags};
 use std::{
@@ -13,16 +13,16 @@ pub(super) fn must_be_protected(path: &Path) -> Result<(), String> {
     protected_below(path, Path::new(""), 0)
 }
 
-/// `top` and what is above it are not looked at.
+/// `top` and its ancestors are not checked.
 fn protected_below(path: &Path, top: &Path, links: usize) -> Result<(), String> {
     const MAX_LINKS: usize = 40;
     let own = rustix::process::geteuid().as_raw();
-    for place in path.ancestors().take_while(|place| *place != top) {
-        let shown = place.display();
-        let found = fs::symlink_metadata(place).map_err(|error| format!("{shown}: {error}"))?;
+    for ancestor in path.ancestors().take_while(|ancestor| *ancestor != top) {
+        let shown = ancestor.display();
+        let found = fs::symlink_metadata(ancestor).map_err(|error| format!("{shown}: {error}"))?;
         if found.is_symlink() && links < MAX_LINKS {
-            let target = fs::read_link(place).map_err(|error| format!("{shown}: {error}"))?;
-            protected_below(&place.with_file_name(target), top, links + 1)?;
+            let target = fs::read_link(ancestor).map_err(|error| format!("{shown}: {error}"))?;
+            protected_below(&ancestor.with_file_name(target), top, links + 1)?;
         } else if found.uid() != 0 && found.uid() != own {
             return Err(format!("{shown} must belong to root"));
         } else if found.mode() & 0o022 != 0 {

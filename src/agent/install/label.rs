@@ -1,20 +1,18 @@
-//! SELinux lets services run files that have a certain label. The program gets it from its folder, what comes to the
-//! data directory later does not: so the folder of those programs is labelled, and what is put there takes it over.
+//! SELinux lets services run only files with a certain label. The agent's binary inherits it from its folder, but
+//! programs fetched into the data directory do not. So their folder is labelled, and new files inherit the label.
 
-use super::{Machine, Manager, PROGRAM, run, said};
+use super::{Machine, Manager, PROGRAM, message, run};
 use anyhow::{Context as _, bail};
 use std::{fs, path::Path};
 use watchkeep_base::selinux;
 use watchkeep_bundle as bundle;
 
-/// Where the system has its own programs.
+/// Folders searched for system tools.
 const TOOLS: [&str; 4] = ["usr/sbin", "usr/bin", "sbin", "bin"];
 
 impl Machine {
-    /// Has SELinux let services run the agent and its exporters. Says whether it is on: nothing is done else.
-    ///
-    /// # Errors
-    /// The files cannot be labelled. Under most policies the agent works all the same.
+    /// Labels the agent and its exporters so that services may run them. Returns whether SELinux is on; if not, nothing
+    /// is done. Under most policies the agent works even if this fails.
     pub async fn label(&self, data_dir: &Path) -> anyhow::Result<bool> {
         if !selinux::is_on(&self.root) {
             return Ok(false);
@@ -24,18 +22,18 @@ impl Machine {
             .with_context(|| format!("cannot create {}", programs.display()))?;
         let folder = programs.to_string_lossy();
         let line = ["chcon", "-R", "-t", selinux::PROGRAM, PROGRAM, &folder];
-        let ended = run(&line).await?;
-        if ended.code != Some(0) {
-            bail!("`{}` failed: {}", line.join(" "), said(&ended));
+        let output = run(&line).await?;
+        if output.code != Some(0) {
+            bail!("`{}` failed: {}", line.join(" "), message(&output));
         }
-        // So that it stays when all files are labelled anew. It is refused where it was said before.
-        self.tell(&["-a", "-t", selinux::PROGRAM], &programs).await;
+        // Makes the label survive a relabelling. Fails harmlessly if the rule already exists.
+        self.change_fcontext(&["-a", "-t", selinux::PROGRAM], &programs).await;
         Ok(true)
     }
 
-    /// Takes back what [`Machine::label`] has told SELinux of a data directory.
+    /// Removes the rule that [`Machine::label`] added for a data directory.
     pub async fn forget_label(&self, data_dir: &Path) {
-        self.tell(&["-d"], &data_dir.join(bundle::PROGRAMS)).await;
+        self.change_fcontext(&["-d"], &data_dir.join(bundle::PROGRAMS)).await;
     }
 
     /// Where to look when the agent does not start.
@@ -48,22 +46,22 @@ impl Machine {
         }
     }
 
-    /// Changes what SELinux knows of a folder, where that can be done.
-    async fn tell(&self, change: &[&str], folder: &Path) {
-        if !selinux::is_on(&self.root) || !self.has("semanage") {
+    /// Runs `semanage fcontext` for a folder, if it is available.
+    async fn change_fcontext(&self, change: &[&str], folder: &Path) {
+        if !selinux::is_on(&self.root) || !self.has_tool("semanage") {
             return;
         }
         let pattern = selinux::pattern(folder);
         let line = [&["semanage", "fcontext"][..], change, &[pattern.as_str()]].concat();
         let refused = match run(&line).await {
-            Ok(ended) if ended.code == Some(0) => return,
-            Ok(ended) => said(&ended),
+            Ok(output) if output.code == Some(0) => return,
+            Ok(output) => message(&output),
             Err(error) => format!("{error:#}"),
         };
         tracing::debug!(command = line.join(" "), refused, "SELinux was not told of a label");
     }
 
-    fn has(&self, tool: &str) -> bool {
+    fn has_tool(&self, tool: &str) -> bool {
         TOOLS.iter().any(|dir| self.root.join(dir).join(tool).exists())
     }
 }
@@ -85,10 +83,10 @@ mod tests {
     fn a_tool_is_found_where_the_system_has_it() {
         let root = tempfile::tempdir().unwrap();
         let machine = Machine::at(root.path());
-        assert!(!machine.has("semanage"));
+        assert!(!machine.has_tool("semanage"));
         fs::create_dir_all(root.path().join("usr/sbin")).unwrap();
         atomic_file::write(&root.path().join("usr/sbin/semanage"), b"", 0o755).unwrap();
-        assert!(machine.has("semanage"));
+        assert!(machine.has_tool("semanage"));
     }
 
     #[test]

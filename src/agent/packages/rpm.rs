@@ -1,5 +1,5 @@
-//! rpm's database can be read by rpm alone, which is asked when it has changed. Those of releases before 4.16 are let
-//! be: whoever reads them locks them, and leaves the lock when it is ended.
+//! Only rpm can read its database, so it is run when that has changed. Databases of releases before 4.16 are skipped:
+//! a reader locks them, and leaves a stale lock if it is killed.
 //! The crate `rpm` reads package files, not this database.
 
 use super::{Programs, is_program};
@@ -14,19 +14,19 @@ use watchkeep_pack::is_packaged;
 use watchkeep_supervise as supervise;
 
 pub(super) const DATABASE: &str = "var/lib/rpm/rpmdb.sqlite";
-/// It takes a fraction of a second.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// A query normally takes a fraction of a second.
+const TIMEOUT: Duration = Duration::from_secs(20);
 /// A line for each file of a package.
 const FILES: &str = "[%{=NAME}\\t%{=VERSION}\\t%{FILENAMES}\\n]";
 
-/// Those of this machine. Called where blocking is allowed.
+/// Must be called where blocking is allowed.
 pub(super) fn programs() -> anyhow::Result<Programs> {
-    let names = ask(&["-qa", "--qf", "%{NAME}\\n"])?;
+    let names = query(&["-qa", "--qf", "%{NAME}\\n"])?;
     let names: Vec<&str> = names.lines().filter(|name| is_packaged(name)).collect();
     if names.is_empty() {
         return Ok(Programs::new());
     }
-    Ok(listed(&ask(&[&["-q", "--qf", FILES][..], &names].concat())?))
+    Ok(listed(&query(&[&["-q", "--qf", FILES][..], &names].concat())?))
 }
 
 fn listed(files: &str) -> Programs {
@@ -39,7 +39,7 @@ fn listed(files: &str) -> Programs {
     files.lines().filter_map(program).collect()
 }
 
-fn ask(args: &[&str]) -> anyhow::Result<String> {
+fn query(args: &[&str]) -> anyhow::Result<String> {
     let run = RunOnce {
         exe: "/usr/bin/rpm".into(),
         args: args.iter().map(|&word| word.to_owned()).collect(),
@@ -47,11 +47,11 @@ fn ask(args: &[&str]) -> anyhow::Result<String> {
         cwd: "/".into(),
         binds: Vec::new(),
         run_as: None,
-        timeout: PATIENCE,
+        timeout: TIMEOUT,
         stdin: Vec::new(),
     };
-    let ended = Handle::try_current()?.block_on(supervise::run_once(run)).context("asking rpm")?;
-    match ended {
+    let output = Handle::try_current()?.block_on(supervise::run_once(run)).context("asking rpm")?;
+    match output {
         RunOutput { code: Some(0), stdout, .. } => Ok(stdout),
         RunOutput { stderr, .. } => bail!("rpm: {}", stderr.trim()),
     }

@@ -1,4 +1,4 @@
-//! Following a plan: its programs are fetched, then the exporters run as it says.
+//! Applies a plan: fetches its programs and runs the exporters.
 
 use super::{Agent, PlanStatus};
 use crate::{
@@ -10,8 +10,7 @@ use anyhow::Context as _;
 use watchkeep_peer::host::HostClient;
 
 impl Agent {
-    /// Follows a plan, and lets the nodes know when it cannot. Says whether nothing is left to be tried
-    /// again.
+    /// Applies a plan and records any error for the next report. Returns whether nothing needs a retry.
     pub(super) async fn apply(&mut self, plan: Plan, nodes: &HostClient) -> anyhow::Result<bool> {
         let done = self.follow(plan, nodes).await;
         let trouble = done.as_ref().err().map(|error| format!("{error:#}"));
@@ -27,76 +26,80 @@ impl Agent {
         });
     }
 
-    /// Fetches what the plan needs, and runs it; what was told is kept once it can be done.
+    /// Fetches what the plan needs and runs it. The plan is saved only after that has succeeded.
     async fn follow(&mut self, mut plan: Plan, nodes: &HostClient) -> anyhow::Result<bool> {
-        // Where nothing can be written, as on a full disk, nothing that runs is stopped for another.
-        self.kept.save()?;
+        // If nothing can be written, as on a full disk, fail before any running process is replaced.
+        self.stored.save()?;
         for (name, item) in &mut plan.exporters {
             match item {
                 Some(item) => self.programs.fetch(item, nodes).await?,
-                // No node that has it: what runs goes on.
-                None => *item = self.kept.plan.exporters.get(name).cloned().flatten(),
+                // The node has no build, so keep the running one.
+                None => *item = self.stored.plan.exporters.get(name).cloned().flatten(),
             }
         }
-        let mut is_whole = true;
+        let mut is_complete = true;
         match &mut plan.declared {
-            Some(orders) => {
-                let known = self.kept.plan.declared.as_ref();
-                for (name, order) in orders {
-                    let wanted = order.item.as_ref().filter(|_| order.trouble.is_none());
+            Some(assignments) => {
+                let known = self.stored.plan.declared.as_ref();
+                for (name, assignment) in assignments {
+                    let wanted = assignment.item.as_ref().filter(|_| assignment.trouble.is_none());
                     if let Some(item) = wanted
                         && let Err(error) = self.programs.fetch(item, nodes).await
                     {
-                        order.trouble = Some(format!("{error:#}"));
-                        is_whole = false;
+                        assignment.trouble = Some(format!("{error:#}"));
+                        is_complete = false;
                     }
                     let known = known.and_then(|known| known.get(name));
-                    *order = std::mem::take(order).after(known);
+                    *assignment = std::mem::take(assignment).after(known);
                 }
             }
             None => {
-                plan.declared.clone_from(&self.kept.plan.declared);
-                plan.outbound = self.kept.plan.outbound;
+                plan.declared.clone_from(&self.stored.plan.declared);
+                plan.outbound = self.stored.plan.outbound;
             }
         }
-        self.kept.plan = plan;
-        is_whole &= self.run_exporters().await?;
-        self.kept.save()?;
-        Ok(is_whole)
+        self.stored.plan = plan;
+        is_complete &= self.run_exporters().await?;
+        self.stored.save()?;
+        Ok(is_complete)
     }
 
-    /// Makes what runs match the plan that is kept. Says whether it does.
+    /// Makes the running processes match the stored plan. Returns whether they do.
     pub(super) async fn run_exporters(&mut self) -> anyhow::Result<bool> {
-        let plan = &self.kept.plan;
+        let plan = &self.stored.plan;
         self.update_status(|status| status.outbound = plan.outbound);
         let planned = plan.exporters.iter().filter(|(_, item)| item.is_some());
         let planned = planned.map(|(name, _)| (name.as_str(), None));
-        let declared = plan.declared.iter().flatten().filter(|(_, order)| order.check().is_none());
-        let declared = declared.map(|(name, order)| (name.as_str(), order.port));
+        let declared =
+            plan.declared.iter().flatten().filter(|(_, assignment)| assignment.check().is_none());
+        let declared = declared.map(|(name, assignment)| (name.as_str(), assignment.port));
         let wanted: Vec<(&str, Option<u16>)> = planned.chain(declared).collect();
-        let ports = exporter::ports(&self.kept.ports, &wanted, exporter::FIRST_PORT)
+        let ports = exporter::ports(&self.stored.ports, &wanted, exporter::FIRST_PORT)
             .context("no free port")?;
-        if ports != self.kept.ports {
-            self.kept.ports = ports;
-            // Before they are used: an agent that dies now finds its exporters again.
-            self.kept.save()?;
+        if ports != self.stored.ports {
+            self.stored.ports = ports;
+            // Saved before use, so that an agent that dies now finds its exporters again.
+            self.stored.save()?;
         }
-        self.checks.follow(&self.kept.plan);
-        let places = self.programs.run(&self.kept.plan, &self.kept.ports).await?;
-        let told = |name: &str| self.kept.plan.declared.as_ref()?.get(name)?.trouble.as_ref();
-        let is_whole = places.iter().all(|(name, place)| place.trouble.as_ref() == told(name));
-        self.update_status(|status| status.places = places);
-        Ok(is_whole)
+        self.checks.follow(&self.stored.plan);
+        let instances = self.programs.run(&self.stored.plan, &self.stored.ports).await?;
+        let planned_error =
+            |name: &str| self.stored.plan.declared.as_ref()?.get(name)?.trouble.as_ref();
+        let is_complete =
+            instances.iter().all(|(name, place)| place.trouble.as_ref() == planned_error(name));
+        self.update_status(|status| status.instances = instances);
+        Ok(is_complete)
     }
 
-    /// Exporters whose port is any free one, and somebody else's now.
+    /// Exporters without a declared port whose current port another program has taken.
     pub(super) fn displaced(&self, processes: &Processes) -> Vec<String> {
-        let has_own = |name: &str| {
-            let order = self.kept.plan.declared.as_ref().and_then(|orders| orders.get(name));
-            order.is_some_and(|order| order.port.is_some())
+        let has_declared_port = |name: &str| {
+            let assignment =
+                self.stored.plan.declared.as_ref().and_then(|assignments| assignments.get(name));
+            assignment.is_some_and(|assignment| assignment.port.is_some())
         };
-        let mut lost = states::displaced(&self.plan_status.borrow().places, processes);
-        lost.retain(|name| !has_own(name));
+        let mut lost = states::displaced(&self.plan_status.borrow().instances, processes);
+        lost.retain(|name| !has_declared_port(name));
         lost
     }
 }

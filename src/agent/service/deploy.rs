@@ -1,7 +1,7 @@
-//! Brings exporters to their hosts wave by wave: see [`Deployment`]. Runs on every node; acts on the leader.
+//! On the leader, deploys exporters to their hosts in waves: see [`Deployment`].
 //!
-//! Invariant: a wave is one write, of the exporter and of how far its deployment is, and holds only if
-//! neither has changed since: two leaders, or somebody who edits the exporter, cost a look and no host.
+//! Invariant: a wave is one write of both the exporter and the deployment's progress, conditional on neither having
+//! changed. A second leader or a concurrent edit therefore delays it by a round, but never skips a host.
 
 use bytes::Bytes;
 use std::time::Duration;
@@ -20,13 +20,12 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(5);
+const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
-/// More than there ever are at a time.
-const ROWS: usize = 10_000;
-/// One that is done is shown for so long.
-const KEPT_MS: u64 = 7 * 24 * 3_600_000;
+/// Effectively unlimited.
+const MAX_ROWS: usize = 10_000;
+/// How long a finished deployment is shown.
+const RETENTION_MS: u64 = 7 * 24 * 3_600_000;
 
 /// Key, revision and content.
 type Row = (Bytes, Revision, Bytes);
@@ -38,7 +37,7 @@ impl Task for Deployments {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
@@ -46,10 +45,10 @@ impl Task for Deployments {
     }
 }
 
-/// One that fails does not hold up the others.
+/// A failing deployment does not block the others.
 async fn advance_all(store: &Store, now: UnixMs) -> anyhow::Result<()> {
     let mut result = Ok(());
-    for row in store.rows(Space::Deployment, b"", ROWS)? {
+    for row in store.rows(Space::Deployment, b"", MAX_ROWS)? {
         result = result.and(advance(store, row, now).await);
     }
     result
@@ -57,7 +56,7 @@ async fn advance_all(store: &Store, now: UnixMs) -> anyhow::Result<()> {
 
 async fn advance(store: &Store, row: Row, now: UnixMs) -> anyhow::Result<()> {
     let own = store.clone();
-    // Every host of it has a report to be read.
+    // Reads the report of every host in the deployment.
     let command = tokio::task::spawn_blocking(move || step(&own, &own.state(), row, now));
     if let Some(command) = command.await?? {
         store.write(command, DEADLINE).await?;
@@ -65,19 +64,19 @@ async fn advance(store: &Store, row: Row, now: UnixMs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// What is to be written of one deployment; `None` = nothing.
+/// The next write for one deployment, if any.
 fn step(
     store: &Store,
     state: &DeclaredState,
     (key, revision, row): Row,
     now: UnixMs,
 ) -> anyhow::Result<Option<Command>> {
-    let same = Precondition::Row(Space::Deployment, key.clone(), Some(revision));
+    let unchanged = Precondition::Row(Space::Deployment, key.clone(), Some(revision));
     let write = |why: String,
                  exporter: Option<(&Resource, Change)>,
                  row: Change|
      -> anyhow::Result<Option<Command>> {
-        let mut preconditions = vec![same.clone()];
+        let mut preconditions = vec![unchanged.clone()];
         preconditions
             .extend(exporter.iter().map(|(it, _)| Precondition::Revision(it.key(), it.revision)));
         let changes = exporter.into_iter().map(|(_, change)| change).chain([row]).collect();
@@ -85,7 +84,7 @@ fn step(
     };
     let exporter = std::str::from_utf8(&key).ok().and_then(|it| state.get(Kind::Exporter, it));
     let deployment = serde_json::from_slice::<Deployment>(&row).ok();
-    let is_past = |it: &Deployment| it.phase == Phase::Done && now.since(it.since) >= KEPT_MS;
+    let is_past = |it: &Deployment| it.phase == Phase::Done && now.since(it.since) >= RETENTION_MS;
     let (Some(exporter), Some(deployment)) = (exporter, deployment.filter(|it| !is_past(it)))
     else {
         return write(String::new(), None, Change::DeleteRow(Space::Deployment, key));
@@ -122,11 +121,11 @@ fn outcome(store: &Store, state: &DeclaredState, host: &Name, exporter: &str) ->
     let host = state.get(Kind::Host, host.as_str()).and_then(|it| it.spec_as::<Host>().ok());
     let Some(host) = host else { return Outcome::Fails };
     let row = store.row(Space::Host, host.agent.as_bytes()).ok().flatten();
-    let kept: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
-    match kept.and_then(|kept| Some(kept.report.exporters.get(exporter)?.state)) {
+    let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+    match stored.and_then(|stored| Some(stored.report.exporters.get(exporter)?.state)) {
         Some(ExporterState::Running) => Outcome::Runs,
         Some(ExporterState::Failing) => Outcome::Fails,
-        // What it waits for may come.
+        // Whatever it waits for may still arrive.
         Some(ExporterState::Starting | ExporterState::Waiting) | None => Outcome::Comes,
     }
 }
@@ -148,18 +147,18 @@ mod tests {
         store.write(command.unwrap(), DEADLINE).await.unwrap();
     }
 
-    /// A host on which the exporter `x` does so.
-    async fn says(store: &Store, n: u8, state: ExporterState) {
+    /// Stores a report in which the exporter `x` has this state.
+    async fn report_state(store: &Store, n: u8, state: ExporterState) {
         let report = ExporterReport { state, ..ExporterReport::default() };
         let exporters = [("x".to_owned(), report)].into();
         let report = Report { exporters, ..Report::default() };
-        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        let stored = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
         let key = HostId(n.into()).to_string();
-        let row = serde_json::to_vec(&kept).unwrap();
+        let row = serde_json::to_vec(&stored).unwrap();
         write(store, vec![Change::PutRow(Space::Host, key.into(), row.into())]).await;
     }
 
-    fn seen(store: &Store) -> (Vec<String>, Option<Phase>) {
+    fn progress(store: &Store) -> (Vec<String>, Option<Phase>) {
         let exporter = store.state().get(Kind::Exporter, "x").map(|it| it.spec_as::<Exporter>());
         let row = store.row(Space::Deployment, b"x").unwrap();
         let row = row.map(|(_, row)| serde_json::from_slice::<Deployment>(&row).unwrap().phase);
@@ -197,25 +196,25 @@ mod tests {
         write(&store, changes).await;
 
         advance_all(&store, UnixMs(60_000)).await.unwrap();
-        assert_eq!(seen(&store).0, ["h1"], "nobody has said that it runs");
-        says(&store, 1, ExporterState::Running).await;
+        assert_eq!(progress(&store).0, ["h1"], "nobody has said that it runs");
+        report_state(&store, 1, ExporterState::Running).await;
         advance_all(&store, UnixMs(60_000)).await.unwrap();
         assert_eq!(
-            seen(&store),
+            progress(&store),
             (["h1", "h2", "h3"].map(str::to_owned).to_vec(), Some(Phase::Going))
         );
         advance_all(&store, UnixMs(60_001)).await.unwrap();
-        assert_eq!(seen(&store).0.len(), 3, "the wave has just begun");
-        says(&store, 2, ExporterState::Running).await;
-        says(&store, 3, ExporterState::Failing).await;
+        assert_eq!(progress(&store).0.len(), 3, "the wave has just begun");
+        report_state(&store, 2, ExporterState::Running).await;
+        report_state(&store, 3, ExporterState::Failing).await;
         advance_all(&store, UnixMs(120_000)).await.unwrap();
-        assert_eq!(seen(&store).1, Some(Phase::Stopped));
+        assert_eq!(progress(&store).1, Some(Phase::Stopped));
 
-        // With the exporter its deployment is gone.
+        // Deleting the exporter deletes its deployment.
         let key = Key { kind: Kind::Exporter, name: "x".parse().unwrap() };
         write(&store, vec![Change::Delete(key)]).await;
         advance_all(&store, UnixMs(120_001)).await.unwrap();
-        assert_eq!(seen(&store), (Vec::new(), None));
+        assert_eq!(progress(&store), (Vec::new(), None));
         store.close().await.unwrap();
     }
 }

@@ -1,4 +1,4 @@
-//! Lets machines enrol as hosts: judges who asks, declares the host and certifies its key. On any node.
+//! Enrols machines as hosts, on any node: checks the request, declares the host and issues its certificate.
 
 use super::judge::{Facts, Verdict, judge};
 use futures_util::future::BoxFuture;
@@ -28,24 +28,20 @@ use watchkeep_store::{
 /// For finding a quorum, and for the write.
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// Decides for this node.
+/// Handles enrolment requests on this node.
 pub struct Registry {
-    /// Where tokens and hosts are.
     pub store: Store,
     /// Holds the cluster's CA.
     pub current: watch::Receiver<Arc<Current>>,
-    /// Told of refusals.
+    /// Receives an audit note for every refusal.
     pub refused: Refused,
 }
 
-/// Somebody who may enrol, or why not.
-type Decided = Result<IpAddr, String>;
+/// The host's address, or why it may not enrol.
+type Decision = Result<IpAddr, String>;
 
 impl Registry {
-    /// A certificate for the holder of `key`.
-    ///
-    /// # Errors
-    /// It is no key.
+    /// Issues a certificate for `key`. Fails if the key is invalid.
     pub fn certify(
         &self,
         host: HostId,
@@ -63,17 +59,17 @@ impl Registry {
 
     async fn decide(
         &self,
-        ask: &Enrol,
+        request: &Enrol,
         host: HostId,
         shown: (&str, &str),
         from: IpAddr,
-    ) -> anyhow::Result<Decided> {
+    ) -> anyhow::Result<Decision> {
         self.store.barrier(DEADLINE).await?;
         loop {
             let state = self.store.state();
             let token = rows::token(&self.store, shown.0)?;
             let verdict = judge(&Facts {
-                ask,
+                request,
                 from,
                 host,
                 shown,
@@ -81,18 +77,20 @@ impl Registry {
                 state: &state,
                 now: UnixMs(now_unix_ms()),
             });
-            let (name, after, same) = match (verdict, token) {
+            let (name, after, token_unchanged) = match (verdict, token) {
                 (Verdict::Refuse(reason), _) => return Ok(Err(reason)),
-                (Verdict::Again(address), _) => return Ok(Ok(address)),
-                (Verdict::LetIn(name, after), Some((same, _))) => (name, after, same),
-                (Verdict::LetIn(..), None) => anyhow::bail!("let in without a token"),
+                (Verdict::AlreadyEnrolled(address), _) => return Ok(Ok(address)),
+                (Verdict::Admit(name, after), Some((token_unchanged, _))) => {
+                    (name, after, token_unchanged)
+                }
+                (Verdict::Admit(..), None) => anyhow::bail!("let in without a token"),
             };
-            let address = ask.address.unwrap_or(from);
+            let address = request.address.unwrap_or(from);
             let spec = Host {
                 agent: host.to_string(),
                 address: address.to_string(),
-                port: ask.port,
-                outbound: ask.outbound,
+                port: request.port,
+                outbound: request.outbound,
                 title: String::new(),
             };
             let why = format!("enrols with token {}", shown.0);
@@ -105,39 +103,48 @@ impl Registry {
             let key = Key { kind: Kind::Host, name: name.clone() };
             let changes =
                 vec![rows::put_token(shown.0, &after)?, declared(name, &spec)?, (&note).into()];
-            let write =
-                membership::command(actor, why, vec![same, Precondition::Absent(key)], changes)?;
+            let write = membership::command(
+                actor,
+                why,
+                vec![token_unchanged, Precondition::Absent(key)],
+                changes,
+            )?;
             match self.store.write(write, DEADLINE).await {
                 Ok(_) => return Ok(Ok(address)),
-                // Somebody else was faster: judge anew.
+                // A concurrent write won: check again.
                 Err(WriteError::Precondition(_)) => {}
                 Err(error) => return Err(error.into()),
             }
         }
     }
 
-    async fn answer(&self, ask: Enrol, credential: Credential, way: JoinConnection) -> Enrolled {
-        let from = way.from.ip().to_canonical();
+    async fn respond(
+        &self,
+        request: Enrol,
+        credential: Credential,
+        connection: JoinConnection,
+    ) -> Enrolled {
+        let from = connection.from.ip().to_canonical();
         let (id, hash) = match credential {
             Credential::Token { id, secret } => (id, token_hash(secret.expose())),
             Credential::Formation { hash } => (FORMATION_TOKEN_ID.to_owned(), hash),
         };
         let refuse = |reason: String| {
-            tracing::warn!(%from, name = ask.name, reason, "a machine may not enrol");
+            tracing::warn!(%from, name = request.name, reason, "a machine may not enrol");
             let note = Note::done(UnixMs(now_unix_ms()), "", Verb::Request);
-            let name: String = ask.name.chars().filter(|c| !c.is_control()).take(80).collect();
+            let name: String = request.name.chars().filter(|c| !c.is_control()).take(80).collect();
             let note = Note { from: Some(from.to_string()), why: reason.clone(), ..note };
             (self.refused)(note.about(format!("host/{name}")));
             Enrolled::Refused { reason }
         };
-        let Some((key, host)) = received(&ask.key) else {
+        let Some((key, host)) = received(&request.key) else {
             return refuse("its key is damaged".into());
         };
-        match self.decide(&ask, host, (&id, &hash), from).await {
+        match self.decide(&request, host, (&id, &hash), from).await {
             Ok(Ok(address)) => match self.certify(host, address, &key) {
-                Ok(papers) => {
-                    tracing::info!(%host, %address, name = ask.name, "a host has enrolled");
-                    Enrolled::Welcome(papers)
+                Ok(certificates) => {
+                    tracing::info!(%host, %address, name = request.name, "a host has enrolled");
+                    Enrolled::Welcome(certificates)
                 }
                 Err(error) => refuse(format!("no certificate can be issued for its key: {error}")),
             },
@@ -157,10 +164,10 @@ fn declared(name: Name, spec: &Host) -> serde_json::Result<Change> {
 impl Registrar for Registry {
     fn enrol(
         &self,
-        ask: Enrol,
+        request: Enrol,
         credential: Credential,
-        way: JoinConnection,
+        connection: JoinConnection,
     ) -> BoxFuture<'_, Enrolled> {
-        Box::pin(self.answer(ask, credential, way))
+        Box::pin(self.respond(request, credential, connection))
     }
 }

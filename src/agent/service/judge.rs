@@ -1,4 +1,4 @@
-//! Whether a machine that asks may enrol. Pure.
+//! Decides whether a machine may enrol. Pure.
 
 use std::net::IpAddr;
 use watchkeep_model::{
@@ -9,27 +9,25 @@ use watchkeep_model::{
 };
 use watchkeep_peer::host::Enrol;
 
-/// Everything it depends on.
 pub(super) struct Facts<'a> {
-    pub(super) ask: &'a Enrol,
+    pub(super) request: &'a Enrol,
     /// Where the connection comes from.
     pub(super) from: IpAddr,
-    /// Made of its key.
+    /// Derived from its key.
     pub(super) host: HostId,
-    /// Id of the token shown, and the hash of the secret.
+    /// Id of the presented token, and the hash of its secret.
     pub(super) shown: (&'a str, &'a str),
     pub(super) token: Option<&'a JoinToken>,
     pub(super) state: &'a DeclaredState,
     pub(super) now: UnixMs,
 }
 
-/// What comes of it.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Verdict {
-    /// Let in before, perhaps without having heard of it.
-    Again(IpAddr),
-    /// Under this name, with the token as it is afterwards.
-    LetIn(Name, JoinToken),
+    /// Already enrolled; the machine may have missed the response.
+    AlreadyEnrolled(IpAddr),
+    /// With its name and the token's new state.
+    Admit(Name, JoinToken),
     Refuse(String),
 }
 
@@ -42,13 +40,13 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
     let known = facts.state.of(Kind::Host).find(|host| host.spec["agent"] == own);
     let known = known.and_then(|host| host.spec_as::<Host>().ok()?.address.parse().ok());
     if let Some(address) = known {
-        return Verdict::Again(address);
+        return Verdict::AlreadyEnrolled(address);
     }
-    let address = facts.ask.address.unwrap_or(facts.from);
+    let address = facts.request.address.unwrap_or(facts.from);
     if let Err(reason) = token.admits(facts.shown.0, facts.now, address, facts.from) {
         return Verdict::Refuse(reason);
     }
-    let Ok(name) = facts.ask.name.parse::<Name>() else {
+    let Ok(name) = facts.request.name.parse::<Name>() else {
         return Verdict::Refuse(
             "its name is not valid for an object; choose another with --name".into(),
         );
@@ -61,7 +59,7 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
     }
     let mut token = token.clone();
     token.uses_left = token.uses_left.map(|left| left.saturating_sub(1));
-    Verdict::LetIn(name, token)
+    Verdict::Admit(name, token)
 }
 
 #[cfg(test)]
@@ -69,7 +67,7 @@ mod tests {
     use super::*;
     use watchkeep_model::{fixture, resource::Resource};
 
-    fn ask(name: &str) -> Enrol {
+    fn request(name: &str) -> Enrol {
         Enrol { name: name.into(), address: None, port: 8422, key: String::new(), outbound: false }
     }
 
@@ -86,7 +84,7 @@ mod tests {
     }
 
     fn judged(
-        ask: &Enrol,
+        request: &Enrol,
         host: u128,
         token: Option<&JoinToken>,
         secret: &str,
@@ -98,7 +96,7 @@ mod tests {
         assert!(state.get(Kind::Host, "db-1").is_some_and(|it: &Resource| it.kind == Kind::Host));
         let (host, now) = (HostId(host), UnixMs(now));
         let from = [10, 0, 0, 8].into();
-        judge(&Facts { ask, from, host, shown: ("t", secret), token, state: &state, now })
+        judge(&Facts { request, from, host, shown: ("t", secret), token, state: &state, now })
     }
 
     fn refusal(verdict: Verdict) -> String {
@@ -109,37 +107,39 @@ mod tests {
     }
 
     #[test]
-    fn a_token_lets_in_as_many_as_it_says_and_no_longer() {
-        let (ask, token) = (ask("db-2"), token());
-        let Verdict::LetIn(name, after) = judged(&ask, 8, Some(&token), "h", 99) else { panic!() };
+    fn a_token_is_limited_by_uses_and_expiry() {
+        let (request, token) = (request("db-2"), token());
+        let Verdict::Admit(name, after) = judged(&request, 8, Some(&token), "h", 99) else {
+            panic!()
+        };
         assert_eq!((name.as_str(), after.uses_left), ("db-2", Some(0)));
-        assert!(refusal(judged(&ask, 8, Some(&after), "h", 99)).contains("used up"));
-        assert!(refusal(judged(&ask, 8, Some(&token), "h", 100)).contains("expired"));
-        assert!(refusal(judged(&ask, 8, Some(&token), "x", 99)).contains("secret is wrong"));
-        assert!(refusal(judged(&ask, 8, None, "h", 99)).contains("unknown"));
+        assert!(refusal(judged(&request, 8, Some(&after), "h", 99)).contains("used up"));
+        assert!(refusal(judged(&request, 8, Some(&token), "h", 100)).contains("expired"));
+        assert!(refusal(judged(&request, 8, Some(&token), "x", 99)).contains("secret is wrong"));
+        assert!(refusal(judged(&request, 8, None, "h", 99)).contains("unknown"));
         let node = JoinToken { role: "node".into(), ..token };
-        assert!(refusal(judged(&ask, 8, Some(&node), "h", 99)).contains("for role node"));
+        assert!(refusal(judged(&request, 8, Some(&node), "h", 99)).contains("for role node"));
     }
 
     #[test]
     fn a_token_for_certain_addresses_is_of_no_use_elsewhere() {
         let only_for = |last: u8| JoinToken { addresses: vec![[10, 0, 0, last].into()], ..token() };
-        let judged = |ask: &Enrol, last| judged(ask, 8, Some(&only_for(last)), "h", 1);
-        assert!(matches!(judged(&ask("db-2"), 8), Verdict::LetIn(..)));
-        let stolen = refusal(judged(&ask("db-2"), 9));
+        let judged = |request: &Enrol, last| judged(request, 8, Some(&only_for(last)), "h", 1);
+        assert!(matches!(judged(&request("db-2"), 8), Verdict::Admit(..)));
+        let stolen = refusal(judged(&request("db-2"), 9));
         assert!(stolen.contains("only for 10.0.0.9, not for 10.0.0.8"), "{stolen}");
-        // It is not enough to say that one is there.
-        let says = Enrol { address: Some([10, 0, 0, 9].into()), ..ask("db-2") };
-        let stolen = refusal(judged(&says, 9));
+        // Claiming an allowed address is not enough.
+        let claimed = Enrol { address: Some([10, 0, 0, 9].into()), ..request("db-2") };
+        let stolen = refusal(judged(&claimed, 9));
         assert!(stolen.contains("connects from 10.0.0.8"), "{stolen}");
     }
 
     #[test]
     fn a_host_that_asks_again_is_known_by_its_key_and_nobody_takes_its_name() {
         let used = JoinToken { uses_left: Some(0), ..token() };
-        let again = judged(&ask("renamed"), 7, Some(&used), "h", 500);
-        assert_eq!(again, Verdict::Again([10, 0, 0, 7].into()));
-        assert!(refusal(judged(&ask("db-1"), 8, Some(&token()), "h", 1)).contains("--name"));
-        assert!(refusal(judged(&ask("no name"), 8, Some(&token()), "h", 1)).contains("--name"));
+        let again = judged(&request("renamed"), 7, Some(&used), "h", 500);
+        assert_eq!(again, Verdict::AlreadyEnrolled([10, 0, 0, 7].into()));
+        assert!(refusal(judged(&request("db-1"), 8, Some(&token()), "h", 1)).contains("--name"));
+        assert!(refusal(judged(&request("no name"), 8, Some(&token()), "h", 1)).contains("--name"));
     }
 }

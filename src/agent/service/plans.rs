@@ -22,42 +22,39 @@ use watchkeep_peer::{
 };
 use watchkeep_store::Store;
 
-/// How long a question for a plan that is the same is held back.
+/// How long a poll for an unchanged plan is held.
 const HOLD: Duration = Duration::from_secs(60);
 // A host learns of a new CA from a response, so a replacement of the keys must wait longer for it.
 const _: () = assert!(HOLD.as_secs() < Timings::REAL.hosts_renew.as_secs());
-/// For being sure that a host is gone.
-const SURE: Duration = Duration::from_secs(5);
-/// Many times what an honest report has, and less than the store takes.
-const REPORT_MAX: usize = 192 << 10;
+/// For the barrier that confirms that a host was deleted.
+const BARRIER_TIMEOUT: Duration = Duration::from_secs(5);
+/// Many times the size of a normal report, and below the store's limit.
+const MAX_REPORT_BYTES: usize = 192 << 10;
 
-/// What answers are made of.
 pub struct HostService {
-    /// Where hosts are declared.
     pub store: Store,
-    /// Who they are, and what each is to run.
+    /// All hosts, and what each must run.
     pub roll: watch::Receiver<Roll>,
-    /// Programs that this node has; of each the version that is to run comes first.
+    /// This node's programs; the preferred version of each comes first.
     pub programs: watch::Receiver<Vec<Item>>,
-    /// Certifies their keys.
     pub registry: Arc<Registry>,
 }
 
-/// All routes; `find` gives the programs, and `more` is for the same hosts.
+/// `find` locates the programs; `more` adds further routes for enrolled hosts.
 pub fn routes(service: HostService, find: FindBlob, more: Router) -> Router {
     let service = Arc::new(service);
     Router::new()
         .route(PLAN, get(plan))
         .route(CERTIFICATE, post(certificate))
         .route(CLOCK, get(reports::clock))
-        .route(REPORT, post(reports::take).layer(DefaultBodyLimit::max(REPORT_MAX)))
+        .route(REPORT, post(reports::receive).layer(DefaultBodyLimit::max(MAX_REPORT_BYTES)))
         .with_state(Arc::clone(&service))
         .merge(blob::router(find))
         .merge(more)
         .layer(middleware::from_fn_with_state(service, declared))
 }
 
-/// Serves only those who are declared.
+/// Serves only declared hosts.
 async fn declared(
     State(service): State<Arc<HostService>>,
     Extension(host): Extension<HostId>,
@@ -75,13 +72,13 @@ async fn declared(
 }
 
 impl HostService {
-    /// Why this host is not served. A node that may be behind does not call anybody gone: the host
-    /// would stop what it runs.
+    /// The status with which to refuse this host, if any. A node that may be lagging never reports a host as deleted,
+    /// because the host would stop its exporters.
     async fn is_gone(&self, host: HostId) -> Option<StatusCode> {
         if self.roll.borrow().contains_key(&host) {
             return None;
         }
-        if self.store.barrier(SURE).await.is_err() {
+        if self.store.barrier(BARRIER_TIMEOUT).await.is_err() {
             return Some(StatusCode::SERVICE_UNAVAILABLE);
         }
         let known = roster::hosts(&self.store.state()).contains(&host);
@@ -92,7 +89,7 @@ impl HostService {
 #[derive(Deserialize)]
 struct Machine {
     arch: Arch,
-    /// Whether the agent runs what people declared.
+    /// Whether the agent supports declared exporters.
     #[serde(default)]
     declared: bool,
 }
@@ -108,22 +105,22 @@ async fn plan(
     let (mut roll, mut programs) = (service.roll.clone(), service.programs.clone());
     let mut keys = service.registry.current.clone();
     keys.mark_unchanged();
-    let (mut told, any) = (None, BTreeMap::new());
+    let (mut checked, no_versions) = (None, BTreeMap::new());
     loop {
         let wanted = roll.borrow_and_update().get(&host).cloned();
-        // What happens to one host wakes the questions of all: nearly all of them find nothing new.
-        if told.as_ref() != Some(&wanted) {
-            let orders = wanted.as_ref().map(|entry| &entry.orders);
-            let orders = orders.filter(|_| machine.declared);
-            let versions = wanted.as_ref().map_or(&any, |entry| &entry.versions);
-            let plan = Plan::of(&programs.borrow_and_update(), machine.arch, versions, orders);
+        // A change to one host wakes the polls of all, and nearly all of them find nothing new.
+        if checked.as_ref() != Some(&wanted) {
+            let assignments = wanted.as_ref().map(|entry| &entry.assignments);
+            let assignments = assignments.filter(|_| machine.declared);
+            let versions = wanted.as_ref().map_or(&no_versions, |entry| &entry.versions);
+            let plan = Plan::of(&programs.borrow_and_update(), machine.arch, versions, assignments);
             let plan =
                 Plan { outbound: wanted.as_ref().is_some_and(|entry| entry.outbound), ..plan };
             let tag = plan.tag();
             if known != Some(tag.as_str()) {
                 return ([(header::ETAG, tag)], Json(plan)).into_response();
             }
-            told = Some(wanted);
+            checked = Some(wanted);
         }
         if let Some(refusal) = service.is_gone(host).await {
             return refusal.into_response();
@@ -131,7 +128,7 @@ async fn plan(
         let more = tokio::select! {
             changed = roll.changed() => changed.is_ok(),
             changed = programs.changed() => {
-                told = None;
+                checked = None;
                 changed.is_ok()
             }
             _ = keys.changed() => false,
@@ -152,8 +149,8 @@ async fn certificate(
     let (key, id) = received(&key).ok_or(StatusCode::BAD_REQUEST)?;
     let address = service.roll.borrow().get(&host).map(|entry| entry.address);
     let address = address.filter(|_| id == host).ok_or(StatusCode::FORBIDDEN)?;
-    let papers = service.registry.certify(host, address, &key);
-    papers.map(Json).map_err(|error| {
+    let certificates = service.registry.certify(host, address, &key);
+    certificates.map(Json).map_err(|error| {
         tracing::error!(%host, error = %watchkeep_base::error_chain::ErrorChain(&error), "not certified");
         StatusCode::INTERNAL_SERVER_ERROR
     })

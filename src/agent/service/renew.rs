@@ -1,9 +1,8 @@
-//! Brings newer versions of the programs that hosts run to them wave by wave: see [`VersionRollout`]. Runs on every node;
-//! acts on the leader.
+//! On the leader, rolls newer program versions out to hosts in waves: see [`VersionRollout`].
 //!
-//! Invariant: a step is one write, which holds only if nobody has taken another one since.
+//! Invariant: a step is one write, conditional on no other step having been taken since.
 
-use super::roster::Renewals;
+use super::roster::Rollouts;
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_base::clock::now_unix_ms;
@@ -26,39 +25,36 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_secs(5);
+const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
-/// More than there ever are.
-const ROWS: usize = 10_000;
-/// Who it is in the history.
+/// Effectively unlimited.
+const MAX_ROWS: usize = 10_000;
 const ACTOR: &str = "system";
-/// Hosts that are named one by one.
-const NAMED: usize = 5;
-/// Hosts of which it is kept what they said.
-const REMEMBERED: usize = 50;
+/// Hosts listed by name in a message.
+const MAX_NAMED_HOSTS: usize = 5;
+/// Hosts whose error is stored.
+const MAX_STORED_ERRORS: usize = 50;
 
 /// A version that did not work on the first hosts that had it.
 #[derive(Debug)]
 pub struct Broken {
     /// `redis_exporter`
     pub program: String,
-    /// The version.
     pub version: String,
     /// The one that hosts run instead.
     pub steady: String,
-    /// Where it was seen.
+    /// The hosts on which it failed.
     pub hosts: Vec<Name>,
 }
 
-/// The changes by which nobody runs it any more, and people are told.
+/// Returns the changes that withdraw the version and notify users.
 pub type TakeBack = Arc<dyn Fn(&Broken) -> anyhow::Result<Vec<Change>> + Send + Sync>;
 
 impl fmt::Display for Broken {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { program, version, steady, hosts } = self;
-        let named: Vec<&str> = hosts.iter().take(NAMED).map(Name::as_str).collect();
-        let more = if hosts.len() > NAMED { " and others" } else { "" };
+        let named: Vec<&str> = hosts.iter().take(MAX_NAMED_HOSTS).map(Name::as_str).collect();
+        let more = if hosts.len() > MAX_NAMED_HOSTS { " and others" } else { "" };
         write!(
             f,
             "{program} {version} does not work on {}{more}: all hosts run {steady} again",
@@ -79,33 +75,33 @@ impl Task for VersionRollouts {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
         let items = self.programs.borrow().clone();
-        Ok(look(&self.store, items, &self.take_back, UnixMs(now_unix_ms())).await?)
+        Ok(advance_all(&self.store, items, &self.take_back, UnixMs(now_unix_ms())).await?)
     }
 }
 
-/// How far each program is.
-pub(super) fn all(store: &Store) -> Result<Renewals, StoreError> {
-    let rows = store.rows(Space::Renewal, b"", ROWS)?.into_iter();
+/// The rollout of each program.
+pub(super) fn all(store: &Store) -> Result<Rollouts, StoreError> {
+    let rows = store.rows(Space::Renewal, b"", MAX_ROWS)?.into_iter();
     let read = |key: &[u8], row: &[u8]| {
         Some((str::from_utf8(key).ok()?.to_owned(), serde_json::from_slice(row).ok()?))
     };
     Ok(rows.filter_map(|(key, _, row)| read(&key, &row)).collect())
 }
 
-/// Takes one step of each.
-async fn look(
+/// Takes one step of each rollout.
+async fn advance_all(
     store: &Store,
     items: Vec<Item>,
     take_back: &TakeBack,
     now: UnixMs,
 ) -> anyhow::Result<()> {
     let (own, take_back) = (store.clone(), Arc::clone(take_back));
-    // The hosts of a wave have reports to be read.
+    // Reads the reports of a wave's hosts.
     let steps = tokio::task::spawn_blocking(move || steps(&own, &items, &take_back, now));
     for step in steps.await?? {
         store.write(step, DEADLINE).await?;
@@ -135,7 +131,7 @@ fn steps(
     Ok(steps)
 }
 
-/// One program, and the exporters that are made of it.
+/// One program, and the exporters that use it.
 struct Program<'a> {
     store: &'a Store,
     state: &'a DeclaredState,
@@ -155,13 +151,13 @@ impl Program<'_> {
             row.as_ref().and_then(|(_, row)| serde_json::from_slice::<VersionRollout>(row).ok());
         let (mut versions, mut machines) = (Vec::new(), Vec::new());
         for item in items.iter().filter(|item| item.name.as_str() == self.name) {
-            // What was taken back a moment ago may still be on offer.
+            // A version that was just rolled back may still be listed.
             if self.store.row(Space::Bundle, rollback::key(&item.sha256).as_bytes())?.is_none() {
                 versions.push(item.version.as_str());
                 machines.extend((versions[0] == item.version).then_some(item.arch));
             }
         }
-        // A bundle may be for some machines alone: on others nobody would ever see it run.
+        // A bundle may cover only some architectures; on the others the version would never be seen running.
         let fits = |report: &Report| {
             let is_its = |arch: &Arch| report.runs(&arch.to_string());
             report.arch.is_empty() || machines.iter().any(is_its)
@@ -171,22 +167,22 @@ impl Program<'_> {
             host.map_or(Outcome::Comes, |host| self.outcome(host, version))
         };
         let with = |version: &str| -> Vec<Name> {
-            // One that is off would be the first for ever, and nobody sees a version run there.
+            // A host that is off would stay first forever, without ever showing the version run.
             let may_show = |host: &&Resource| {
-                self.kept(host).is_some_and(|it| it.may_be_on(now) && fits(&it.report))
+                self.stored(host).is_some_and(|it| it.may_be_on(now) && fits(&it.report))
             };
             let hosts = self.state.of(Kind::Host).filter(may_show);
             let run_it = hosts.filter(|host| self.outcome(host, version) == Outcome::Runs);
             run_it.map(|host| host.name.clone()).collect()
         };
-        let word = |host: &Name, version: &str, since: UnixMs| {
+        let progress = |host: &Name, version: &str, since: UnixMs| {
             let host = self.state.get(Kind::Host, host.as_str());
-            host.map_or(Progress::None, |host| self.word(host, version, since, now))
+            host.map_or(Progress::None, |host| self.progress(host, version, since, now))
         };
-        let (why, changes) = match decide(known.as_ref(), &versions, with, on, word, now) {
+        let (why, changes) = match decide(known.as_ref(), &versions, with, on, progress, now) {
             Decision::Wait => return Ok(None),
-            Decision::Store(renewal) => {
-                (format!("versions of {}", self.name), vec![self.put(&renewal)?])
+            Decision::Store(rollout) => {
+                (format!("versions of {}", self.name), vec![self.put(&rollout)?])
             }
             Decision::RollBack(hosts) => {
                 let broken = Broken {
@@ -207,51 +203,52 @@ impl Program<'_> {
             }
         };
         let revision = row.map(|(revision, _)| revision);
-        let same = Precondition::Row(Space::Renewal, self.name.to_owned().into(), revision);
-        Ok(Some(membership::command(ACTOR.to_owned(), why, vec![same], changes)?))
+        let unchanged = Precondition::Row(Space::Renewal, self.name.to_owned().into(), revision);
+        Ok(Some(membership::command(ACTOR.to_owned(), why, vec![unchanged], changes)?))
     }
 
-    fn put(&self, renewal: &VersionRollout) -> serde_json::Result<Change> {
-        let row = serde_json::to_vec(renewal)?.into();
+    fn put(&self, rollout: &VersionRollout) -> serde_json::Result<Change> {
+        let row = serde_json::to_vec(rollout)?.into();
         Ok(Change::PutRow(Space::Renewal, self.name.to_owned().into(), row))
     }
 
-    /// What is kept of a version that is taken back.
+    /// The record of a version that is rolled back.
     fn failed(&self, broken: &Broken, at: UnixMs) -> Failed {
-        let words = |name: &Name| {
-            let said = self.state.get(Kind::Host, name.as_str()).map(|host| self.said(host));
-            let words = said.into_iter().flatten().find_map(|one| one.error);
-            (name.to_string(), words.unwrap_or_default())
+        let error_of = |name: &Name| {
+            let reports = self.state.get(Kind::Host, name.as_str()).map(|host| self.reports(host));
+            let error = reports.into_iter().flatten().find_map(|one| one.error);
+            (name.to_string(), error.unwrap_or_default())
         };
-        let hosts = broken.hosts.iter().take(REMEMBERED).map(words).collect();
+        let hosts = broken.hosts.iter().take(MAX_STORED_ERRORS).map(error_of).collect();
         Failed { version: broken.version.clone(), at, hosts }
     }
 
     fn outcome(&self, host: &Resource, version: &str) -> Outcome {
-        outcome_of(&self.said(host).iter().collect::<Vec<_>>(), version)
+        outcome_of(&self.reports(host).iter().collect::<Vec<_>>(), version)
     }
 
-    fn word(&self, host: &Resource, version: &str, since: UnixMs, now: UnixMs) -> Progress {
-        let Some(kept) = self.kept(host) else { return Progress::None };
-        let said = self.said(host);
-        let said: Vec<&ExporterReport> = said.iter().collect();
-        let has_trouble = kept.report.trouble.is_some();
-        progress_of((said.as_slice(), has_trouble), version, (since, kept.at, now))
+    fn progress(&self, host: &Resource, version: &str, since: UnixMs, now: UnixMs) -> Progress {
+        let Some(stored) = self.stored(host) else { return Progress::None };
+        let reports = self.reports(host);
+        let reports: Vec<&ExporterReport> = reports.iter().collect();
+        let has_trouble = stored.report.trouble.is_some();
+        progress_of((reports.as_slice(), has_trouble), version, (since, stored.at, now))
     }
 
-    fn kept(&self, host: &Resource) -> Option<StoredHost> {
+    fn stored(&self, host: &Resource) -> Option<StoredHost> {
         let agent = host.spec_as::<Host>().map(|host| host.agent).unwrap_or_default();
         let row = self.store.row(Space::Host, agent.as_bytes()).ok().flatten();
         row.and_then(|(_, row)| serde_json::from_slice(&row).ok())
     }
 
-    /// What a host says of the exporters that it is to run of this program.
-    fn said(&self, host: &Resource) -> Vec<ExporterReport> {
-        let mut said = self.kept(host).map(|kept| kept.report.exporters).unwrap_or_default();
+    /// A host's reports for its exporters that use this program.
+    fn reports(&self, host: &Resource) -> Vec<ExporterReport> {
+        let mut reports =
+            self.stored(host).map(|stored| stored.report.exporters).unwrap_or_default();
         let declared = self.exporters.iter().filter(|(_, choice)| choice.takes(host));
         let mut names: Vec<&str> = declared.map(|(name, _)| name.as_str()).collect();
         names.extend((self.name == HOST_EXPORTER).then_some(HOST_EXPORTER));
-        names.into_iter().filter_map(|name| said.remove(name)).collect()
+        names.into_iter().filter_map(|name| reports.remove(name)).collect()
     }
 }
 

@@ -25,22 +25,22 @@ async fn write(store: &Store, changes: Vec<Change>) {
     store.write(command.unwrap(), DEADLINE).await.unwrap();
 }
 
-fn says(n: u8, version: &str, state: ExporterState, at: UnixMs) -> Change {
-    says_on("", n, version, state, at)
+fn report_row(n: u8, version: &str, state: ExporterState, at: UnixMs) -> Change {
+    report_row_on("", n, version, state, at)
 }
 
-fn says_on(arch: &str, n: u8, version: &str, state: ExporterState, at: UnixMs) -> Change {
+fn report_row_on(arch: &str, n: u8, version: &str, state: ExporterState, at: UnixMs) -> Change {
     let error = (state == ExporterState::Failing).then(|| "no such flag".to_owned());
     let version = version.into();
     let x = ExporterReport { state, version, error, ..ExporterReport::default() };
     let (arch, exporters) = (arch.to_owned(), [("x".to_owned(), x)].into());
     let report = Report { arch, exporters, ..Report::default() };
-    let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), at).unwrap();
-    let row = serde_json::to_vec(&kept).unwrap();
+    let stored = StoredHost::after(None, report, [10, 0, 0, n].into(), at).unwrap();
+    let row = serde_json::to_vec(&stored).unwrap();
     Change::PutRow(Space::Host, HostId(n.into()).to_string().into(), row.into())
 }
 
-/// `h1` to `h4` run an exporter in version 1, and said so at the beginning of time.
+/// `h1` to `h4` run version 1 of an exporter, and last reported at the epoch.
 async fn fleet(dir: &Path) -> Store {
     let store = testing::single(dir).await;
     let put = |kind, name: &str, spec| Change::Put {
@@ -56,18 +56,18 @@ async fn fleet(dir: &Path) -> Store {
         let host = json!({"agent": agent, "address": "10.0.0.1"});
         changes.extend([
             put(Kind::Host, &format!("h{n}"), host),
-            says(n, "1", ExporterState::Running, UnixMs(1)),
+            report_row(n, "1", ExporterState::Running, UnixMs(1)),
         ]);
     }
     write(&store, changes).await;
     store
 }
 
-/// Who has the newer version first, once what there is for hosts was looked at so.
-async fn reached(store: &Store, looks: [Vec<Item>; 2], now: UnixMs) -> Vec<String> {
+/// The hosts in the first wave, after one round with each list of programs.
+async fn reached(store: &Store, rounds: [Vec<Item>; 2], now: UnixMs) -> Vec<String> {
     let take_back: TakeBack = Arc::new(|broken| Err(anyhow::anyhow!("{broken}")));
-    for items in looks {
-        look(store, items, &take_back, now).await.unwrap();
+    for items in rounds {
+        advance_all(store, items, &take_back, now).await.unwrap();
     }
     all(store).unwrap()["x"].reached().map(|(host, _)| host.to_string()).collect()
 }
@@ -77,7 +77,7 @@ async fn a_host_that_is_off_does_not_stand_for_the_others() {
     let dir = tempfile::tempdir().unwrap();
     let store = fleet(dir.path()).await;
     let now = UnixMs(3 * 60 * 60_000);
-    let others = (2..=4).map(|n| says(n, "1", ExporterState::Running, now));
+    let others = (2..=4).map(|n| report_row(n, "1", ExporterState::Running, now));
     write(&store, others.collect()).await;
     let items = [vec![item("1")], vec![item("2"), item("1")]];
     assert_eq!(reached(&store, items, now).await, ["h2"]);
@@ -89,7 +89,7 @@ async fn a_host_that_the_version_is_not_made_for_does_not_stand_for_the_others()
     let dir = tempfile::tempdir().unwrap();
     let store = fleet(dir.path()).await;
     let now = UnixMs(60_000);
-    let of = |n, arch| says_on(arch, n, "1", ExporterState::Running, now);
+    let of = |n, arch| report_row_on(arch, n, "1", ExporterState::Running, now);
     write(&store, vec![of(1, "aarch64"), of(2, "x86_64"), of(3, "x86_64")]).await;
     let newer = Item { arch: Arch::Amd64, ..item("2") };
     let items = [vec![item("1")], vec![newer, item("1")]];
@@ -108,14 +108,14 @@ async fn a_version_that_fails_on_the_first_host_is_left_by_all() {
     });
     let after = async |versions: &[&str], minutes: u64| {
         let items = versions.iter().map(|version| item(version)).collect();
-        look(&store, items, &take_back, UnixMs(minutes * 60_000)).await.unwrap();
+        advance_all(&store, items, &take_back, UnixMs(minutes * 60_000)).await.unwrap();
         all(&store).unwrap()["x"].clone()
     };
     assert_eq!(after(&["1"], 1).await, VersionRollout::settled("1".into()));
     let begun = after(&["2", "1"], 2).await;
     let reached: Vec<_> = begun.reached().map(|(host, version)| (host.as_str(), version)).collect();
     assert_eq!(reached, [("h1", "2")]);
-    write(&store, vec![says(1, "2", ExporterState::Failing, UnixMs(1))]).await;
+    write(&store, vec![report_row(1, "2", ExporterState::Failing, UnixMs(1))]).await;
     let failed = Failed {
         version: "2".into(),
         at: UnixMs(3 * 60_000),

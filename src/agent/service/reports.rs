@@ -1,4 +1,4 @@
-//! What hosts say of themselves, kept as one row each. Any node takes it.
+//! Stores the hosts' reports, one row per host. Any node accepts them.
 
 use super::{HostService, roster};
 use axum::{Extension, Json, extract::State, http::StatusCode};
@@ -16,20 +16,18 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// For the write.
 const DEADLINE: Duration = Duration::from_secs(5);
-/// A host that says more is out of its mind, and is not to fill the log.
-const AT_MOST_EVERY_MS: u64 = 1_000;
-/// More than there ever are.
-const ROWS: usize = 100_000;
+/// Rate limit, so that a misbehaving host cannot fill the log.
+const MIN_INTERVAL_MS: u64 = 1_000;
+/// Effectively unlimited.
+const MAX_ROWS: usize = 100_000;
 
-/// The time here.
 pub(super) async fn clock() -> Json<UnixMs> {
     Json(UnixMs(now_unix_ms()))
 }
 
-/// Keeps what is new in a report.
-pub(super) async fn take(
+/// Stores a report if it has changed.
+pub(super) async fn receive(
     State(service): State<Arc<HostService>>,
     Extension(host): Extension<HostId>,
     Extension(From(from)): Extension<From>,
@@ -38,7 +36,7 @@ pub(super) async fn take(
     let Ok(report) = serde_json::from_slice::<Report>(&report) else {
         return StatusCode::BAD_REQUEST;
     };
-    match keep(&service.store, host, from.ip().to_canonical(), report.bounded()).await {
+    match store_report(&service.store, host, from.ip().to_canonical(), report.bounded()).await {
         Ok(status) => status,
         Err(error) => {
             tracing::warn!(%host, error = format!("{error:#}"), "what a host says is not kept");
@@ -47,7 +45,7 @@ pub(super) async fn take(
     }
 }
 
-async fn keep(
+async fn store_report(
     store: &Store,
     host: HostId,
     from: std::net::IpAddr,
@@ -57,11 +55,11 @@ async fn keep(
     let now = UnixMs(now_unix_ms());
     let known = store.row(Space::Host, &key)?;
     let known: Option<StoredHost> = known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
-    if known.as_ref().is_some_and(|known| now.since(known.at) < AT_MOST_EVERY_MS) {
+    if known.as_ref().is_some_and(|known| now.since(known.at) < MIN_INTERVAL_MS) {
         return Ok(StatusCode::TOO_MANY_REQUESTS);
     }
-    if let Some(kept) = StoredHost::after(known.as_ref(), report, from, now) {
-        let put = Change::PutRow(Space::Host, key, serde_json::to_vec(&kept)?.into());
+    if let Some(stored) = StoredHost::after(known.as_ref(), report, from, now) {
+        let put = Change::PutRow(Space::Host, key, serde_json::to_vec(&stored)?.into());
         let write =
             membership::command(format!("host/{host}"), String::new(), Vec::new(), vec![put]);
         store.write(write?, DEADLINE).await?;
@@ -73,10 +71,10 @@ fn key(host: HostId) -> Bytes {
     host.to_string().into()
 }
 
-/// Forgets hosts that are declared no more.
+/// Deletes the reports of deleted hosts.
 pub(super) async fn sweep(store: &Store) -> anyhow::Result<()> {
-    let rows = store.rows(Space::Host, b"", ROWS)?.into_iter();
-    // Whoever had a row by then was declared before.
+    let rows = store.rows(Space::Host, b"", MAX_ROWS)?.into_iter();
+    // Every host with a row was declared before the row was written.
     store.barrier(DEADLINE).await?;
     let state = store.state();
     let declared = roster::hosts(&state);
@@ -104,7 +102,7 @@ mod tests {
     use watchkeep_model::{Kind, label::Labels};
     use watchkeep_store::testing;
 
-    fn kept(store: &Store, host: HostId) -> Option<StoredHost> {
+    fn stored(store: &Store, host: HostId) -> Option<StoredHost> {
         let (_, row) = store.row(Space::Host, &key(host)).unwrap()?;
         Some(serde_json::from_slice(&row).unwrap())
     }
@@ -117,17 +115,17 @@ mod tests {
         let report = Report { os: "Debian".into(), ..Report::default() };
         for host in [one, other] {
             let from = [10, 0, 0, 1].into();
-            assert_eq!(keep(&store, host, from, report.clone()).await.unwrap(), 204);
-            assert_eq!(keep(&store, host, from, report.clone()).await.unwrap(), 429);
+            assert_eq!(store_report(&store, host, from, report.clone()).await.unwrap(), 204);
+            assert_eq!(store_report(&store, host, from, report.clone()).await.unwrap(), 429);
         }
-        assert_eq!(kept(&store, one).unwrap().report, report);
+        assert_eq!(stored(&store, one).unwrap().report, report);
         let spec = serde_json::json!({"agent": other.to_string(), "address": "10.0.0.2"});
         let name = "db-2".parse().unwrap();
         let put = Change::Put { kind: Kind::Host, name, labels: Labels::new(), spec };
         let write = membership::command("test".into(), String::new(), Vec::new(), vec![put]);
         store.write(write.unwrap(), DEADLINE).await.unwrap();
         sweep(&store).await.unwrap();
-        assert!(kept(&store, one).is_none() && kept(&store, other).is_some());
+        assert!(stored(&store, one).is_none() && stored(&store, other).is_some());
         store.close().await.unwrap();
     }
 }

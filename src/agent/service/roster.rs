@@ -1,11 +1,10 @@
-//! Who is a host now and what it is to run, as the store says it. Read by every question of every host,
-//! so it is worked out once a change.
+//! The current hosts and what each must run. Every request of every host reads it, so it is computed once per change.
 
 use super::{
-    orders::{self, OpenSecret},
+    assignments::{self, OpenSecret},
     renew, reports,
 };
-use crate::plan::Order;
+use crate::plan::Assignment;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
@@ -25,52 +24,50 @@ use watchkeep_task::{RoundResult, Task};
 /// All hosts, by the id of their agent.
 pub type Roll = Arc<BTreeMap<HostId, Entry>>;
 
-/// One host.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Entry {
-    /// Where it is reached.
     pub(super) address: IpAddr,
     pub(super) outbound: bool,
     /// The exporters that were declared for it, by name.
-    pub(super) orders: BTreeMap<String, Arc<Order>>,
-    /// Which versions of programs it is to run, where that is said.
+    pub(super) assignments: BTreeMap<String, Arc<Assignment>>,
+    /// The program versions that it must run, where a rollout specifies them.
     pub(super) versions: BTreeMap<String, String>,
 }
 
-/// How newer versions of programs come to hosts, by program.
-pub(super) type Renewals = BTreeMap<String, VersionRollout>;
+/// Version rollouts by program.
+pub(super) type Rollouts = BTreeMap<String, VersionRollout>;
 
-/// The hosts that are declared.
 pub(super) fn hosts(state: &DeclaredState) -> BTreeSet<HostId> {
     let hosts = state.of(Kind::Host).filter_map(|host| host.spec_as::<Host>().ok());
     hosts.filter_map(|host| host.agent.parse().ok()).collect()
 }
 
-fn of(state: &DeclaredState, renewals: &Renewals, open: &OpenSecret) -> Roll {
+fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> Roll {
     let mut ahead: BTreeMap<&Name, BTreeMap<String, String>> = BTreeMap::new();
-    for (program, renewal) in renewals {
-        for (host, version) in renewal.reached() {
+    for (program, rollout) in rollouts {
+        for (host, version) in rollout.reached() {
             ahead.entry(host).or_default().insert(program.clone(), version.to_owned());
         }
     }
-    let steady = renewals.iter().map(|(program, it)| (program.clone(), it.steady.clone()));
+    let steady = rollouts.iter().map(|(program, it)| (program.clone(), it.steady.clone()));
     let steady: BTreeMap<String, String> = steady.collect();
     let exporters = state.of(Kind::Exporter).filter_map(|resource| {
         let spec: Exporter = resource.spec_as().ok()?;
-        let order = Arc::new(orders::order(resource, &spec, state, open));
-        Some((resource.name.to_string(), Choice::of(&spec), order))
+        let assignment = Arc::new(assignments::assignment(resource, &spec, state, open));
+        Some((resource.name.to_string(), Choice::of(&spec), assignment))
     });
     let exporters: Vec<_> = exporters.collect();
     let entry = |resource: &Resource| {
         let host: Host = resource.spec_as().ok()?;
         let chosen = exporters.iter().filter(|(_, choice, _)| choice.takes(resource));
-        let orders = chosen.map(|(name, _, order)| (name.clone(), Arc::clone(order))).collect();
+        let assignments =
+            chosen.map(|(name, _, assignment)| (name.clone(), Arc::clone(assignment))).collect();
         let mut versions = steady.clone();
         versions.extend(ahead.get(&resource.name).cloned().unwrap_or_default());
         let entry = Entry {
             address: host.address.parse().ok()?,
             outbound: host.outbound,
-            orders,
+            assignments,
             versions,
         };
         Some((host.agent.parse().ok()?, entry))
@@ -78,7 +75,7 @@ fn of(state: &DeclaredState, renewals: &Renewals, open: &OpenSecret) -> Roll {
     Arc::new(state.of(Kind::Host).filter_map(entry).collect())
 }
 
-pub(super) fn concerns_us(event: &Event) -> bool {
+pub(super) fn is_relevant(event: &Event) -> bool {
     match event {
         Event::Changed { keys, rows, .. } => {
             let kinds = [Kind::Host, Kind::Exporter, Kind::Secret];
@@ -103,7 +100,7 @@ impl Task for Roster {
     async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
         if let Some(events) = events {
             while let Some(event) = events.recv().await {
-                if concerns_us(&event) {
+                if is_relevant(&event) {
                     // The round reads the whole state, so later events need no round of their own.
                     while events.try_recv().is_ok() {}
                     return;
@@ -118,15 +115,15 @@ impl Task for Roster {
         let is_first = events.is_none();
         events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
         // Hosts get their plans even if the versions cannot be read.
-        let renewals = renew::all(&self.store);
+        let rollouts = renew::all(&self.store);
         let now =
-            of(&self.store.state(), renewals.as_ref().unwrap_or(&Renewals::new()), &self.open);
+            of(&self.store.state(), rollouts.as_ref().unwrap_or(&Rollouts::new()), &self.open);
         let has_lost_hosts = self.roll.borrow().keys().any(|host| !now.contains_key(host));
         self.roll.send_if_modified(|known| std::mem::replace(known, Arc::clone(&now)) != now);
         if self.store.raft().borrow().is_leader && (is_first || has_lost_hosts) {
             reports::sweep(&self.store).await?;
         }
-        renewals?;
+        rollouts?;
         Ok(())
     }
 }
@@ -144,7 +141,7 @@ mod tests {
     };
 
     #[test]
-    fn each_host_is_told_what_was_declared_for_it() {
+    fn each_host_gets_the_exporters_declared_for_it() {
         let mut state = fixture::empty();
         for (name, id) in [("db-1", 1), ("web-1", 2)] {
             let host = json!({"agent": HostId(id).to_string(), "address": "10.0.0.1"});
@@ -163,12 +160,12 @@ mod tests {
             by: "system".into(),
         };
         let next = Some(Next { version: "2".into(), way });
-        let renewals: Renewals =
+        let rollouts: Rollouts =
             [("x".to_owned(), VersionRollout { next, ..VersionRollout::settled("1".into()) })]
                 .into();
-        let roll = of(&state, &renewals, &open);
-        let told = |id| roll[&HostId(id)].orders.keys().cloned().collect::<Vec<_>>();
-        assert_eq!((told(1), told(2)), (vec!["mysql".to_owned()], vec![]));
+        let roll = of(&state, &rollouts, &open);
+        let assigned = |id| roll[&HostId(id)].assignments.keys().cloned().collect::<Vec<_>>();
+        assert_eq!((assigned(1), assigned(2)), (vec!["mysql".to_owned()], vec![]));
         let version = |id| roll[&HostId(id)].versions["x"].as_str();
         assert_eq!((version(1), version(2)), ("1", "2"));
         assert_eq!(hosts(&state).len(), 2);

@@ -1,6 +1,6 @@
-//! What a host is told of an exporter that was declared for it.
+//! Turns a declared exporter into a host's assignment.
 
-use crate::plan::Order;
+use crate::plan::Assignment;
 use std::sync::Arc;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
@@ -10,27 +10,27 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Owner;
 
-/// Opens the value of a secret; errors are for people and never hold it.
+/// Decrypts a secret. Errors are for users and never contain the value.
 pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
 
-/// The same for every host; which build it is depends on the machine.
-pub(super) fn order(
+/// The same for every host; the build is chosen later, per machine.
+pub(super) fn assignment(
     resource: &Resource,
     spec: &Exporter,
     state: &DeclaredState,
     open: &OpenSecret,
-) -> Order {
-    let mut order = Order {
+) -> Assignment {
+    let mut assignment = Assignment {
         program: spec.program.clone(),
         port: spec.port,
         parameters: spec.parameters.clone(),
         environment: spec.environment.clone(),
         asks: spec.asks.as_ref().map(|asked| asked.path.clone()),
-        ..Order::default()
+        ..Assignment::default()
     };
     let owner = Owner::of(Kind::Exporter, resource.name.as_str(), &resource.spec, state);
     for ExporterSecret { secret, parameter, variable } in &spec.secrets {
-        // Refused by admission, but two writes that were judged apart may have met.
+        // Admission refuses this, but two separately validated writes may have combined to allow it.
         let value = match owner.may_use(state, Kind::Secret, secret) {
             true => open(secret),
             false => Err(format!("secret `{secret}` cannot be used by this exporter")),
@@ -38,15 +38,16 @@ pub(super) fn order(
         match value {
             Ok(value) => {
                 let value = value.expose().clone();
-                let places = [(parameter, &mut order.files), (variable, &mut order.variables)];
-                for (name, place) in places {
-                    place.extend(name.iter().map(|name| (name.clone(), value.clone().into())));
+                let targets =
+                    [(parameter, &mut assignment.files), (variable, &mut assignment.variables)];
+                for (name, target) in targets {
+                    target.extend(name.iter().map(|name| (name.clone(), value.clone().into())));
                 }
             }
-            Err(reason) => order.trouble = Some(reason),
+            Err(reason) => assignment.trouble = Some(reason),
         }
     }
-    order
+    assignment
 }
 
 #[cfg(test)]
@@ -72,8 +73,11 @@ mod tests {
                 "secrets": [{"secret": secret, "parameter": "config.my-cnf"}]});
             fixture::put(&mut state, Kind::Exporter, "mysql", spec);
             let resource = state.get(Kind::Exporter, "mysql").unwrap();
-            let order = order(resource, &resource.spec_as().unwrap(), &state, &open);
-            (order.files.get("config.my-cnf").map(|it| it.0.expose().clone()), order.trouble)
+            let assignment = assignment(resource, &resource.spec_as().unwrap(), &state, &open);
+            (
+                assignment.files.get("config.my-cnf").map(|it| it.0.expose().clone()),
+                assignment.trouble,
+            )
         };
         assert_eq!(of("shop"), (Some("value of shop".into()), None));
         assert_eq!(of("new"), (None, Some("secret `new` has no value yet".into())));

@@ -1,4 +1,4 @@
-//! Questions of a host to a node, and answers that are one.
+//! A host's requests to a node. An error status becomes an error.
 
 use anyhow::{anyhow, bail};
 use axum::body::{Body, to_bytes};
@@ -8,23 +8,22 @@ use hyper::body::Incoming;
 use watchkeep_peer::host::HostClient;
 
 /// A plan is a few kilobytes.
-const ANSWER_MAX: usize = 1 << 20;
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
-/// What a node has under `path`.
 pub(super) async fn get(nodes: &HostClient, path: &str) -> anyhow::Result<Response<Incoming>> {
-    ask(nodes, Method::GET, path, Body::empty()).await
+    send(nodes, Method::GET, path, Body::empty()).await
 }
 
-/// Sends `body`; the answer, read.
+/// Sends `body` and returns the response body.
 pub(super) async fn post(
     nodes: &HostClient,
     path: &str,
     body: impl Into<Body>,
 ) -> anyhow::Result<Bytes> {
-    read(ask(nodes, Method::POST, path, body.into()).await?).await
+    read(send(nodes, Method::POST, path, body.into()).await?).await
 }
 
-async fn ask(
+async fn send(
     nodes: &HostClient,
     method: Method,
     path: &str,
@@ -33,17 +32,17 @@ async fn ask(
     let mut request = Request::new(body);
     *request.method_mut() = method;
     *request.uri_mut() = path.parse()?;
-    let answer = nodes.send(request).await.map_err(anyhow::Error::msg)?;
-    match answer.status() {
-        status if status.is_success() => Ok(answer),
+    let response = nodes.send(request).await.map_err(anyhow::Error::msg)?;
+    match response.status() {
+        status if status.is_success() => Ok(response),
         status => Err(anyhow!("a node answers {status} to {path}")),
     }
 }
 
-/// The whole body of a good answer.
-pub(super) async fn read(answer: Response<Incoming>) -> anyhow::Result<Bytes> {
-    if !answer.status().is_success() {
-        bail!("a node answers {}", answer.status());
+/// The whole body of a successful response.
+pub(super) async fn read(response: Response<Incoming>) -> anyhow::Result<Bytes> {
+    if !response.status().is_success() {
+        bail!("a node answers {}", response.status());
     }
-    Ok(to_bytes(Body::new(answer.into_body()), ANSWER_MAX).await?)
+    Ok(to_bytes(Body::new(response.into_body()), MAX_RESPONSE_BYTES).await?)
 }
