@@ -1,8 +1,8 @@
 //! The first rows of a cluster and its first account, written once.
 //!
-//! The node that led formation writes them; should it be lost before it could, another one does
-//! after a while. One command with the precondition that there is no cluster row yet, so however
-//! many try, one set of rows and one account come of it.
+//! The node that led formation writes them. If it fails before that, another node does after a
+//! delay. They go in one command whose precondition is that no cluster row exists, so there is one
+//! set of rows and one account however many nodes try.
 
 use super::first::{self, First, FirstOptions};
 use bytes::Bytes;
@@ -29,12 +29,12 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// File with its password, removed at the first change.
+/// Holds the first account's password, until that is changed.
 pub const PASSWORD_FILE: &str = "initial-admin-password";
-/// How long the others leave it to the node that led formation.
-const LEAVE_IT: Duration = Duration::from_secs(20);
-/// Between two looks whether the first password still counts.
-const LOOK: Duration = Duration::from_secs(5);
+/// How long the other nodes wait for the one that led formation.
+const FOUNDER_TIMEOUT: Duration = Duration::from_secs(20);
+/// How often to check whether the first password has been changed.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(10);
 
 /// Why the first rows could not be written by this node.
@@ -46,20 +46,19 @@ pub enum BootError {
     /// No randomness, or no memory for hashing.
     #[error("cannot create the first password: {0}")]
     Password(String),
-    /// What the conf file says of a new cluster.
+    /// `[first]` of the conf file is invalid.
     #[error("the first settings cannot be used")]
     First(#[source] Box<dyn std::error::Error + Send + Sync>),
 }
 
-/// Returns once the cluster's rows are there (on this node). Says whether this node made the
-/// first account, as its conf has it.
+/// Returns once this node has the cluster's first rows: `true` if it wrote them itself.
 ///
 /// # Errors
 /// [`BootError`]; the rows are then left to another node.
-pub async fn first_rows(
+pub async fn ensure_first_rows(
     store: &Store,
     formed: &FormedNode,
-    given: FirstOptions<'_>,
+    options: FirstOptions<'_>,
     data_dir: &Path,
     shutdown: &Shutdown,
 ) -> Result<bool, BootError> {
@@ -77,29 +76,29 @@ pub async fn first_rows(
             }
         };
         tokio::select! {
-            done = timeout(LEAVE_IT, appeared) => if done.is_ok() { return Ok(false) },
+            done = timeout(FOUNDER_TIMEOUT, appeared) => if done.is_ok() { return Ok(false) },
             () = shutdown.cancelled() => return Ok(false),
         }
     }
     if !is_new(store) {
         return Ok(false);
     }
-    let first = First::read(given).map_err(|error| BootError::First(error.into()))?;
+    let first = First::read(options).map_err(|error| BootError::First(error.into()))?;
     let mark = format!("{:032x}", random_u128()?);
-    first.hold(data_dir, &mark).map_err(|error| BootError::First(error.into()))?;
+    first.mark_pending(data_dir, &mark).map_err(|error| BootError::First(error.into()))?;
     let path = data_dir.join(PASSWORD_FILE);
     let hash = match first.password_hash {
         Some(hash) => hash.expose().to_owned(),
-        None => made_up(&path).await?,
+        None => generate_password(&path).await?,
     };
-    let mut command = command(formed, first::admin(given.conf), &hash)?;
-    command.changes.push(first::marked(&mark));
+    let mut command = command(formed, first::admin(options.conf), &hash)?;
+    command.changes.push(first::formed_by_row(&mark));
     loop {
         match store.write(command.clone(), DEADLINE).await {
             Ok(_) => return Ok(true),
             Err(WriteError::Precondition(_)) => {
-                // Another node was first; its password counts, and its settings.
-                first::let_go(data_dir);
+                // Another node was first, so its password and settings apply.
+                first::clear_pending(data_dir);
                 let _ = std::fs::remove_file(&path);
                 return Ok(false);
             }
@@ -111,8 +110,8 @@ pub async fn first_rows(
     }
 }
 
-/// The hash of a random password, which is left in a file.
-async fn made_up(path: &Path) -> Result<String, BootError> {
+/// Writes a random password to `path` and returns its hash.
+async fn generate_password(path: &Path) -> Result<String, BootError> {
     let password = random_password()?;
     atomic_file::write(path, format!("{}\n", password.expose()).as_bytes(), 0o600)
         .map_err(BootError::PasswordFile)?;
@@ -199,19 +198,19 @@ impl Task for FirstPassword {
         if !self.data_dir.join(PASSWORD_FILE).exists() {
             std::future::pending::<()>().await;
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 
-    async fn round(&mut self, is_void: &mut Option<bool>) -> RoundResult {
+    async fn round(&mut self, is_invalid: &mut Option<bool>) -> RoundResult {
         let (Self { store, admin, .. }, path) = (&*self, self.data_dir.join(PASSWORD_FILE));
-        if is_void.is_none() {
-            *is_void = Some(never_counted(store, admin, &path).await);
+        if is_invalid.is_none() {
+            *is_invalid = Some(was_never_valid(store, admin, &path).await);
         }
         let revision = |space, key: &[u8]| store.row(space, key).ok().flatten().map(|(at, _)| at);
         let formed = revision(Space::Cluster, b"meta");
         let password = revision(Space::Credential, admin.as_str().as_bytes());
         // Both were written by one command, and any later write of the password has a higher revision.
-        if path.exists() && (*is_void == Some(true) || formed.is_some() && password > formed) {
+        if path.exists() && (*is_invalid == Some(true) || formed.is_some() && password > formed) {
             std::fs::remove_file(&path)
                 .map_err(|error| format!("cannot remove {}: {error}", path.display()))?;
             tracing::info!(path = %path.display(), "the first password does not count, its file is removed");
@@ -220,20 +219,19 @@ impl Task for FirstPassword {
     }
 }
 
-/// Whether the file is of a node that was not the first to form the cluster, and was ended before it heard so.
-async fn never_counted(store: &Store, admin: &Name, path: &Path) -> bool {
+/// Whether the file was written by a node that lost the race to form the cluster and stopped before it learned that.
+async fn was_never_valid(store: &Store, admin: &Name, path: &Path) -> bool {
     let row = store.row(Space::Credential, admin.as_str().as_bytes()).ok().flatten();
     let hash = row.and_then(|(_, hash)| String::from_utf8(hash.to_vec()).ok());
     let (Some(hash), Ok(text)) = (hash, std::fs::read_to_string(path)) else { return false };
     !password::verify(Some(hash), Secret::new(text.trim().to_owned())).await
 }
 
-/// Keeps this node's member row true to where it really is: addresses and ports may have moved
-/// since formation.
-pub async fn own_member_row(store: &Store, me: &Member, shutdown: &Shutdown) {
+/// Updates this node's member row if its address or ports have changed since formation.
+pub async fn update_member_row(store: &Store, me: &Member, shutdown: &Shutdown) {
     loop {
         let known = store.state().members.get(&me.id).cloned();
-        // Not there = removed from the cluster: nothing to bring back.
+        // No row means that the node was removed; it must not add itself again.
         let Some(known) = known else { return };
         let row = Member { gone: known.gone, join_order: known.join_order, ..me.clone() };
         if row == known {
@@ -266,17 +264,17 @@ mod tests {
     use watchkeep_store::testing;
 
     #[tokio::test]
-    async fn the_password_of_who_lost_the_race_to_form_the_cluster_does_not_stay_in_a_file() {
+    async fn a_node_that_lost_the_race_to_form_the_cluster_removes_its_password_file() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(&dir.path().join("store")).await;
         let (admin, path): (Name, _) = ("admin".parse().unwrap(), dir.path().join(PASSWORD_FILE));
-        let hash = made_up(&path).await.unwrap();
+        let hash = generate_password(&path).await.unwrap();
         let row = Change::PutRow(Space::Credential, Bytes::from_static(b"admin"), hash.into());
         let write = membership::command("test".into(), String::new(), Vec::new(), vec![row]);
         store.write(write.unwrap(), testing::PATIENCE).await.unwrap();
-        assert!(!never_counted(&store, &admin, &path).await);
+        assert!(!was_never_valid(&store, &admin, &path).await);
 
-        made_up(&path).await.unwrap();
+        generate_password(&path).await.unwrap();
         let data_dir = dir.path().to_owned();
         FirstPassword { store: store.clone(), admin, data_dir }.round(&mut None).await.unwrap();
         assert!(!path.exists());

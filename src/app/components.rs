@@ -1,4 +1,4 @@
-//! The programs this machine can run: what bundles brought, unpacked.
+//! The programs that this machine can run, unpacked from bundles.
 
 use super::{conf::BundleConf, notes::Notes, sources::Sources};
 use std::{
@@ -9,7 +9,7 @@ use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_bundle::{BundleError, Installed, Library, PublicKey, Trust};
 use watchkeep_render::{Build, known};
 
-/// Why a node's components cannot be had.
+/// Why a node's components cannot be loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum ComponentsError {
     /// `--trust`
@@ -24,10 +24,10 @@ pub enum ComponentsError {
     Bundle(#[from] BundleError),
 }
 
-/// Which bundles to believe.
+/// Which bundle signatures to trust.
 ///
 /// # Errors
-/// A key that is none.
+/// A key cannot be parsed.
 pub fn trust(conf: &BundleConf) -> Result<Trust, ComponentsError> {
     let keys = conf
         .trust
@@ -40,17 +40,16 @@ pub fn trust(conf: &BundleConf) -> Result<Trust, ComponentsError> {
     Ok(Trust::release_and(keys, conf.allow_unsigned))
 }
 
-/// What bundles brought to this machine.
+/// The programs imported from bundles on this machine.
 pub struct LocalPrograms {
-    /// All of it.
     pub library: Library,
-    /// Where it came from.
+    /// Where the bundles are searched for.
     pub sources: Sources,
-    /// The newest of each, unpacked.
+    /// The newest build of each component, unpacked.
     pub builds: BTreeMap<String, Build>,
 }
 
-/// Opens the library of a data directory, imports and unpacks what lies on this machine.
+/// Opens the library of a data directory, then imports and unpacks the bundles on this machine.
 /// Blocking.
 ///
 /// # Errors
@@ -62,22 +61,22 @@ pub fn open(
 ) -> Result<LocalPrograms, ComponentsError> {
     let mut sources = Sources::new(data_dir, conf)?;
     let library = Library::open(data_dir, sources.trust(&[]))?;
-    sources.look(&library, &[], notes)?;
+    sources.scan(&library, &[], notes)?;
     let builds = builds(&library);
     Ok(LocalPrograms { library, sources, builds })
 }
 
 impl LocalPrograms {
-    /// The same as the cluster wants it: its keys are trusted as well, and the versions with the sums
-    /// in `left` do not run. Blocking.
+    /// Applies the cluster's settings: trusts `keys` too, and hides the versions whose checksums are
+    /// in `excluded`. Blocking.
     #[must_use]
-    pub fn under(mut self, keys: &[PublicKey], left: BTreeSet<String>, notes: &Notes) -> Self {
-        if keys.is_empty() && left.is_empty() {
+    pub fn with_cluster_settings(mut self, keys: &[PublicKey], excluded: BTreeSet<String>, notes: &Notes) -> Self {
+        if keys.is_empty() && excluded.is_empty() {
             return self;
         }
-        self.library = self.library.without(left);
+        self.library = self.library.without(excluded);
         self.library = self.library.with_trust(self.sources.trust(keys));
-        if let Err(error) = self.sources.look(&self.library, keys, notes) {
+        if let Err(error) = self.sources.scan(&self.library, keys, notes) {
             tracing::warn!(error = %ErrorChain(&error), "bundles not looked at again");
         }
         self.builds = builds(&self.library);

@@ -1,4 +1,4 @@
-//! The conf file: who am I, where are my peers, where is my data. Everything else lives in the
+//! The conf file: this node's addresses, its peers and its directories. Everything else lives in the
 //! store. Precedence: flag > environment `WATCHKEEP_…` > file > default; unknown keys are errors
 //! that name line and key.
 
@@ -56,9 +56,9 @@ pub struct ConfFile {
     pub bundle: BundleConf,
     /// Which components run.
     pub components: ComponentsConf,
-    /// What a new cluster begins with.
+    /// Initial settings of a new cluster.
     pub first: Option<FirstConf>,
-    /// Under whose name people meet the product.
+    /// Custom product name and logo.
     pub brand: BrandConf,
 }
 
@@ -83,9 +83,9 @@ pub struct PublicConf {
     pub cert: Option<PathBuf>,
     /// PEM file with its key.
     pub key: Option<PathBuf>,
-    /// Proxies that say whom a request is from: networks or addresses.
+    /// Networks or addresses of proxies that are trusted to report the client's address.
     pub trusted_proxies: Proxies,
-    /// Below which path people reach the portal.
+    /// Path prefix of the portal, behind a reverse proxy.
     pub base_path: BasePath,
 }
 
@@ -131,7 +131,7 @@ pub enum LogFormat {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NotifyConf {
-    /// Folder of the programs that channels of type `exec` may have run; none = they run nothing.
+    /// Folder of the programs that channels of type `exec` may run; none = they run nothing.
     pub programs: Option<PathBuf>,
 }
 
@@ -159,28 +159,28 @@ pub struct BundleConf {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ComponentsConf {
-    /// Those that do not run, since the site has its own.
+    /// Components that do not run, because the site has its own.
     pub off: BTreeSet<String>,
     /// URLs of the site's own Alertmanagers, which get the alerts then.
     pub alertmanagers: Vec<String>,
 }
 
 impl ComponentsConf {
-    /// The key that is wrong, and what is wrong with it.
+    /// Returns the invalid key and the reason.
     fn check(&self) -> Result<(), (&'static str, String)> {
         let known = known::builds();
         if let Some(name) = self.off.iter().find(|name| !known.contains(&name.as_str())) {
             return Err(("off", format!("there is no `{name}`; there are {}", known.join(", "))));
         }
         if !self.alertmanagers.is_empty() && !self.off.contains(ALERTMANAGER.build) {
-            let wrong = "Watchkeep's own runs: add \"alertmanager\" to `off`";
-            return Err(("alertmanagers", wrong.into()));
+            let reason = "Watchkeep's own runs: add \"alertmanager\" to `off`";
+            return Err(("alertmanagers", reason.into()));
         }
-        // Not repeated: what stands before an `@` or after a `?` may be a password or a token.
+        // The message omits the URL, which may contain a password or a token.
         if self.alertmanagers.iter().any(|url| url.contains(['@', '?'])) {
-            let wrong =
+            let reason =
                 "an address has neither an account nor a query: write it like http://10.0.0.5:9093";
-            return Err(("alertmanagers", wrong.into()));
+            return Err(("alertmanagers", reason.into()));
         }
         let is_address = |text: &str| {
             let url = text.parse::<Uri>().ok();
@@ -200,7 +200,7 @@ impl ComponentsConf {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct BrandConf {
-    /// What the product is called here; none = by its own name.
+    /// Replaces "Watchkeep" as the product's name.
     pub name: Option<String>,
     /// SVG or PNG file.
     pub logo: Option<PathBuf>,
@@ -216,7 +216,7 @@ pub enum ConfError {
     #[error("{path}: {reason}")]
     Invalid {
         path: PathBuf,
-        /// The parser's words.
+        /// The parser's message.
         reason: String,
     },
 }
@@ -246,11 +246,11 @@ impl ConfFile {
         if conf.public.cert.is_some() != conf.public.key.is_some() {
             return Err("[public]: `cert` and `key` go together".into());
         }
-        if let Some(Err((key, wrong))) = conf.first.as_ref().map(FirstConf::check) {
-            return Err(place::named(text, "first", key, &wrong));
+        if let Some(Err((key, reason))) = conf.first.as_ref().map(FirstConf::check) {
+            return Err(place::named(text, "first", key, &reason));
         }
-        if let Err((key, wrong)) = conf.components.check() {
-            return Err(place::named(text, "components", key, &wrong));
+        if let Err((key, reason)) = conf.components.check() {
+            return Err(place::named(text, "components", key, &reason));
         }
         Ok(conf)
     }
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_another_program_saved_is_the_same() {
+    fn a_file_saved_by_a_windows_editor_is_read() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("watchkeep.toml");
         for bytes in watchkeep_base::testing::as_windows_saves(

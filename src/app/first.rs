@@ -1,6 +1,6 @@
-//! What a new cluster begins with: `[first]` of the conf file, `--online`, and the keys whose bundles its founders take.
-//! These are the whole cluster's from then on. Machines that join run the same programs, and so does a node that
-//! is started again without the flag.
+//! The initial settings of a new cluster: `[first]` of the conf file, `--online`, and the keys of `--trust`.
+//! They become cluster-wide settings, so machines that join run the same programs, and so does a node that
+//! is restarted without the flag.
 //!
 //! ```text
 //! before formation: read and checked, so that a mistake stops the start and no cluster is formed
@@ -8,10 +8,10 @@
 //! after them: settings and resources, by the node that wrote the rows
 //! ```
 //!
-//! Invariant: it is declared once. A file says that something is still to be declared, so that a node that
-//! was ended in between does it at its next start; without that file the section counts no more. In it stands a
-//! mark, which is in the cluster's first rows as well if it was this node that wrote them: several may try. What
-//! people have declared by then is theirs.
+//! Invariant: they are declared once. A file records that this is still pending, so a node that stopped in between
+//! does it at its next start; without that file the section is ignored. Several nodes may try to write the first
+//! rows, so the file holds a random mark that the winner also writes to those rows. Objects that users have
+//! changed in the meantime are not overwritten.
 
 use super::{
     conf::{FirstConf, PasswordHash},
@@ -48,7 +48,7 @@ const SETTINGS: &str = "default";
 const FORMED_BY: &[u8] = b"formed_by";
 const DEADLINE: Duration = Duration::from_secs(10);
 
-/// What a node was started with that counts for a new cluster.
+/// The start options that apply to a new cluster.
 #[derive(Debug, Clone, Copy)]
 pub struct FirstOptions<'a> {
     /// `[first]`
@@ -59,7 +59,7 @@ pub struct FirstOptions<'a> {
     pub online_without: Option<&'a BTreeSet<String>>,
 }
 
-/// The same, read.
+/// [`FirstOptions`] with its files read and checked.
 #[derive(Debug)]
 pub(crate) struct First {
     /// Hash of the first account's password, where it was given.
@@ -69,35 +69,35 @@ pub(crate) struct First {
 
 /// Name of the first account.
 pub(super) fn admin(conf: Option<&FirstConf>) -> Name {
-    let given = conf.and_then(|conf| conf.admin.clone());
-    given.unwrap_or_else(|| "admin".parse().expect("it is a name"))
+    let configured = conf.and_then(|conf| conf.admin.clone());
+    configured.unwrap_or_else(|| "admin".parse().expect("it is a name"))
 }
 
 impl First {
     /// Reads the files that the section names and checks what is in them. Blocking.
     ///
     /// # Errors
-    /// In words for whoever wrote the section.
-    pub(super) fn read(given: FirstOptions<'_>) -> anyhow::Result<Self> {
-        let mut puts = match given.conf.and_then(|conf| conf.resources.as_ref()) {
+    /// A file cannot be read or is invalid. The message is for the operator.
+    pub(super) fn read(options: FirstOptions<'_>) -> anyhow::Result<Self> {
+        let mut puts = match options.conf.and_then(|conf| conf.resources.as_ref()) {
             Some(path) => resources(path).context("[first] resources")?,
             None => Vec::new(),
         };
-        merge_settings(&mut puts, given)?;
+        merge_settings(&mut puts, options)?;
         let request = Request { puts, ..Request::default() };
         let errors = admission::plan(&check::empty_state(), &request).errors;
         if !errors.is_empty() {
-            bail!("[first] cannot be declared:\n{}", lines(&errors));
+            bail!("[first] cannot be declared:\n{}", error_lines(&errors));
         }
-        let password_hash = given.conf.map(hash).transpose()?.flatten();
+        let password_hash = options.conf.map(hash).transpose()?.flatten();
         Ok(Self { password_hash, puts: request.puts })
     }
 
-    /// Notes that this node has something to declare if the first rows are those with this `mark`.
+    /// Records that this node must declare its objects if the first rows turn out to have this `mark`.
     ///
     /// # Errors
-    /// The note cannot be written.
-    pub(super) fn hold(&self, data_dir: &Path, mark: &str) -> io::Result<()> {
+    /// The file cannot be written.
+    pub(super) fn mark_pending(&self, data_dir: &Path, mark: &str) -> io::Result<()> {
         match self.puts.is_empty() {
             true => Ok(()),
             false => atomic_file::write(&data_dir.join(PENDING), mark.as_bytes(), 0o600),
@@ -105,33 +105,32 @@ impl First {
     }
 }
 
-/// One of the first rows of a cluster: whose they are.
-pub(super) fn marked(mark: &str) -> Change {
+/// The row that records which node wrote the first rows.
+pub(super) fn formed_by_row(mark: &str) -> Change {
     let mark = Bytes::copy_from_slice(mark.as_bytes());
     Change::PutRow(Space::Cluster, Bytes::from_static(FORMED_BY), mark)
 }
 
-/// Whether another node has written the first rows. Older binaries left no mark, and then nobody knows.
-fn has_lost(store: &Store, mark: &str) -> bool {
+/// Whether another node wrote the first rows. `false` for the empty mark of older binaries, where it is unknown.
+fn lost_the_race(store: &Store, mark: &str) -> bool {
     let is_other = |row: Option<(Revision, Bytes)>| row.is_none_or(|(_, by)| by != mark.as_bytes());
     !mark.is_empty() && store.row(Space::Cluster, FORMED_BY).is_ok_and(is_other)
 }
 
-/// Nothing is left to declare.
-pub(super) fn let_go(data_dir: &Path) {
+pub(super) fn clear_pending(data_dir: &Path) {
     let _ = std::fs::remove_file(data_dir.join(PENDING));
 }
 
-/// Whoever writes the first rows and the first settings.
+/// The author of the first rows and the first settings.
 const ACTOR: &str = "system";
 
-/// Declares what this node still has to. Until there is a quorum it waits, and for `facts` where something
-/// is refused without them: what it needs may be in a bundle that is still being unpacked.
+/// Declares the pending objects, if any. Waits for a quorum. If they are refused before `facts` are known, it
+/// tries again with them, since an object may need a program that is still being unpacked.
 ///
 /// # Errors
-/// What is wrong; it is tried again at the next start.
+/// The objects are invalid or cannot be written; the next start tries again.
 pub(super) async fn declare(
-    given: FirstOptions<'_>,
+    options: FirstOptions<'_>,
     data_dir: &Path,
     store: &Store,
     admission: &Admission,
@@ -142,7 +141,7 @@ pub(super) async fn declare(
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         mark => mark.context(PENDING)?,
     };
-    let First { puts, .. } = First::read(given)?;
+    let First { puts, .. } = First::read(options)?;
     let mut id = [0; 16];
     random::fill(&mut id)?;
     let request = Request {
@@ -156,19 +155,19 @@ pub(super) async fn declare(
         let is_early = facts.borrow().is_none();
         let declared = async {
             store.barrier(DEADLINE).await.map_err(SubmitError::Write)?;
-            if has_lost(store, &mark) {
+            if lost_the_race(store, &mark) {
                 return Ok(None);
             }
-            let puts = left_to_us(&puts, &store.state());
+            let puts = without_user_changes(&puts, &store.state());
             admission.submit(Request { puts, ..request.clone() }, DEADLINE).await.map(Some)
         };
         match declared.await {
             Ok(None) => {
-                let_go(data_dir);
+                clear_pending(data_dir);
                 return Ok(());
             }
             Ok(Some(outcome)) if outcome.plan.errors.is_empty() => {
-                let_go(data_dir);
+                clear_pending(data_dir);
                 return Ok(());
             }
             Ok(Some(outcome)) => {
@@ -178,7 +177,7 @@ pub(super) async fn declare(
                     () = shutdown.cancelled() => return Ok(()),
                 };
                 if !is_early || !is_known {
-                    bail!("{}", lines(&outcome.plan.errors));
+                    bail!("{}", error_lines(&outcome.plan.errors));
                 }
             }
             Err(SubmitError::Write(error @ WriteError::NoQuorum(_))) => {
@@ -190,16 +189,16 @@ pub(super) async fn declare(
     Ok(())
 }
 
-/// Without what people have changed since the cluster was formed.
-fn left_to_us(puts: &[Put], state: &DeclaredState) -> Vec<Put> {
+/// Leaves out the objects that users have changed since the cluster was formed.
+fn without_user_changes(puts: &[Put], state: &DeclaredState) -> Vec<Put> {
     let is_ours = |Put { declared, .. }: &&Put| {
-        let there = state.get(declared.kind, declared.name.as_str());
-        there.is_none_or(|there| there.by == ACTOR)
+        let existing = state.get(declared.kind, declared.name.as_str());
+        existing.is_none_or(|existing| existing.by == ACTOR)
     };
     puts.iter().filter(is_ours).cloned().collect()
 }
 
-fn lines(errors: &[admission::FieldError]) -> String {
+fn error_lines(errors: &[admission::FieldError]) -> String {
     errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
@@ -224,20 +223,20 @@ fn resources(path: &Path) -> anyhow::Result<Vec<Put>> {
         let text = text_file::read(&file).with_context(|| file.display().to_string())?;
         let parsed = document::parse_yaml(&text);
         if !parsed.errors.is_empty() {
-            bail!("{}:\n{}", file.display(), lines(&parsed.errors));
+            bail!("{}:\n{}", file.display(), error_lines(&parsed.errors));
         }
         puts.extend(parsed.puts);
     }
     Ok(puts)
 }
 
-/// What the section itself says of the site, and where programs come from, are part of the settings object, whether the files
-/// have one or not. Keys that the files name are all that are wanted.
+/// Adds the site's fields and the bundle options to the settings object, which is created if the files have none.
+/// Site fields of `[first]` override the files; bundle options in the files override the flags.
 fn merge_settings(
     puts: &mut Vec<Put>,
     FirstOptions { conf, trust, online_without }: FirstOptions<'_>,
 ) -> anyhow::Result<()> {
-    let said = conf.map(of_site).unwrap_or_default();
+    let site_fields = conf.map(site_settings).unwrap_or_default();
     let mut bundles = Map::new();
     if !trust.is_empty() {
         bundles.insert("trusted_keys".into(), json!(trust.iter().collect::<BTreeSet<_>>()));
@@ -247,7 +246,7 @@ fn merge_settings(
             OPTIONAL.into_iter().filter(|name| !off.contains(*name)).collect();
         bundles.extend([("online".into(), json!(true)), ("download".into(), json!(download))]);
     }
-    if said.is_empty() && bundles.is_empty() {
+    if site_fields.is_empty() && bundles.is_empty() {
         return Ok(());
     }
     let at = match puts.iter().position(|put| put.declared.kind == Kind::Settings) {
@@ -264,7 +263,7 @@ fn merge_settings(
     };
     let spec = puts[at].declared.spec.as_object_mut();
     let spec = spec.ok_or_else(|| anyhow!("[first] resources: settings are not an object"))?;
-    spec.extend(said);
+    spec.extend(site_fields);
     for (name, value) in bundles {
         if let Some(declared) = spec.entry("bundles").or_insert_with(|| json!({})).as_object_mut() {
             declared.entry(name).or_insert(value);
@@ -273,14 +272,14 @@ fn merge_settings(
     Ok(())
 }
 
-fn of_site(conf: &FirstConf) -> Map<String, Value> {
-    let said = [
+fn site_settings(conf: &FirstConf) -> Map<String, Value> {
+    let site_fields = [
         ("site", Some(conf.site.clone()).filter(|site| !site.is_empty())),
         ("language", conf.language.map(|language| language.as_str().to_owned())),
         ("time_zone", Some(conf.time_zone.clone()).filter(|zone| !zone.is_empty())),
         ("public_url", conf.public_url.clone()),
     ];
-    said.into_iter().filter_map(|(key, text)| Some((key.to_owned(), text?.into()))).collect()
+    site_fields.into_iter().filter_map(|(key, text)| Some((key.to_owned(), text?.into()))).collect()
 }
 
 #[cfg(test)]

@@ -8,13 +8,13 @@ use watchkeep_model::NodeId;
 use watchkeep_render::{Component, fixture};
 use watchkeep_store::testing;
 
-fn given(conf: Option<&FirstConf>) -> FirstOptions<'_> {
+fn with_conf(conf: Option<&FirstConf>) -> FirstOptions<'_> {
     FirstOptions { conf, trust: &[], online_without: None }
 }
 
 fn first(lines: &str) -> anyhow::Result<First> {
     let conf = ConfFile::parse(&format!("[first]\n{lines}")).map_err(|error| anyhow!(error))?;
-    First::read(given(conf.first.as_ref()))
+    First::read(with_conf(conf.first.as_ref()))
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn keys_of_the_founders_are_the_clusters_unless_its_settings_name_some() {
     atomic_file::write(&file, text.as_bytes(), 0o600).unwrap();
     let conf = ConfFile::parse(&format!("[first]\nresources = {file:?}\n")).unwrap().first;
     assert_eq!(keys(conf.as_ref()), json!([other]));
-    assert!(First::read(given(None)).unwrap().puts.is_empty());
+    assert!(First::read(with_conf(None)).unwrap().puts.is_empty());
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn the_section_wins_over_the_settings_in_its_files() {
 }
 
 #[test]
-fn what_people_have_changed_since_is_theirs() {
+fn objects_changed_by_users_are_not_overwritten() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("a.yaml");
     let text = "kind: project\nname: shop\nspec: {}\n---\nkind: project\nname: bank\nspec: {}\n";
@@ -64,12 +64,12 @@ fn what_people_have_changed_since_is_theirs() {
     let projects = state.resources.get_mut(&Kind::Project).unwrap();
     Arc::make_mut(projects.get_mut("shop").unwrap()).by = "ann".to_owned();
     let left: Vec<String> =
-        left_to_us(&puts, &state).iter().map(|put| put.key().to_string()).collect();
+        without_user_changes(&puts, &state).iter().map(|put| put.key().to_string()).collect();
     assert_eq!(left, ["project/bank"]);
 }
 
 #[test]
-fn what_is_wrong_is_named_before_anything_is_made() {
+fn errors_are_reported_before_formation() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("a.yaml");
     let bad = b"kind: rule-group\nname: web\nspec: {project: none, rules: []}\n";
@@ -87,14 +87,14 @@ fn what_is_wrong_is_named_before_anything_is_made() {
 }
 
 /// Knows the programs of its node once they are unpacked.
-struct Judge {
-    asked: watch::Sender<bool>,
+struct FakeChecker {
+    called: watch::Sender<bool>,
     facts: watch::Receiver<Option<Arc<NodeFacts>>>,
 }
 
-impl Checker for Judge {
+impl Checker for FakeChecker {
     fn node_facts(&self) -> Option<(NodeId, NodeFacts)> {
-        self.asked.send_replace(true);
+        self.called.send_replace(true);
         Some((NodeId(1), self.facts.borrow().as_deref().cloned()?))
     }
 
@@ -104,23 +104,23 @@ impl Checker for Judge {
 }
 
 #[tokio::test]
-async fn who_died_after_it_lost_the_race_to_form_the_cluster_declares_nothing() {
+async fn a_node_that_lost_the_race_to_form_the_cluster_declares_nothing_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("run")).unwrap();
     let conf = ConfFile::parse("[first]\nsite = \"Mine\"\n").unwrap().first;
     let store = testing::single(dir.path()).await;
-    let (_facts, seen) = watch::channel(Some(Arc::new(fixture::with_thanos())));
+    let (_facts, facts_receiver) = watch::channel(Some(Arc::new(fixture::with_thanos())));
     let member = fixture::cluster(1).members.into_values().next().unwrap();
-    let judge = Judge { asked: watch::Sender::new(false), facts: seen.clone() };
-    let admission = Admission::new(store.clone(), Arc::new(judge));
+    let checker = FakeChecker { called: watch::Sender::new(false), facts: facts_receiver.clone() };
+    let admission = Admission::new(store.clone(), Arc::new(checker));
     for (mark, site) in [("theirs", None), ("mine", Some("Mine"))] {
-        First::read(given(conf.as_ref())).unwrap().hold(dir.path(), "mine").unwrap();
-        let rows = vec![marked(mark), rows::put_member(&member).unwrap()];
+        First::read(with_conf(conf.as_ref())).unwrap().mark_pending(dir.path(), "mine").unwrap();
+        let rows = vec![formed_by_row(mark), rows::put_member(&member).unwrap()];
         let write = membership::command("test".into(), String::new(), Vec::new(), rows).unwrap();
         store.write(write, testing::PATIENCE).await.unwrap();
-        let (facts, shutdown) = (seen.clone(), Shutdown::new());
+        let (facts, shutdown) = (facts_receiver.clone(), Shutdown::new());
         let declared =
-            declare(given(conf.as_ref()), dir.path(), &store, &admission, facts, &shutdown);
+            declare(with_conf(conf.as_ref()), dir.path(), &store, &admission, facts, &shutdown);
         declared.await.unwrap();
         let state = store.state();
         let settings = state.get(Kind::Settings, SETTINGS);
@@ -131,30 +131,30 @@ async fn who_died_after_it_lost_the_race_to_form_the_cluster_declares_nothing() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_needs_a_program_is_declared_once_that_is_unpacked() {
+async fn an_object_that_needs_a_program_waits_until_it_is_unpacked() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("a.yaml");
     let shards = b"kind: settings\nname: default\nspec: {prometheus: {shards: 2}}\n";
     atomic_file::write(&file, shards, 0o600).unwrap();
     let conf = ConfFile::parse(&format!("[first]\nresources = {file:?}\n")).unwrap().first;
     std::fs::create_dir(dir.path().join("run")).unwrap();
-    First::read(given(conf.as_ref())).unwrap().hold(dir.path(), "mine").unwrap();
+    First::read(with_conf(conf.as_ref())).unwrap().mark_pending(dir.path(), "mine").unwrap();
     let store = testing::single(dir.path()).await;
     let member = fixture::cluster(1).members.into_values().next().unwrap();
-    let member = vec![rows::put_member(&member).unwrap(), marked("mine")];
+    let member = vec![rows::put_member(&member).unwrap(), formed_by_row("mine")];
     let write = membership::command("test".into(), String::new(), Vec::new(), member).unwrap();
     store.write(write, testing::PATIENCE).await.unwrap();
 
-    let (facts, asked) = (watch::Sender::new(None), watch::Sender::new(false));
-    let mut was_asked = asked.subscribe();
-    let judge = Judge { asked, facts: facts.subscribe() };
-    let admission = Admission::new(store.clone(), Arc::new(judge));
+    let (facts, called) = (watch::Sender::new(None), watch::Sender::new(false));
+    let mut was_called = called.subscribe();
+    let checker = FakeChecker { called, facts: facts.subscribe() };
+    let admission = Admission::new(store.clone(), Arc::new(checker));
     let unpacked = async {
-        was_asked.wait_for(|asked| *asked).await.unwrap();
+        was_called.wait_for(|called| *called).await.unwrap();
         facts.send_replace(Some(Arc::new(fixture::with_thanos())));
     };
-    let (shutdown, seen) = (Shutdown::new(), facts.subscribe());
-    let declared = declare(given(conf.as_ref()), dir.path(), &store, &admission, seen, &shutdown);
+    let (shutdown, facts_receiver) = (Shutdown::new(), facts.subscribe());
+    let declared = declare(with_conf(conf.as_ref()), dir.path(), &store, &admission, facts_receiver, &shutdown);
     tokio::join!(declared, unpacked).0.unwrap();
     let state = store.state();
     let settings = state.get(Kind::Settings, SETTINGS).unwrap();
@@ -167,7 +167,7 @@ async fn what_needs_a_program_is_declared_once_that_is_unpacked() {
 fn a_new_online_cluster_downloads_the_optional_programs_that_are_not_left_out() {
     let download = |off: &[&str]| {
         let off = off.iter().map(|name| (*name).to_owned()).collect();
-        let options = FirstOptions { online_without: Some(&off), ..given(None) };
+        let options = FirstOptions { online_without: Some(&off), ..with_conf(None) };
         First::read(options).unwrap().puts[0].declared.spec["bundles"]["download"].clone()
     };
     assert_eq!(download(&[]).as_array().unwrap().len(), 2);

@@ -1,4 +1,4 @@
-//! `watchkeep agent` from its flags to [`agent::run`], and into place and away again.
+//! `watchkeep agent`: turns its flags into a call of [`agent::run`], and installs and uninstalls it.
 
 use super::{
     machine::{self, DataDir, MachineError},
@@ -31,10 +31,10 @@ use watchkeep_peer::{
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{files::Files, host::Follower};
 
-/// For being let in, and for coming up.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// For enrolling, and for the installed agent to start.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What an agent was told, before anything is touched.
+/// The agent's validated flags.
 pub(super) struct AgentSettings {
     token_file: Option<PathBuf>,
     proxy_login_file: Option<PathBuf>,
@@ -74,7 +74,7 @@ impl AgentSettings {
         Ok(Self { token_file, proxy_login_file, data_dir, nodes, who })
     }
 
-    pub(super) async fn run(self, asked: StopSignal) -> anyhow::Result<()> {
+    pub(super) async fn run(self, stop_signal: StopSignal) -> anyhow::Result<()> {
         let Self { token_file, data_dir, nodes, who, .. } = self;
         let data = DataDir::take(&data_dir)?;
         let token = token_file.as_deref().map(NodeToken::read_for_host).transpose()?;
@@ -91,8 +91,8 @@ impl AgentSettings {
             metrics: metrics::of_agent(),
             addresses: Arc::new(move || machine::address::candidates(listen)),
         };
-        tokio::spawn(node::end_for_good(asked.clone(), data.path.clone()));
-        let successor = asked.clone();
+        tokio::spawn(node::cancel_probation_on_stop(stop_signal.clone(), data.path.clone()));
+        let successor = stop_signal.clone();
         let follow = |nodes, port: watch::Receiver<PersistentListeners>| {
             let follower = Follower {
                 nodes,
@@ -106,11 +106,11 @@ impl AgentSettings {
             };
             follower.run()
         };
-        let to_end = asked.to_end.clone();
-        Box::pin(agent::run(options, follow, to_end, || asked.programs_end())).await
+        let to_end = stop_signal.to_end.clone();
+        Box::pin(agent::run(options, follow, to_end, || stop_signal.programs_end())).await
     }
 
-    /// Enrols, puts everything into place and starts it. Each part is left as it is where it is right.
+    /// Enrols the host, installs the agent and starts it. Steps that are already done are skipped.
     pub(super) async fn install(self) -> anyhow::Result<()> {
         let machine = Machine::at(Path::new("/"));
         if !rustix::process::geteuid().is_root() {
@@ -121,7 +121,7 @@ impl AgentSettings {
         }
         match DataDir::take(&self.data_dir) {
             Ok(data) => self.enrol(&data).await?,
-            // An agent runs already, and it has enrolled: only then one is installed.
+            // An installed agent is running. It has enrolled, since installing comes after that.
             Err(MachineError::InUse { .. }) if machine.has_service() => {}
             Err(error) => return Err(error.into()),
         }
@@ -148,7 +148,7 @@ impl AgentSettings {
             );
         };
         machine.start().await?;
-        if !self.answers().await {
+        if !self.wait_until_listening().await {
             let look = machine.where_to_look();
             bail!("the agent was started but does not keep running; see {look}");
         }
@@ -171,10 +171,10 @@ impl AgentSettings {
             Some(file) => Ok(NodeToken::read_for_host(file)?),
             None => ask_token(),
         };
-        agent::ensure_enrolled(&data.path, &self.who, &self.nodes, token, PATIENCE).await
+        agent::ensure_enrolled(&data.path, &self.who, &self.nodes, token, TIMEOUT).await
     }
 
-    /// The flags, as variables.
+    /// The flags as environment variables.
     fn settings(&self) -> Vec<(&'static str, String)> {
         let nodes: Vec<String> = self.nodes.iter().map(ToString::to_string).collect();
         let mut settings = vec![
@@ -191,7 +191,7 @@ impl AgentSettings {
         settings
     }
 
-    /// The same as one line.
+    /// The shell command that starts the agent with these settings.
     fn line(&self) -> String {
         let settings = self.settings().into_iter();
         let settings: Vec<String> =
@@ -200,15 +200,15 @@ impl AgentSettings {
     }
 
     /// Whether the scrape port opens in time.
-    async fn answers(&self) -> bool {
+    async fn wait_until_listening(&self) -> bool {
         let Who { listen, port, .. } = self.who;
         let own = if listen.is_unspecified() { Ipv4Addr::LOCALHOST.into() } else { listen };
-        let come = async {
+        let listening = async {
             while tokio::net::TcpStream::connect((own, port)).await.is_err() {
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, come).await.is_ok()
+        tokio::time::timeout(TIMEOUT, listening).await.is_ok()
     }
 }
 
@@ -234,7 +234,7 @@ fn ask_token() -> anyhow::Result<NodeToken> {
     Ok(NodeToken::parse_for(HOST_ROLE, typed.expose())?)
 }
 
-/// Takes the agent away, with all that it runs and keeps.
+/// Removes the agent, its exporters and its data.
 pub(super) async fn uninstall(data_dir: Option<PathBuf>) -> anyhow::Result<()> {
     let machine = Machine::at(Path::new("/"));
     if !rustix::process::geteuid().is_root() {
@@ -276,7 +276,7 @@ fn failed(error: OptionsError) -> Stop {
     Stop::Failed(error.into())
 }
 
-/// People copy the portal's address, too: its machine is meant, and the port for hosts.
+/// Parses an entry of `--server`. Accepts the portal's URL too, and replaces its port with the cluster port.
 fn node(text: &str) -> Result<Endpoint, Stop> {
     let ports = Ports::default();
     let bare = text.trim().trim_start_matches("https://").trim_start_matches("http://");
@@ -288,9 +288,9 @@ fn node(text: &str) -> Result<Endpoint, Stop> {
 
 fn own_name() -> Option<Name> {
     let system = rustix::system::uname();
-    let told = system.nodename().to_string_lossy().to_ascii_lowercase();
-    let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
-    let name: String = told.chars().map(|c| if fits(c) { c } else { '-' }).collect();
+    let hostname = system.nodename().to_string_lossy().to_ascii_lowercase();
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
+    let name: String = hostname.chars().map(|c| if is_allowed(c) { c } else { '-' }).collect();
     name.trim_matches(['.', '-', '_']).parse().ok()
 }
 
@@ -299,13 +299,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_is_named_as_people_know_it() {
-        for (text, wanted) in [
+    fn a_server_is_a_name_an_address_or_the_portal_url() {
+        for (text, expected) in [
             ("mon1", "mon1:8421"),
             ("https://mon1:8420/", "mon1:8421"),
             ("10.0.0.1:9421", "10.0.0.1:9421"),
         ] {
-            assert_eq!(node(text).ok().unwrap().to_string(), wanted, "{text}");
+            assert_eq!(node(text).ok().unwrap().to_string(), expected, "{text}");
         }
         assert!(node("https://").is_err());
     }
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_service_reads_says_what_the_flags_said() {
+    fn the_environment_of_the_service_matches_the_flags() {
         let args = HostArgs {
             token_file: None,
             name: Some("db-1".into()),
@@ -327,9 +327,9 @@ mod tests {
             proxy_login_file: None,
         };
         let servers = ["mon1".to_owned(), "10.0.0.2:9421".to_owned()];
-        let settled = AgentSettings::new(args, &servers, Some("/srv/agent".into())).ok().unwrap();
+        let settings = AgentSettings::new(args, &servers, Some("/srv/agent".into())).ok().unwrap();
         assert_eq!(
-            settled.line(),
+            settings.line(),
             "env WATCHKEEP_SERVER=mon1:8421,10.0.0.2:9421 WATCHKEEP_NAME=db-1 \
              WATCHKEEP_LISTEN=0.0.0.0 WATCHKEEP_PORT=9422 WATCHKEEP_DATA_DIR=/srv/agent \
              WATCHKEEP_PROXY=proxy:3128 /usr/local/bin/watchkeep agent"

@@ -1,5 +1,5 @@
-//! What this node gives machines that become hosts: the program that runs here. One that has the node inside
-//! is no agent, and nobody gets it. Windows machines get the installer of their exporter.
+//! Serves the agent to machines that become hosts. It is the running binary, unless the node is embedded in
+//! another program, which is never served. Windows machines get the installer of their exporter.
 
 use super::listeners::PublicListener;
 use futures_util::future::BoxFuture;
@@ -12,14 +12,13 @@ use watchkeep_web::deps::{Installer, Program};
 /// Leads to the running program also after its file was replaced.
 const OWN: &str = "/proc/self/exe";
 
-/// See the module.
 pub(super) struct OwnProgram {
     public: Arc<PublicListener>,
-    /// Length and sum: the program that runs does not change.
-    known: OnceCell<(u64, String)>,
+    /// Length and SHA-256, computed once: the running binary does not change.
+    size_and_hash: OnceCell<(u64, String)>,
     is_watchkeep: bool,
     bundles: Intake,
-    /// Anybody may request it, so it is hashed once, and looked for by one request at a time.
+    /// Anybody may request it, so the hash is cached and requests take turns.
     for_windows: Arc<Mutex<Option<HashedFile>>>,
 }
 
@@ -31,7 +30,7 @@ struct HashedFile {
 
 impl OwnProgram {
     pub(super) fn new(public: Arc<PublicListener>, is_watchkeep: bool, bundles: Intake) -> Self {
-        Self { public, known: OnceCell::new(), is_watchkeep, bundles, for_windows: Arc::default() }
+        Self { public, size_and_hash: OnceCell::new(), is_watchkeep, bundles, for_windows: Arc::default() }
     }
 
     async fn open(&self) -> io::Result<Program> {
@@ -43,7 +42,7 @@ impl OwnProgram {
         let first = || async {
             tokio::task::spawn_blocking(embed::own_program).await.map_err(io::Error::other)?
         };
-        let (bytes, sha256) = self.known.get_or_try_init(first).await?.clone();
+        let (bytes, sha256) = self.size_and_hash.get_or_try_init(first).await?.clone();
         let arch = match Arch::current() {
             Arch::Amd64 => "amd64",
             Arch::Arm64 => "arm64",

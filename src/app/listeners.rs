@@ -1,4 +1,4 @@
-//! Certificates and ports of a formed node: what components need to be reached and to reach.
+//! The TLS certificates of the public port and of the components.
 
 use super::{machine, options::NodeOptions};
 use data_encoding::BASE64;
@@ -89,37 +89,36 @@ pub fn addresses(me: &Member) -> Vec<IpAddr> {
     addresses
 }
 
-/// People come by any address of the machine, others than the cluster's among them.
-/// `also` is one that goes from node to node.
-fn public_addresses(me: &Member, also: Option<IpAddr>) -> Vec<IpAddr> {
+/// Users may connect to any address of the machine, not only the cluster's. `virtual_address` moves
+/// with the leader.
+fn public_addresses(me: &Member, virtual_address: Option<IpAddr>) -> Vec<IpAddr> {
     let mut all = addresses(me);
-    let mut more: Vec<IpAddr> = also.into_iter().collect();
+    let mut more: Vec<IpAddr> = virtual_address.into_iter().collect();
     if !me.address.is_loopback() {
         more.extend(machine::address::candidates(me.address));
     }
     more.retain(|address| !all.contains(address));
-    // In an order that does not change with the routes: else it would be made anew.
+    // Sorted, or a change of routes would cause a new certificate.
     more.sort_unstable();
     more.dedup();
     all.extend(more);
     all
 }
 
-/// How the public port speaks; the sender replaces the certificate later.
+/// The TLS configuration of the public port. Its certificate can be replaced while it serves.
 pub struct PublicListener {
     /// For the listener.
     pub tls: PublicTls,
     /// `None` when TLS is off.
     pub swap: Option<watch::Sender<Arc<ServerConfig>>>,
-    /// An own certificate was given: none of the cluster CA replaces it.
+    /// The operator gave a certificate, so one of the cluster CA never replaces it.
     pub own: bool,
-    /// By what others can know the port; `None` without TLS.
+    /// The current certificate, for pinning; `None` without TLS.
     certificate: watch::Sender<Option<CertificateDer<'static>>>,
-    /// The address that the leader has.
-    also: watch::Sender<Option<IpAddr>>,
+    virtual_address: watch::Sender<Option<IpAddr>>,
 }
 
-/// How a port speaks TLS, and by what others can know it.
+/// A port's TLS configuration and its leaf certificate.
 type PortTls = (ServerConfig, Option<CertificateDer<'static>>);
 
 impl PublicListener {
@@ -131,11 +130,11 @@ impl PublicListener {
         use super::conf::TlsMode;
         if options.public.tls == TlsMode::Off {
             let certificate = watch::Sender::new(None);
-            let also = watch::Sender::default();
-            return Ok(Self { tls: PublicTls::Off, swap: None, own: false, certificate, also });
+            let virtual_address = watch::Sender::default();
+            return Ok(Self { tls: PublicTls::Off, swap: None, own: false, certificate, virtual_address });
         }
         let ((config, certificate), own) = match (&options.public.cert, &options.public.key) {
-            (Some(cert), Some(key)) => (given(cert, key)?, true),
+            (Some(cert), Some(key)) => (load_certificate(cert, key)?, true),
             _ => {
                 let names = [options.listen.to_string(), machine::loopback(options).to_string()];
                 let issued = watchkeep_peer::ca::self_signed("Watchkeep", &names)
@@ -145,17 +144,16 @@ impl PublicListener {
         };
         let (swap, receiver) = watch::channel(Arc::new(config));
         let certificate = watch::Sender::new(certificate);
-        let also = watch::Sender::default();
-        Ok(Self { tls: PublicTls::On(receiver), swap: Some(swap), own, certificate, also })
+        let virtual_address = watch::Sender::default();
+        Ok(Self { tls: PublicTls::On(receiver), swap: Some(swap), own, certificate, virtual_address })
     }
 
-    /// Has the next certificate be good for an address that goes from node to node, too. Says whether
-    /// that is news.
-    pub fn is_also_at(&self, address: Option<IpAddr>) -> bool {
-        self.also.send_replace(address) != address
+    /// Sets the virtual address that the next certificate includes. Returns whether it changed.
+    pub fn set_virtual_address(&self, address: Option<IpAddr>) -> bool {
+        self.virtual_address.send_replace(address) != address
     }
 
-    /// By what others can know the port, in the form of curl's `--pinnedpubkey`; `None` without TLS.
+    /// The public key's pin, in the form of curl's `--pinnedpubkey`; `None` without TLS.
     #[must_use]
     pub fn pin(&self) -> Option<String> {
         self.certificate.borrow().as_ref().and_then(cert::public_key_pin)
@@ -167,7 +165,7 @@ impl PublicListener {
         self.certificate.borrow().as_ref().map(|der| BASE64.encode(&Sha256::digest(der)))
     }
 
-    /// Goes over to a certificate of the cluster CA, unless an own one was given.
+    /// Switches to a certificate of the cluster CA, unless the operator gave one.
     ///
     /// # Errors
     /// It cannot be made.
@@ -179,7 +177,7 @@ impl PublicListener {
     ) -> Result<(), ListenerError> {
         let Some(swap) = self.swap.as_ref().filter(|_| !self.own) else { return Ok(()) };
         let name = me.name.parse::<IpAddr>().is_err().then(|| me.name.clone());
-        let addresses = public_addresses(me, *self.also.borrow());
+        let addresses = public_addresses(me, *self.virtual_address.borrow());
         let role = Role::Public { names: name.into_iter().collect(), addresses };
         let path = data_dir.join("tls/public.pem");
         let issued = ensure_certificate(&path, &role, authority, None)?;
@@ -202,7 +200,7 @@ fn server_config(
     build(chain, tls::private_key(issued)?)
 }
 
-fn given(cert: &Path, key: &Path) -> Result<PortTls, ListenerError> {
+fn load_certificate(cert: &Path, key: &Path) -> Result<PortTls, ListenerError> {
     let unusable = |path: &Path, error: &dyn std::error::Error| ListenerError::Public {
         path: path.to_owned(),
         reason: ErrorChain(error).to_string(),

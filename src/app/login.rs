@@ -1,5 +1,5 @@
-//! The node's password for its own programs: made once, in a file that they and we can read, and
-//! in no other place but their memory and ours.
+//! The password with which the node authenticates to its own programs. It is generated once and stored
+//! only in a file that the node and the programs can read.
 
 use super::machine;
 use anyhow::Context as _;
@@ -10,18 +10,18 @@ use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 use watchkeep_peer::local_port::ensure_token;
 use watchkeep_render as render;
 
-/// Both ends of it.
+/// The password in the forms that the node and the programs need.
 pub(super) struct Login {
-    /// What we show; sensitive.
+    /// The `Authorization` header for basic authentication; sensitive.
     pub(super) header: Option<HeaderValue>,
-    /// The same for programs that want no user's name with it; sensitive.
+    /// The header for programs that take a token without a user name; sensitive.
     pub(super) token: Option<HeaderValue>,
-    /// What the programs are told.
+    /// For rendering the programs' configuration.
     pub(super) facts: render::Login,
 }
 
 impl Login {
-    /// Reads it, or makes it where there is none. Blocking.
+    /// Reads the password, or generates one. Blocking.
     ///
     /// # Errors
     /// The file cannot be read, written or used.

@@ -22,9 +22,9 @@ use watchkeep_model::process::RunAs;
 /// out, so that nothing else on the machine belongs to it.
 const COMPONENT_USER: RunAs = RunAs { uid: 64_220, gid: 64_220 };
 
-/// For a lock that is held for a moment: by a process of an earlier life that is between fork and exec,
-/// by whoever looks whether a node runs.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// The lock may be held briefly by a child of an earlier start that is between fork and exec, or by
+/// a command that checks whether a node is running.
+const LOCK_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The data directory, held by this process.
 #[derive(Debug)]
@@ -44,7 +44,7 @@ pub enum MachineError {
         path: PathBuf,
         source: io::Error,
     },
-    /// Somebody else has it.
+    /// Another process holds the lock.
     #[error("{path} is in use by another watchkeep{holder}")]
     InUse {
         /// The data directory.
@@ -74,7 +74,7 @@ impl DataDir {
             .read(true)
             .open(&lock_path)
             .map_err(|source| MachineError::Path { path: lock_path.clone(), source })?;
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + LOCK_TIMEOUT;
         while flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
             if Instant::now() >= until {
                 return Err(in_use(path));
@@ -115,7 +115,7 @@ fn make_dir(path: &Path, mode: u32) -> Result<(), MachineError> {
 #[must_use]
 pub fn component_user(data_dir: &Path) -> Option<RunAs> {
     let root = rustix::process::geteuid().is_root();
-    (root && everybody_passes(data_dir)).then_some(COMPONENT_USER)
+    (root && is_world_searchable(data_dir)).then_some(COMPONENT_USER)
 }
 
 /// The user for programs that need nothing of ours: never root.
@@ -125,7 +125,7 @@ pub fn plain_user() -> Option<RunAs> {
 }
 
 /// Whether any user can get to `path`: every folder above it grants search to others.
-fn everybody_passes(path: &Path) -> bool {
+fn is_world_searchable(path: &Path) -> bool {
     path.ancestors().all(|folder| {
         fs::metadata(folder).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0)
     })
@@ -194,7 +194,7 @@ mod tests {
         let inner = dir.path().join("a");
         fs::create_dir(&inner).unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o700)).unwrap();
-        assert!(!everybody_passes(&inner));
-        assert!(everybody_passes(Path::new("/")));
+        assert!(!is_world_searchable(&inner));
+        assert!(is_world_searchable(Path::new("/")));
     }
 }

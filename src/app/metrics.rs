@@ -21,12 +21,12 @@ use watchkeep_telemetry::metrics::{
     Family, Latency, Metrics, configs, processes, refusals, to_f64,
 };
 
-/// The text of `/metrics`, made when asked.
+/// Returns a function that renders the node's `/metrics`.
 #[must_use]
 pub fn of(
     source: &StatusSource,
     machine: Machine,
-    strangers: Arc<AtomicU64>,
+    auth_failures: Arc<AtomicU64>,
     requests: &Latency,
 ) -> Arc<dyn Fn() -> String + Send + Sync> {
     let StatusSource { store, notify, .. } = source;
@@ -44,7 +44,7 @@ pub fn of(
             "watchkeep_credentials_refused",
             "Requests with a wrong password, token or certificate",
             true,
-            to_f64(strangers.load(Ordering::Relaxed)),
+            to_f64(auth_failures.load(Ordering::Relaxed)),
         )]
     });
     let lists = store.clone();
@@ -101,7 +101,7 @@ pub fn of(
     Arc::new(move || metrics.text())
 }
 
-/// What an agent shows of itself.
+/// Returns a function that renders the agent's `/metrics`.
 #[must_use]
 pub fn of_agent() -> Arc<dyn Fn() -> String + Send + Sync> {
     let mut metrics = Metrics::default();
@@ -119,8 +119,8 @@ fn build_info() -> Vec<Family> {
     }]
 }
 
-/// By the names that every client library of Prometheus gives them: graphs and dashboards of processes
-/// know them. Nothing where `/proc` cannot be read.
+/// Uses the standard names of Prometheus's client libraries, so that existing dashboards work.
+/// Empty if `/proc` cannot be read.
 fn own_process() -> Vec<Family> {
     let stat = procfs::process::Process::myself().and_then(|own| own.stat());
     let Ok(stat) = stat else { return Vec::new() };
@@ -142,7 +142,7 @@ fn own_process() -> Vec<Family> {
     ]
 }
 
-/// Those of sources and those that are sent: `source/cmdb`, `targets of cmdb`.
+/// Covers both pulled and pushed lists: `source/cmdb`, `targets of cmdb`.
 fn held_lists(store: &Store) -> Family {
     let faults = kept_fault::all(store).map(|(standing, _)| standing).unwrap_or_default();
     let held = faults.into_iter().filter(|fault| fault.code == HELD);

@@ -8,10 +8,10 @@
 //! ```
 //!
 //! Stop goes the other way round: leadership is handed over, ports close, programs stop in
-//! order, the store closes. For a restart (see `asked`) the programs go on and are adopted, as
-//! after a `kill -9`; for an upgrade the process then goes on as the new binary, and ports stay
+//! order, the store closes. For a restart (see `stop_signal`) the programs keep running and are adopted,
+//! as after a `kill -9`; for an upgrade the process then executes the new binary, and ports stay
 //! open for it. A node that the cluster has removed stops the same way, but its public port stays
-//! and says so.
+//! open to explain that.
 
 use super::{
     components::{self, ComponentsError, LocalPrograms},
@@ -63,43 +63,43 @@ use watchkeep_web::{self as web, AppState, brand::Brand};
 /// The signals that end a node, in the order of its stop.
 #[derive(Clone)]
 pub(super) struct Signals {
-    /// Somebody wants it to stop.
-    pub(super) asked: StopSignal,
+    /// A request to stop or restart.
+    pub(super) stop_signal: StopSignal,
     /// Everything but the public port ends.
     pub(super) work: Shutdown,
     /// The public port closes.
     pub(super) public: Shutdown,
 }
 
-/// Runs a node until `asked` to stop.
+/// Runs a node until `stop_signal` ends it.
 ///
 /// # Errors
-/// What keeps it from starting, in words for an operator.
-pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
-    run_with(options, asked, TaskHealth::default()).await
+/// It cannot start. The message is for the operator.
+pub async fn run(options: NodeOptions, stop_signal: StopSignal) -> anyhow::Result<()> {
+    run_with(options, stop_signal, TaskHealth::default()).await
 }
 
 pub(crate) async fn run_with(
     options: NodeOptions,
-    asked: StopSignal,
+    stop_signal: StopSignal,
     tasks: TaskHealth,
 ) -> anyhow::Result<()> {
-    let signals = Signals { asked, work: Shutdown::new(), public: Shutdown::new() };
+    let signals = Signals { stop_signal, work: Shutdown::new(), public: Shutdown::new() };
     if options.cluster.len() < 2 {
         member_marker::check(&options.key_file, &options.data_dir)?;
     }
     let data = DataDir::take(&options.data_dir)?;
-    tokio::spawn(end_for_good(signals.asked.clone(), data.path.clone()));
-    keep_log(&data.path)?;
+    tokio::spawn(cancel_probation_on_stop(signals.stop_signal.clone(), data.path.clone()));
+    open_log_file(&data.path)?;
     if let Some(before) = swap::finish(&data.path)? {
         tracing::warn!(before = %before.display(), "a recovery that broke off was finished");
     }
     let listeners = ports::bind(&options).await?;
-    let lasting = listeners.lasting().context("cannot keep the ports open")?;
+    let persistent_listeners = listeners.persistent_listeners().context("cannot keep the ports open")?;
     let public = PublicListener::open(&options)?;
-    let (say, status) = watch::channel("starting".to_owned());
+    let (startup_status, status) = watch::channel("starting".to_owned());
     let runner = Runner::new(tasks, signals.public.clone());
-    let (front, public_side) = show(&options, &data, listeners.public, &public, status, runner)?;
+    let (state, public_side) = open_public_side(&options, &data, listeners.public, &public, status, runner)?;
     tracing::info!(
         version = env!("CARGO_PKG_VERSION"),
         commit = watchkeep_base::commit::get(),
@@ -114,18 +114,18 @@ pub(crate) async fn run_with(
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
         leftovers::end(&data, dir.node_id()).await;
-        return removed::stay(&reason, &say, &signals, &public_side.runner).await;
+        return removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner).await;
     }
     if formation::known(&dir)?.is_none() {
-        First::read(options.begins_with())?;
+        First::read(options.first_options())?;
         tokio::spawn(preflight::warn(options.clone()));
     }
     let peer = PeerServer::start(listeners.peer, signals.work.clone())?;
-    let ground = Ground { options: &options, data: &data, ports: listeners.ports };
+    let bootstrap = Bootstrap { options: &options, data: &data, ports: listeners.ports };
     let started = tokio::select! {
-        started = ground.start(&peer, &say) => started?,
-        () = signals.asked.to_end.cancelled() => {
-            if signals.asked.programs_end() {
+        started = bootstrap.start(&peer, &startup_status) => started?,
+        () = signals.stop_signal.to_end.cancelled() => {
+            if signals.stop_signal.programs_end() {
                 leftovers::end(&data, dir.node_id()).await;
             }
             signals.work.cancel();
@@ -135,16 +135,16 @@ pub(crate) async fn run_with(
         }
     };
     member_marker::write(&options.key_file, &data.path);
-    public.is_also_at(virtual_ip::address(&started.store.state()));
+    public.set_virtual_address(virtual_ip::address(&started.store.state()));
     public.adopt(&started.formed.authority, &data.path, &started.me)?;
     let (node, unpacking) =
-        Node::assemble(options, data, (public, public_side), (front, say), started, signals)
+        Node::assemble(options, data, (public, public_side), (state, startup_status), started, signals)
             .await?;
-    node.serve((listeners.scrape, listeners.local), lasting, &peer, unpacking).await
+    node.serve((listeners.scrape, listeners.local), persistent_listeners, &peer, unpacking).await
 }
 
-/// Lets people and the command line see how the node comes up: `status` says what is waited for.
-fn show(
+/// Opens the public port and the command line's socket. Until the node is ready they report `status`.
+fn open_public_side(
     options: &NodeOptions,
     data: &DataDir,
     listener: TcpListener,
@@ -155,7 +155,7 @@ fn show(
     let brand = Brand::read(options.brand.name.as_deref(), options.brand.logo.as_deref())?;
     let own_uid = rustix::process::geteuid().as_raw();
     let proxies = options.public.trusted_proxies.clone();
-    let front = AppState::new(
+    let state = AppState::new(
         web::Settings {
             version: env!("CARGO_PKG_VERSION").into(),
             tls: public.swap.is_some(),
@@ -169,7 +169,7 @@ fn show(
         status,
     );
     let latency = Latency::default();
-    let router = web::latency::measured(watchkeep_api::build(&front).router, latency.clone());
+    let router = web::latency::measured(watchkeep_api::build(&state).router, latency.clone());
     let path = watchkeep_protocol::socket::path_for(&data.path, own_uid);
     let mut socket = Some(
         web::socket::bind(&path, own_uid).context("cannot make the socket for the command line")?,
@@ -193,7 +193,7 @@ fn show(
             }
         }
     });
-    Ok((front, PublicSide { runner, router, latency }))
+    Ok((state, PublicSide { runner, router, latency }))
 }
 
 /// What serves people and programs. It starts before the cluster has formed, and ends last.
@@ -203,24 +203,24 @@ pub(super) struct PublicSide {
     pub(super) latency: Latency,
 }
 
-/// Nobody brings a node back that was told to end with its programs.
-pub(super) async fn end_for_good(asked: StopSignal, data_dir: PathBuf) {
-    asked.to_end.cancelled().await;
-    if asked.programs_end() {
+/// Cancels the probation of an upgrade when the node is stopped with its programs, so that it is not restarted.
+pub(super) async fn cancel_probation_on_stop(stop_signal: StopSignal, data_dir: PathBuf) {
+    stop_signal.to_end.cancelled().await;
+    if stop_signal.programs_end() {
         probation::call_off(&data_dir);
     }
 }
 
-/// Everything that this node says is also where the logs of its programs are, and kept as short.
-fn keep_log(data_dir: &Path) -> anyhow::Result<()> {
+/// Copies the node's log to the folder of its programs' logs, with the same size limit.
+fn open_log_file(data_dir: &Path) -> anyhow::Result<()> {
     let path = supervise::log_path(&data_dir.join("logs"), "watchkeep");
     let file = File::options().append(true).create(true).mode(0o640).open(&path);
     log_file::keep(file.with_context(|| format!("cannot write {}", path.display()))?);
     Ok(())
 }
 
-/// What formation starts from.
-struct Ground<'a> {
+/// Forms or joins the cluster, and opens the store.
+struct Bootstrap<'a> {
     options: &'a NodeOptions,
     data: &'a DataDir,
     ports: Ports,
@@ -230,27 +230,27 @@ struct Ground<'a> {
 pub(super) struct OpenNode {
     pub(super) me: Member,
     pub(super) formed: FormedNode,
-    /// Lets machines in that show the formation token.
+    /// Admits machines that present the formation token.
     pub(super) formation: Formation,
     pub(super) client: PeerClient,
     pub(super) store: Store,
     pub(super) notes: Notes,
-    /// Bundles are looked at and unpacked meanwhile: a first write does not wait for that.
+    /// Bundles are unpacked in the background, so that the first write does not wait for them.
     pub(super) unpacking: Unpacking,
 }
 
-impl Ground<'_> {
+impl Bootstrap<'_> {
     async fn start(
         &self,
         peer: &PeerServer,
-        say: &watch::Sender<String>,
+        startup_status: &watch::Sender<String>,
     ) -> anyhow::Result<OpenNode> {
         let (data_dir, bundle) = (self.data.path.clone(), self.options.bundle.clone());
         let notes = Notes::default();
-        let said = notes.clone();
+        let unpack_notes = notes.clone();
         let unpacking =
-            tokio::task::spawn_blocking(move || components::open(&data_dir, &bundle, &said));
-        let (me, formed, formation) = self.form(peer, say).await?;
+            tokio::task::spawn_blocking(move || components::open(&data_dir, &bundle, &unpack_notes));
+        let (me, formed, formation) = self.form(peer, startup_status).await?;
         let client = PeerClient::new(&formed.identity)?;
         client.set_book(&formed.record.members.iter().map(|m| (m.id, m.clone())).collect());
         let options = store::Options {
@@ -277,7 +277,7 @@ impl Ground<'_> {
     async fn form(
         &self,
         peer: &PeerServer,
-        say: &watch::Sender<String>,
+        startup_status: &watch::Sender<String>,
     ) -> anyhow::Result<(Member, FormedNode, Formation)> {
         let options = self.options;
         let dir = NodeDir::open(&self.data.path)?;
@@ -302,11 +302,11 @@ impl Ground<'_> {
         let was_formed = formation.is_formed();
         peer.set_formation(formation.listener());
         let mut status = formation.status();
-        let speaking = async {
+        let forward_status = async {
             loop {
                 let text = status.borrow_and_update().text.clone();
-                if *say.borrow() != text && !text.is_empty() {
-                    say.send_replace(text);
+                if *startup_status.borrow() != text && !text.is_empty() {
+                    startup_status.send_replace(text);
                 }
                 if status.changed().await.is_err() {
                     std::future::pending::<()>().await;
@@ -315,7 +315,7 @@ impl Ground<'_> {
         };
         let formed = tokio::select! {
             formed = formation.run() => formed?,
-            () = speaking => unreachable!("it never ends"),
+            () = forward_status => unreachable!("it never ends"),
         };
         let note = match was_formed && !options.cluster.is_empty() {
             true => ", since an earlier start: --cluster and --token-file are ignored",
@@ -334,7 +334,7 @@ impl Ground<'_> {
             false => Endpoint::parse_list(&options.cluster.join(","), Ports::default().peer)?,
         };
         let candidates = machine::address::candidates(options.listen);
-        let told = PlaceOptions {
+        let place_options = PlaceOptions {
             advertise: options.advertise.as_deref(),
             listen: options.listen,
             cluster: &entries,
@@ -345,7 +345,7 @@ impl Ground<'_> {
         let known = formation::known(dir)?;
         let kept = Place::kept(&self.data.path);
         let kept = kept.or_else(|| known.as_ref().and_then(Place::of_member));
-        let (place, own) = place::settle(&told, Before { kept, formed: known.is_some() }).await?;
+        let (place, own) = place::settle(&place_options, Before { kept, formed: known.is_some() }).await?;
         if place.guessed && candidates.len() > 1 {
             tracing::info!(
                 address = %place.address, all = ?candidates,
@@ -369,12 +369,12 @@ impl Ground<'_> {
             address: place.address,
             loopback: machine::loopback(self.options),
             ports: self.ports,
-            url: format!("{scheme}://{public}{}", self.options.public.base_path.without_end()),
+            url: format!("{scheme}://{public}{}", self.options.public.base_path.without_trailing_slash()),
             gone: false,
             join_order: None,
         }
     }
 }
 
-/// Known once all bundles are looked at.
+/// The task that imports and unpacks the bundles.
 pub(super) type Unpacking = JoinHandle<Result<LocalPrograms, ComponentsError>>;

@@ -1,5 +1,5 @@
-//! What a node reports of itself rather than of one of its components: faults, until they are taken back, and
-//! downloads.
+//! The part of a node's status that is not about a component: its own faults, until they are cleared, and
+//! its downloads.
 
 use std::{
     collections::BTreeMap,
@@ -27,11 +27,11 @@ impl Default for Notes {
 }
 
 impl Notes {
-    /// Sets what is said of `object`, or takes it back. The time is kept while the code stays.
-    pub fn set(&self, object: &str, said: Option<(&str, String)>) {
+    /// Sets or clears the fault of `object`. `since` is kept as long as the code stays the same.
+    pub fn set(&self, object: &str, code_and_message: Option<(&str, String)>) {
         let mut faults = self.faults.lock().unwrap_or_else(PoisonError::into_inner);
         let before = faults.remove(object);
-        let after = said.map(|(code, message)| Fault {
+        let after = code_and_message.map(|(code, message)| Fault {
             code: code.to_owned(),
             object: object.to_owned(),
             message,
@@ -58,8 +58,8 @@ impl Notes {
         move |message| notes.set(&object, message.map(|message| (code, message)))
     }
 
-    /// Takes back what is said of objects that begin with `prefix` and are not in `kept`.
-    pub fn keep(&self, prefix: &str, kept: &[String]) {
+    /// Clears the faults of objects that begin with `prefix` and are not in `kept`.
+    pub fn clear_except(&self, prefix: &str, kept: &[String]) {
         let gone: Vec<String> = {
             let faults = self.faults.lock().unwrap_or_else(PoisonError::into_inner);
             faults.keys().filter(|o| o.starts_with(prefix) && !kept.contains(o)).cloned().collect()
@@ -67,7 +67,7 @@ impl Notes {
         gone.iter().for_each(|object| self.set(object, None));
     }
 
-    /// All of them, sorted by object.
+    /// All faults, sorted by object.
     #[must_use]
     pub fn all(&self) -> Vec<Fault> {
         self.faults.lock().unwrap_or_else(PoisonError::into_inner).values().cloned().collect()
@@ -79,7 +79,7 @@ impl Notes {
         self.downloads.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Progress alone wakes nobody: it goes out with the next sign of life.
+    /// Progress alone notifies no watcher: it is sent with the next heartbeat.
     pub fn update_downloads(&self, change: impl FnOnce(&mut Downloads)) {
         let mut downloads = self.downloads.lock().unwrap_or_else(PoisonError::into_inner);
         let before = (downloads.active.len(), downloads.offered.len());
@@ -89,7 +89,7 @@ impl Notes {
         }
     }
 
-    /// Moves whenever something is said or taken back.
+    /// Notifies when a fault or the number of downloads changes.
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<u64> {
         self.changed.subscribe()
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_note_keeps_its_time_while_its_code_stays_and_goes_when_taken_back() {
+    fn a_fault_keeps_its_time_until_its_code_changes_or_it_is_cleared() {
         let notes = Notes::default();
         let mut changed = notes.watch();
         notes.set("bundle/a", Some(("WK-3020", "one of ten".into())));
@@ -112,7 +112,7 @@ mod tests {
         notes.set("bundle/a", Some(("WK-3020", "two of ten".into())));
         assert_eq!((notes.all()[0].since, changed.has_changed().unwrap()), (since, true));
         notes.set("upstream", Some(("WK-3021", "no answer".into())));
-        notes.keep("bundle/", &[]);
+        notes.clear_except("bundle/", &[]);
         assert_eq!(notes.all().len(), 1);
         notes.set("upstream", None);
         assert!(notes.all().is_empty());

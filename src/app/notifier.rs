@@ -53,10 +53,10 @@ pub fn lookup() -> Lookup {
     })
 }
 
-/// Where channels lead: by name, and to programs of this node if its conf file names their folder.
+/// What channels can reach: DNS names, and programs of this node if its conf file names their folder.
 #[must_use]
 pub fn outside(conf: &NotifyConf, brand: &BrandConf) -> Outside {
-    let run: Run = Arc::new(|run| Box::pin(ran(run)));
+    let run: Run = Arc::new(|run| Box::pin(run_program(run)));
     let within = |folder: &PathBuf| Programs::within(folder.clone(), machine::plain_user(), run);
     Outside {
         lookup: lookup(),
@@ -65,7 +65,7 @@ pub fn outside(conf: &NotifyConf, brand: &BrandConf) -> Outside {
     }
 }
 
-async fn ran(run: RunOnce) -> ProgramOutput {
+async fn run_program(run: RunOnce) -> ProgramOutput {
     match Runner::default().run_with_grace(run, GRACE).await {
         Ok(output) => ProgramOutput::Ended(output),
         Err(error @ (SuperviseError::TimedOut { .. } | SuperviseError::Lost { .. })) => {
@@ -107,15 +107,12 @@ impl NotifyHandler for SharedNotifier {
         let Incoming { receiver, sender, encoding, body } = incoming;
         let body = body.into_data_stream().map_err(Into::into).boxed();
         Box::pin(async move {
-            // Only programs of this node come this way: nobody else can say that all is well.
-            let is_beat = receiver == RECEIVER;
+            // Only this node's programs use this port, so a heartbeat cannot be faked from outside.
+            let is_heartbeat = receiver == RECEIVER;
             let inbound = Inbound { receiver, sender, encoding, body };
-            let answer = if is_beat {
-                intake.receive_heartbeat(inbound).await
-            } else {
-                intake.receive(inbound).await
-            };
-            (answer.status, answer.text)
+            let response =
+                if is_heartbeat { intake.receive_heartbeat(inbound).await } else { intake.receive(inbound).await };
+            (response.status, response.text)
         })
     }
 
@@ -127,8 +124,8 @@ impl NotifyHandler for SharedNotifier {
 impl deps::Notify for SharedNotifier {
     fn accept(&self, inbound: Inbound) -> BoxFuture<'_, deps::IntakeResponse> {
         Box::pin(async move {
-            let answer = self.0.intake.receive(inbound).await;
-            deps::IntakeResponse { status: answer.status, text: answer.text }
+            let response = self.0.intake.receive(inbound).await;
+            deps::IntakeResponse { status: response.status, text: response.text }
         })
     }
 
@@ -159,11 +156,11 @@ impl deps::Notify for SharedNotifier {
 
     fn test(
         &self,
-        tried: TestAttempt,
+        attempt: TestAttempt,
         by: &str,
     ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
         let by = by.to_owned();
-        Box::pin(async move { self.0.test_sender.run(tried, &by).await })
+        Box::pin(async move { self.0.test_sender.run(attempt, &by).await })
     }
 
     fn put_secret(

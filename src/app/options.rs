@@ -1,4 +1,4 @@
-//! What a node was told at its start: flag > environment > conf file > default.
+//! A node's start options: flag > environment > conf file > default.
 
 use super::{
     conf::{
@@ -18,7 +18,7 @@ use watchkeep_cli::up::UpArgs;
 use watchkeep_model::cluster::{Member, Ports};
 use watchkeep_store::Profile;
 
-/// Everything settled.
+/// The options after merging all sources.
 #[derive(Debug, Clone)]
 pub struct NodeOptions {
     /// Data directory, absolute.
@@ -49,13 +49,13 @@ pub struct NodeOptions {
     pub bundle: BundleConf,
     /// Which components run.
     pub components: ComponentsConf,
-    /// What a new cluster begins with.
+    /// Initial settings of a new cluster.
     pub first: Option<FirstConf>,
-    /// Under whose name people meet the product.
+    /// Custom product name and logo.
     pub brand: BrandConf,
     /// Written once the node serves.
     pub ready_file: Option<PathBuf>,
-    /// Told once the node serves; only where it is a part of another program.
+    /// Receives the member once the node serves; only set if it is embedded in another program.
     pub embedded: Option<Sender<Member>>,
 }
 
@@ -68,7 +68,7 @@ pub enum OptionsError {
     /// Paths must not move with the working directory.
     #[error("cannot make {path} absolute")]
     Path { path: PathBuf, source: std::io::Error },
-    /// The key must not lie with what it seals.
+    /// The key must not be stored with the data that it encrypts.
     #[error(
         "the key file {key} lies inside the data directory {data}: move it out, so that a copy of \
          the data is no copy of the key"
@@ -107,7 +107,7 @@ impl NodeOptions {
     ///
     /// # Errors
     /// [`OptionsError`], before anything was touched.
-    pub fn settle(flags: UpArgs) -> Result<Self, OptionsError> {
+    pub fn load(flags: UpArgs) -> Result<Self, OptionsError> {
         let folders = Folders::of_this_user();
         let conf = match (&flags.conf, &folders) {
             (Some(path), _) => ConfFile::read(path, true)?,
@@ -117,10 +117,10 @@ impl NodeOptions {
         Self::merge(flags, conf)
     }
 
-    /// The same with a conf file that is read already; `flags.conf` does not count.
+    /// Like [`Self::load`], with a conf file that is already read; `flags.conf` is ignored.
     ///
     /// # Errors
-    /// As [`Self::settle`].
+    /// As [`Self::load`].
     pub fn merge(flags: UpArgs, conf: ConfFile) -> Result<Self, OptionsError> {
         let folders = Folders::of_this_user();
         let or_folder = |given: Option<PathBuf>, default: Option<PathBuf>| {
@@ -172,16 +172,16 @@ impl NodeOptions {
             notify: NotifyConf { programs },
             bundle,
             components,
-            first: conf.first.map(|first| first.settle(absolute)).transpose()?,
+            first: conf.first.map(|first| first.with_absolute_paths(absolute)).transpose()?,
             brand: BrandConf { logo: conf.brand.logo.map(absolute).transpose()?, ..conf.brand },
             ready_file: flags.ready_file.map(absolute).transpose()?,
             embedded: None,
         })
     }
 
-    /// What counts for a new cluster alone.
+    /// The options that apply only to a new cluster.
     #[must_use]
-    pub fn begins_with(&self) -> FirstOptions<'_> {
+    pub fn first_options(&self) -> FirstOptions<'_> {
         let online_without = self.bundle.online.then_some(&self.components.off);
         FirstOptions { conf: self.first.as_ref(), trust: &self.bundle.trust, online_without }
     }
@@ -260,10 +260,10 @@ mod tests {
         let mut given = flags(dir.path());
         given.conf = Some(conf);
         given.log = Some("warn".into());
-        let settled = NodeOptions::settle(given).unwrap();
-        assert_eq!(settled.listen.to_string(), "127.0.0.2");
-        assert_eq!(settled.log.level, "warn");
-        assert_eq!(settled.ports.public, 8420);
+        let options = NodeOptions::load(given).unwrap();
+        assert_eq!(options.listen.to_string(), "127.0.0.2");
+        assert_eq!(options.log.level, "warn");
+        assert_eq!(options.ports.public, 8420);
     }
 
     #[test]
@@ -271,7 +271,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let mut given = flags(dir.path());
         given.conf = Some(dir.path().join("nowhere.toml"));
-        assert!(NodeOptions::settle(given).unwrap_err().to_string().contains("nowhere.toml"));
+        assert!(NodeOptions::load(given).unwrap_err().to_string().contains("nowhere.toml"));
     }
 
     #[test]
@@ -279,7 +279,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let mut given = flags(dir.path());
         given.key_file = Some(dir.path().join("data/secret.key"));
-        assert!(matches!(NodeOptions::settle(given), Err(OptionsError::KeyInData { .. })));
+        assert!(matches!(NodeOptions::load(given), Err(OptionsError::KeyInData { .. })));
     }
 
     #[test]
@@ -290,10 +290,10 @@ mod tests {
         watchkeep_base::atomic_file::write(&file, format!("{key}\n").as_bytes(), 0o644).unwrap();
         let mut given = flags(dir.path());
         given.trust = vec![file.display().to_string(), key.clone()];
-        assert_eq!(NodeOptions::settle(given).unwrap().bundle.trust, [key.clone(), key]);
+        assert_eq!(NodeOptions::load(given).unwrap().bundle.trust, [key.clone(), key]);
         let mut given = flags(dir.path());
         given.trust = vec!["nowhere.pub".to_owned()];
-        assert!(NodeOptions::settle(given).unwrap_err().to_string().contains("nowhere.pub"));
+        assert!(NodeOptions::load(given).unwrap_err().to_string().contains("nowhere.pub"));
     }
 
     #[test]
@@ -301,7 +301,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let mut given = flags(dir.path());
         given.cluster = vec!["a".into(), "b".into(), "c".into()];
-        let error = NodeOptions::settle(given).unwrap_err().to_string();
+        let error = NodeOptions::load(given).unwrap_err().to_string();
         assert!(error.contains("token new --formation"), "{error}");
     }
 }

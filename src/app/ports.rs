@@ -27,12 +27,12 @@ pub struct Listeners {
 }
 
 impl Listeners {
-    /// Those that stay open for the next program of this process. Not the cluster port: nodes and hosts whom it
-    /// refuses go to another node at once, and would lose that time otherwise.
+    /// The listeners that stay open across an upgrade. The cluster port is not one: nodes and hosts that are
+    /// refused there try another node at once, which is faster than waiting in the backlog.
     ///
     /// # Errors
     /// There are too many open files.
-    pub fn lasting(&self) -> io::Result<PersistentListeners> {
+    pub fn persistent_listeners(&self) -> io::Result<PersistentListeners> {
         PersistentListeners::of(&[&self.public, &self.scrape, &self.local])
     }
 }
@@ -40,69 +40,69 @@ impl Listeners {
 /// Binds them all.
 ///
 /// # Errors
-/// The first port that cannot be had.
+/// A port cannot be bound.
 pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
-    let asked = options.ports;
+    let configured = options.ports;
     let loopback = machine::loopback(options);
     let outward = |port| SocketAddr::new(options.listen, port);
     let (public, peer, scrape) =
-        (outward(asked.public), outward(asked.peer), outward(asked.scrape));
-    let local = SocketAddr::new(loopback, asked.local);
-    let mut left = InheritedListeners::at(&[public, peer, scrape, local]);
-    let public = open(&mut left, public, "public").await?;
-    let peer = open(&mut left, peer, "peer").await?;
-    let scrape = open(&mut left, scrape, "scrape").await?;
-    let local = open(&mut left, local, "local").await?;
+        (outward(configured.public), outward(configured.peer), outward(configured.scrape));
+    let local = SocketAddr::new(loopback, configured.local);
+    let mut inherited = InheritedListeners::at(&[public, peer, scrape, local]);
+    let public = open(&mut inherited, public, "public").await?;
+    let peer = open(&mut inherited, peer, "peer").await?;
+    let scrape = open(&mut inherited, scrape, "scrape").await?;
+    let local = open(&mut inherited, local, "local").await?;
     let mut ports = Ports {
-        public: number(&public, asked.public),
-        peer: number(&peer, asked.peer),
-        scrape: number(&scrape, asked.scrape),
-        local: number(&local, asked.local),
-        ..asked
+        public: number(&public, configured.public),
+        peer: number(&peer, configured.peer),
+        scrape: number(&scrape, configured.scrape),
+        local: number(&local, configured.local),
+        ..configured
     };
     for port in known::ALL.into_iter().flat_map(|known| known.ports) {
         let address = if port.is_outward { options.listen } else { loopback };
         let chosen = (port.of)(&mut ports);
-        *chosen = free_row(address, *chosen, port).await?;
+        *chosen = free_port_range(address, *chosen, port).await?;
     }
     Ok(Listeners { public, peer, scrape, local, ports })
 }
 
 async fn open(
-    left: &mut InheritedListeners,
+    inherited: &mut InheritedListeners,
     address: SocketAddr,
     name: &'static str,
 ) -> Result<TcpListener, BindError> {
-    match left.take(address) {
+    match inherited.take(address) {
         Some(listener) => Ok(listener),
         None => port_clash::bind(address, name).await,
     }
 }
 
-fn number(listener: &TcpListener, asked: u16) -> u16 {
-    listener.local_addr().map_or(asked, |address| address.port())
+fn number(listener: &TcpListener, configured: u16) -> u16 {
+    listener.local_addr().map_or(configured, |address| address.port())
 }
 
-/// A component's port: as asked, or one that was free a moment ago. A given port is not tried
-/// here, since the component of an earlier life of ours may rightly hold it.
-async fn free(address: IpAddr, asked: u16, name: &'static str) -> Result<u16, BindError> {
-    if asked != 0 {
-        return Ok(asked);
+/// A component's port: the configured one, or for 0 one that was free a moment ago. A configured port
+/// is not tested, since a component left running by an earlier start may hold it.
+async fn free_port(address: IpAddr, configured: u16, name: &'static str) -> Result<u16, BindError> {
+    if configured != 0 {
+        return Ok(configured);
     }
     let found = port_clash::bind(SocketAddr::new(address, 0), name).await?;
-    Ok(number(&found, asked))
+    Ok(number(&found, configured))
 }
 
-/// As [`free`], for the first of several ports in a row, too. Where none is found soon, one whose
-/// neighbours may be taken: they are needed by clusters with several shards alone.
-async fn free_row(address: IpAddr, asked: u16, port: &known::Port) -> Result<u16, BindError> {
+/// Like [`free_port`], for the first of several consecutive ports. After a few tries it returns one whose
+/// neighbours may be taken: only clusters with several shards need them.
+async fn free_port_range(address: IpAddr, configured: u16, port: &known::Port) -> Result<u16, BindError> {
     const TRIES: u32 = 20;
-    let mut first = free(address, asked, port.name).await?;
+    let mut first = free_port(address, configured, port.name).await?;
     for _ in 0..TRIES {
-        if asked != 0 || has_free_neighbours(address, first, port.row).await {
+        if configured != 0 || has_free_neighbours(address, first, port.row).await {
             break;
         }
-        first = free(address, asked, port.name).await?;
+        first = free_port(address, configured, port.name).await?;
     }
     Ok(first)
 }

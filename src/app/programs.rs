@@ -1,4 +1,4 @@
-//! The long-running programs behind the command line: settles options, starts logs and the
+//! The long-running programs behind the command line: loads options, starts logs and the
 //! runtime, listens for signals.
 
 use super::{
@@ -33,8 +33,8 @@ use watchkeep_supervise::successor;
 use watchkeep_telemetry::logs;
 use watchkeep_upgrade::files::OWN;
 
-/// For blocking work that nobody waits for any more.
-const LEFTOVERS: Duration = Duration::from_secs(2);
+/// How long shutdown waits for abandoned blocking work.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// `watchkeep up`
 ///
@@ -42,21 +42,21 @@ const LEFTOVERS: Duration = Duration::from_secs(2);
 /// What keeps the node from starting.
 pub fn up(args: UpArgs) -> Outcome {
     umask::reset();
-    let options = NodeOptions::settle(args).map_err(|error| match error {
+    let options = NodeOptions::load(args).map_err(|error| match error {
         OptionsError::NoToken => Stop::Usage(error.to_string()),
         other => Stop::Failed(other.into()),
     })?;
     logs::start(&options.log.level, options.json_logs());
     open_files::allow_many();
-    run(|asked| node::run(options, asked))
+    run(|stop_signal| node::run(options, stop_signal))
 }
 
-/// Whether `watchkeep up` would take these flags, with the conf file that they name.
+/// Checks that `watchkeep up` would accept these flags and the conf file that they name.
 ///
 /// # Errors
 /// What is wrong with them.
 pub fn settle(args: UpArgs) -> Result<(), Stop> {
-    NodeOptions::settle(args).map(drop).map_err(|error| Stop::Failed(error.into()))
+    NodeOptions::load(args).map(drop).map_err(|error| Stop::Failed(error.into()))
 }
 
 /// `watchkeep check --machine`, for a node with these flags. `others` take the place of the conf file's `cluster`.
@@ -64,7 +64,7 @@ pub fn settle(args: UpArgs) -> Result<(), Stop> {
 /// # Errors
 /// The conf file is not valid.
 pub fn preflight(flags: UpArgs, others: &[String]) -> Result<Vec<Finding>, Stop> {
-    let options = NodeOptions::settle(flags).map_err(|error| Stop::Failed(error.into()))?;
+    let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let others = if others.is_empty() { &options.cluster } else { others };
     Ok(runtime()?.block_on(super::preflight::findings(&options, others)))
 }
@@ -78,13 +78,13 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
     match args.command {
         None => {
             logs::start(&args.log, false);
-            let settled = host::AgentSettings::new(args.host, servers, data_dir)?;
-            run(|stop| settled.run(stop))
+            let settings = host::AgentSettings::new(args.host, servers, data_dir)?;
+            run(|stop| settings.run(stop))
         }
         Some(AgentCommand::Install(args)) => {
             logs::start("warn", false);
-            let settled = host::AgentSettings::new(args.host, servers, data_dir)?;
-            run(|_| settled.install())
+            let settings = host::AgentSettings::new(args.host, servers, data_dir)?;
+            run(|_| settings.install())
         }
         Some(AgentCommand::Uninstall(_)) => {
             logs::start("warn", false);
@@ -105,7 +105,7 @@ pub fn restore(args: &RestoreArgs, data_dir: Option<PathBuf>) -> Result<Restored
         data_dir,
         ..UpArgs::default()
     };
-    let options = NodeOptions::settle(flags).map_err(|error| Stop::Failed(error.into()))?;
+    let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let passphrase = snapshot::read_passphrase(&args.passphrase_file)?;
     let (data_dir, key_file) = (&options.data_dir, &options.key_file);
     Ok(super::restore::restore(&snapshot::newest(&args.file)?, data_dir, key_file, &passphrase)?)
@@ -122,7 +122,7 @@ pub fn recover(args: &RecoverArgs, data_dir: Option<PathBuf>) -> Result<Recovery
         data_dir,
         ..UpArgs::default()
     };
-    let options = NodeOptions::settle(flags).map_err(|error| Stop::Failed(error.into()))?;
+    let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     Ok(super::recover::recover(&options.data_dir, &options.key_file, args)?)
 }
 
@@ -145,7 +145,7 @@ pub fn demo(args: DemoArgs) -> Outcome {
         return Err(Stop::Usage("--network is for loopback addresses alone: 127.0.1.0".into()));
     }
     let dir = args.dir.unwrap_or_else(|| PathBuf::from("/tmp/watchkeep-demo"));
-    run(|asked| async move {
+    run(|stop_signal| async move {
         let bundle = std::path::absolute(&bundle)?;
         let dir = std::path::absolute(&dir)?;
         let options = demo::run::Options {
@@ -160,7 +160,7 @@ pub fn demo(args: DemoArgs) -> Outcome {
             is_minimal: args.minimal,
             component_user: super::machine::plain_user(),
         };
-        Ok(demo::run::run(options, asked.to_end).await?)
+        Ok(demo::run::run(options, stop_signal.to_end).await?)
     })
 }
 
@@ -168,10 +168,10 @@ pub fn demo(args: DemoArgs) -> Outcome {
 ///
 /// # Errors
 /// What keeps it from running.
-pub fn embedded(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
+pub fn embedded(options: NodeOptions, stop_signal: StopSignal) -> anyhow::Result<()> {
     let runtime = runtime()?;
-    let ended = runtime.block_on(node::run(options, asked));
-    runtime.shutdown_timeout(LEFTOVERS);
+    let ended = runtime.block_on(node::run(options, stop_signal));
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     ended
 }
 
@@ -187,32 +187,32 @@ where
 {
     let runtime = runtime()?;
     let ended = runtime.block_on(async {
-        let asked = StopSignal::default();
-        tokio::spawn(asked.clone().listen());
+        let stop_signal = StopSignal::default();
+        tokio::spawn(stop_signal.clone().listen());
         tokio::spawn(tidy_memory());
-        program(asked.clone()).await?;
-        // Here, since signals are heard as long as this runs.
-        match asked.successor() {
+        program(stop_signal.clone()).await?;
+        // Done inside the runtime, where signals are still handled.
+        match stop_signal.successor() {
             Some(successor) => Err(exec_into(&successor)),
             None => Ok(()),
         }
     });
-    runtime.shutdown_timeout(LEFTOVERS);
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     ended.map(|()| Exit::Done).map_err(|error| {
         let full = error.chain().any(disk::is_full) && !format!("{error:#}").contains(MAKE_ROOM);
         Stop::Failed(if full { error.context(MAKE_ROOM) } else { error })
     })
 }
 
-/// Returns only when this process can neither go on as that program nor begin anew as itself, which then
-/// finds out what became of the upgrade.
+/// Executes the new binary. If that fails it executes the current one again, which then finds out what became of
+/// the upgrade. Returns only if both fail.
 fn exec_into(Successor { program, ports }: &Successor) -> anyhow::Error {
     let error = successor::exec_into(program, ports);
     tracing::error!(%error, program = %program.display(), "cannot go on as the new binary");
     successor::exec_into(Path::new(OWN), ports).into()
 }
 
-/// A large request leaves holes in the heaps; they go back soon after.
+/// Regularly returns free heap memory, such as that left by a large request, to the system.
 async fn tidy_memory() {
     let mut ticks = tokio::time::interval(Duration::from_secs(30));
     loop {

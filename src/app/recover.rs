@@ -1,5 +1,5 @@
-//! A node that is left of a cluster becomes the one node of a new cluster, in its own data
-//! directory: what Prometheus has recorded, unpacked programs and alerts that wait for delivery
+//! Turns a surviving node into the only node of a new cluster, in its own data
+//! directory. Prometheus's data, unpacked programs and alerts that wait for delivery
 //! stay where they are.
 //!
 //! The new cluster has an id of its own, so that nodes of the old one that wake up are refused.
@@ -30,12 +30,12 @@ use watchkeep_store::{self as store, StoredProgress, Tail};
 /// Where a new state is made; whatever is in it is thrown away.
 const SCRATCH: &str = "recovery.tmp";
 
-/// Looks at what the node in `data_dir` has kept, and makes a cluster of it where that is asked
-/// for. Blocking.
+/// Reports how far the log of the node in `data_dir` goes and, with `--from-this-node`, makes a new
+/// cluster from it. Blocking.
 ///
 /// # Errors
-/// In words for an operator; the data directory is then as it was.
-pub fn recover(data_dir: &Path, key_file: &Path, asked: &RecoverArgs) -> anyhow::Result<Recovery> {
+/// The message is for the operator. The data directory is unchanged.
+pub fn recover(data_dir: &Path, key_file: &Path, args: &RecoverArgs) -> anyhow::Result<Recovery> {
     let shown = data_dir.display();
     if !data_dir.join("node.json").exists() && !swap::is_under_way(data_dir)? {
         bail!("{shown} is not the data directory of a node");
@@ -56,7 +56,7 @@ pub fn recover(data_dir: &Path, key_file: &Path, asked: &RecoverArgs) -> anyhow:
         node.cluster_id()?.ok_or_else(|| anyhow!("the node in {shown} was in no cluster yet"))?;
     let scratch = data.join(SCRATCH);
     clear(&scratch)?;
-    let made = from_copy(&data, &node, &cluster_id, key_file, asked);
+    let made = from_copy(&data, &node, &cluster_id, key_file, args);
     clear(&scratch)?;
     made
 }
@@ -74,19 +74,19 @@ fn from_copy(
     node: &NodeDir,
     cluster_id: &str,
     key_file: &Path,
-    asked: &RecoverArgs,
+    args: &RecoverArgs,
 ) -> anyhow::Result<Recovery> {
     let copy = data.join(SCRATCH).join("old");
     fs::DirBuilder::new().recursive(true).mode(0o700).create(&copy)?;
-    let tail = if asked.drop_tail { Tail::Dropped } else { Tail::Kept };
+    let tail = if args.drop_tail { Tail::Dropped } else { Tail::Kept };
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
-    let kept = runtime.block_on(store::salvage(&data.path, &copy, node.node_id(), tail))?;
-    let StoredProgress { last: (term, index), .. } = kept;
-    let uncertain = kept.uncertain();
-    let made = match asked.from_this_node {
+    let progress = runtime.block_on(store::salvage(&data.path, &copy, node.node_id(), tail))?;
+    let StoredProgress { last: (term, index), .. } = progress;
+    let uncertain = progress.uncertain();
+    let made = match args.from_this_node {
         true => {
             let key = KeyFile::new(key_file).get(cluster_id)?;
-            Some(new_cluster(data, &kept, key_file, &key)?)
+            Some(new_cluster(data, &progress, key_file, &key)?)
         }
         false => None,
     };
@@ -95,12 +95,12 @@ fn from_copy(
 
 fn new_cluster(
     data: &DataDir,
-    kept: &StoredProgress,
+    progress: &StoredProgress,
     key_file: &Path,
     key: &DataKey,
 ) -> anyhow::Result<(RestoredCluster, PathBuf)> {
     let new = data.join(SCRATCH).join("new");
-    let (record, index) = restore::new_cluster(&kept.snapshot, &new, key_file, key, Verb::Recover)?;
+    let (record, index) = restore::new_cluster(&progress.snapshot, &new, key_file, key, Verb::Recover)?;
     let before = swap::begin(&data.path, &new, now_unix_ms())?;
     swap::finish(&data.path)?;
     let (cluster_id, name) = (record.cluster_id, record.cluster_name);

@@ -1,10 +1,10 @@
-//! What a node does that the cluster has taken out: everything but saying so has ended.
+//! A node that the cluster has removed stops everything except its public port, which explains why.
 
 use crate::node::Signals;
 use tokio::sync::watch;
 use watchkeep_task::Runner;
 
-/// What people are told.
+/// The explanation for users. `by` is the node that reported the removal.
 #[must_use]
 pub(crate) fn text(by: &str) -> String {
     format!(
@@ -17,16 +17,16 @@ pub(crate) fn text(by: &str) -> String {
 /// Keeps the public port open with the reason until somebody stops the node.
 ///
 /// # Errors
-/// None so far; for its callers' sake.
-pub(crate) async fn stay(
+/// Never; the type matches that of its callers.
+pub(crate) async fn wait_for_stop(
     reason: &str,
-    say: &watch::Sender<String>,
+    startup_status: &watch::Sender<String>,
     signals: &Signals,
     listeners: &Runner,
 ) -> anyhow::Result<()> {
     tracing::error!(reason, "not a member");
-    say.send_replace(reason.to_owned());
-    signals.asked.to_end.cancelled().await;
+    startup_status.send_replace(reason.to_owned());
+    signals.stop_signal.to_end.cancelled().await;
     signals.work.cancel();
     signals.public.cancel();
     listeners.stopped().await;

@@ -14,7 +14,7 @@ use watchkeep_render::{CertificatePaths, NodeFacts};
 use watchkeep_task::{RoundResult, Task};
 
 /// A certificate is due for thirty days before it ends.
-const EVERY: Duration = Duration::from_secs(3600);
+const CHECK_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// All that is needed to renew; components read their own certificate again by themselves.
 #[derive(Clone)]
@@ -27,14 +27,14 @@ pub(super) struct Renewal {
     pub(super) data_dir: PathBuf,
     pub(super) run_as: Option<RunAs>,
     pub(super) public: Arc<PublicListener>,
-    pub(super) shown: Arc<CertificateUsers>,
+    pub(super) users: Arc<CertificateUsers>,
 }
 
 impl Task for Renewal {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        if let Ok(Err(_closed)) = tokio::time::timeout(EVERY, self.current.changed()).await {
+        if let Ok(Err(_closed)) = tokio::time::timeout(CHECK_INTERVAL, self.current.changed()).await {
             std::future::pending::<()>().await;
         }
     }
@@ -59,9 +59,9 @@ impl Renewal {
     }
 
     fn renew(&self, Current { record, authority }: &Current) -> anyhow::Result<CertificatePaths> {
-        let Self { me, data_dir, run_as, public, shown, .. } = self;
+        let Self { me, data_dir, run_as, public, users, .. } = self;
         let dir = NodeDir::open(data_dir)?;
-        renew(&dir, authority, &record.cluster_id, listeners::addresses(me), shown)?;
+        renew(&dir, authority, &record.cluster_id, listeners::addresses(me), users)?;
         public.adopt(authority, data_dir, me).context("certificate of the public port")?;
         listeners::component_certificate(data_dir, authority, me, *run_as)
             .context("certificate of components")

@@ -35,7 +35,7 @@ use watchkeep_store::{
 /// Restores `file` into `data_dir`, which must be empty or missing. Blocking.
 ///
 /// # Errors
-/// In words for an operator; the data directory is then as it was.
+/// The message is for the operator. The data directory is unchanged.
 pub fn restore(
     file: &Path,
     data_dir: &Path,
@@ -49,15 +49,15 @@ pub fn restore(
         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
         Err(error) => return Err(error).with_context(|| format!("cannot use {shown}")),
     }
-    let beside = data_dir.with_extension("restoring");
-    if beside.exists() {
-        fs::remove_dir_all(&beside)
-            .with_context(|| format!("cannot remove what was left in {}", beside.display()))?;
+    let staging_dir = data_dir.with_extension("restoring");
+    if staging_dir.exists() {
+        fs::remove_dir_all(&staging_dir)
+            .with_context(|| format!("cannot remove what was left in {}", staging_dir.display()))?;
     }
-    let (record, index) = fill(file, &beside, key_file, passphrase).inspect_err(|_| {
-        let _ = fs::remove_dir_all(&beside);
+    let (record, index) = fill(file, &staging_dir, key_file, passphrase).inspect_err(|_| {
+        let _ = fs::remove_dir_all(&staging_dir);
     })?;
-    fs::rename(&beside, data_dir).with_context(|| format!("cannot move it to {shown}"))?;
+    fs::rename(&staging_dir, data_dir).with_context(|| format!("cannot move it to {shown}"))?;
     atomic_file::sync_dir(data_dir.parent().unwrap_or(Path::new("/")))?;
     Ok(RestoredCluster {
         cluster_id: record.cluster_id,
@@ -67,7 +67,7 @@ pub fn restore(
     })
 }
 
-/// The whole data directory, but at another place.
+/// Builds the complete data directory in `dir`.
 fn fill(
     file: &Path,
     dir: &Path,
@@ -88,7 +88,7 @@ fn fill(
 /// Returns its record, and the index from which it goes on. Blocking.
 ///
 /// # Errors
-/// In words for an operator; `dir` must be thrown away then.
+/// The message is for the operator. `dir` must then be discarded.
 pub(super) fn new_cluster(
     snapshot: &Path,
     dir: &Path,
@@ -99,8 +99,8 @@ pub(super) fn new_cluster(
     let node_dir = NodeDir::open(dir)?;
     let node = node_dir.node_id();
     let mut record = None;
-    let index = store::restore(dir, node, snapshot, |backed| {
-        let made = adapt(backed, node, data_key, why).map_err(|error| format!("{error:#}"))?;
+    let index = store::restore(dir, node, snapshot, |backup| {
+        let made = adapt(backup, node, data_key, why).map_err(|error| format!("{error:#}"))?;
         record = Some(made.0);
         Ok(made.1)
     })?;
@@ -109,8 +109,7 @@ pub(super) fn new_cluster(
     Ok((record, index))
 }
 
-/// As [`unseal`]; also where the mark that Notepad puts before a text was taken for a part of the
-/// passphrase when the backup was made.
+/// Like [`unseal`], but also opens a backup whose passphrase was read with Notepad's byte order mark.
 fn open(file: &Path, plain: &Path, passphrase: &Secret<String>) -> anyhow::Result<DataKey> {
     unseal(file, plain, passphrase).or_else(|error| {
         let marked = Secret::new(format!("\u{feff}{}", passphrase.expose()));
@@ -137,15 +136,15 @@ fn unseal(file: &Path, plain: &Path, passphrase: &Secret<String>) -> anyhow::Res
     Ok(key)
 }
 
-/// The record of the new cluster, and the rows that say what it is now.
+/// The record of the new cluster, and the changes that turn the old cluster's rows into its own.
 fn adapt(
-    backed: &BackupState<'_>,
+    backup: &BackupState<'_>,
     node: NodeId,
     data_key: &DataKey,
     why: Verb,
 ) -> anyhow::Result<(Record, Vec<Change>)> {
-    let old = &backed.state.meta;
-    let stored = keys::from_rows(|key| Ok(backed.row(Space::Cluster, key.as_bytes())));
+    let old = &backup.state.meta;
+    let stored = keys::from_rows(|key| Ok(backup.row(Space::Cluster, key.as_bytes())));
     let stored = stored.context("the backup has no keys")?.restored(UnixMs(now_unix_ms()));
     let authority = stored.open(&old.cluster_id, data_key)?;
     let member = placeholder(node);
@@ -163,14 +162,14 @@ fn adapt(
         row("meta", serde_json::to_vec(&meta)?),
         row("restored", UnixMs(now_unix_ms()).to_string().into_bytes()),
         rows::put_member(&member)?,
-        (&note(why, old, backed.state.index)).into(),
+        (&audit_note(why, old, backup.state.index)).into(),
     ];
     changes.extend(keys::put(&Keys { ca_key_sealed: record.ca_key_sealed.clone(), ..stored })?);
     Ok((record, changes))
 }
 
-/// What the audit of the new cluster says of where it comes from.
-fn note(verb: Verb, old: &ClusterMeta, index: u64) -> Note {
+/// The audit entry that records where the new cluster came from.
+fn audit_note(verb: Verb, old: &ClusterMeta, index: u64) -> Note {
     let uid = rustix::process::getuid().as_raw();
     let by = Note::done(UnixMs(now_unix_ms()), format!("local/{uid}"), verb);
     let why = format!("made from cluster {} as of index {index}", old.name);
@@ -178,7 +177,7 @@ fn note(verb: Verb, old: &ClusterMeta, index: u64) -> Note {
         .about(format!("cluster/{}", old.cluster_id))
 }
 
-/// Where the node will be is known once it starts; it says so then.
+/// The node's address is not known yet; it updates its member row when it starts.
 fn placeholder(id: NodeId) -> Member {
     let nowhere = std::net::Ipv4Addr::LOCALHOST.into();
     Member {

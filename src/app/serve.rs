@@ -1,6 +1,5 @@
-//! A formed node: listeners, reconciler, notifier, and what it says of itself, until the shutdown
-//! signal or the failure of its storage. `node` starts it; the parts of its life are the files of this
-//! folder.
+//! A formed node: runs its listeners, reconciler, notifier and status until the shutdown signal or a
+//! storage failure. `node` starts it; each file of this folder covers one phase or port.
 
 mod ending;
 mod endpoints;
@@ -69,13 +68,13 @@ use watchkeep_web::{AppState, deps::Deps};
 pub(super) struct Node {
     options: NodeOptions,
     data: DataDir,
-    front: AppState,
-    say: watch::Sender<String>,
+    state: AppState,
+    startup_status: watch::Sender<String>,
     signals: Signals,
     /// Ends all work; the same as in `signals`.
     shutdown: Shutdown,
     runner: Runner,
-    /// Apart from the others, since the reconciler has to end before the programs do.
+    /// Separate, since the reconciler has to stop before the programs do.
     reconciler_runner: Runner,
     public_side: PublicSide,
     /// The hosts, with what each has to run.
@@ -100,15 +99,14 @@ pub(super) struct Node {
     reports: Reports,
     caught_up: CaughtUp,
     notes: Notes,
-    /// Programs that are here for hosts.
-    shelf: watch::Sender<Vec<Item>>,
-    /// Its certificate is swapped through it.
+    /// The programs that hosts can download from this node.
+    host_programs: watch::Sender<Vec<Item>>,
     public: Arc<PublicListener>,
-    /// Whose bundles this node takes, besides those that the cluster trusts.
+    /// The keys that this node trusts in addition to the cluster's.
     trust: Trust,
-    /// Somebody has brought a bundle.
-    brought: Arc<Wake>,
-    /// Its own binaries.
+    /// Notified when a bundle was uploaded or a download has ended.
+    bundle_arrived: Arc<Wake>,
+    /// This node's Watchkeep binaries, for upgrades.
     binaries: Files,
     /// Other clusters that this one is the centre of.
     regions: Arc<Regions>,
@@ -122,7 +120,7 @@ impl Node {
         options: NodeOptions,
         data: DataDir,
         (public, public_side): (PublicListener, PublicSide),
-        (front, say): (AppState, watch::Sender<String>),
+        (state, startup_status): (AppState, watch::Sender<String>),
         started: OpenNode,
         signals: Signals,
     ) -> anyhow::Result<(Self, Unpacking)> {
@@ -131,7 +129,7 @@ impl Node {
         let (trust, binaries) =
             (components::trust(&options.bundle)?, Files::new(&data.path, me.id));
         let transport: Arc<dyn Transport> = Arc::new(client.clone());
-        let supervisor = Arc::new(leftovers::hold(&data, me.id).await?);
+        let supervisor = Arc::new(leftovers::adopt(&data, me.id).await?);
         for protection in supervisor.protections() {
             tracing::info!(protection, "protection of supervised programs");
         }
@@ -149,8 +147,8 @@ impl Node {
         if options.components.off.contains(ALERTMANAGER.build) {
             notify.use_external_alertmanager();
         }
-        let passing = Allowlists { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
-        let forwarder = Forwarder::new(passing);
+        let allowlists = Allowlists { for_all: known::is_open, for_nodes: known::is_open_to_nodes };
+        let forwarder = Forwarder::new(allowlists);
         let login = Login::ensure(&data.path)?;
         forwarder.set_targets(component_targets(&me, "", &login));
         let regions = Regions::new(store.clone(), notify.secrets.source(), notifier::lookup());
@@ -160,8 +158,8 @@ impl Node {
         let node = Self {
             options,
             data,
-            front,
-            say,
+            state,
+            startup_status,
             signals,
             shutdown,
             runner,
@@ -185,10 +183,10 @@ impl Node {
             reports: Reports::default(),
             caught_up,
             notes,
-            shelf: watch::Sender::default(),
+            host_programs: watch::Sender::default(),
             public: Arc::new(public),
             trust,
-            brought: Arc::default(),
+            bundle_arrived: Arc::default(),
             binaries,
             regions: Arc::new(regions),
             blocks,
@@ -197,11 +195,11 @@ impl Node {
         Ok((node, unpacking))
     }
 
-    /// Serves until the end, then stops in order. `lasting` are the ports that an upgrade leaves open.
+    /// Serves until the end, then stops in order. `persistent_listeners` stay open across an upgrade.
     pub(super) async fn serve(
         self,
         (scrape, local): (TcpListener, TcpListener),
-        lasting: PersistentListeners,
+        persistent_listeners: PersistentListeners,
         peer: &PeerServer,
         unpacking: Unpacking,
     ) -> anyhow::Result<()> {
@@ -209,12 +207,12 @@ impl Node {
         match self.formed.record.founders() {
             Some(founders) => self.store.initialize(founders).await?,
             None => {
-                if let Some(end) = self.until_let_in().await {
+                if let Some(end) = self.wait_until_admitted().await {
                     return self.end_early(end).await;
                 }
             }
         }
-        self.say.send_replace("formed".into());
+        self.startup_status.send_replace("formed".into());
         self.start_host_roster();
         self.serve_hosts(peer)?;
         let (local_routes, facts) = self.local_port()?;
@@ -235,11 +233,11 @@ impl Node {
         self.start_monitoring_tasks(&deps, reconciling.checkers.clone());
         self.start_record_tasks(deps.clone());
         let admission = deps.admission.clone();
-        self.front.open(deps);
+        self.state.open(deps);
 
-        let settled = self.settle_in(&admission, reconciling.facts.clone(), lasting);
+        let startup = self.finish_startup(&admission, reconciling.facts.clone(), persistent_listeners);
         let end = tokio::select! {
-            settled = settled => settled.map(|()| None)?,
+            startup = startup => startup.map(|()| None)?,
             end = self.end() => Some(end),
         };
         let end = match end {
@@ -275,7 +273,7 @@ impl Node {
         Timeouts::from(self.options.profile)
     }
 
-    fn renewal(&self, shown: CertificateUsers) -> Renewal {
+    fn renewal(&self, users: CertificateUsers) -> Renewal {
         Renewal {
             current: self.current.subscribe(),
             shown_step: self.shown_step.clone(),
@@ -284,7 +282,7 @@ impl Node {
             data_dir: self.data.path.clone(),
             run_as: machine::component_user(&self.data.path),
             public: Arc::clone(&self.public),
-            shown: Arc::new(shown),
+            users: Arc::new(users),
         }
     }
 

@@ -1,9 +1,9 @@
-//! One bundle for the whole cluster: a node announces what it has, and fetches from the others
-//! what it lacks, or from upstream where it may. What a node believes is decided by the trusted
-//! keys, its own and the cluster's, not by who offers it.
+//! Shares programs across the cluster: a node announces what it has, and fetches what it lacks from
+//! other nodes, or from upstream if that is allowed. It accepts a program by its signature, checked
+//! against its own and the cluster's trusted keys, whichever node offers it.
 //!
-//! A key that is no longer trusted counts for what is taken from then on; programs that run under
-//! it go on until the node starts again.
+//! Removing a trusted key affects later imports only; programs signed with it keep running until
+//! the node restarts.
 
 mod announcing;
 
@@ -31,38 +31,35 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// Looks again for what could not be had.
-const LOOK_AGAIN: Duration = Duration::from_secs(30);
-/// The same while a download may become due.
-const WHILE_MISSING: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(30);
+/// Replaces the retry interval while a download may become due.
+const DOWNLOAD_POLL_INTERVAL: Duration = Duration::from_secs(2);
 const DEADLINE: Duration = Duration::from_secs(10);
 /// Far more than there ever are: a row that is not read would be written again and again.
-const ROWS: usize = 100_000;
+const MAX_ROWS: usize = 100_000;
 
 /// Shares components until shutdown.
 pub struct Share {
-    /// This node.
     pub me: NodeId,
-    /// Where announcements are.
+    /// Holds the announcements.
     pub store: Store,
-    /// The way to the others.
     pub client: PeerClient,
-    /// What is here.
+    /// The programs on this node.
     pub library: Library,
-    /// Where more of it may turn up on this machine.
+    /// Where bundles are searched for on this machine.
     pub sources: Sources,
-    /// What is wrong with bundles.
+    /// Receives faults about bundles.
     pub notes: Notes,
-    /// Told what there is for hosts.
-    pub shelf: watch::Sender<Vec<Item>>,
-    /// The last resort.
+    /// Publishes the programs that hosts can download.
+    pub host_programs: watch::Sender<Vec<Item>>,
+    /// Downloads what no node has.
     pub upstream: Upstream,
-    /// Told when there is more.
+    /// Updated when the available builds change.
     pub facts: watch::Sender<Option<Arc<NodeFacts>>>,
-    /// For files on their way.
+    /// Folder for transfers in progress.
     pub incoming: PathBuf,
-    /// Told when somebody has brought a bundle.
-    pub brought: Arc<Notify>,
+    /// Notified when a bundle was uploaded or a download has ended.
+    pub bundle_arrived: Arc<Notify>,
 }
 
 impl Task for Share {
@@ -71,18 +68,18 @@ impl Task for Share {
 
     async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
         let Some(events) = events else { return };
-        let pause = if self.upstream.is_busy() { WHILE_MISSING } else { LOOK_AGAIN };
-        let concerned = async {
+        let pause = if self.upstream.is_busy() { DOWNLOAD_POLL_INTERVAL } else { RETRY_INTERVAL };
+        let relevant_event = async {
             while let Some(event) = events.recv().await {
-                if concerns_us(&event) {
+                if is_relevant(&event) {
                     return;
                 }
             }
             std::future::pending().await
         };
         tokio::select! {
-        () = concerned => {}
-        () = self.brought.notified() => {}
+        () = relevant_event => {}
+        () = self.bundle_arrived.notified() => {}
         () = tokio::time::sleep(pause) => {}
         }
     }
@@ -96,10 +93,10 @@ impl Task for Share {
 
 impl Share {
     async fn exchange(&mut self) -> anyhow::Result<()> {
-        self.look_here().await?;
+        self.scan_local_bundles().await?;
         let announced = self.announced()?;
         self.announce(&announced).await?;
-        let (library, rows) = (self.library.clone(), announcing::once_each(announced.clone()));
+        let (library, rows) = (self.library.clone(), announcing::one_per_blob(announced.clone()));
         for row in tokio::task::spawn_blocking(move || library.missing(&rows)).await?? {
             self.fetch(row).await?;
         }
@@ -108,30 +105,29 @@ impl Share {
     }
 
     fn announced(&self) -> anyhow::Result<Vec<Accepted>> {
-        let rows = self.store.rows(announcing::SPACE, b"", ROWS)?.into_iter();
+        let rows = self.store.rows(announcing::SPACE, b"", MAX_ROWS)?.into_iter();
         Ok(rows.filter_map(|(_, _, row)| serde_json::from_slice(&row).ok()).collect())
     }
 
-    /// Looks at the bundles on this machine under the keys that count now, and at the versions that
-    /// are not to run.
-    async fn look_here(&mut self) -> anyhow::Result<()> {
+    /// Applies the current trusted keys and excluded versions, and imports the bundles on this machine.
+    async fn scan_local_bundles(&mut self) -> anyhow::Result<()> {
         let keys = sources::cluster_keys(&self.store.state());
         let left = versions::left(&self.store)?;
         self.library = self.library.with_trust(self.sources.trust(&keys)).without(left);
         let (library, notes) = (self.library.clone(), self.notes.clone());
         let mut sources = self.sources.clone();
-        let look = move || {
-            let more = sources.look(&library, &keys, &notes);
-            (sources, more)
+        let scan = move || {
+            let changed = sources.scan(&library, &keys, &notes);
+            (sources, changed)
         };
-        let (sources, more) = tokio::task::spawn_blocking(look).await?;
+        let (sources, changed) = tokio::task::spawn_blocking(scan).await?;
         self.sources = sources;
-        more?;
+        changed?;
         Ok(())
     }
 
-    /// Gives the reconciler what the library can offer now besides what it has; also what
-    /// `watchkeep bundle import` brought beside us.
+    /// Unpacks the library's builds and publishes them to the reconciler and to hosts. This includes
+    /// what `watchkeep bundle import` has added from another process.
     async fn unpack(&self) -> anyhow::Result<()> {
         let library = self.library.clone();
         let unpack = move || {
@@ -140,20 +136,20 @@ impl Share {
             Ok::<_, BundleError>((library.offered()?, builds, obstacles))
         };
         let (programs, builds, obstacles) = tokio::task::spawn_blocking(unpack).await??;
-        self.shelf.send_if_modified(|known| {
-            let more = *known != programs;
+        self.host_programs.send_if_modified(|known| {
+            let changed = *known != programs;
             *known = programs;
-            more
+            changed
         });
         self.facts.send_if_modified(|facts| {
             let Some(known) = facts.as_deref() else { return false };
             let mut now = NodeFacts { obstacles, ..known.clone() };
             now.take(builds);
-            let more = now != *known;
-            if more {
+            let changed = now != *known;
+            if changed {
                 *facts = Some(Arc::new(now));
             }
-            more
+            changed
         });
         Ok(())
     }
@@ -164,18 +160,18 @@ impl Share {
         let here = tokio::task::spawn_blocking(move || library.items()).await??;
         let put = |(key, row): (Bytes, Vec<u8>)| Change::PutRow(announcing::SPACE, key, row.into());
         let mut changes: Vec<Change> =
-            announcing::unsaid(&here, announced)?.into_iter().map(put).collect();
+            announcing::unannounced(&here, announced)?.into_iter().map(put).collect();
         if changes.is_empty() {
             return Ok(());
         }
-        changes.push((&added(self.me, &here, announced)).into());
+        changes.push((&audit_note(self.me, &here, announced)).into());
         let actor = format!("node/{}", self.me);
         let command = Command::new(actor, "components found in a bundle", Vec::new(), changes)?;
         self.store.write(command, DEADLINE).await?;
         Ok(())
     }
 
-    /// Asks one member after the other. `false`: nobody has it now.
+    /// Tries one member after the other. Returns `false` if none has the program.
     async fn fetch(&self, row: Accepted) -> anyhow::Result<bool> {
         let others: Vec<NodeId> =
             self.store.state().members.keys().copied().filter(|node| *node != self.me).collect();
@@ -200,8 +196,8 @@ impl Share {
     }
 }
 
-/// What the audit says of components that became available.
-fn added(me: NodeId, here: &[Accepted], announced: &[Accepted]) -> Note {
+/// The audit entry for components that became available.
+fn audit_note(me: NodeId, here: &[Accepted], announced: &[Accepted]) -> Note {
     let new = here.iter().filter(|row| !announced.contains(row));
     let names: Vec<String> =
         new.map(|row| format!("{} {}", row.item.name, row.item.version)).collect();
@@ -211,7 +207,7 @@ fn added(me: NodeId, here: &[Accepted], announced: &[Accepted]) -> Note {
 }
 
 /// Rows of bundles, the settings, or an exporter whose program may have to be downloaded.
-fn concerns_us(event: &Event) -> bool {
+fn is_relevant(event: &Event) -> bool {
     match event {
         Event::Changed { rows, keys, .. } => {
             rows.iter().any(|(space, _)| *space == announcing::SPACE)

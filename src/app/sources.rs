@@ -13,18 +13,18 @@ use watchkeep_model::{Kind, cluster::DeclaredState, spec::Settings};
 /// The code of a bundle that is not taken.
 const REFUSED: &str = "WK-3020";
 
-/// The places, and what was there when we last looked.
+/// Where bundles are searched for, and what the last scan found.
 #[derive(Debug, Clone)]
 pub struct Sources {
     places: lookup::Locations,
     /// Keys of flags and conf file, and the release keys.
     own: Trust,
-    seen: Option<ObservedFile>,
+    last_scan: Option<ScanInputs>,
 }
 
-/// Something other than this is worth another look.
+/// The inputs of a scan. It is repeated only when they change.
 #[derive(Debug, Clone, PartialEq)]
-struct ObservedFile {
+struct ScanInputs {
     keys: Vec<PublicKey>,
     files: Vec<(PathBuf, u64, SystemTime)>,
 }
@@ -33,7 +33,7 @@ impl Sources {
     /// The places of a node with this data directory and conf.
     ///
     /// # Errors
-    /// A key that is none.
+    /// A key cannot be parsed.
     pub fn new(data_dir: &Path, conf: &BundleConf) -> Result<Self, ComponentsError> {
         let beside_binary =
             std::env::current_exe().ok().and_then(|exe| exe.parent().map(Path::to_owned));
@@ -42,10 +42,10 @@ impl Sources {
             named: conf.file.clone().into_iter().collect(),
             folders: beside_binary.into_iter().chain([data_dir.to_owned()]).collect(),
         };
-        Ok(Self { places, own: super::components::trust(conf)?, seen: None })
+        Ok(Self { places, own: super::components::trust(conf)?, last_scan: None })
     }
 
-    /// Whom this node believes when the cluster believes `cluster` besides.
+    /// This node's trusted keys together with those of the `cluster`.
     #[must_use]
     pub fn trust(&self, cluster: &[PublicKey]) -> Trust {
         let mut trust = self.own.clone();
@@ -53,20 +53,20 @@ impl Sources {
         trust
     }
 
-    /// Imports what is there, unless nothing changed since the last look. Says whether there is
-    /// more than before. A bundle signed by a key that is not trusted is noted and waits for
-    /// that; so it is no error even where it was named. Blocking.
+    /// Imports the bundles, unless nothing has changed since the last scan. Returns whether anything
+    /// was added. A bundle with an untrusted signature is reported as a fault and imported once its key
+    /// is trusted; that is no error, even for `--bundle`. Blocking.
     ///
     /// # Errors
     /// Those of a bundle that was named, or is inside the binary, and is not usable at all.
-    pub fn look(
+    pub fn scan(
         &mut self,
         library: &Library,
         cluster: &[PublicKey],
         notes: &Notes,
     ) -> Result<bool, BundleError> {
-        let now = ObservedFile { keys: cluster.to_vec(), files: lookup::files(&self.places) };
-        if self.seen.as_ref() == Some(&now) {
+        let now = ScanInputs { keys: cluster.to_vec(), files: lookup::files(&self.places) };
+        if self.last_scan.as_ref() == Some(&now) {
             return Ok(false);
         }
         let found = lookup::import_all(library, &self.places, &self.trust(cluster))?;
@@ -81,8 +81,8 @@ impl Sources {
                 refused.push(object);
             }
         }
-        notes.keep("bundle/", &refused);
-        self.seen = Some(now);
+        notes.clear_except("bundle/", &refused);
+        self.last_scan = Some(now);
         Ok(found.iter().any(|f| f.outcome.as_ref().is_ok_and(|report| !report.added.is_empty())))
     }
 }
@@ -93,6 +93,6 @@ pub fn cluster_keys(state: &DeclaredState) -> Vec<PublicKey> {
     let settings = state.get(Kind::Settings, "default");
     let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
     let keys = settings.map(|settings| settings.bundles.trusted_keys).unwrap_or_default();
-    // Checked when it was written; what a newer version wrote otherwise is not believed.
+    // Admission has checked them. A key in the format of a newer version is ignored.
     keys.iter().filter_map(|text| text.parse().ok()).collect()
 }

@@ -1,4 +1,4 @@
-//! What this node says of itself.
+//! Builds this node's status.
 
 use super::notes::Notes;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -22,7 +22,7 @@ use watchkeep_task::TaskHealth;
 /// How long lost input is shown after the last time.
 const LOST_SHOWN_MS: u64 = 60 * 60 * 1000;
 
-/// Collects it from where it is known. Cheap to clone.
+/// The parts of the node that its status is collected from. Cheap to clone.
 #[derive(Clone)]
 pub struct StatusSource {
     pub(crate) node: NodeId,
@@ -85,7 +85,7 @@ impl StatusSource {
             })
             .collect();
         let mut faults: Vec<Fault> = reports.values().flat_map(|r| r.faults.clone()).collect();
-        faults.extend(processes.values().filter_map(down));
+        faults.extend(processes.values().filter_map(process_fault));
         faults.extend(self.notes.all());
         faults.extend(self.tasks.faults(self.has_quorum()));
         let lost = self.notify.lost_inputs();
@@ -129,29 +129,29 @@ impl StatusSource {
 
 /// Members that have been unreachable for longer than a restart takes.
 fn unreached(client: &PeerClient) -> Vec<UnreachableMember> {
-    const FOR: Duration = Duration::from_secs(10);
-    let lasting = client.unreached().into_iter().filter(|it| it.since.elapsed() >= FOR);
-    let tell = |it: UnreachablePeer| UnreachableMember {
+    const MIN_DURATION: Duration = Duration::from_secs(10);
+    let lasting = client.unreached().into_iter().filter(|it| it.since.elapsed() >= MIN_DURATION);
+    let to_member = |it: UnreachablePeer| UnreachableMember {
         node: it.node,
         address: it.address.to_string(),
         since: UnixMs(now_unix_ms().saturating_sub(millis(it.since.elapsed()))),
         reason: it.reason,
     };
-    lasting.map(tell).collect()
+    lasting.map(to_member).collect()
 }
 
 fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// What the component is called whose process this is.
+/// The name of the component that this process belongs to.
 fn component(process: &ProcessStatus) -> String {
     process.name.replace('-', "_")
 }
 
-/// A component that ends by itself again and again, or does not answer. Between two ends it may look well
-/// for a moment: the fault stays until it has been well for a while.
-fn down(process: &ProcessStatus) -> Option<Fault> {
+/// The fault of a component that keeps crashing or does not respond. It may look healthy between two
+/// crashes, so the fault stays until it has been healthy for a while.
+fn process_fault(process: &ProcessStatus) -> Option<Fault> {
     let name = component(process);
     let reason = process.error.as_deref().unwrap_or("its log says more");
     let message = match (process.state, &process.failing) {
@@ -160,15 +160,15 @@ fn down(process: &ProcessStatus) -> Option<Fault> {
         }
         (ProcessState::Unhealthy, _) => format!("{name} does not answer: {reason}"),
         (ProcessState::Starting, Some(failing)) => {
-            format!("{name} is being started again: {}", ended(failing))
+            format!("{name} is being started again: {}", failure_text(failing))
         }
         // It was not ready in time, or somebody stops it.
         (ProcessState::Stopping, Some(failing)) => {
-            format!("{name} is being stopped: {}", ended(failing))
+            format!("{name} is being stopped: {}", failure_text(failing))
         }
-        // Whoever ends once has had an accident.
+        // A single crash is not a fault once the process runs again.
         (ProcessState::Ready, Some(failing)) if failing.times > 1 => {
-            format!("{name} runs again, but not for long yet: {}", ended(failing))
+            format!("{name} runs again, but not for long yet: {}", failure_text(failing))
         }
         _ => return None,
     };
@@ -180,7 +180,7 @@ fn down(process: &ProcessStatus) -> Option<Fault> {
     })
 }
 
-fn ended(Failing { times, why, .. }: &Failing) -> String {
+fn failure_text(Failing { times, why, .. }: &Failing) -> String {
     match times {
         1 => why.clone(),
         n => format!("failed {n} times in a row, the last time: {why}"),
@@ -210,7 +210,7 @@ mod tests {
     fn fault(state: ProcessState, times: u32) -> Option<Fault> {
         let why = "exited with code 1".to_owned();
         let failing = (times > 0).then(|| Failing { times, since: UnixMs(5), why: why.clone() });
-        down(&ProcessStatus {
+        process_fault(&ProcessStatus {
             name: "thanos-store".into(),
             state,
             pid: None,
@@ -223,9 +223,9 @@ mod tests {
     }
 
     #[test]
-    fn one_that_keeps_ending_stays_a_fault_while_it_is_tried_again() {
+    fn a_crashing_component_stays_a_fault_while_it_is_restarted() {
         use ProcessState::{BackOff, Ready, Starting, Stopped, Stopping, Unhealthy};
-        for (state, said) in [
+        for (state, expected) in [
             (BackOff, "after a pause"),
             (Starting, "is being started"),
             (Stopping, "is being stopped"),
@@ -233,7 +233,7 @@ mod tests {
         ] {
             let fault = fault(state, 3).unwrap();
             assert_eq!((&*fault.object, fault.since), ("component/thanos_store", UnixMs(5)));
-            assert!(fault.message.contains(said), "{}", fault.message);
+            assert!(fault.message.contains(expected), "{}", fault.message);
             assert!(fault.message.contains("exited with code 1"), "{}", fault.message);
         }
         assert!(fault(Starting, 1).is_some(), "it does not run yet");

@@ -1,13 +1,13 @@
-//! What a node was asked for from outside, by signals.
+//! Requests to stop or restart a node, from signals or from an upgrade.
 //!
 //! | signal | the node | its programs |
 //! | --- | --- | --- |
 //! | SIGTERM, SIGINT | ends | end with it, in order |
 //! | SIGUSR2 | ends | go on; the next start adopts them |
 //!
-//! The service unit sends the last one for a restart (`RestartKillSignal=`). An upgrade asks for the same,
-//! and for another program that the process goes on as. Invariant: whoever asks for all to end gets that,
-//! also after something else was asked for.
+//! The service unit sends SIGUSR2 for a restart (`RestartKillSignal=`). An upgrade is a restart that also names
+//! the binary to execute next. Invariant: a request to stop the programs wins over any other request, earlier
+//! or later.
 
 use std::{
     path::PathBuf,
@@ -20,7 +20,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
-/// Told once, read by whoever ends the node. Cheap to clone.
+/// Records whether and how the node is to stop. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct StopSignal {
     /// Cancelled when the node is to end.
@@ -29,18 +29,17 @@ pub struct StopSignal {
     successor: Arc<OnceLock<Successor>>,
 }
 
-/// As what the process goes on.
+/// The binary that the process executes after an upgrade.
 #[derive(Debug, Clone)]
 pub struct Successor {
-    /// The program.
     pub program: PathBuf,
-    /// What it finds open.
+    /// The listeners that it inherits.
     pub ports: PersistentListeners,
 }
 
 impl StopSignal {
-    /// Whether the programs are to end with the node. Until somebody asks for that they are not: a
-    /// node that ends for a reason of its own comes back.
+    /// Whether the programs stop with the node. They do only on request, since a node that fails is
+    /// restarted.
     #[must_use]
     pub fn programs_end(&self) -> bool {
         self.programs_end.load(Ordering::SeqCst)
@@ -64,13 +63,13 @@ impl StopSignal {
         self.to_end.cancel();
     }
 
-    /// As what the process goes on once the node has ended.
+    /// The binary to execute once the node has stopped, if any.
     #[must_use]
     pub fn successor(&self) -> Option<Successor> {
         self.successor.get().filter(|_| !self.programs_end()).cloned()
     }
 
-    /// Turns signals into what they ask for. A second one to stop ends the process at once.
+    /// Handles signals. A second request to stop exits the process at once.
     pub(super) async fn listen(self) {
         let Ok(mut signals) = Signals::new() else { return };
         while !self.programs_end() {
@@ -118,25 +117,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn programs_end_only_when_somebody_says_so_and_then_for_good() {
-        let asked = StopSignal::default();
-        assert!(!asked.programs_end());
-        asked.restart();
-        assert!(asked.to_end.is_cancelled() && !asked.programs_end());
-        asked.stop();
-        asked.restart();
-        assert!(asked.programs_end());
+    fn programs_stop_only_on_request_and_a_restart_does_not_undo_it() {
+        let stop_signal = StopSignal::default();
+        assert!(!stop_signal.programs_end());
+        stop_signal.restart();
+        assert!(stop_signal.to_end.is_cancelled() && !stop_signal.programs_end());
+        stop_signal.stop();
+        stop_signal.restart();
+        assert!(stop_signal.programs_end());
     }
 
     #[test]
     fn the_process_goes_on_as_another_program_unless_all_is_to_end() {
-        let asked = StopSignal::default();
-        let program = |asked: &StopSignal| asked.successor().map(|next| next.program);
-        assert_eq!(program(&asked), None);
-        asked.exec_into("/new".into(), PersistentListeners::default());
-        assert!(asked.to_end.is_cancelled() && !asked.programs_end());
-        assert_eq!(program(&asked), Some("/new".into()));
-        asked.stop();
-        assert_eq!(program(&asked), None);
+        let stop_signal = StopSignal::default();
+        let program = |stop_signal: &StopSignal| stop_signal.successor().map(|next| next.program);
+        assert_eq!(program(&stop_signal), None);
+        stop_signal.exec_into("/new".into(), PersistentListeners::default());
+        assert!(stop_signal.to_end.is_cancelled() && !stop_signal.programs_end());
+        assert_eq!(program(&stop_signal), Some("/new".into()));
+        stop_signal.stop();
+        assert_eq!(program(&stop_signal), None);
     }
 }

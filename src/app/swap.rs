@@ -1,7 +1,7 @@
-//! Puts another state in the place of a node's own, whole or not at all.
+//! Replaces a node's state files atomically.
 //!
 //! ```text
-//! begin:  NEW           → recovery-T.next     the step that counts
+//! begin:  NEW           → recovery-T.next     the commit point
 //! finish: own files     → before-recovery-T
 //!         recovery-T.next → recovery-T.ready
 //!         its files     → data directory
@@ -16,19 +16,19 @@ use std::{
 };
 use watchkeep_base::atomic_file::sync_dir;
 
-/// What makes a node this node of this cluster.
-const OWN: [&str; 5] = ["node.json", "formation.json", "raft-log.redb", "state.redb", "snapshots"];
+/// The files that hold a node's identity and its cluster's state.
+const STATE_FILES: [&str; 5] = ["node.json", "formation.json", "raft-log.redb", "state.redb", "snapshots"];
 const PREFIX: &str = "recovery-";
 /// The new files are complete, the old ones still there.
 const NEXT: &str = ".next";
 /// The old files are out of the way.
 const READY: &str = ".ready";
 
-/// Decides for the files in `new`, which must be complete and on the same file system. Returns
+/// Commits to the files in `new`, which must be complete and on the same file system. Returns
 /// where the old ones will be.
 ///
 /// # Errors
-/// Nothing is decided then.
+/// Nothing is committed then.
 pub(super) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<PathBuf> {
     sync_dir(new)?;
     let next = data_dir.join(format!("{PREFIX}{number}{NEXT}"));
@@ -37,7 +37,7 @@ pub(super) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<
     Ok(before(data_dir, &number.to_string()))
 }
 
-/// Whether somebody has decided, and did not get to the end.
+/// Whether a swap has begun and is not finished.
 ///
 /// # Errors
 /// The directory cannot be read.
@@ -45,7 +45,7 @@ pub(super) fn is_under_way(data_dir: &Path) -> io::Result<bool> {
     Ok(find(data_dir, NEXT)?.is_some() || find(data_dir, READY)?.is_some())
 }
 
-/// Does what [`begin`] has decided, if anything. Returns where the old files are.
+/// Completes a swap that [`begin`] has committed, if any. Returns where the old files are.
 ///
 /// # Errors
 /// Repeat it once the cause is gone.
@@ -59,14 +59,14 @@ fn steps(data_dir: &Path) -> io::Result<Option<PathBuf>> {
     if let Some(number) = find(data_dir, NEXT)? {
         let before = before(data_dir, &number);
         fs::create_dir_all(&before)?;
-        move_own(data_dir, &before)?;
+        move_state_files(data_dir, &before)?;
         let ready = data_dir.join(format!("{PREFIX}{number}{READY}"));
         fs::rename(data_dir.join(format!("{PREFIX}{number}{NEXT}")), ready)?;
         sync_dir(data_dir)?;
     }
     if let Some(number) = find(data_dir, READY)? {
         let ready = data_dir.join(format!("{PREFIX}{number}{READY}"));
-        move_own(&ready, data_dir)?;
+        move_state_files(&ready, data_dir)?;
         fs::remove_dir_all(&ready)?;
         sync_dir(data_dir)?;
         found = Some(before(data_dir, &number));
@@ -74,8 +74,8 @@ fn steps(data_dir: &Path) -> io::Result<Option<PathBuf>> {
     Ok(found)
 }
 
-fn move_own(from: &Path, to: &Path) -> io::Result<()> {
-    for name in OWN {
+fn move_state_files(from: &Path, to: &Path) -> io::Result<()> {
+    for name in STATE_FILES {
         match fs::rename(from.join(name), to.join(name)) {
             // Moved before a crash, or never there.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
@@ -134,7 +134,7 @@ mod tests {
         (dir, before)
     }
 
-    fn is_swapped(dir: &Path, before: &Path) {
+    fn assert_swapped(dir: &Path, before: &Path) {
         assert_eq!(texts(dir), ["new", "", "new", "new"]);
         assert_eq!(texts(before), ["old", "old", "old", "old"]);
         assert_eq!(fs::read_to_string(dir.join("spool.redb")).unwrap(), "stays");
@@ -145,7 +145,7 @@ mod tests {
     fn the_new_files_take_the_place_of_the_old_ones_which_are_kept() {
         let (dir, before) = decided();
         assert_eq!(finish(dir.path()).unwrap().as_ref(), Some(&before));
-        is_swapped(dir.path(), &before);
+        assert_swapped(dir.path(), &before);
         assert_eq!(finish(dir.path()).unwrap(), None);
     }
 
@@ -154,26 +154,26 @@ mod tests {
         // Every prefix of the renames, done by hand.
         let away = |dir: &Path, before: &Path, n: usize| {
             fs::create_dir_all(before).unwrap();
-            for name in &OWN[..n] {
+            for name in &STATE_FILES[..n] {
                 let _ = fs::rename(dir.join(name), before.join(name));
             }
         };
-        for n in 0..=OWN.len() {
+        for n in 0..=STATE_FILES.len() {
             let (dir, before) = decided();
             away(dir.path(), &before, n);
             finish(dir.path()).unwrap();
-            is_swapped(dir.path(), &before);
+            assert_swapped(dir.path(), &before);
         }
-        for n in 0..=OWN.len() {
+        for n in 0..=STATE_FILES.len() {
             let (dir, before) = decided();
-            away(dir.path(), &before, OWN.len());
+            away(dir.path(), &before, STATE_FILES.len());
             let ready = dir.path().join("recovery-7.ready");
             fs::rename(dir.path().join("recovery-7.next"), &ready).unwrap();
-            for name in &OWN[..n] {
+            for name in &STATE_FILES[..n] {
                 let _ = fs::rename(ready.join(name), dir.path().join(name));
             }
             finish(dir.path()).unwrap();
-            is_swapped(dir.path(), &before);
+            assert_swapped(dir.path(), &before);
         }
     }
 }

@@ -1,8 +1,8 @@
-//! Downloads from the projects' own sites what the cluster needs and no node has: the last place that is looked at.
+//! Downloads programs that the cluster needs and no node has from their projects' own sites.
 //!
-//! Each program is a task of its own, so one that fails holds up no other. The leader downloads at once, and the other
-//! nodes fetch from it. They download themselves only what has been missing for a while with nobody at it, as when the
-//! leader has no route out or another architecture.
+//! Each download is a separate task, so a failure does not delay the others. The leader downloads at once, and the other
+//! nodes fetch from it. They download a program themselves only if no node has been doing so for a while, as when the
+//! leader has no internet access or another architecture.
 
 mod wanted;
 
@@ -31,13 +31,13 @@ use watchkeep_model::{NodeId, observed::Download, spec::Settings};
 use watchkeep_store::Store;
 
 const FAILED: &str = "WK-3021";
-/// How long each node leaves a download to those before it.
-const DEFER: Duration = Duration::from_secs(60);
-/// The status of a node that is older says nothing about its downloads.
+/// How long each node waits for the one before it to start a download.
+const STAGGER: Duration = Duration::from_secs(60);
+/// An older status of a node is ignored.
 const FRESH_MS: u64 = 10_000;
 const LOG_EVERY: Duration = Duration::from_secs(3);
 
-/// See the module.
+/// Schedules and runs this node's downloads.
 pub struct Upstream {
     me: NodeId,
     store: Store,
@@ -107,7 +107,7 @@ impl Upstream {
     pub fn round(&mut self, library: &Library, announced: &[Accepted]) -> anyhow::Result<()> {
         let (missing, offered) = self.missing(library)?;
         self.jobs.retain(|program, _| missing.contains(program));
-        self.notes.keep("program/", &missing.iter().map(object).collect::<Vec<_>>());
+        self.notes.clear_except("program/", &missing.iter().map(object).collect::<Vec<_>>());
         let (now, delay) = (Instant::now(), self.delay());
         for program in missing {
             let mut job = self.jobs.remove(&program).unwrap_or_else(|| Job {
@@ -173,7 +173,7 @@ impl Upstream {
         if leader == Some(self.me) {
             Duration::ZERO
         } else {
-            before.fold(DEFER, |sum, _| sum + DEFER)
+            before.fold(STAGGER, |sum, _| sum + STAGGER)
         }
     }
 

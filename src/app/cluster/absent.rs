@@ -1,5 +1,5 @@
-//! Says in the log when a member falls silent and when it is back: once each, by name. What Raft and
-//! every caller would say of each attempt is left out of the log (`telemetry::logs`).
+//! Logs one line when a member stops responding and one when it is back. The errors of single
+//! attempts, from Raft and other callers, are filtered out of the log (`telemetry::logs`).
 
 use super::board::Board;
 use std::{
@@ -10,17 +10,16 @@ use watchkeep_model::{NodeId, cluster::Member};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-const LOOK: Duration = Duration::from_secs(2);
-/// As in the status.
-const SILENT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
+/// The same threshold as in the cluster status.
+const ABSENT_AFTER: Duration = Duration::from_secs(10);
 
-/// Since when those are away of whom it was said.
+/// The members that were logged as absent, and since when they are.
 #[derive(Default)]
 pub struct Absent(BTreeMap<NodeId, Instant>);
 
-/// What there is to say.
 #[derive(Debug, PartialEq, Eq)]
-enum News {
+enum Transition {
     Gone,
     Back(Duration),
 }
@@ -43,7 +42,7 @@ impl Task for AbsenceLog {
     type State = Absent;
 
     async fn wait(&mut self, _: &mut Absent) {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 
     async fn round(&mut self, absent: &mut Absent) -> RoundResult {
@@ -53,22 +52,22 @@ impl Task for AbsenceLog {
             .into_iter()
             .map(|it| (it.status.id, Duration::from_millis(it.age_ms)))
             .collect();
-        let silent =
+        let silent_for =
             |node: NodeId| ages.get(&node).copied().unwrap_or_else(|| self.started.elapsed());
         let state = self.store.state();
         for member in state.members.values().filter(|member| member.id != self.me) {
-            say(member, absent.look(member.id, silent(member.id)));
+            log_transition(member, absent.update(member.id, silent_for(member.id)));
         }
         absent.0.retain(|node, _| state.members.contains_key(node));
         Ok(())
     }
 }
 
-fn say(member: &Member, news: Option<News>) {
+fn log_transition(member: &Member, transition: Option<Transition>) {
     let (name, address) = (&member.name, member.address);
-    match news {
-        Some(News::Gone) => tracing::warn!(%address, "{name} does not answer any more"),
-        Some(News::Back(away)) => {
+    match transition {
+        Some(Transition::Gone) => tracing::warn!(%address, "{name} does not answer any more"),
+        Some(Transition::Back(away)) => {
             tracing::info!(%address, "{name} is back after {} s", away.as_secs());
         }
         None => {}
@@ -76,14 +75,14 @@ fn say(member: &Member, news: Option<News>) {
 }
 
 impl Absent {
-    fn look(&mut self, node: NodeId, silent: Duration) -> Option<News> {
-        match (silent >= SILENT, self.0.contains_key(&node)) {
+    fn update(&mut self, node: NodeId, silent_for: Duration) -> Option<Transition> {
+        match (silent_for >= ABSENT_AFTER, self.0.contains_key(&node)) {
             (true, false) => {
                 let now = Instant::now();
-                self.0.insert(node, now.checked_sub(silent).unwrap_or(now));
-                Some(News::Gone)
+                self.0.insert(node, now.checked_sub(silent_for).unwrap_or(now));
+                Some(Transition::Gone)
             }
-            (false, true) => self.0.remove(&node).map(|since| News::Back(since.elapsed())),
+            (false, true) => self.0.remove(&node).map(|since| Transition::Back(since.elapsed())),
             _ => None,
         }
     }
@@ -97,10 +96,10 @@ mod tests {
     fn one_line_when_it_goes_and_one_when_it_is_back() {
         let (mut absent, node) = (Absent::default(), NodeId(7));
         let seconds = Duration::from_secs;
-        assert_eq!(absent.look(node, seconds(3)), None);
-        assert_eq!(absent.look(node, seconds(10)), Some(News::Gone));
-        assert_eq!(absent.look(node, seconds(300)), None);
-        assert!(matches!(absent.look(node, seconds(0)), Some(News::Back(_))));
-        assert_eq!(absent.look(node, seconds(0)), None);
+        assert_eq!(absent.update(node, seconds(3)), None);
+        assert_eq!(absent.update(node, seconds(10)), Some(Transition::Gone));
+        assert_eq!(absent.update(node, seconds(300)), None);
+        assert!(matches!(absent.update(node, seconds(0)), Some(Transition::Back(_))));
+        assert_eq!(absent.update(node, seconds(0)), None);
     }
 }

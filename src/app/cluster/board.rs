@@ -1,5 +1,5 @@
-//! Every node tells every other how it is: at once when something changed, and every few seconds
-//! as a sign of life. Nothing of this is replicated; it is as old as it says.
+//! Every node sends its status to every other: at once after a change, and every few seconds as a
+//! heartbeat. Statuses are not replicated, so readers get each one with its age.
 
 use crate::status::{StatusChanges, StatusSource};
 use bytes::Bytes;
@@ -23,34 +23,33 @@ use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 use watchkeep_web::deps::ObservedNode;
 
-/// Sign of life.
-const EVERY: Duration = Duration::from_secs(3);
-/// Changes that come in a burst go out together.
-const GATHER: Duration = Duration::from_millis(50);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
+/// Changes within this time are sent together.
+const DEBOUNCE: Duration = Duration::from_millis(50);
 const PUT: &str = "status/put";
 
-/// Newest status of every node heard of. Cheap to clone.
+/// The latest status received from each node. Cheap to clone.
 #[derive(Clone)]
 pub struct Board {
-    seen: Arc<Mutex<BTreeMap<NodeId, (NodeStatus, Instant)>>>,
+    statuses: Arc<Mutex<BTreeMap<NodeId, (NodeStatus, Instant)>>>,
     changed: watch::Sender<u64>,
 }
 
 impl Default for Board {
     fn default() -> Self {
-        Self { seen: Arc::default(), changed: watch::Sender::new(0) }
+        Self { statuses: Arc::default(), changed: watch::Sender::new(0) }
     }
 }
 
 impl Board {
-    /// Notes a status; an older one than known is dropped.
+    /// Stores a status, unless a newer one is known.
     pub fn put(&self, status: NodeStatus) {
-        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((known, heard)) = seen.get_mut(&status.id) {
+        let mut statuses = self.statuses.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((known, received_at)) = statuses.get_mut(&status.id) {
             if known.at > status.at && known.started >= status.started {
                 return;
             }
-            *heard = Instant::now();
+            *received_at = Instant::now();
             let same = NodeStatus {
                 at: status.at,
                 applied_index: status.applied_index,
@@ -62,33 +61,33 @@ impl Board {
                 return;
             }
         } else {
-            seen.insert(status.id, (status, Instant::now()));
+            statuses.insert(status.id, (status, Instant::now()));
         }
-        drop(seen);
+        drop(statuses);
         self.changed.send_modify(|count| *count += 1);
     }
 
-    /// All of them with their age.
+    /// Every status with its age.
     #[must_use]
     pub fn all(&self) -> Vec<ObservedNode> {
-        let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        seen.values()
-            .map(|(status, heard)| ObservedNode {
+        let statuses = self.statuses.lock().unwrap_or_else(PoisonError::into_inner);
+        statuses.values()
+            .map(|(status, received_at)| ObservedNode {
                 status: status.clone(),
-                age_ms: u64::try_from(heard.elapsed().as_millis()).unwrap_or(u64::MAX),
+                age_ms: u64::try_from(received_at.elapsed().as_millis()).unwrap_or(u64::MAX),
             })
             .collect()
     }
 
-    /// Moves whenever a status really changed.
+    /// Notifies when a status has changed in more than its time, index and hashes.
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<u64> {
         self.changed.subscribe()
     }
 
-    /// Forgets nodes that are no members any more.
-    pub fn keep(&self, is_member: impl Fn(NodeId) -> bool) {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner).retain(|node, _| is_member(*node));
+    /// Forgets nodes that are no longer members.
+    pub fn retain(&self, is_member: impl Fn(NodeId) -> bool) {
+        self.statuses.lock().unwrap_or_else(PoisonError::into_inner).retain(|node, _| is_member(*node));
     }
 }
 
@@ -129,9 +128,9 @@ impl Task for StatusBroadcast {
     const STARTS_AT_ONCE: bool = true;
 
     async fn wait(&mut self, _: &mut ()) {
-        let is_changed = timeout(EVERY, self.changes.changed()).await.is_ok();
+        let is_changed = timeout(HEARTBEAT_INTERVAL, self.changes.changed()).await.is_ok();
         if is_changed {
-            tokio::time::sleep(GATHER).await;
+            tokio::time::sleep(DEBOUNCE).await;
         }
     }
 
@@ -139,7 +138,7 @@ impl Task for StatusBroadcast {
         self.changes.mark_unchanged();
         let status = self.source.now();
         let (me, state) = (status.id, self.store.state());
-        self.board.keep(|node| node == me || state.members.contains_key(&node));
+        self.board.retain(|node| node == me || state.members.contains_key(&node));
         send(&self.board, &state, &*self.transport, status).await;
         Ok(())
     }
@@ -168,8 +167,8 @@ async fn send(board: &Board, state: &DeclaredState, transport: &dyn Transport, s
     let me = status.id;
     board.put(status);
     let others = state.members.keys().filter(|node| **node != me);
-    // A node that does not answer is shown as old, which is what it is.
-    join_all(others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), EVERY))).await;
+    // Errors are ignored: an unreachable node will show our status as stale.
+    join_all(others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), HEARTBEAT_INTERVAL))).await;
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The other nodes as those see them who undo changes.
+//! Gives `reconcile::safety`, which undoes harmful changes, access to the other nodes.
 
 use super::view::ClusterView;
 use bytes::Bytes;
@@ -27,10 +27,10 @@ impl Fleet for ClusterView {
     ) -> BoxFuture<'_, Result<Bytes, String>> {
         Box::pin(async move {
             let request = Request::get(&path).body(Bytes::new()).map_err(|e| e.to_string())?;
-            let answer = self.forward(node, shard.prometheus(), request).await;
-            let answer = answer.map_err(|error| error.to_string())?;
-            match answer.status() {
-                StatusCode::OK => Ok(answer.into_body()),
+            let response = self.forward(node, shard.prometheus(), request).await;
+            let response = response.map_err(|error| error.to_string())?;
+            match response.status() {
+                StatusCode::OK => Ok(response.into_body()),
                 status => Err(format!("{path} answered {status}")),
             }
         })

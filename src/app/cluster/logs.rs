@@ -17,9 +17,8 @@ use serde::Deserialize;
 use std::{io, path::PathBuf, time::Duration};
 use watchkeep_supervise::{Follower, log_path, tail};
 
-/// Between two looks for new lines.
-const LOOK: Duration = Duration::from_millis(300);
-/// Most lines from the end.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+/// The most lines that a request can get from the end of a log.
 const MAX_TAIL: usize = 10_000;
 
 /// The last `lines` of a component's log, then what is appended while `follow`.
@@ -62,7 +61,7 @@ pub async fn read(
             let (back, new) = step.await.ok()?;
             follower = back;
             match new {
-                Ok(bytes) if bytes.is_empty() => tokio::time::sleep(LOOK).await,
+                Ok(bytes) if bytes.is_empty() => tokio::time::sleep(POLL_INTERVAL).await,
                 Ok(bytes) => return Some((Ok(Bytes::from(bytes)), follower)),
                 Err(error) => return Some((Err(error), follower)),
             }
@@ -87,9 +86,9 @@ pub fn router(logs_dir: PathBuf) -> Router {
 async fn serve(
     State(logs_dir): State<PathBuf>,
     Path(component): Path<String>,
-    Query(wanted): Query<LogRequest>,
+    Query(query): Query<LogRequest>,
 ) -> Response {
-    match read(&logs_dir, &component, wanted.tail, wanted.follow).await {
+    match read(&logs_dir, &component, query.tail, query.follow).await {
         Ok(stream) => Body::from_stream(stream).into_response(),
         Err(error) => (StatusCode::NOT_FOUND, error.to_string()).into_response(),
     }

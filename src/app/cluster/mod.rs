@@ -1,5 +1,4 @@
-//! The other nodes as this one sees them: what they say of themselves, and the way to their
-//! components.
+//! This node's view of the other nodes: their statuses, and access to their components.
 
 pub mod absent;
 pub mod address_book;

@@ -17,19 +17,17 @@ use watchkeep_peer::{
 use watchkeep_silence::sync::Alertmanagers;
 use watchkeep_web::deps::{Cluster, ObservedNode, ReachError};
 
-/// Largest answer of a component that is passed on.
-const MAX_ANSWER: usize = 64 << 20;
+/// The largest response of a component that is forwarded.
+const MAX_RESPONSE_BYTES: usize = 64 << 20;
 
 /// This node's view. Cheap to clone.
 #[derive(Clone)]
 pub struct ClusterView {
-    /// This node.
     pub me: NodeId,
-    /// Statuses.
     pub board: Board,
-    /// The way to the others.
+    /// Connects to other nodes.
     pub client: PeerClient,
-    /// The way to our own components.
+    /// Connects to this node's components.
     pub forwarder: Forwarder,
     /// Logs of our own components.
     pub logs_dir: PathBuf,
@@ -54,20 +52,20 @@ impl Cluster for ClusterView {
         Box::pin(async move {
             let request = request.map(Body::from);
             let path = request.uri().path().trim_start_matches('/').to_owned();
-            let answer = if node == self.me {
+            let response = if node == self.me {
                 self.forwarder.forward(&component, &path, request).await
             } else {
                 local_port::forward_to(&self.client, node, &component, &path, request).await
             };
-            let (parts, body) = answer.into_parts();
-            let body = Limited::new(body, MAX_ANSWER)
+            let (parts, body) = response.into_parts();
+            let body = Limited::new(body, MAX_RESPONSE_BYTES)
                 .collect()
                 .await
                 .map_err(|error| {
                     ReachError::Unreachable(format!("{component} on {node}: {error}"))
                 })?
                 .to_bytes();
-            // A component's own 404 is an answer: Alertmanager's for a silence it does not have.
+            // A 404 from the component itself is passed on, such as Alertmanager's for an unknown silence.
             if parts.headers.contains_key(OWN_RESPONSE) {
                 let why = String::from_utf8_lossy(&body);
                 let why = format!("{component} on node {node}: {} {why}", parts.status);
@@ -99,15 +97,15 @@ impl Cluster for ClusterView {
                 .uri(uri)
                 .body(Body::empty())
                 .map_err(|error| ReachError::Missing(error.to_string()))?;
-            let answer = self
+            let response = self
                 .client
                 .request(node, request)
                 .await
                 .map_err(|error| ReachError::Unreachable(error.to_string()))?;
-            if !answer.status().is_success() {
+            if !response.status().is_success() {
                 return Err(ReachError::Missing(format!("log of {component} on node {node}")));
             }
-            Ok(TryStreamExt::map_err(answer.into_body().into_data_stream(), io::Error::other)
+            Ok(TryStreamExt::map_err(response.into_body().into_data_stream(), io::Error::other)
                 .boxed())
         })
     }
@@ -115,13 +113,13 @@ impl Cluster for ClusterView {
 
 impl Alertmanagers for ClusterView {
     fn nodes(&self) -> Vec<NodeId> {
-        let with = |node: &ObservedNode| {
+        let has_alertmanager = |node: &ObservedNode| {
             node.status.components.iter().any(|component| {
                 component.name == "alertmanager" && component.state == ProcessState::Ready
             })
         };
         let mut nodes: Vec<NodeId> =
-            self.board.all().iter().filter(|node| with(node)).map(|node| node.status.id).collect();
+            self.board.all().iter().filter(|node| has_alertmanager(node)).map(|node| node.status.id).collect();
         nodes.sort_by_key(|node| (*node != self.me, *node));
         nodes
     }
@@ -132,8 +130,8 @@ impl Alertmanagers for ClusterView {
         request: Request<Bytes>,
     ) -> BoxFuture<'_, Result<Response<Bytes>, String>> {
         Box::pin(async move {
-            let answer = self.forward(node, "alertmanager", request).await;
-            answer.map_err(|error| error.to_string())
+            let response = self.forward(node, "alertmanager", request).await;
+            response.map_err(|error| error.to_string())
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The path below which people reach the portal, where another web server stands in front of it.
+//! The path prefix of the portal, for running it behind a reverse proxy.
 
 use serde::Deserialize;
 use watchkeep_web::router;
@@ -42,9 +42,9 @@ impl BasePath {
         &self.0
     }
 
-    /// Behind an address: empty, or `/monitor`.
+    /// For appending to an address: empty, or `/monitor`.
     #[must_use]
-    pub fn without_end(&self) -> &str {
+    pub fn without_trailing_slash(&self) -> &str {
         self.0.trim_end_matches('/')
     }
 }
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_gets_its_slashes_and_what_is_none_is_refused() {
+    fn slashes_are_added_and_invalid_paths_are_refused() {
         let read = |text: &str| BasePath::try_from(text.to_owned());
         for (text, path) in
             [("", "/"), ("/", "/"), ("/monitor", "/monitor/"), ("/a/b-c/", "/a/b-c/")]

@@ -1,4 +1,4 @@
-//! `[first]`: what a new cluster begins with, so that nobody has to sit at its first start. It counts
+//! `[first]`: the initial settings of a new cluster, for an unattended first start. They apply only
 //! once, at formation.
 
 use serde::Deserialize;
@@ -13,7 +13,7 @@ use watchkeep_model::{Name, language::Language, wall_clock};
 pub struct FirstConf {
     /// Name of the site.
     pub site: String,
-    /// What people are spoken to in who have chosen no language; none = what their browser asks for.
+    /// Language for users who have not chosen one; none = that of their browser.
     pub language: Option<Language>,
     /// The site's time zone, as `Asia/Shanghai`; empty = UTC.
     pub time_zone: String,
@@ -29,7 +29,7 @@ pub struct FirstConf {
     pub resources: Option<PathBuf>,
 }
 
-/// A hash as it is written; nobody is shown it again.
+/// A password hash from the conf file. `Debug` hides it.
 #[derive(Clone, Deserialize)]
 #[serde(from = "String")]
 pub struct PasswordHash(Secret<String>);
@@ -53,7 +53,6 @@ impl std::fmt::Debug for PasswordHash {
 }
 
 impl PasswordHash {
-    /// The hash itself.
     #[must_use]
     pub fn expose(&self) -> &str {
         self.0.expose().trim()
@@ -61,23 +60,23 @@ impl PasswordHash {
 }
 
 impl FirstConf {
-    /// The key that is wrong, and what is wrong with it.
+    /// Returns the invalid key and the reason.
     pub(super) fn check(&self) -> Result<(), (&'static str, String)> {
-        wall_clock::zone(&self.time_zone).map_err(|wrong| ("time_zone", wrong))?;
+        wall_clock::zone(&self.time_zone).map_err(|reason| ("time_zone", reason))?;
         if self.password_hash.is_some() && self.password_hash_file.is_some() {
             return Err(("password_hash_file", "give the hash or a file with it, not both".into()));
         }
         let hash = self.password_hash.as_ref().map(PasswordHash::expose);
         let checked = hash.map_or(Ok(()), password::check_hash);
-        checked.map_err(|wrong| ("password_hash", wrong.to_string()))
+        checked.map_err(|reason| ("password_hash", reason.to_string()))
     }
 
     /// Makes paths independent of the working directory.
-    pub fn settle<E>(self, absolute: impl Fn(PathBuf) -> Result<PathBuf, E>) -> Result<Self, E> {
-        let settled = |path: Option<PathBuf>| path.map(&absolute).transpose();
+    pub fn with_absolute_paths<E>(self, absolute: impl Fn(PathBuf) -> Result<PathBuf, E>) -> Result<Self, E> {
+        let resolve = |path: Option<PathBuf>| path.map(&absolute).transpose();
         Ok(Self {
-            password_hash_file: settled(self.password_hash_file)?,
-            resources: settled(self.resources)?,
+            password_hash_file: resolve(self.password_hash_file)?,
+            resources: resolve(self.resources)?,
             ..self
         })
     }

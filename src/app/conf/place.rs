@@ -1,24 +1,24 @@
-//! Where in a conf file something is wrong, without what must not be shown again.
+//! Error messages for a conf file that name the line and hide secrets.
 
-/// The parser's words. It repeats the line that is wrong, which may have a password: in a URL, or
-/// where its hash belongs.
+/// The parser's message, redacted. It quotes the invalid line, which may contain a password: in a
+/// URL, or in place of its hash.
 pub(super) fn without_secrets(error: &toml::de::Error) -> String {
-    let shown = |line: &str| match line.split_once('=') {
+    let redact = |line: &str| match line.split_once('=') {
         Some((key, value)) if is_secret(key) || value.contains('@') => format!("{key}= …"),
         _ => line.to_owned(),
     };
     let text = error.to_string();
-    text.trim().lines().map(shown).collect::<Vec<_>>().join("\n")
+    text.trim().lines().map(redact).collect::<Vec<_>>().join("\n")
 }
 
-/// Also of a key that is misspelt.
+/// Matches misspelt keys too.
 fn is_secret(key: &str) -> bool {
     let key = key.to_lowercase();
     ["pas", "hash", "secret"].iter().any(|part| key.contains(part))
 }
 
 /// `line 7: [first] time_zone: …`
-pub(super) fn named(text: &str, table: &str, key: &str, wrong: &str) -> String {
+pub(super) fn named(text: &str, table: &str, key: &str, reason: &str) -> String {
     let header = format!("[{table}]");
     let is_key = |line: &str| {
         let rest = line.trim_start().strip_prefix(key);
@@ -26,7 +26,7 @@ pub(super) fn named(text: &str, table: &str, key: &str, wrong: &str) -> String {
     };
     let mut lines = text.lines().enumerate().skip_while(|(_, line)| line.trim() != header);
     let place = lines.find(|(_, line)| is_key(line)).map(|(at, _)| format!("line {}: ", at + 1));
-    format!("{}{header} {key}: {wrong}", place.unwrap_or_default())
+    format!("{}{header} {key}: {reason}", place.unwrap_or_default())
 }
 
 #[cfg(test)]
@@ -38,7 +38,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_in_the_first_settings_is_named_with_line_and_key() {
+    fn errors_in_the_first_settings_name_line_and_key() {
         let text = refused("[log]\n[first]\nsite = \"a\"\ntime_zone = \"Mars\"\n");
         assert!(text.contains("line 4") && text.contains("time_zone"), "{text}");
     }

@@ -1,4 +1,4 @@
-//! Whether the programs here may ping. Linux lets nobody at first but root, and not every system changes that at boot.
+//! Lets the programs ping. By default Linux allows that only to root, and not every distribution changes it at boot.
 
 use std::{
     fs::{self, OpenOptions},
@@ -7,10 +7,10 @@ use std::{
 };
 use watchkeep_model::process::RunAs;
 
-/// First and last group that may; of this network alone.
+/// The first and last group that may ping, in this network namespace.
 const RANGE: &str = "/proc/sys/net/ipv4/ping_group_range";
 
-/// Lets the group of our programs ping where no group may. What somebody has chosen stays. Blocking, for a moment.
+/// Allows our programs' group to ping if no group may yet. A configured range is kept. Blocking, briefly.
 pub fn permit(run_as: Option<RunAs>) {
     if let Some(RunAs { gid, .. }) = run_as
         && let Err(error) = widen(Path::new(RANGE), gid)
@@ -34,7 +34,7 @@ mod tests {
     use watchkeep_base::atomic_file;
 
     #[test]
-    fn only_where_nobody_may_ping_our_programs_are_let() {
+    fn only_an_empty_range_is_changed() {
         let file = tempfile::NamedTempFile::new().unwrap();
         for (before, after) in [("1\t0\n", "7 7"), ("0\t2147483647\n", "0\t2147483647\n")] {
             atomic_file::write(file.path(), before.as_bytes(), 0o600).unwrap();

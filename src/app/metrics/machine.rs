@@ -1,24 +1,21 @@
-//! What a node's machine runs out of: room on the disk with the data directory, and time on its
-//! certificates. Read anew for each scrape.
+//! Metrics of free space on the data disk and of certificate expiry. Read at each scrape.
 
 use crate::conf::{PublicConf, TlsMode};
 use std::path::{Path, PathBuf};
 use watchkeep_peer::{ca, cert};
 use watchkeep_telemetry::metrics::{Family, to_f64};
 
-/// Where to look.
 pub struct Machine {
     data_dir: PathBuf,
-    /// End of the certificate that was given for the public port: it is read once, at start.
-    given: Option<f64>,
+    /// Expiry of the operator's certificate for the public port, which is read once, at start.
+    configured: Option<f64>,
 }
 
 impl Machine {
-    /// Of this node.
     #[must_use]
     pub fn new(data_dir: &Path, public: &PublicConf) -> Self {
-        let given = public.cert.as_deref().filter(|_| public.tls != TlsMode::Off);
-        Self { data_dir: data_dir.to_owned(), given: given.and_then(end) }
+        let configured = public.cert.as_deref().filter(|_| public.tls != TlsMode::Off);
+        Self { data_dir: data_dir.to_owned(), configured: configured.and_then(expiry) }
     }
 
     /// `watchkeep_data_disk_*` and `watchkeep_certificate_*`.
@@ -30,7 +27,7 @@ impl Machine {
             counter: false,
             samples: self
                 .certificates()
-                .map(|(name, end)| (vec![("certificate", name.to_owned())], end))
+                .map(|(name, expiry)| (vec![("certificate", name.to_owned())], expiry))
                 .collect(),
         });
         families
@@ -55,10 +52,10 @@ impl Machine {
         ]
     }
 
-    /// Those that there are, by what they are for.
+    /// The expiry of each certificate that exists, by purpose.
     fn certificates(&self) -> impl Iterator<Item = (&'static str, f64)> {
-        let own = |name, file| Some((name, end(&self.data_dir.join(file))?));
-        let public = self.given.map(|end| ("public", end));
+        let own = |name, file| Some((name, expiry(&self.data_dir.join(file))?));
+        let public = self.configured.map(|expiry| ("public", expiry));
         [
             own("ca", "components/tls/ca.pem"),
             own("node", "tls/node.pem"),
@@ -70,9 +67,9 @@ impl Machine {
     }
 }
 
-/// When the first certificate in a file ends, seconds since 1970.
-fn end(path: &Path) -> Option<f64> {
+/// When the first certificate in a file expires, in seconds since 1970.
+fn expiry(path: &Path) -> Option<f64> {
     let pem = std::fs::read_to_string(path).ok()?;
-    let (_, end) = cert::validity(&ca::parse_certificate(&pem).ok()?)?;
-    Some(to_f64(u64::try_from(end).ok()?))
+    let (_, expiry) = cert::validity(&ca::parse_certificate(&pem).ok()?)?;
+    Some(to_f64(u64::try_from(expiry).ok()?))
 }

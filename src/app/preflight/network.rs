@@ -1,4 +1,4 @@
-//! The way from this machine to the other nodes: their ports, and their clocks.
+//! Checks the other nodes from this machine: whether their ports are reachable and their clocks agree.
 
 use futures_util::future::join_all;
 use std::{
@@ -45,7 +45,7 @@ async fn open_ports(name: &str, peer: SocketAddr, ports: Ports) -> Finding {
     let wanted = [peer.port(), ports.scrape, ports.gossip, ports.thanos_grpc];
     let wanted: Vec<u16> = wanted.into_iter().filter(|port| *port != 0).collect();
     let passed =
-        join_all(wanted.iter().map(|port| passes(SocketAddr::new(peer.ip(), *port)))).await;
+        join_all(wanted.iter().map(|port| is_reachable(SocketAddr::new(peer.ip(), *port)))).await;
     let closed: Vec<u16> =
         wanted.iter().zip(passed).filter(|(_, passed)| !passed).map(|it| *it.0).collect();
     if closed.is_empty() {
@@ -65,7 +65,7 @@ async fn open_ports(name: &str, peer: SocketAddr, ports: Ports) -> Finding {
 }
 
 /// A refusal comes from the machine itself, where nothing listens yet. Firewalls drop, or answer "unreachable".
-async fn passes(address: SocketAddr) -> bool {
+async fn is_reachable(address: SocketAddr) -> bool {
     let outcome = timeout(TIMEOUT, TcpStream::connect(address)).await;
     outcome
         .is_ok_and(|it| it.err().is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused))

@@ -1,6 +1,6 @@
-//! Why and how a node ends. Invariants: leadership goes before any port closes; an id that was
-//! removed is marked before anything else, so that it never comes back; programs end only when
-//! somebody wants that, or with the membership.
+//! Why and how a node stops. Invariants: leadership is handed over before any port closes; a removed
+//! node records that first, so that its id never comes back; programs stop only on request or when the
+//! node is removed.
 
 use super::{Node, reconciling::Reconciling};
 use crate::{cluster::board, machine, removed};
@@ -12,31 +12,31 @@ use watchkeep_peer::identity::NodeDir;
 use watchkeep_reconcile::secret_files;
 
 /// For handing leadership over before the end.
-const HAND_OVER: Duration = Duration::from_secs(2);
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Why a node ends.
 pub(super) enum EndReason {
-    Asked,
-    /// This member says that the cluster has removed us.
+    Requested,
+    /// This member reported that the cluster has removed this node.
     Removed(NodeId),
-    /// Storage.
+    /// The storage has failed.
     Failed(String),
 }
 
 impl Node {
-    /// Why this node ends, once it must.
+    /// Waits until this node has to stop, and returns why.
     pub(super) async fn end(&self) -> EndReason {
         let mut failed = self.store.failed();
         let mut removed = self.client.removed();
         tokio::select! {
-            () = self.signals.asked.to_end.cancelled() => EndReason::Asked,
-            () = self.shutdown.cancelled() => EndReason::Asked,
+            () = self.signals.stop_signal.to_end.cancelled() => EndReason::Requested,
+            () = self.shutdown.cancelled() => EndReason::Requested,
             reason = failed.wait_for(Option::is_some) => {
                 EndReason::Failed(reason.ok().and_then(|reason| reason.clone()).unwrap_or_default())
             }
             by = removed.wait_for(Option::is_some) => match by.ok().and_then(|by| *by) {
                 Some(by) => EndReason::Removed(by),
-                None => EndReason::Asked,
+                None => EndReason::Requested,
             },
         }
     }
@@ -57,11 +57,11 @@ impl Node {
     }
 
     async fn end_work(self, end: EndReason) -> anyhow::Result<()> {
-        self.part_from_programs(&end).await;
+        self.stop_or_release_programs(&end).await;
         self.store.close().await?;
         let listeners = &self.public_side.runner;
         if let EndReason::Removed(by) = end {
-            removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, listeners)
+            removed::wait_for_stop(&removed::text(&by.to_string()), &self.startup_status, &self.signals, listeners)
                 .await?;
         }
         listeners.stopped().await;
@@ -69,10 +69,10 @@ impl Node {
         Ok(())
     }
 
-    /// Ends the programs, or leaves them to the next start: a restart, or a node that cannot go on
-    /// for a reason of its own, is no reason to stop monitoring.
-    async fn part_from_programs(&self, end: &EndReason) {
-        if !matches!(end, EndReason::Removed(_)) && !self.signals.asked.programs_end() {
+    /// Stops the programs, or leaves them for the next start to adopt: neither a restart nor a failure
+    /// of the node is a reason to stop monitoring.
+    async fn stop_or_release_programs(&self, end: &EndReason) {
+        if !matches!(end, EndReason::Removed(_)) && !self.signals.stop_signal.programs_end() {
             tracing::info!("the programs go on; the next start adopts them");
             return self.supervisor.release().await;
         }
@@ -83,15 +83,15 @@ impl Node {
         secret_files::remove(&machine::secrets_dir(&self.data.path));
     }
 
-    /// The first step of every stop. Leadership goes before any port closes, so that whoever
-    /// leads next is there when this node stops answering.
+    /// The first step of every stop. Leadership is handed over before any port closes, so that
+    /// there is a new leader when this node stops responding.
     pub(super) async fn leave(&self, end: &EndReason) -> anyhow::Result<()> {
         match end {
-            EndReason::Asked => {
+            EndReason::Requested => {
                 tracing::info!("stopping");
-                let led = self.store.raft().borrow().is_leader;
-                match self.store.hand_over(HAND_OVER).await {
-                    Ok(()) if led => tracing::info!("leadership handed over"),
+                let was_leader = self.store.raft().borrow().is_leader;
+                match self.store.hand_over(HAND_OVER_TIMEOUT).await {
+                    Ok(()) if was_leader => tracing::info!("leadership handed over"),
                     Ok(()) => {}
                     Err(error) => tracing::info!(%error, "leadership was not handed over"),
                 }
@@ -102,7 +102,7 @@ impl Node {
                 let reason = removed::text(&by.to_string());
                 // Written first: whatever happens now, this id never comes back.
                 NodeDir::open(&self.data.path)?.mark_removed(&reason)?;
-                self.front.close(&reason);
+                self.state.close(&reason);
                 self.shutdown.cancel();
             }
             EndReason::Failed(reason) => {

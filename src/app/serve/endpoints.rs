@@ -1,5 +1,4 @@
-//! How this node is seen: by the other nodes, by whoever scrapes 8422, and by its own components on
-//! 8423.
+//! The scrape port (8422), and the loopback port for this node's own components (8423).
 
 use super::Node;
 use crate::{listeners, login::Login, machine, metrics, notifier, status::StatusSource};
@@ -48,7 +47,7 @@ impl Node {
             notify: Arc::new(notifier::SharedNotifier(Arc::clone(&self.notify))),
             regions: region::router(Arc::clone(&self.regions)),
             shards: watchkeep_api_query::shard_series::router(self.replicas(), self.store.clone()),
-            query: watchkeep_api_query::grafana::query_router(&self.front),
+            query: watchkeep_api_query::grafana::query_router(&self.state),
         };
         let facts = NodeFacts {
             components_dir: self.data.join("components"),
@@ -80,8 +79,8 @@ impl Node {
         source: &StatusSource,
     ) -> anyhow::Result<(OwnMetrics, ScrapePort)> {
         let machine = metrics::Machine::new(&self.data.path, &self.options.public);
-        let strangers = self.front.refusals().auth_failures();
-        let metrics = metrics::of(source, machine, strangers, &self.public_side.latency);
+        let auth_failures = self.state.refusals().auth_failures();
+        let metrics = metrics::of(source, machine, auth_failures, &self.public_side.latency);
         let identity = &self.formed.identity;
         let store = self.store.clone();
         let jobs = Arc::new(move |name: &str| {
@@ -95,17 +94,17 @@ impl Node {
             outbound_hosts,
             self.shutdown.clone(),
         )?;
-        let one_at_a_time = known::ALL.iter().filter(|known| known.is_singleton);
+        let singletons = known::ALL.iter().filter(|known| known.is_singleton);
         port.set_table(ScrapeTable {
             components: component_targets(&self.me, "/metrics", &self.login),
-            elsewhere: one_at_a_time.map(|known| known.name().to_owned()).collect(),
+            elsewhere: singletons.map(|known| known.name().to_owned()).collect(),
             exporters: BTreeMap::new(),
         });
         Ok((metrics, port))
     }
 }
 
-/// Where this node's components listen, those that run here or not.
+/// The addresses of all known components on this node, whether they run or not.
 pub(super) fn component_targets(
     me: &Member,
     prefix: &str,

@@ -1,5 +1,5 @@
-//! The port on which people reach Grafana: open on every node once a bundle has brought it. A port that is taken is a
-//! fault of the node, and stops nothing else.
+//! Grafana's public port, opened on every node that has a build of Grafana. If the port is taken, that is
+//! reported as a fault and nothing else is affected.
 
 use super::Node;
 use axum::Router;
@@ -39,7 +39,7 @@ impl Node {
     }
 
     pub(super) fn grafana_service(&self) -> HttpService {
-        self.http_service(watchkeep_api_query::grafana::router(&self.front))
+        self.http_service(watchkeep_api_query::grafana::router(&self.state))
     }
 
     pub(super) fn grafana_port(&self) -> GrafanaPort {

@@ -1,6 +1,6 @@
 //! What hosts with an agent reach on 8421.
 
-use super::{Node, members::refused};
+use super::{Node, members::audit_refusals};
 use crate::machine;
 use std::{
     path::{Path, PathBuf},
@@ -23,12 +23,12 @@ impl Node {
         let registry = Arc::new(Registry {
             store: self.store.clone(),
             current: self.current.subscribe(),
-            refused: refused(self.front.clone()),
+            refused: audit_refusals(self.state.clone()),
         });
         let service = HostService {
             store: self.store.clone(),
             roll: self.roll.subscribe(),
-            programs: self.shelf.subscribe(),
+            programs: self.host_programs.subscribe(),
             registry: Arc::clone(&registry),
         };
         let blobs = self.data.join("blobs");
@@ -56,13 +56,13 @@ impl Node {
             data_dir: self.data.path.clone(),
             secrets_dir: central_secrets(&self.data.path),
             run_as: machine::component_user(&self.data.path),
-            programs: self.shelf.subscribe(),
+            programs: self.host_programs.subscribe(),
             open: self.notify.secrets.source(),
             port,
         }
     }
 
-    /// Ends them for good.
+    /// Stops the exporters that run on this node.
     pub(super) async fn end_exporters(&self) {
         let (own, secrets) = (&self.data.path, central_secrets(&self.data.path));
         if let Err(error) = service::end_central(self.me.id, own, &secrets).await {
@@ -71,12 +71,12 @@ impl Node {
     }
 }
 
-/// Apart from those of the components: whoever keeps a folder removes what is not theirs.
+/// Separate from the components' secrets, since the owner of such a folder removes files that it does not know.
 fn central_secrets(data_dir: &Path) -> PathBuf {
     machine::secrets_dir(&data_dir.join("central"))
 }
 
-/// A version that does not work on hosts is left as one is by hand, and shown until somebody has seen it.
+/// Rolls back a version that fails on hosts, as `watchkeep bundle back` does, and records a fault that stays until it is dismissed.
 pub(super) fn take_back(store: Store) -> TakeBack {
     Arc::new(move |broken| {
         let goal = Goal::Version(broken.steady.clone());

@@ -1,5 +1,5 @@
-//! What other nodes reach on 8421, and who of them. Invariant: a node that was removed is told so,
-//! one that is not known yet is not.
+//! What the cluster port (8421) serves to other nodes, and to which. Invariant: a removed node is told
+//! that it was removed; a node that is not known yet is not.
 
 use super::Node;
 use crate::cluster::{board::Board, logs};
@@ -51,11 +51,11 @@ impl Node {
         };
         let gate: Arc<dyn Gatekeeper> = Arc::new(Gate::new(
             self.store.clone(),
-            heard(self.board.clone()),
+            status_age(self.board.clone()),
             self.current.subscribe(),
             self.formed.data_key.clone(),
             self.patience(),
-            refused(self.front.clone()),
+            audit_refusals(self.state.clone()),
             self.reached_at(),
         ));
         self.formation.set_gatekeeper(Arc::clone(&gate));
@@ -68,7 +68,7 @@ impl Node {
             members.any(|member| member.address.to_canonical() == address)
         }));
         self.client.set_own_address(SocketAddr::new(self.me.address, self.me.ports.peer));
-        tokio::spawn(look_also_at(self.client.clone(), self.options.cluster.clone()));
+        tokio::spawn(resolve_fallback_addresses(self.client.clone(), self.options.cluster.clone()));
         let client = self.client.clone();
         peer.set_membership(Membership {
             identity: self.formed.identity.clone(),
@@ -109,14 +109,14 @@ impl Node {
         })
     }
 
-    /// Corrects what this node has only guessed of its own address, for now and for later starts.
+    /// Corrects a guessed own address to the one at which a joining node reached this one, and stores it.
     fn reached_at(&self) -> ReachedAt {
         let (me, client, data_dir) = (self.me.clone(), self.client.clone(), self.data.path.clone());
         let store = self.store.clone();
         Arc::new(move |at| {
             let kept = Place::kept(&data_dir)?;
-            let passing = virtual_ip::address(&store.state());
-            let Some(place) = kept.reached_at(at, passing) else { return Some(kept.of(&me)) };
+            let virtual_address = virtual_ip::address(&store.state());
+            let Some(place) = kept.reached_at(at, virtual_address) else { return Some(kept.of(&me)) };
             if let Err(error) = place.keep(&data_dir) {
                 tracing::warn!(%error, "the address of this node is not kept");
                 return None;
@@ -129,9 +129,9 @@ impl Node {
     }
 }
 
-/// All machines may have got other addresses since they formed the cluster: then the list of now
-/// says where they are.
-async fn look_also_at(client: PeerClient, cluster: Vec<String>) {
+/// Resolves the current `--cluster` list as fallback addresses, in case all machines have changed
+/// their addresses since formation.
+async fn resolve_fallback_addresses(client: PeerClient, cluster: Vec<String>) {
     let mut found = Vec::new();
     for entry in cluster {
         let entry = Endpoint::parse(&entry, Ports::default().peer);
@@ -144,20 +144,20 @@ async fn look_also_at(client: PeerClient, cluster: Vec<String>) {
     client.set_fallback_addresses(found);
 }
 
-/// For how long a node has said nothing.
-fn heard(board: Board) -> SilenceOf {
+/// The age of a node's last status.
+fn status_age(board: Board) -> SilenceOf {
     Arc::new(move |node| {
         let seen = board.all().into_iter().find(|seen| seen.status.id == node)?;
         Some(Duration::from_millis(seen.age_ms))
     })
 }
 
-/// Into the audit, merged as everything that is refused.
-pub(super) fn refused(front: AppState) -> Refused {
-    Arc::new(move |note| front.refusals().add(note, "WK-3030", "join"))
+/// Records refused joins in the audit, where repeats are merged.
+pub(super) fn audit_refusals(state: AppState) -> Refused {
+    Arc::new(move |note| state.refusals().add(note, "WK-3030", "join"))
 }
 
-/// The binaries of the nodes that were heard of just now.
+/// Version and feature level of each node with a fresh status.
 pub(super) fn levels(board: Board) -> Levels {
     const FRESH_MS: u64 = 10_000;
     Arc::new(move || {
@@ -167,8 +167,8 @@ pub(super) fn levels(board: Board) -> Levels {
     })
 }
 
-/// What a node with a certificate of ours is now. Before this node knows any member row, those
-/// it was told of at the start count.
+/// The standing of a node that has a certificate of this cluster. Until the store has member rows,
+/// `first_members` are the members.
 fn peerage(store: &Store, first_members: &[NodeId], node: NodeId) -> Peerage {
     let state = store.state();
     let first = state.members.is_empty() && first_members.contains(&node);

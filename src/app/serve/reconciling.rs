@@ -36,7 +36,7 @@ use watchkeep_task::Runner;
 /// For local programs: reloads may take a while.
 const LOCAL_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The tasks that make the machine match, and what judges candidates.
+/// What the rest of the node needs of the reconciler.
 pub(super) struct Reconciling {
     pub(super) checkers: Checkers,
     /// What is known of this machine; `None` until the bundles are unpacked.
@@ -57,7 +57,7 @@ impl Node {
             store: self.store.clone(),
             board: self.board.clone(),
             notes: self.notes.clone(),
-            ended: Arc::clone(&self.brought),
+            ended: Arc::clone(&self.bundle_arrived),
             off: self.options.components.off.clone(),
             cache: incoming.join("upstream"),
         };
@@ -68,9 +68,9 @@ impl Node {
             facts: self.facts.clone(),
             incoming,
             notes: self.notes.clone(),
-            shelf: self.shelf.clone(),
+            host_programs: self.host_programs.clone(),
             upstream: Upstream::new(&self.options.bundle, deps)?,
-            brought: Arc::clone(&self.brought),
+            bundle_arrived: Arc::clone(&self.bundle_arrived),
         };
         let unpacked = tokio::spawn(unpacked(unpacking, facts, sharing, self.runner.clone()));
         let checkers = Checkers::new(self.supervisor.runner(), self.me.id, receiver.clone());
@@ -108,17 +108,17 @@ async fn unpacked(
                 facts: sender,
                 incoming,
                 notes,
-                shelf,
+                host_programs,
                 upstream,
-                brought,
+                bundle_arrived,
             } = sharing;
-            // Before anything is rendered: what runs under such a key must not count as missing.
+            // Before the first rendering, or programs signed with a cluster key would count as missing.
             let keys = sources::cluster_keys(&store.state());
-            let said = notes.clone();
-            let left = versions::left(&store)?;
-            let as_wanted =
-                tokio::task::spawn_blocking(move || found.under(&keys, left, &said)).await?;
-            let LocalPrograms { library, sources, builds } = as_wanted;
+            let scan_notes = notes.clone();
+            let excluded = versions::left(&store)?;
+            let programs =
+                tokio::task::spawn_blocking(move || found.with_cluster_settings(&keys, excluded, &scan_notes)).await?;
+            let LocalPrograms { library, sources, builds } = programs;
             let leases = Leases::new(store.clone(), me);
             let leads = singleton::led(&leases);
             let uploaded = uploads::seen(&store.state(), &facts.components_dir);
@@ -133,11 +133,11 @@ async fn unpacked(
                 library,
                 sources,
                 notes,
-                shelf,
+                host_programs,
                 upstream,
                 facts,
                 incoming,
-                brought,
+                bundle_arrived,
             };
             tasks::start_when_unpacked(&runner, share, leases);
             Ok(())
@@ -157,7 +157,7 @@ struct Sharing {
     facts: watch::Sender<Option<Arc<NodeFacts>>>,
     incoming: std::path::PathBuf,
     notes: Notes,
-    shelf: watch::Sender<Vec<Item>>,
+    host_programs: watch::Sender<Vec<Item>>,
     upstream: Upstream,
-    brought: Arc<Notify>,
+    bundle_arrived: Arc<Notify>,
 }

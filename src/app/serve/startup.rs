@@ -16,24 +16,24 @@ use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
 impl Node {
     /// First rows of a new cluster, this node's own row, and the ready file.
-    pub(super) async fn settle_in(
+    pub(super) async fn finish_startup(
         &self,
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
         ports: PersistentListeners,
     ) -> anyhow::Result<()> {
         let (store, data_dir, shutdown) = (&self.store, &self.data.path, &self.shutdown);
-        let given = self.options.begins_with();
-        let admin = first::admin(given.conf);
-        if boot::first_rows(store, &self.formed, given, data_dir, shutdown).await? {
+        let first_settings = self.options.first_options();
+        let admin = first::admin(first_settings.conf);
+        if boot::ensure_first_rows(store, &self.formed, first_settings, data_dir, shutdown).await? {
             if self.options.embedded.is_none() {
                 announce_password(&self.data, &self.me, &admin);
             }
-        } else if given.conf.is_some() {
+        } else if first_settings.conf.is_some() {
             tracing::info!("[first] of the conf file is ignored: the cluster has begun already");
         }
-        self.declare_first(given, admission, facts).await;
-        boot::own_member_row(store, &self.me, shutdown).await;
+        self.declare_first(first_settings, admission, facts).await;
+        boot::update_member_row(store, &self.me, shutdown).await;
         let first_password =
             boot::FirstPassword { store: store.clone(), admin, data_dir: data_dir.clone() };
         if let Some(path) = &self.options.ready_file {
@@ -52,15 +52,15 @@ impl Node {
         Ok(())
     }
 
-    /// A mistake in it is shown among the node's faults: the cluster runs without.
+    /// An error becomes a fault of the node; the cluster runs without the first settings.
     async fn declare_first(
         &self,
-        given: FirstOptions<'_>,
+        first_settings: FirstOptions<'_>,
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     ) {
         let (dir, store) = (&self.data.path, &self.store);
-        let declared = first::declare(given, dir, store, admission, facts, &self.shutdown).await;
+        let declared = first::declare(first_settings, dir, store, admission, facts, &self.shutdown).await;
         if let Err(error) = declared {
             let error = format!("{error:#}");
             tracing::error!(error, "the first settings of the conf file are not declared");

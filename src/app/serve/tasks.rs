@@ -1,7 +1,7 @@
 //! The table of everything that a node does in the background: each task's name, where it runs, and whether the node is
 //! ready without it. The names are those of `watchkeep status` and of the metrics `watchkeep_task_*`.
 //!
-//! Two groups start earlier: the portal's listeners (`node::show`), and the notifier's tasks (`notify/start.rs`).
+//! Two groups start earlier: the portal's listeners (`node::open_public_side`), and the notifier's tasks (`notify/start.rs`).
 
 use super::{Node, hosts::take_back, members};
 use crate::{
@@ -82,7 +82,7 @@ impl Node {
         runner.spawn(leader("deployments"), Deployments(store()));
         let rollouts = VersionRollouts {
             store: store(),
-            programs: self.shelf.subscribe(),
+            programs: self.host_programs.subscribe(),
             take_back: take_back(store()),
         };
         runner.spawn(leader("exporter-versions"), rollouts);
@@ -176,7 +176,7 @@ impl Node {
                 report,
             },
         );
-        let sender = Arc::clone(&self.front.settings().brand.name);
+        let sender = Arc::clone(&self.state.settings().brand.name);
         runner.spawn(
             leader("summaries").round_limit(LONG_ROUND),
             Summaries { store: store(), replicas: self.replicas(), pushes: pushes(), sender },
@@ -202,7 +202,7 @@ impl Node {
         runner.spawn(leader("housekeeping"), Housekeeping(store()));
         runner.spawn(
             every_node("refusals"),
-            RefusalWriter { refusals: Arc::clone(self.front.refusals()), store: store() },
+            RefusalWriter { refusals: Arc::clone(self.state.refusals()), store: store() },
         );
         runner.spawn(
             every_node("repeated-writes"),

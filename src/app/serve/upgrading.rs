@@ -1,4 +1,4 @@
-//! This node's part in upgrades: what it takes from people, and what it does for a plan.
+//! This node's part in upgrades: accepting uploads, and following the leader's plan.
 
 use super::Node;
 use crate::sources;
@@ -7,26 +7,26 @@ use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{Intake, staging::Taker};
 
 impl Node {
-    /// Takes binaries and bundles that somebody brings to this node.
+    /// Accepts binaries and bundles that are uploaded to this node.
     pub(super) fn intake(&self) -> Intake {
-        // Before anybody can bring one.
+        // Remove partial uploads before a new one can begin.
         if let Err(error) = self.binaries.sweep() {
             tracing::warn!(%error, "half a binary is still there");
         }
         let (own, store) = (self.trust.clone(), self.store.clone());
-        let believes = move || {
+        let current_trust = move || {
             let mut trust = own.clone();
             trust.keys.extend(sources::cluster_keys(&store.state()));
             trust
         };
-        let brought = Arc::clone(&self.brought);
-        Intake::new(self.binaries.clone(), &self.data.path, Arc::new(believes), brought)
+        let bundle_arrived = Arc::clone(&self.bundle_arrived);
+        Intake::new(self.binaries.clone(), &self.data.path, Arc::new(current_trust), bundle_arrived)
     }
 
     /// Follows plans, once this node is up: a new binary proves itself by that. `ports` stay open for the next one;
     /// without one they close with this node.
     pub(super) fn upgrade_task(&self, ports: PersistentListeners) -> Taker {
-        let asked = self.signals.asked.clone();
+        let stop_signal = self.signals.stop_signal.clone();
         Taker {
             me: self.me.id,
             store: self.store.clone(),
@@ -34,7 +34,7 @@ impl Node {
             cluster: Arc::new(self.view()),
             files: self.binaries.clone(),
             data_dir: self.data.path.clone(),
-            exec_into: Box::new(move |program, said| asked.exec_into(program, said.takes(&ports))),
+            exec_into: Box::new(move |program, said| stop_signal.exec_into(program, said.takes(&ports))),
             say: Box::new(self.notes.reporter("upgrade", "WK-3034")),
             own: None,
         }

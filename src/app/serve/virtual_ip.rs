@@ -113,7 +113,7 @@ impl Task for VirtualCertificate {
     }
 
     async fn round(&mut self, is_outdated: &mut bool) -> RoundResult {
-        *is_outdated |= self.public.is_also_at(virtual_ip::address(&self.store.state()));
+        *is_outdated |= self.public.set_virtual_address(virtual_ip::address(&self.store.state()));
         if *is_outdated {
             let (public, current) = (Arc::clone(&self.public), self.current.borrow().clone());
             let (data_dir, me) = (self.data_dir.clone(), self.me.clone());

@@ -1,10 +1,9 @@
-//! What a node says of the components it has. Invariant: announcements converge, whatever two
-//! nodes think of the same program: nobody's row is ever written over by somebody else's.
+//! The rows in which nodes announce their components. Invariant: announcements converge, because no
+//! node overwrites another's row, even if they describe the same program differently.
 //!
-//! The same blob may have come under a signature here and without one there, or with other words
-//! about its origin. So a row's key is made of all that it says. Binaries of before keyed rows by
-//! the blob alone and write such a row anew when it does not say what they say; they are content
-//! with any row that does, and so are we.
+//! One blob may be signed on one node and unsigned on another, or have another origin. So a row's
+//! key includes a hash of its content. Older binaries key rows by the blob alone, and rewrite that
+//! row unless some row matches theirs. This code also accepts any matching row.
 
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
@@ -15,8 +14,8 @@ use watchkeep_store::command::Space;
 /// Where announcements are.
 pub(super) const SPACE: Space = Space::Bundle;
 
-/// Rows for what is `here` and that nobody has `announced` in the same words, by key.
-pub(super) fn unsaid(
+/// Keys and values of the rows for items in `here` that have no identical row in `announced`.
+pub(super) fn unannounced(
     here: &[Accepted],
     announced: &[Accepted],
 ) -> serde_json::Result<Vec<(Bytes, Vec<u8>)>> {
@@ -25,13 +24,13 @@ pub(super) fn unsaid(
 }
 
 fn key(row: &Accepted, text: &[u8]) -> Bytes {
-    let said = HEXLOWER.encode(&Sha256::digest(text)[..8]);
-    format!("{}/{said}", row.item.sha256).into()
+    let content_hash = HEXLOWER.encode(&Sha256::digest(text)[..8]);
+    format!("{}/{content_hash}", row.item.sha256).into()
 }
 
-/// One announcement a blob, to fetch it by: rather one with a signature, since that stays good
-/// where unsigned bundles are no longer accepted.
-pub(super) fn once_each(mut rows: Vec<Accepted>) -> Vec<Accepted> {
+/// One announcement for each blob. Prefers a signed one, which stays valid if unsigned bundles are
+/// no longer accepted.
+pub(super) fn one_per_blob(mut rows: Vec<Accepted>) -> Vec<Accepted> {
     rows.sort_by(|a, b| {
         let by = |row: &Accepted| (row.item.sha256.clone(), row.signer.is_none());
         by(a).cmp(&by(b))
@@ -70,14 +69,14 @@ mod tests {
 
     /// Writes what a node would write now; how many rows.
     fn announce(rows: &mut Rows, here: &[Accepted]) -> usize {
-        let new = unsaid(here, &read(rows)).unwrap();
+        let new = unannounced(here, &read(rows)).unwrap();
         let n = new.len();
         rows.extend(new);
         n
     }
 
     /// As the first release did.
-    fn announce_as_before(rows: &mut Rows, here: &[Accepted]) -> usize {
+    fn announce_as_first_release(rows: &mut Rows, here: &[Accepted]) -> usize {
         let announced = read(rows);
         let new: Vec<_> = here.iter().filter(|row| !announced.contains(row)).collect();
         for row in &new {
@@ -88,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_have_one_program_from_two_bundles_say_so_once_and_are_silent() {
+    fn nodes_with_one_program_from_different_bundles_announce_it_once_each() {
         let (signed, unsigned) = (accepted(Some("k1")), accepted(None));
         let mut elsewhere = signed.clone();
         elsewhere.item.licence = "MIT".into();
@@ -99,20 +98,20 @@ mod tests {
         for here in &nodes {
             assert_eq!(announce(&mut rows, here), 0, "it was said");
         }
-        assert_eq!(once_each(read(&rows)).len(), 1);
-        assert!(once_each(read(&rows))[0].signer.is_some());
+        assert_eq!(one_per_blob(read(&rows)).len(), 1);
+        assert!(one_per_blob(read(&rows))[0].signer.is_some());
     }
 
     #[test]
-    fn one_node_of_before_and_new_ones_become_silent_too() {
+    fn announcements_of_old_and_new_binaries_converge() {
         let (signed, unsigned) = (accepted(Some("k1")), accepted(None));
         for [old, new] in [[&signed, &unsigned], [&unsigned, &signed]] {
             let mut rows = Rows::new();
             for _ in 0..3 {
-                announce_as_before(&mut rows, std::slice::from_ref(old));
+                announce_as_first_release(&mut rows, std::slice::from_ref(old));
                 announce(&mut rows, std::slice::from_ref(new));
             }
-            assert_eq!(announce_as_before(&mut rows, std::slice::from_ref(old)), 0);
+            assert_eq!(announce_as_first_release(&mut rows, std::slice::from_ref(old)), 0);
             assert_eq!(announce(&mut rows, std::slice::from_ref(new)), 0);
         }
     }
