@@ -1,5 +1,5 @@
-//! Files that a checker judged one by one and took: a later candidate tree leaves them out,
-//! so that a change of one rule group among hundreds costs the check of one.
+//! Remembers files that a checker validates independently and has accepted. Later checks leave them
+//! out, so changing one rule group among hundreds costs the check of one.
 
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -8,16 +8,16 @@ use std::{
 };
 use watchkeep_render::{Check, File};
 
-/// Beyond so many the oldest memory goes, all at once: 32 bytes each.
-const REMEMBERED: usize = 16_384;
+/// Beyond this many hashes (32 bytes each) the cache is cleared.
+const MAX_ENTRIES: usize = 16_384;
 
 type Hash = [u8; 32];
 
-/// Hashes of what was taken, by which checker.
+/// Hashes of accepted files, each combined with its checker.
 #[derive(Debug, Default)]
-pub(super) struct PassedAlone(Mutex<HashSet<Hash>>);
+pub(super) struct CheckCache(Mutex<HashSet<Hash>>);
 
-impl PassedAlone {
+impl CheckCache {
     /// The files that have to be checked, and the hashes of those that are new.
     pub(super) fn unchecked(
         &self,
@@ -36,22 +36,21 @@ impl PassedAlone {
         (candidates, fresh)
     }
 
-    /// Whether `check` looks at one file alone, and took it before; else what [`Self::passed`] is
-    /// to be told.
-    pub(super) fn only(&self, check: &Check, files: &BTreeMap<String, File>) -> Only {
+    /// For a check of a single file: whether it has passed before, or else the hash for [`Self::passed`].
+    pub(super) fn only(&self, check: &Check, files: &BTreeMap<String, File>) -> CheckScope {
         let file = check.only.and_then(|path| Some((path, files.get(path)?)));
-        let Some((path, file)) = file else { return Only::All };
+        let Some((path, file)) = file else { return CheckScope::All };
         let hash = hash(check, file);
         if self.0.lock().unwrap_or_else(PoisonError::into_inner).contains(&hash) {
-            return Only::Known;
+            return CheckScope::Known;
         }
-        Only::Fresh(BTreeMap::from([(path.to_owned(), file.clone())]), hash)
+        CheckScope::Fresh(BTreeMap::from([(path.to_owned(), file.clone())]), hash)
     }
 
-    /// Remembers what a whole check took.
+    /// Records the files of a check that succeeded.
     pub(super) fn passed(&self, fresh: Vec<Hash>) {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.len() + fresh.len() > REMEMBERED {
+        if known.len() + fresh.len() > MAX_ENTRIES {
             known.clear();
         }
         known.extend(fresh);
@@ -60,12 +59,12 @@ impl PassedAlone {
 
 /// What a check has to look at.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Only {
+pub(super) enum CheckScope {
     /// The whole tree.
     All,
-    /// One file, which it took before.
+    /// One file, which has passed before.
     Known,
-    /// This file, and by what it is remembered.
+    /// One new file, and its hash.
     Fresh(BTreeMap<String, File>, Hash),
 }
 
@@ -73,7 +72,7 @@ fn is_in(folder: &str, path: &str) -> bool {
     path.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// The checker's path names its build by content.
+/// Includes the checker's path, which contains the checksum of its build.
 fn hash(check: &Check, file: &File) -> Hash {
     let mut hasher = Sha256::new();
     for part in [check.name.as_bytes(), check.exe.as_os_str().as_encoded_bytes(), &file.bytes] {
@@ -108,8 +107,8 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_taken_and_only_by_the_same_checker_is_left_out() {
-        let passed = PassedAlone::default();
+    fn only_files_accepted_by_the_same_checker_are_skipped() {
+        let passed = CheckCache::default();
         let old = tree(&[("prometheus.yml", "c"), ("rules/a.yml", "a"), ("rules/b.yml", "b")]);
         let (candidate, fresh) = passed.unchecked(&check("/1/promtool"), &old);
         assert_eq!(texts(&candidate), ["c", "a", "b"]);
@@ -125,20 +124,20 @@ mod tests {
 
     #[test]
     fn a_check_of_one_file_sees_no_other_and_is_not_run_twice_for_it() {
-        let passed = PassedAlone::default();
+        let passed = CheckCache::default();
         let check = Check { only: Some("web.yml"), alone: None, ..check("/1/promtool") };
         let files = tree(&[("prometheus.yml", "c"), ("web.yml", "w")]);
-        let Only::Fresh(seen, hash) = passed.only(&check, &files) else { panic!("it is new") };
+        let CheckScope::Fresh(seen, hash) = passed.only(&check, &files) else { panic!("it is new") };
         assert_eq!(texts(&seen), ["w"]);
-        assert_ne!(passed.only(&check, &files), Only::Known, "nobody said that it passed");
+        assert_ne!(passed.only(&check, &files), CheckScope::Known, "nobody said that it passed");
         passed.passed(vec![hash]);
-        assert_eq!(passed.only(&check, &files), Only::Known);
-        assert_ne!(passed.only(&check, &tree(&[("web.yml", "v")])), Only::Known);
+        assert_eq!(passed.only(&check, &files), CheckScope::Known);
+        assert_ne!(passed.only(&check, &tree(&[("web.yml", "v")])), CheckScope::Known);
     }
 
     #[test]
-    fn what_was_refused_is_judged_again() {
-        let passed = PassedAlone::default();
+    fn a_refused_file_is_checked_again() {
+        let passed = CheckCache::default();
         let bad = tree(&[("rules/a.yml", "bad")]);
         drop(passed.unchecked(&check("/1/promtool"), &bad));
         assert_eq!(texts(&passed.unchecked(&check("/1/promtool"), &bad).0), ["bad"]);
@@ -146,8 +145,8 @@ mod tests {
 
     #[test]
     fn memory_is_bounded() {
-        let passed = PassedAlone::default();
-        for n in 0..=REMEMBERED {
+        let passed = CheckCache::default();
+        for n in 0..=MAX_ENTRIES {
             passed.passed(vec![Sha256::digest(n.to_be_bytes()).into()]);
         }
         assert_eq!(passed.0.lock().unwrap().len(), 1);

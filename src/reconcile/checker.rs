@@ -3,7 +3,7 @@
 //! moment later.
 
 use super::{
-    check_cache::{Only, PassedAlone},
+    check_cache::{CheckScope, CheckCache},
     secret_files, tree,
 };
 use futures_util::future::BoxFuture;
@@ -28,7 +28,7 @@ pub struct Checkers {
     node: NodeId,
     facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     passed: Arc<Mutex<VecDeque<String>>>,
-    alone: Arc<PassedAlone>,
+    file_cache: Arc<CheckCache>,
 }
 
 impl Checker for Checkers {
@@ -57,7 +57,7 @@ impl Checkers {
         node: NodeId,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     ) -> Self {
-        Self { runner, node, facts, passed: Arc::default(), alone: Arc::default() }
+        Self { runner, node, facts, passed: Arc::default(), file_cache: Arc::default() }
     }
 
     /// Runs all checks of `component` on a copy of its files. Nothing that is in use is touched.
@@ -78,13 +78,13 @@ impl Checkers {
             }
         }
         for check in &component.checks {
-            let (files, fresh) = match self.alone.only(check, &component.files) {
-                Only::Known => continue,
-                Only::Fresh(file, hash) => (file, vec![hash]),
-                Only::All => self.alone.unchecked(check, &component.files),
+            let (files, fresh) = match self.file_cache.only(check, &component.files) {
+                CheckScope::Known => continue,
+                CheckScope::Fresh(file, hash) => (file, vec![hash]),
+                CheckScope::All => self.file_cache.unchecked(check, &component.files),
             };
             self.try_out(&ScratchCheck { files, check: check.clone() }).await?;
-            self.alone.passed(fresh);
+            self.file_cache.passed(fresh);
         }
         let mut passed = self.passed.lock().unwrap_or_else(PoisonError::into_inner);
         passed.push_back(key);
@@ -99,7 +99,7 @@ impl Checkers {
         self.facts.borrow().as_deref().map(|facts| facts.components_dir.clone())
     }
 
-    /// Runs one check over a written tree and gives what it said.
+    /// Runs one check on a staged tree and returns its output.
     pub(super) async fn run(
         &self,
         check: &watchkeep_render::Check,
@@ -110,12 +110,12 @@ impl Checkers {
             .run(check.run_once(staged))
             .await
             .map_err(|error| not_run(&check.name, &error))?;
-        let words = format!("{}\n{}", output.stdout, output.stderr);
-        let words = words.replace(&format!("{}/", staged.display()), "");
+        let message = format!("{}\n{}", output.stdout, output.stderr);
+        let message = message.replace(&format!("{}/", staged.display()), "");
         if output.code == Some(0) {
-            return Ok(words.trim().to_owned());
+            return Ok(message.trim().to_owned());
         }
-        Err(CheckFailure::Refused { check: check.name.clone(), words: complaint(&words) })
+        Err(CheckFailure::Refused { check: check.name.clone(), words: error_lines(&message) })
     }
 }
 
@@ -125,8 +125,8 @@ pub(super) fn not_run(check: &str, error: &dyn std::error::Error) -> CheckFailur
 }
 
 /// The lines of a checker's output that say what is wrong, at most 4 KiB.
-fn complaint(output: &str) -> String {
-    let telling = output
+fn error_lines(output: &str) -> String {
+    let errors = output
         .lines()
         .map(str::trim)
         .filter(|line| {
@@ -134,7 +134,7 @@ fn complaint(output: &str) -> String {
         })
         .collect::<Vec<_>>()
         .join("\n");
-    telling.chars().take(4096).collect()
+    errors.chars().take(4096).collect()
 }
 
 #[cfg(test)]
@@ -142,8 +142,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_complaint_is_what_is_left_without_the_good_news() {
+    fn progress_and_success_lines_are_left_out() {
         let output = "Checking prometheus.yml\n SUCCESS: 1 rule files found\n\n  FAILED:\nrules/a.yml: 3:5: bad\n";
-        assert_eq!(complaint(output), "FAILED:\nrules/a.yml: 3:5: bad");
+        assert_eq!(error_lines(output), "FAILED:\nrules/a.yml: 3:5: bad");
     }
 }

@@ -1,5 +1,5 @@
-//! Dashboards as files for the Grafana of this node, while it runs here. Apart from what is rendered: no other program reads them, they are large, and somebody who saves one is to find it there at
-//! once.
+//! Writes dashboards as files for this node's Grafana. They bypass the general rendering, because no other program
+//! reads them, they are large, and a saved dashboard should appear at once.
 
 use super::tree;
 use imbl::OrdMap;
@@ -10,9 +10,9 @@ use watchkeep_render::{self as render, NodeFacts, grafana};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-/// What the files were written of.
+/// The input from which the files were last written.
 pub struct Written {
-    /// As the store has them: equal ones are the same.
+    /// Shared with the store's state, so it can be compared by pointer.
     declared: OrdMap<Name, Arc<Resource>>,
     language: Language,
 }

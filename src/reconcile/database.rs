@@ -1,5 +1,5 @@
-//! Grafana's database, where Grafana does not start with it: damaged, or made by a newer version. Nothing in
-//! it counts, so it is put aside, and Grafana begins with an empty one at its next try.
+//! Moves Grafana's database aside if Grafana cannot start with it: it is damaged, or from a newer version. It
+//! holds nothing that matters, and Grafana creates an empty one at its next start.
 
 use std::{
     collections::BTreeMap,
@@ -12,38 +12,37 @@ use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::observed::{ProcessState, ProcessStatus};
 use watchkeep_render::grafana;
 
-/// What Grafana's last words have of it then. With a port that is taken, or anything else, its database is
+/// Errors of Grafana that point to its database. After any other error, such as a taken port, the database is
 /// left alone.
-const SAID: [&str; 5] = [
+const DATABASE_ERRORS: [&str; 5] = [
     "disk image is malformed",
     "file is not a database",
     "migration failed",
     "no such column",
     "no such table",
 ];
-/// What SQLite keeps beside a database, by the end of the name.
-const BESIDE: [&str; 4] = ["", "-wal", "-shm", "-journal"];
-/// For how long it is told.
-const SHOWN: Duration = Duration::from_hours(24);
+/// Suffixes of the database and of SQLite's files beside it.
+const SUFFIXES: [&str; 4] = ["", "-wal", "-shm", "-journal"];
+const FAULT_DURATION: Duration = Duration::from_hours(24);
 
-/// Looks after it until shutdown. `say` tells people what became of it, and takes that back.
+/// Runs until shutdown. `report` sets and clears the fault that says that the database was replaced.
 pub async fn run(
     mut statuses: watch::Receiver<BTreeMap<String, ProcessStatus>>,
     components_dir: PathBuf,
-    say: impl Fn(Option<String>) + Send,
+    report: impl Fn(Option<String>) + Send,
     shutdown: Shutdown,
 ) {
     let database = grafana::database(&components_dir);
-    let mut told: Option<Instant> = None;
+    let mut reported_at: Option<Instant> = None;
     loop {
-        let complaint = complaint(&statuses.borrow_and_update());
-        if let Some(why) = complaint {
+        let database_error = database_error(&statuses.borrow_and_update());
+        if let Some(why) = database_error {
             let file = database.clone();
             match tokio::task::spawn_blocking(move || put_aside(&file)).await {
                 Ok(Ok(aside)) => {
                     let aside = aside.display();
-                    say(Some(format!("it is at {aside} now, and Grafana has a new one: {why}")));
-                    told = Some(Instant::now());
+                    report(Some(format!("it is at {aside} now, and Grafana has a new one: {why}")));
+                    reported_at = Some(Instant::now());
                 }
                 Ok(Err(error)) if error.kind() == io::ErrorKind::NotFound => {}
                 Ok(Err(error)) => {
@@ -53,33 +52,33 @@ pub async fn run(
                 Err(_) => {}
             }
         }
-        let over = told.map_or_else(Instant::now, |told| told + SHOWN);
+        let clear_at = reported_at.map_or_else(Instant::now, |reported_at| reported_at + FAULT_DURATION);
         tokio::select! {
             changed = statuses.changed() => if changed.is_err() { return },
-            () = tokio::time::sleep_until(over), if told.is_some() => {
-                say(None);
-                told = None;
+            () = tokio::time::sleep_until(clear_at), if reported_at.is_some() => {
+                report(None);
+                reported_at = None;
             }
             () = shutdown.cancelled() => return,
         }
     }
 }
 
-/// Why Grafana has just ended, where that was its database.
-fn complaint(statuses: &BTreeMap<String, ProcessStatus>) -> Option<String> {
+/// Grafana's error, if it has just exited because of its database.
+fn database_error(statuses: &BTreeMap<String, ProcessStatus>) -> Option<String> {
     let ended = statuses.get(grafana::NAME).filter(|it| it.state == ProcessState::BackOff)?;
     let error = ended.error.as_ref()?;
-    SAID.iter().any(|said| error.contains(said)).then(|| error.clone())
+    DATABASE_ERRORS.iter().any(|message| error.contains(message)).then(|| error.clone())
 }
 
-/// Makes room for a new one, over what was put aside before. Blocking.
+/// Renames the database, overwriting one that was moved aside earlier. Blocking.
 fn put_aside(database: &Path) -> io::Result<PathBuf> {
     let aside = database.with_extension("db.unusable");
-    let beside = |path: &Path, end: &str| PathBuf::from(format!("{}{end}", path.display()));
-    for end in BESIDE {
-        let moved = fs::rename(beside(database, end), beside(&aside, end));
+    let beside = |path: &Path, suffix: &str| PathBuf::from(format!("{}{suffix}", path.display()));
+    for suffix in SUFFIXES {
+        let moved = fs::rename(beside(database, suffix), beside(&aside, suffix));
         if let Err(error) = moved
-            && (end.is_empty() || error.kind() != io::ErrorKind::NotFound)
+            && (suffix.is_empty() || error.kind() != io::ErrorKind::NotFound)
         {
             return Err(error);
         }
@@ -117,18 +116,18 @@ mod tests {
         for file in [&database, &log] {
             atomic_file::write(file, b"x", 0o600).unwrap();
         }
-        assert!(complaint(&ended("listen tcp 127.0.0.1:3000: address already in use")).is_none());
+        assert!(database_error(&ended("listen tcp 127.0.0.1:3000: address already in use")).is_none());
         for of_a_newer_one in ["migration failed (id = add index)", "no such column: is_folder"] {
-            assert!(complaint(&ended(of_a_newer_one)).is_some(), "{of_a_newer_one}");
+            assert!(database_error(&ended(of_a_newer_one)).is_some(), "{of_a_newer_one}");
         }
 
         let statuses = watch::Sender::new(ended("database disk image is malformed"));
-        let said = Arc::new(Mutex::new(None));
-        let (heard, shutdown) = (Arc::clone(&said), Shutdown::new());
-        let say = move |text| *heard.lock().unwrap() = text;
-        let task = run(statuses.subscribe(), dir.path().to_owned(), say, shutdown.clone());
+        let message = Arc::new(Mutex::new(None));
+        let (sink, shutdown) = (Arc::clone(&message), Shutdown::new());
+        let report = move |text| *sink.lock().unwrap() = text;
+        let task = run(statuses.subscribe(), dir.path().to_owned(), report, shutdown.clone());
         let task = tokio::spawn(task);
-        eventually("it to be moved away", || said.lock().unwrap().is_some()).await;
+        eventually("it to be moved away", || message.lock().unwrap().is_some()).await;
         assert!(!database.exists() && !log.exists());
         assert!(database.with_extension("db.unusable-wal").exists());
         shutdown.cancel();

@@ -1,15 +1,15 @@
-//! One replica at a time: who restarts a running component for a change first takes the turn of
-//! that component, a lease row in the store, and gives it back once the program is ready again.
+//! One replica restarts at a time: a node that restarts a running component for a change first takes
+//! that component's lease, a row in the store, and releases it once the program is ready again.
 //!
 //! ```text
 //! take ──► held (renewed every few seconds) ──► give back
 //!   ▲         │ holder died: not renewed for a while
 //!   └─────────┘ the next one takes over
 //! ```
-//! Whether a lease has lapsed is judged by each waiting node on its own monotonic clock, from the
-//! revision of the row standing still; so clocks that disagree do no harm. Taking over is guarded
-//! by that revision. A holder that could not renew in time says so ([`Lease::is_mine`]) before it
-//! touches anything. Without quorum nobody gets a turn: what runs goes on as it is.
+//! Each waiting node decides on its own monotonic clock that a lease has expired, when the row's
+//! revision has not changed for long enough; so clock skew does no harm. That revision is the
+//! precondition of the takeover. A holder that could not renew in time learns so ([`Lease::is_mine`])
+//! before it touches anything. Without quorum no node gets a lease, and programs run on unchanged.
 //!
 //! A component that runs on one node at a time has a lease of the same kind, which its node keeps
 //! (see `singleton`).
@@ -37,10 +37,9 @@ use watchkeep_store::{
 };
 use watchkeep_supervise::lease;
 
-/// Wait for a row that moved to arrive here.
-const SOON: Duration = Duration::from_millis(100);
-/// Wait after a store that could not be asked.
-const AGAIN: Duration = Duration::from_secs(1);
+/// How long to wait for another node's write to be replicated here.
+const REPLICATION_WAIT: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Gives out leases. Cheap to clone.
 #[derive(Clone)]
@@ -50,7 +49,7 @@ pub struct Leases {
     lapse: Duration,
 }
 
-/// The turn of one component; let go of by [`Lease::give_back`], else it lapses.
+/// The lease of one component. It expires unless it is renewed; [`Lease::give_back`] releases it.
 pub struct Lease {
     leases: Leases,
     key: Bytes,
@@ -67,8 +66,8 @@ struct Row {
     at: UnixMs,
 }
 
-/// The row of somebody else, as it stands.
-struct Standing {
+/// Another node's lease: its revision, and since when that has not changed.
+struct ForeignLease {
     revision: Revision,
     since: Instant,
 }
@@ -80,13 +79,13 @@ impl Leases {
         Self::lapsing(store, node, Timings::get().lease_lapse)
     }
 
-    /// The same, for leases that lapse sooner or later than others.
+    /// With another expiry time than the default.
     pub(super) const fn lapsing(store: Store, node: NodeId, lapse: Duration) -> Self {
         Self { store, node, lapse }
     }
 
-    /// Waits for the turn of `component`. Cancel safe: a turn taken by a dropped call lapses, or
-    /// is taken again by this node at once.
+    /// Waits for the restart lease of `component`. Cancel safe: a lease taken by a dropped call expires,
+    /// or is taken again by this node at once.
     pub async fn take(&self, component: &str) -> Lease {
         self.take_row(Bytes::from(format!("restart/{component}"))).await
     }
@@ -97,22 +96,22 @@ impl Leases {
         self.take_row(lead_key(component)).await
     }
 
-    /// Whether the lease of `component` was this node's last, as far as it knows.
+    /// Whether this node was the last holder of the lease of `component`, as far as it knows.
     pub(super) fn led(&self, component: &str) -> bool {
         let row = self.store.row(Space::Lease, &lead_key(component)).ok().flatten();
         let row = row.and_then(|(_, row)| serde_json::from_slice::<Row>(&row).ok());
         row.is_some_and(|row| row.node == self.node)
     }
 
-    /// How long a holder that could not renew may try to have its lease back, before it must let go.
+    /// How long a holder that could not renew may try to take its lease again, before it must give up.
     pub(super) fn moment(&self) -> Duration {
         self.lapse / 10
     }
 
-    /// Returns once the declared state is such.
-    pub(super) async fn until(&self, is_such: impl Fn(&DeclaredState) -> bool) {
+    /// Returns once the declared state meets `condition`.
+    pub(super) async fn until(&self, condition: impl Fn(&DeclaredState) -> bool) {
         let mut changes = self.store.changes();
-        while !is_such(&self.store.state()) {
+        while !condition(&self.store.state()) {
             if changes.changed().await.is_err() {
                 // The store is closing.
                 return std::future::pending().await;
@@ -127,15 +126,15 @@ impl Leases {
 
     async fn take_row(&self, key: Bytes) -> Lease {
         let mut events = self.store.subscribe(self.store.state().index);
-        let mut standing = None;
+        let mut foreign = None;
         loop {
-            match self.try_take(&key, &mut standing).await {
+            match self.try_take(&key, &mut foreign).await {
                 Ok(Some((revision, since))) => return self.held(key, revision, since),
-                Ok(None) => self.wait(&mut events, standing.as_ref()).await,
+                Ok(None) => self.wait(&mut events, foreign.as_ref()).await,
                 Err(error) => {
                     let lease = String::from_utf8_lossy(&key);
                     tracing::warn!(%lease, %error, "cannot be taken yet");
-                    sleep(AGAIN).await;
+                    sleep(RETRY_INTERVAL).await;
                 }
             }
         }
@@ -145,17 +144,17 @@ impl Leases {
     async fn try_take(
         &self,
         key: &Bytes,
-        standing: &mut Option<Standing>,
+        foreign: &mut Option<ForeignLease>,
     ) -> Result<Option<(Revision, Instant)>, StoreError> {
         let found = self.store.row(Space::Lease, key)?;
         if let Some((revision, row)) = &found
             && serde_json::from_slice::<Row>(row).is_ok_and(|row| row.node != self.node)
         {
             let now = Instant::now();
-            let same = standing.take().filter(|known| known.revision == *revision);
-            let known = same.unwrap_or(Standing { revision: *revision, since: now });
+            let same = foreign.take().filter(|known| known.revision == *revision);
+            let known = same.unwrap_or(ForeignLease { revision: *revision, since: now });
             let lapsed = now.duration_since(known.since) >= self.lapse;
-            *standing = Some(known);
+            *foreign = Some(known);
             if !lapsed {
                 return Ok(None);
             }
@@ -168,8 +167,8 @@ impl Leases {
         }
     }
 
-    /// Until the row moves, or the lease of a holder that stands still lapses.
-    async fn wait(&self, events: &mut mpsc::Receiver<Event>, standing: Option<&Standing>) {
+    /// Waits until a lease row changes, or the holder's lease expires.
+    async fn wait(&self, events: &mut mpsc::Receiver<Event>, foreign: Option<&ForeignLease>) {
         let moved = async {
             loop {
                 match events.recv().await {
@@ -181,7 +180,7 @@ impl Leases {
                 }
             }
         };
-        let lapses = standing.map_or(Instant::now() + SOON, |known| known.since + self.lapse);
+        let lapses = foreign.map_or(Instant::now() + REPLICATION_WAIT, |known| known.since + self.lapse);
         tokio::select! {
             () = moved => {}
             () = sleep_until(lapses) => {}
@@ -190,8 +189,8 @@ impl Leases {
 
     fn held(&self, key: Bytes, revision: Revision, since: Instant) -> Lease {
         let mine = Arc::new(AtomicBool::new(true));
-        let (tell, renewed) = watch::channel(since);
-        let renewing = self.clone().renew(key.clone(), revision, tell, Arc::clone(&mine));
+        let (renewed_sender, renewed) = watch::channel(since);
+        let renewing = self.clone().renew(key.clone(), revision, renewed_sender, Arc::clone(&mine));
         let renewing = AbortOnDropHandle::new(tokio::spawn(renewing));
         Lease { leases: self.clone(), key, mine, renewing, renewed }
     }
@@ -241,13 +240,13 @@ impl Leases {
 }
 
 impl Lease {
-    /// Whether it is still ours. Once it is not it stays so.
+    /// Whether this node still holds it. Once `false`, it stays so.
     #[must_use]
     pub fn is_mine(&self) -> bool {
         self.mine.load(Ordering::SeqCst)
     }
 
-    /// For how long it is surely ours.
+    /// The time for which this node is certain to hold it.
     pub(super) fn left(&self) -> Duration {
         let since = *self.renewed.borrow();
         (since + self.leases.lasts()).saturating_duration_since(Instant::now())
@@ -258,7 +257,7 @@ impl Lease {
         self.renewed.changed().await.is_ok()
     }
 
-    /// Says in the file `lease` for how long it is surely ours: its program may run until then.
+    /// Writes the remaining time to the file `lease`, which limits how long its program may run.
     pub(super) async fn extend(&self, lease: &Path) {
         let left = self.left();
         let file = lease.to_owned();
@@ -275,7 +274,7 @@ impl Lease {
         }
     }
 
-    /// Lets the next one go on.
+    /// Releases the lease for the next node.
     pub async fn give_back(self) {
         let Self { leases, key, mine, renewing, .. } = self;
         renewing.abort();
@@ -283,7 +282,7 @@ impl Lease {
         if !mine.load(Ordering::SeqCst) {
             return;
         }
-        // What was renewed last is read again: the renewal may have been cut off in the middle.
+        // Read the revision again: a renewal may have been committed before it was aborted.
         let Ok(Some((revision, row))) = leases.store.row(Space::Lease, &key) else { return };
         if serde_json::from_slice::<Row>(&row).is_ok_and(|row| row.node == leases.node) {
             let holds = Precondition::Row(Space::Lease, key.clone(), Some(revision));

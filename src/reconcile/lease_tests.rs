@@ -31,33 +31,33 @@ async fn with_the_real_timers_a_lease_lapses_after_20_s_and_its_holder_lets_go_a
     let store = watchkeep_store::testing::single(dir.path()).await;
     let [holder, other] = [1, 2].map(|n| Leases::new(store.clone(), NodeId(n)));
     assert_eq!(holder.lasts(), Duration::from_secs(16));
-    let (key, mut standing) = (lead_key("thanos_compact"), None);
+    let (key, mut foreign) = (lead_key("thanos_compact"), None);
     holder.write(&key, None).await.unwrap();
 
     // Time is paused only while nothing is written: it would jump to the deadline of a write.
     tokio::time::pause();
-    assert!(other.try_take(&key, &mut standing).await.unwrap().is_none());
+    assert!(other.try_take(&key, &mut foreign).await.unwrap().is_none());
     tokio::time::advance(Duration::from_millis(19_999)).await;
-    assert!(other.try_take(&key, &mut standing).await.unwrap().is_none());
+    assert!(other.try_take(&key, &mut foreign).await.unwrap().is_none());
     tokio::time::advance(Duration::from_millis(1)).await;
     tokio::time::resume();
-    assert!(other.try_take(&key, &mut standing).await.unwrap().is_some());
+    assert!(other.try_take(&key, &mut foreign).await.unwrap().is_some());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn of_all_who_want_to_restart_one_does_at_a_time() {
+async fn only_one_node_holds_a_lease_at_a_time() {
     let three = three().await;
     let n_at_once = Arc::new(AtomicU32::new(0));
     let nodes = three.stores.iter().zip(IDS).map(|(store, node)| {
         let (leases, n_at_once) = (Leases::new(store.clone(), node), Arc::clone(&n_at_once));
         tokio::spawn(async move {
             for _ in 0..5 {
-                let turn = taken(&leases).await;
+                let lease = taken(&leases).await;
                 assert_eq!(n_at_once.fetch_add(1, Ordering::SeqCst), 0, "two at a time");
                 tokio::task::yield_now().await;
-                assert!(turn.is_mine());
+                assert!(lease.is_mine());
                 n_at_once.fetch_sub(1, Ordering::SeqCst);
-                turn.give_back().await;
+                lease.give_back().await;
             }
         })
     });
@@ -74,7 +74,7 @@ async fn of_all_who_want_to_restart_one_does_at_a_time() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn other_components_have_turns_of_their_own() {
+async fn each_component_has_its_own_lease() {
     let three = three().await;
     let prometheus = taken(&Leases::new(three.stores[0].clone(), IDS[0])).await;
     let other = Leases::new(three.stores[1].clone(), IDS[1]);
@@ -83,7 +83,7 @@ async fn other_components_have_turns_of_their_own() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_turn_of_a_holder_that_died_lapses_and_its_own_node_has_it_back_at_once() {
+async fn the_lease_of_a_dead_holder_expires_but_its_own_node_can_retake_it_at_once() {
     let three = three().await;
     // An hour: whoever waited for it would wait in vain.
     let first = Leases::lapsing(three.stores[0].clone(), IDS[0], Duration::from_hours(1));
@@ -93,33 +93,33 @@ async fn the_turn_of_a_holder_that_died_lapses_and_its_own_node_has_it_back_at_o
     drop(taken(&first).await);
     let lapse = Duration::from_secs(2);
     let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
-    let turn = taken(&second).await;
+    let lease = taken(&second).await;
     assert!(began.elapsed() >= lapse, "taken from a holder that may live");
-    assert!(turn.is_mine());
+    assert!(lease.is_mine());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_holder_that_lives_keeps_its_turn_and_one_that_lost_it_knows() {
+async fn a_live_holder_keeps_its_lease_and_notices_a_takeover() {
     let three = three().await;
     // Renewed after a second; on a busy machine that takes a while.
     let lapse = Duration::from_secs(5);
     let first = Leases::lapsing(three.stores[0].clone(), IDS[0], lapse);
-    let turn = taken(&first).await;
+    let lease = taken(&first).await;
     let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
     let waiting = tokio::time::timeout(lapse * 3 / 2, second.take("prometheus")).await;
-    assert!(waiting.is_err() && turn.is_mine(), "taken from a holder that lives");
+    assert!(waiting.is_err() && lease.is_mine(), "taken from a holder that lives");
 
     // Somebody took it over all the same.
     let key = Bytes::from_static(b"restart/prometheus");
     let until = Instant::now() + PATIENCE;
-    while turn.is_mine() {
+    while lease.is_mine() {
         assert!(Instant::now() < until, "the holder does not notice");
         let (revision, _) = second.store.row(Space::Lease, &key).unwrap().unwrap();
         // Fails where the holder renewed in between.
         let _ = second.write(&key, Some(revision)).await;
         sleep(lapse / 4).await;
     }
-    turn.give_back().await;
+    lease.give_back().await;
     let (_, row) = second.store.row(Space::Lease, &key).unwrap().expect("still the other's");
     assert_eq!(serde_json::from_slice::<Row>(&row).unwrap().node, IDS[1]);
 }

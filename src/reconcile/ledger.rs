@@ -1,8 +1,8 @@
-//! What was last verified to be live, kept over our own restart: which files, which process spec.
+//! The files and process spec last verified to be live, persisted across restarts of the node.
 //!
-//! It is memory of an outcome, not intent: without it the same state is reached, but a first
-//! look after a restart could not tell an unchanged program from one that must be taken over, and
-//! a refused change would have nothing to go back to.
+//! It records outcomes, not intent: the same state is reached without it. But after a restart the
+//! node could not tell an unchanged program from one that must be updated, and a refused change
+//! would have nothing to roll back to.
 
 use super::plan::Version;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ use std::{
 use watchkeep_base::atomic_file;
 use watchkeep_model::{UnixMs, process::ProcessSpec};
 
-/// One component as it last was good.
+/// The last good version of one component.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// What was live.
@@ -32,15 +32,15 @@ pub struct Entry {
     pub failed: Option<FailedProcess>,
 }
 
-/// A process that did not come up, or did not stay. It is not tried again at every start of ours:
-/// each try takes a replica down.
+/// A process that failed to start or kept crashing. It is not retried at every start of the node,
+/// since each try takes a replica down.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedProcess {
     /// As [`Version::process`].
     pub process: String,
     /// Version of its build.
     pub build: String,
-    /// Its last words.
+    /// The error with which it exited.
     pub reason: String,
     /// Whether a changed setting is to blame: the same build ran well without it.
     pub by_change: bool,
@@ -49,11 +49,11 @@ pub struct FailedProcess {
 }
 
 impl FailedProcess {
-    /// Whether it may have been the machine that day.
+    /// Whether enough time has passed to retry, in case the machine was the cause.
     #[must_use]
     pub fn is_worth_a_try(&self, now_ms: u64) -> bool {
-        const AGAIN_MS: u64 = 6 * 60 * 60 * 1000;
-        now_ms.saturating_sub(self.since.0) >= AGAIN_MS
+        const RETRY_AFTER_MS: u64 = 6 * 60 * 60 * 1000;
+        now_ms.saturating_sub(self.since.0) >= RETRY_AFTER_MS
     }
 }
 

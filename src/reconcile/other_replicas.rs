@@ -1,8 +1,8 @@
-//! When a replica may be restarted: while the others of its kind stand in for it, and not for a
-//! version that one of them could not be started with. A replica that is gone is waited for, but
-//! not for ever: a dead machine must not hold up every change.
+//! Decides when a replica may restart: while the other replicas can cover for it, and not into a
+//! version that one of them failed to start. The wait for a missing replica is limited, so that a dead
+//! machine does not block every change.
 
-use super::safety::{Fleet, HEARD_MS, NodeObservation};
+use super::safety::{Fleet, MAX_STATUS_AGE_MS, NodeObservation};
 use std::{sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 use watchkeep_model::{
@@ -12,20 +12,20 @@ use watchkeep_model::{
 };
 use watchkeep_store::Store;
 
-/// For a replica that is on its way: the log of a large Prometheus takes minutes to replay.
-const COMING: Duration = Duration::from_mins(15);
+/// For a replica that is starting: the log of a large Prometheus takes minutes to replay.
+const STARTING_TIMEOUT: Duration = Duration::from_mins(15);
 /// For one that is down, or whose node is.
-const DOWN: Duration = Duration::from_mins(3);
-/// For the first word of a node after our own start.
-const UNHEARD: Duration = Duration::from_secs(10);
-/// Another look although nobody said anything: silence is not told.
-const LOOK: Duration = Duration::from_secs(1);
+const DOWN_TIMEOUT: Duration = Duration::from_mins(3);
+/// For the first status of a node after this one has started.
+const FIRST_STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+/// Needed because a node that goes silent causes no event.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Whether a replica may go down now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     Go,
-    /// That node's is missing; it is waited for this long.
+    /// That node's replica is missing; wait at most this long.
     Wait(NodeId, Duration),
     /// That node could not start the same version.
     Refused(NodeId),
@@ -46,34 +46,34 @@ impl OtherReplicas {
         Self { fleet, store, me }
     }
 
-    /// Returns once `n` replicas elsewhere have caught up, so that the one here is of no use any
-    /// more; or after a while. Cancel safe.
-    pub(super) async fn take_over(&self, component: &str, n: usize) {
+    /// Returns once `n` replicas elsewhere have caught up, so that this one is no longer needed, or after
+    /// a timeout. Cancel safe.
+    pub(super) async fn wait_for_takeover(&self, component: &str, n: usize) {
         let mut changed = self.fleet.changed();
-        let there = |seen: &NodeObservation| {
+        let has_caught_up = |seen: &NodeObservation| {
             seen.status.id != self.me
-                && of_one(component, "", seen) == Verdict::Go
+                && verdict_of_node(component, "", seen) == Verdict::Go
                 && seen.status.components.iter().any(|theirs| theirs.name == component)
         };
         let taking_over = async {
-            while self.fleet.nodes().iter().filter(|seen| there(seen)).count() < n {
+            while self.fleet.nodes().iter().filter(|seen| has_caught_up(seen)).count() < n {
                 tokio::select! {
                     _ = changed.changed() => {}
-                    () = sleep(LOOK) => {}
+                    () = sleep(POLL_INTERVAL) => {}
                 }
             }
         };
-        if tokio::time::timeout(COMING, taking_over).await.is_err() {
+        if tokio::time::timeout(STARTING_TIMEOUT, taking_over).await.is_err() {
             tracing::warn!(component, "stopped although no other replica has taken over");
         }
     }
 
-    /// Returns once the replica of `component` here may be restarted for `version`; one without state
-    /// is not missed. Cancel safe.
-    pub(super) async fn stand_in(&self, component: &str, version: &str, has_state: bool) {
+    /// Returns once this node's replica of `component` may restart into `version`. One without state does
+    /// not wait for missing replicas. Cancel safe.
+    pub(super) async fn wait_until_covered(&self, component: &str, version: &str, has_state: bool) {
         let mut changed = self.fleet.changed();
         let began = Instant::now();
-        let mut said = None;
+        let mut logged = None;
         loop {
             let verdict =
                 judge(component, version, self.me, &self.store.state(), &self.fleet.nodes());
@@ -84,24 +84,24 @@ impl OtherReplicas {
                     tracing::warn!(component, %node, "restarted although the replica there is missing");
                     return;
                 }
-                Verdict::Wait(node, _) if said != Some(verdict) => {
+                Verdict::Wait(node, _) if logged != Some(verdict) => {
                     tracing::info!(component, %node, "waits for the replica there before it restarts");
                 }
-                Verdict::Refused(node) if said != Some(verdict) => {
+                Verdict::Refused(node) if logged != Some(verdict) => {
                     tracing::warn!(component, version, %node, "not restarted: that node could not start this version");
                 }
                 _ => {}
             }
-            said = Some(verdict);
+            logged = Some(verdict);
             tokio::select! {
                 _ = changed.changed() => {}
-                () = sleep(LOOK) => {}
+                () = sleep(POLL_INTERVAL) => {}
             }
         }
     }
 }
 
-/// The worst that any other node has to say.
+/// The most restrictive verdict of all other nodes.
 fn judge(
     component: &str,
     version: &str,
@@ -112,14 +112,14 @@ fn judge(
     let others = state.members.values().filter(|member| member.id != me && !member.gone);
     let verdicts = others.map(|member| {
         let Some(seen) = seen.iter().find(|seen| seen.status.id == member.id) else {
-            return Verdict::Wait(member.id, UNHEARD);
+            return Verdict::Wait(member.id, FIRST_STATUS_TIMEOUT);
         };
-        of_one(component, version, seen)
+        verdict_of_node(component, version, seen)
     });
     verdicts.max_by_key(rank).unwrap_or(Verdict::Go)
 }
 
-fn of_one(component: &str, version: &str, seen: &NodeObservation) -> Verdict {
+fn verdict_of_node(component: &str, version: &str, seen: &NodeObservation) -> Verdict {
     let NodeObservation { status: NodeStatus { id, components, configs, .. }, age_ms } = seen;
     let Some(theirs) = components.iter().find(|theirs| theirs.name == component) else {
         return Verdict::Go;
@@ -128,13 +128,13 @@ fn of_one(component: &str, version: &str, seen: &NodeObservation) -> Verdict {
     let failed = config.and_then(|config| config.failed_build.as_ref());
     let caught_up = config.and_then(|config| config.caught_up);
     match theirs.state {
-        _ if *age_ms >= HEARD_MS => Verdict::Wait(*id, DOWN),
+        _ if *age_ms >= MAX_STATUS_AGE_MS => Verdict::Wait(*id, DOWN_TIMEOUT),
         _ if failed.is_some_and(|failed| failed.version == version) => Verdict::Refused(*id),
         ProcessState::Ready if caught_up.is_none_or(|pid| theirs.pid == Some(pid)) => Verdict::Go,
         ProcessState::Ready | ProcessState::Starting | ProcessState::Stopping => {
-            Verdict::Wait(*id, COMING)
+            Verdict::Wait(*id, STARTING_TIMEOUT)
         }
-        _ => Verdict::Wait(*id, DOWN),
+        _ => Verdict::Wait(*id, DOWN_TIMEOUT),
     }
 }
 
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn one_goes_while_the_other_is_there_with_its_state() {
+    fn a_replica_restarts_only_while_the_other_has_caught_up() {
         use ProcessState::{BackOff, Ready, Starting};
         let (two, is) = (NodeId(2), |state| [prometheus(state)]);
         assert_eq!(if_the_second(&[], &[], 0), Verdict::Go, "it has none");
@@ -183,21 +183,21 @@ mod tests {
                 "live_hash": "", "refused": null, "caught_up": caught_up})]
         };
         assert_eq!(if_the_second(&is(Ready), &config(7), 0), Verdict::Go);
-        assert_eq!(if_the_second(&is(Ready), &config(6), 0), Verdict::Wait(two, COMING));
-        assert_eq!(if_the_second(&is(Starting), &[], 0), Verdict::Wait(two, COMING));
-        assert_eq!(if_the_second(&is(BackOff), &[], 0), Verdict::Wait(two, DOWN));
-        assert_eq!(if_the_second(&is(Ready), &[], HEARD_MS), Verdict::Wait(two, DOWN));
+        assert_eq!(if_the_second(&is(Ready), &config(6), 0), Verdict::Wait(two, STARTING_TIMEOUT));
+        assert_eq!(if_the_second(&is(Starting), &[], 0), Verdict::Wait(two, STARTING_TIMEOUT));
+        assert_eq!(if_the_second(&is(BackOff), &[], 0), Verdict::Wait(two, DOWN_TIMEOUT));
+        assert_eq!(if_the_second(&is(Ready), &[], MAX_STATUS_AGE_MS), Verdict::Wait(two, DOWN_TIMEOUT));
     }
 
     #[test]
     fn a_node_that_was_not_heard_of_yet_is_waited_for_a_moment() {
         let two = fixture::cluster(2);
-        assert_eq!(judge("prometheus", "2", ME, &two, &[]), Verdict::Wait(NodeId(2), UNHEARD));
+        assert_eq!(judge("prometheus", "2", ME, &two, &[]), Verdict::Wait(NodeId(2), FIRST_STATUS_TIMEOUT));
         assert_eq!(judge("prometheus", "2", ME, &fixture::cluster(1), &[]), Verdict::Go);
     }
 
     #[test]
-    fn what_one_could_not_start_the_others_do_not_try() {
+    fn a_version_that_failed_on_one_node_is_not_tried_on_the_others() {
         let (ready, failed) = ([prometheus(ProcessState::Ready)], |version: &str| {
             [json!({"component": "prometheus", "rendered_index": 1, "live_index": 1,
                 "live_hash": "", "refused": "ended",
@@ -205,7 +205,7 @@ mod tests {
         });
         assert_eq!(if_the_second(&ready, &failed("2"), 0), Verdict::Refused(NodeId(2)));
         assert_eq!(if_the_second(&ready, &failed("3"), 0), Verdict::Go, "another one");
-        let silent = if_the_second(&ready, &failed("2"), HEARD_MS);
-        assert_eq!(silent, Verdict::Wait(NodeId(2), DOWN));
+        let silent = if_the_second(&ready, &failed("2"), MAX_STATUS_AGE_MS);
+        assert_eq!(silent, Verdict::Wait(NodeId(2), DOWN_TIMEOUT));
     }
 }

@@ -2,10 +2,10 @@
 //! went away) are left out of what this node renders, so that everything else stays live and can
 //! go on changing.
 //!
-//! Invariants: an object is left out only when the checker takes the rest without it, and only
-//! when no change is to blame that undoes itself; it comes back by itself once the checker takes
-//! it, is tried again when it, the machine or the build changes, and every few minutes. Nothing
-//! of this is kept: a restart comes to the same.
+//! Invariants: an object is left out only if the checker accepts the rest without it, and only if
+//! the cause is not a change that the leader will undo. It comes back once the checker accepts it;
+//! that is tried when it, the machine or the build changes, and every few minutes. Nothing is
+//! persisted: a restart reaches the same result.
 
 use super::{checker::Checkers, safety::refused::to_blame, status::ComponentReport};
 use futures_util::future::BoxFuture;
@@ -28,8 +28,8 @@ use watchkeep_store::Store;
 
 /// What is left out is tried again after so long.
 const TRY_AGAIN: Duration = Duration::from_secs(300);
-/// No more objects than this are left out one after the other by the checker's words.
-const BY_WORDS: usize = 20;
+/// The most objects that are left out one by one because the checker's message names them.
+const MAX_NAMED_OBJECTS: usize = 20;
 
 /// What is left out on this node.
 #[derive(Default)]
@@ -37,9 +37,8 @@ pub struct Quarantine {
     left_out: BTreeMap<Key, LeftOut>,
     facts: Option<Arc<NodeFacts>>,
     next_try: Option<Instant>,
-    /// Refusals that leaving something out does not mend: component and hash of what is live,
-    /// by the index they began with.
-    hopeless: BTreeSet<(String, u64)>,
+    /// Refusals that leaving out objects does not fix, by component and the index they began with.
+    unfixable: BTreeSet<(String, u64)>,
 }
 
 /// One object.
@@ -52,19 +51,13 @@ struct LeftOut {
     since: UnixMs,
 }
 
-/// What a look at it needs.
+/// The input of [`Quarantine::update`].
 pub struct CheckInput<'a> {
-    /// This node.
     pub node: NodeId,
-    /// History.
     pub store: &'a Store,
-    /// Intent.
     pub state: &'a Arc<DeclaredState>,
-    /// The machine.
     pub facts: &'a Arc<NodeFacts>,
-    /// Judges.
     pub checkers: &'a Checkers,
-    /// What the components say.
     pub reports: BTreeMap<String, ComponentReport>,
 }
 
@@ -94,26 +87,26 @@ impl Quarantine {
         of_it.map(fault).collect()
     }
 
-    /// Takes back what may be good again and leaves out what turned bad. Says whether anything
+    /// Readmits objects that pass again and leaves out those that now fail. Returns whether anything
     /// changed. Runs checkers.
-    pub async fn look(&mut self, look: &CheckInput<'_>) -> bool {
+    pub async fn update(&mut self, input: &CheckInput<'_>) -> bool {
         let before: Vec<Key> = self.left_out.keys().cloned().collect();
-        self.take_back(look).await;
-        for (name, report) in &look.reports {
+        self.readmit(input).await;
+        for (name, report) in &input.reports {
             let refusal = report.config.refusal.as_ref();
             let Some(refusal) = refusal.filter(|it| it.by == RefusedBy::Checker) else { continue };
             let case = (name.clone(), refusal.since_index);
-            if self.hopeless.contains(&case) || is_somebodys(look, report, refusal.since_index) {
+            if self.unfixable.contains(&case) || will_be_undone(input, report, refusal.since_index) {
                 continue;
             }
             // What is left out already may be all that was wrong: the report is from before.
-            let rest = look.state.without(self.left_out.keys());
-            if refused(look, &rest, name).await.is_none() {
+            let rest = input.state.without(self.left_out.keys());
+            if refused(input, &rest, name).await.is_none() {
                 continue;
             }
-            let found = find(look, &self.left_out, name).await;
+            let found = find(input, &self.left_out, name).await;
             if found.is_empty() {
-                self.hopeless.insert(case);
+                self.unfixable.insert(case);
             }
             self.left_out.extend(found);
             self.next_try = Some(Instant::now() + TRY_AGAIN);
@@ -121,25 +114,25 @@ impl Quarantine {
         before.iter().ne(self.left_out.keys())
     }
 
-    async fn take_back(&mut self, look: &CheckInput<'_>) {
-        let other_machine = self.facts.as_ref().is_some_and(|old| !Arc::ptr_eq(old, look.facts));
-        self.facts = Some(Arc::clone(look.facts));
-        if other_machine {
-            self.hopeless.clear();
+    async fn readmit(&mut self, input: &CheckInput<'_>) {
+        let facts_changed = self.facts.as_ref().is_some_and(|old| !Arc::ptr_eq(old, input.facts));
+        self.facts = Some(Arc::clone(input.facts));
+        if facts_changed {
+            self.unfixable.clear();
         }
         // Changed or gone: it deserves a new judgement.
         self.left_out.retain(|key, it| {
-            let now = look.state.get(key.kind, key.name.as_str());
+            let now = input.state.get(key.kind, key.name.as_str());
             now.is_some_and(|now| now.revision == it.revision)
         });
-        if !other_machine && self.next_try.is_none_or(|at| Instant::now() < at) {
+        if !facts_changed && self.next_try.is_none_or(|at| Instant::now() < at) {
             return;
         }
         self.next_try = Some(Instant::now() + TRY_AGAIN);
         for key in self.left_out.keys().cloned().collect::<Vec<_>>() {
             let Some(it) = self.left_out.remove(&key) else { continue };
-            let state = look.state.without(self.left_out.keys());
-            if refused(look, &state, &it.component).await.is_some() {
+            let state = input.state.without(self.left_out.keys());
+            if refused(input, &state, &it.component).await.is_some() {
                 self.left_out.insert(key, it);
             }
         }
@@ -147,26 +140,26 @@ impl Quarantine {
 }
 
 /// Whether a change is to blame that the leader undoes.
-fn is_somebodys(look: &CheckInput<'_>, report: &ComponentReport, since: u64) -> bool {
+fn will_be_undone(input: &CheckInput<'_>, report: &ComponentReport, since: u64) -> bool {
     let config = &report.config;
     if config.live_index == 0 {
         return false;
     }
-    let Ok(mut entries) = look.store.history_since(Revision(config.live_index)) else {
+    let Ok(mut entries) = input.store.history_since(Revision(config.live_index)) else {
         return true;
     };
-    entries.retain(|entry| entry.revision.0 <= look.state.index);
-    to_blame(look.state, entries, config, Revision(since), look.node, look.facts).is_some()
+    entries.retain(|entry| entry.revision.0 <= input.state.index);
+    to_blame(input.state, entries, config, Revision(since), input.node, input.facts).is_some()
 }
 
-/// The words with which the checker refuses what `state` gives to the component.
+/// The component as rendered from `state` and the checker's message, if the checker refuses it.
 async fn refused(
-    look: &CheckInput<'_>,
+    input: &CheckInput<'_>,
     state: &DeclaredState,
     component: &str,
 ) -> Option<(Component, String)> {
-    let component = render(state, look.node, look.facts).ok()?.components.remove(component)?;
-    match look.checkers.check(&component).await {
+    let component = render(state, input.node, input.facts).ok()?.components.remove(component)?;
+    match input.checkers.check(&component).await {
         Err(CheckFailure::Refused { check, words }) => {
             Some((component, format!("{check}: {words}")))
         }
@@ -181,21 +174,21 @@ type Judge<'a> = dyn Fn(BTreeSet<Key>) -> BoxFuture<'a, Option<Complaint>> + Syn
 
 /// The objects without which the checker takes the rest; empty when there are none.
 async fn find(
-    look: &CheckInput<'_>,
+    input: &CheckInput<'_>,
     already: &BTreeMap<Key, LeftOut>,
     component: &str,
 ) -> BTreeMap<Key, LeftOut> {
-    let base = look.state.without(already.keys());
+    let base = input.state.without(already.keys());
     let judge = |out: BTreeSet<Key>| -> BoxFuture<'_, Option<Complaint>> {
         let rest = base.without(&out);
         Box::pin(async move {
-            let (component, words) = refused(look, &rest, component).await?;
+            let (component, words) = refused(input, &rest, component).await?;
             Some((blame::blamed(&component, &words), words))
         })
     };
     let bad = search(&candidates(&base, component), &judge).await;
     let left_out = |(key, words): (Key, String)| {
-        let revision = look.state.get(key.kind, key.name.as_str())?.revision;
+        let revision = input.state.get(key.kind, key.name.as_str())?.revision;
         let since = UnixMs(now_unix_ms());
         Some((key, LeftOut { revision, component: component.to_owned(), words, since }))
     };
@@ -213,12 +206,12 @@ fn candidates(state: &DeclaredState, component: &str) -> Vec<Key> {
 /// complaint can be traced to, and its words.
 async fn search(candidates: &[Key], judge: &Judge<'_>) -> BTreeMap<Key, String> {
     let all: BTreeSet<Key> = candidates.iter().cloned().collect();
-    let mut bad = by_words(&all, judge).await;
+    let mut bad = search_by_message(&all, judge).await;
     if bad.is_empty() {
         if judge(all.clone()).await.is_some() {
             return BTreeMap::new();
         }
-        bad = by_halves(candidates, &all, judge).await;
+        bad = bisect(candidates, &all, judge).await;
     }
     // What was blamed together with the guilty goes back.
     for key in bad.keys().cloned().collect::<Vec<_>>() {
@@ -232,9 +225,9 @@ async fn search(candidates: &[Key], judge: &Judge<'_>) -> BTreeMap<Key, String> 
 }
 
 /// Leaves out what the words lead to until there is no complaint.
-async fn by_words(all: &BTreeSet<Key>, judge: &Judge<'_>) -> BTreeMap<Key, String> {
+async fn search_by_message(all: &BTreeSet<Key>, judge: &Judge<'_>) -> BTreeMap<Key, String> {
     let mut bad = BTreeMap::new();
-    for _ in 0..BY_WORDS {
+    for _ in 0..MAX_NAMED_OBJECTS {
         let out: BTreeSet<Key> = bad.keys().cloned().collect();
         let Some((keys, words)) = judge(out).await else { return bad };
         let before = bad.len();
@@ -249,7 +242,7 @@ async fn by_words(all: &BTreeSet<Key>, judge: &Judge<'_>) -> BTreeMap<Key, Strin
 }
 
 /// Judges ever smaller parts, all others left out.
-async fn by_halves(
+async fn bisect(
     candidates: &[Key],
     all: &BTreeSet<Key>,
     judge: &Judge<'_>,

@@ -89,7 +89,7 @@ fn refusing(component: &str) -> BTreeMap<String, ComponentReport> {
     [(component.to_owned(), report)].into()
 }
 
-fn look<'a>(
+fn check_input<'a>(
     state: &'a Arc<DeclaredState>,
     store: &'a Store,
     facts: &'a Arc<NodeFacts>,
@@ -110,24 +110,24 @@ async fn a_group_that_turned_bad_is_left_out_with_a_fault_and_comes_back_when_it
     let facts = Arc::new(machine(dir.path()));
     let (_sender, seen) = watch::channel(Some(Arc::clone(&facts)));
     let checkers = Checkers::new(Runner::default(), NodeId(1), seen);
-    let mut aside = Quarantine::default();
+    let mut quarantine = Quarantine::default();
     let bad = Arc::new(state.clone());
-    assert!(aside.look(&look(&bad, &store, &facts, &checkers)).await);
-    let rest = aside.rest(&bad);
+    assert!(quarantine.update(&check_input(&bad, &store, &facts, &checkers)).await);
+    let rest = quarantine.rest(&bad);
     assert!(rest.get(Kind::RuleGroup, "old").is_none());
     assert!(rest.get(Kind::RuleGroup, "web").is_some(), "the others stay");
-    let faults = aside.faults("prometheus");
+    let faults = quarantine.faults("prometheus");
     assert_eq!((faults[0].code.as_str(), faults[0].object.as_str()), ("WK-3017", "rule-group/old"));
     assert!(faults[0].message.contains("rules/old.yml: 3:5: no such function"), "{faults:?}");
-    assert!(aside.faults("alertmanager").is_empty());
+    assert!(quarantine.faults("alertmanager").is_empty());
     assert!(
-        !aside.look(&look(&bad, &store, &facts, &checkers)).await,
+        !quarantine.update(&check_input(&bad, &store, &facts, &checkers)).await,
         "nothing new the second time"
     );
     fixture::put(&mut state, Kind::RuleGroup, "old", rules("up"));
     let good = Arc::new(state);
-    assert!(aside.look(&look(&good, &store, &facts, &checkers)).await);
-    assert!(aside.rest(&good).get(Kind::RuleGroup, "old").is_some());
-    assert!(aside.faults("prometheus").is_empty());
+    assert!(quarantine.update(&check_input(&good, &store, &facts, &checkers)).await);
+    assert!(quarantine.rest(&good).get(Kind::RuleGroup, "old").is_some());
+    assert!(quarantine.faults("prometheus").is_empty());
     store.close().await.unwrap();
 }

@@ -1,5 +1,5 @@
-//! Components that run on one node at a time: on that which has their lease. Rendering is told which
-//! ones these are here ([`NodeFacts::leads`]), and what is not rendered any more is stopped.
+//! Components that run on one node at a time: the one that holds their lease. [`NodeFacts::leads`] tells
+//! rendering which leases this node holds, and a component that is no longer rendered is stopped.
 //!
 //! ```text
 //! this node                                 another one
@@ -7,9 +7,9 @@
 //!     │ not renewed for 16 s, nor had back      │ the lease stands still for 20 s
 //!     └──► not rendered ──► stops               └──► takes it ──► rendered ──► runs
 //! ```
-//! Programs outlive the control plane, so a node that starts again goes on with what it led last, until it
-//! hears that another one does. Where two would do harm the program has a
-//! [lease](watchkeep_model::process::LEASE) that ends it in time, whoever else is dead.
+//! Programs outlive the node's process, so a restarted node keeps running what it last held the lease for, until
+//! it learns that another node has it. A program that must never run twice also has a
+//! [lease file](watchkeep_model::process::LEASE), which stops it in time even if the node is dead.
 
 use super::lease::Leases;
 use std::{collections::BTreeSet, sync::Arc};
@@ -17,7 +17,6 @@ use tokio::{sync::watch, time::timeout};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_render::{ComponentKind, NodeFacts, known};
 
-/// Those components.
 fn all() -> impl Iterator<Item = &'static ComponentKind> {
     known::ALL.into_iter().filter(|known| known.is_singleton)
 }
@@ -47,28 +46,28 @@ async fn keep(
         facts.as_ref().is_some_and(|facts| facts.builds.contains_key(known.build))
     };
     let mut machine = facts.subscribe();
-    let lease = match machine.wait_for(is_here).await {
+    let lease_file = match machine.wait_for(is_here).await {
         Ok(facts) => facts.as_ref().map(|facts| facts.lease_of(component)).unwrap_or_default(),
         Err(_) => return,
     };
     leases.until(|state| known::is_wanted(component, state)).await;
     loop {
         let mut taking = Box::pin(leases.lead(component));
-        let turn = match timeout(leases.moment(), &mut taking).await {
-            Ok(turn) => turn,
+        let lease = match timeout(leases.moment(), &mut taking).await {
+            Ok(lease) => lease,
             Err(_) => {
-                tell(&facts, component, false);
+                set_leads(&facts, component, false);
                 taking.await
             }
         };
-        turn.extend(&lease).await;
-        tell(&facts, component, true);
-        turn.kept(&lease).await;
+        lease.extend(&lease_file).await;
+        set_leads(&facts, component, true);
+        lease.kept(&lease_file).await;
     }
 }
 
-/// Says whether the component is led here, where that is news.
-fn tell(facts: &watch::Sender<Option<Arc<NodeFacts>>>, component: &str, leads: bool) {
+/// Records in the facts whether this node holds the component's lease.
+fn set_leads(facts: &watch::Sender<Option<Arc<NodeFacts>>>, component: &str, leads: bool) {
     facts.send_if_modified(|facts| {
         let Some(known) = facts.as_deref().filter(|it| it.leads.contains(component) != leads)
         else {

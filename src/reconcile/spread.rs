@@ -1,11 +1,11 @@
-//! The end of a change of the number of shards. While it changes, targets that move are scraped by their
-//! old shard and by their new one (`render::share`); the leader says when the new ones know enough.
+//! Completes a change of the number of shards. During the change, targets that move are scraped by both
+//! their old and their new shard (`render::share`); the leader decides when the new ones have enough data.
 //!
-//! Invariant: that is a row, written when every Prometheus has had its configuration for the whole
-//! overlap without a break, as this leader saw it. So rendering reads no clock, and a new leader waits
-//! longer, never shorter.
+//! Invariant: the decision is a row, written once this leader has seen every Prometheus run its new
+//! configuration for the whole overlap without a break. So rendering reads no clock, and a new leader
+//! waits longer, never shorter.
 
-use super::safety::{Fleet, HEARD_MS, NodeObservation};
+use super::safety::{Fleet, MAX_STATUS_AGE_MS, NodeObservation};
 use bytes::Bytes;
 use std::{
     sync::Arc,
@@ -27,34 +27,32 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
 const META: &[u8] = b"meta";
 /// How far back Prometheus looks for the value of a series.
 const LOOK_BACK_MS: u64 = 5 * 60 * 1000;
-/// What a replica that is gone or stuck may hold up.
-const LIMIT: Duration = Duration::from_hours(1);
+/// How long a missing or stuck replica can delay the overlap.
+const MAX_WAIT: Duration = Duration::from_hours(1);
 
-/// Runs on every node; acts on the leader.
-pub struct Settler {
-    /// Where the number is.
+/// The leader's task that records when a change of the number of shards is complete.
+pub struct ShardTransition {
     pub store: Store,
-    /// How the Prometheus are.
     pub fleet: Arc<dyn Fleet>,
 }
 
 /// What this leader has seen of a change.
-pub struct Moving {
+pub struct ShardChange {
     spread: Spread,
-    /// Index at which it was seen first: a configuration of then has the new number.
+    /// Index at which it was first seen; a configuration from then on has the new number.
     index: u64,
     seen: Instant,
     /// Since when all Prometheus have it.
     complete: Option<Instant>,
 }
 
-impl Moving {
-    /// The change that `spread` is, if it is one. What was taken back half-way begins anew when it comes again.
+impl ShardChange {
+    /// The change in progress, if any. One that was reverted half-way starts over when it is made again.
     fn known(before: Option<Self>, spread: Spread, index: u64, now: Instant) -> Option<Self> {
         spread.before?;
         let new = Self { spread, index, seen: now, complete: None };
@@ -62,34 +60,34 @@ impl Moving {
     }
 }
 
-impl Task for Settler {
-    type State = Option<Moving>;
+impl Task for ShardTransition {
+    type State = Option<ShardChange>;
 
-    async fn wait(&mut self, _: &mut Option<Moving>) {
-        tokio::time::sleep(LOOK).await;
+    async fn wait(&mut self, _: &mut Option<ShardChange>) {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 
-    async fn round(&mut self, change: &mut Option<Moving>) -> RoundResult {
-        Ok(self.look(change).await?)
+    async fn round(&mut self, change: &mut Option<ShardChange>) -> RoundResult {
+        Ok(self.advance(change).await?)
     }
 }
 
-impl Settler {
-    async fn look(&self, change: &mut Option<Moving>) -> anyhow::Result<()> {
+impl ShardTransition {
+    async fn advance(&self, change: &mut Option<ShardChange>) -> anyhow::Result<()> {
         let state = self.store.state();
         if state.meta.feature_level < SETTLED_LEVEL {
             return Ok(());
         }
         let spread = Spread::of(&state);
         let now = Instant::now();
-        *change = Moving::known(change.take(), spread, state.index, now);
-        let lasts = change.as_mut().map(|known| {
-            let all_have = have_all(&state, &self.fleet.nodes(), known.index);
-            let is_late = known.seen.elapsed() >= LIMIT;
+        *change = ShardChange::known(change.take(), spread, state.index, now);
+        let overlapped = change.as_mut().map(|known| {
+            let all_have = all_are_live(&state, &self.fleet.nodes(), known.index);
+            let is_late = known.seen.elapsed() >= MAX_WAIT;
             known.complete = known.complete.or(Some(now)).filter(|_| all_have || is_late);
             known.complete.map_or(Duration::ZERO, |since| since.elapsed())
         });
-        match next(&state, lasts, UnixMs(now_unix_ms())) {
+        match next(&state, overlapped, UnixMs(now_unix_ms())) {
             Some(settled) => self.write(settled).await,
             None => Ok(()),
         }
@@ -114,14 +112,14 @@ impl Settler {
     }
 }
 
-/// What is to be noted now. `lasts`: for how long all Prometheus have scraped what moves.
-fn next(state: &DeclaredState, lasts: Option<Duration>, now: UnixMs) -> Option<Settled> {
+/// The row to write now, if any. `overlapped`: for how long every Prometheus has scraped the moving targets.
+fn next(state: &DeclaredState, overlapped: Option<Duration>, now: UnixMs) -> Option<Settled> {
     let wanted = Shard::wanted(state);
     let Some(settled) = state.meta.settled else {
         return Some(Settled { shards: wanted, running: wanted, since: now });
     };
     if settled.shards != wanted {
-        let is_over = lasts.is_some_and(|lasts| lasts >= overlap(state));
+        let is_over = overlapped.is_some_and(|overlapped| overlapped >= overlap(state));
         return is_over.then(|| Settled {
             shards: wanted,
             running: Shard::count(state),
@@ -153,9 +151,9 @@ fn overlap(state: &DeclaredState) -> Duration {
 
 /// Whether every Prometheus that is placed has caught up after its start, with what was declared at
 /// `index`.
-fn have_all(state: &DeclaredState, nodes: &[NodeObservation], index: u64) -> bool {
+fn all_are_live(state: &DeclaredState, nodes: &[NodeObservation], index: u64) -> bool {
     Placement::of(state).prometheus.into_iter().all(|((shard, _), node)| {
-        let seen = nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < HEARD_MS);
+        let seen = nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < MAX_STATUS_AGE_MS);
         let find = |seen: &NodeObservation| {
             let (name, status) = (shard.prometheus(), &seen.status);
             let program = status.components.iter().find(|it| it.name == name)?;
@@ -184,8 +182,8 @@ mod tests {
         state
     }
 
-    fn numbers(state: &DeclaredState, lasts: Option<Duration>, now: u64) -> Option<(u16, u16)> {
-        next(state, lasts, UnixMs(now)).map(|it| (it.shards, it.running))
+    fn numbers(state: &DeclaredState, overlapped: Option<Duration>, now: u64) -> Option<(u16, u16)> {
+        next(state, overlapped, UnixMs(now)).map(|it| (it.shards, it.running))
     }
 
     #[test]
@@ -205,7 +203,7 @@ mod tests {
     #[test]
     fn a_change_that_was_taken_back_begins_anew_when_it_comes_again() {
         let (now, moves) = (Instant::now(), Spread { wanted: 2, before: Some(1) });
-        let known = |before, spread, index| Moving::known(before, spread, index, now);
+        let known = |before, spread, index| ShardChange::known(before, spread, index, now);
         let first = known(None, moves, 7);
         let same = known(first, moves, 8);
         assert_eq!(same.as_ref().map(|it| it.index), Some(7));
@@ -214,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_given_up_ends_with_what_it_knows() {
+    fn a_removed_shard_runs_until_its_data_has_expired() {
         let day = 24 * 3600 * 1000;
         assert_eq!(numbers(&state(1, Some((3, 3))), Some(6 * MINUTE), 5), Some((1, 3)));
         let given_up = state(1, Some((1, 3)));

@@ -1,6 +1,6 @@
 //! The reconciler of a node: renders whenever the store changes (or every 30 s, or when the
-//! machine's facts change) and hands each component to its task. Takes no hints: every wake-up
-//! reads all intent.
+//! machine's facts change) and hands each component to its task. Every round reads the whole
+//! declared state, not just what has changed.
 
 use super::{
     component::{ComponentTask, DesiredComponent, Parts},
@@ -29,10 +29,10 @@ use watchkeep_render::{self as render, NodeFacts, Placement, Rendered};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
-const LOOK_AGAIN: Duration = Duration::from_secs(30);
+const RECHECK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The reconciler of one node. When it stops, the processes are left as they are.
-pub struct Worker {
+pub struct Reconciler {
     store: Store,
     node: NodeId,
     /// `None` while bundles are still being unpacked: nothing is touched then.
@@ -45,7 +45,7 @@ pub struct Worker {
 
 /// What the reconciler keeps between rounds.
 #[derive(Default)]
-pub struct WorkerState {
+pub struct ReconcilerState {
     running: BTreeMap<String, Running>,
     leaving: Leaving,
     is_seeded: bool,
@@ -53,18 +53,18 @@ pub struct WorkerState {
     tasks: JoinSet<()>,
     /// Ends `tasks`.
     stop: Shutdown,
-    rendered_from: Option<From>,
+    rendered_from: Option<RenderInput>,
     quarantine: Quarantine,
 }
 
-/// What was rendered.
-type From = (Arc<DeclaredState>, Arc<NodeFacts>);
+/// The input of a rendering.
+type RenderInput = (Arc<DeclaredState>, Arc<NodeFacts>);
 
 /// What came of it.
 struct Rendering<'a> {
     rendered: Rendered,
     index: u64,
-    aside: &'a Quarantine,
+    quarantine: &'a Quarantine,
 }
 
 struct Running {
@@ -73,32 +73,32 @@ struct Running {
     has_state: bool,
 }
 
-/// Programs that belong elsewhere now, and go on until those there have caught up.
+/// Programs that were moved to other nodes, and keep running here until those have caught up.
 type Leaving = BTreeMap<String, AbortOnDropHandle<()>>;
 
-impl Task for Worker {
-    type State = WorkerState;
+impl Task for Reconciler {
+    type State = ReconcilerState;
     const STARTS_AT_ONCE: bool = true;
 
-    async fn wait(&mut self, state: &mut WorkerState) {
+    async fn wait(&mut self, state: &mut ReconcilerState) {
         tokio::select! {
         Ok(()) = self.changes.changed() => {}
         Ok(()) = self.reports.changed() => {}
         Ok(()) = self.facts.changed() => {}
-        () = tokio::time::sleep(LOOK_AGAIN) => {}
+        () = tokio::time::sleep(RECHECK_INTERVAL) => {}
         // The panic of a component's task is one of the reconciler.
         Some(ended) = state.tasks.join_next() => if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) { std::panic::resume_unwind(panic) },
         }
     }
 
-    async fn round(&mut self, state: &mut WorkerState) -> RoundResult {
+    async fn round(&mut self, state: &mut ReconcilerState) -> RoundResult {
         self.changes.mark_unchanged();
         self.reports.mark_unchanged();
         self.facts.mark_unchanged();
-        if self.look_aside(&mut state.quarantine).await {
+        if self.update_quarantine(&mut state.quarantine).await {
             state.rendered_from = None;
         }
-        if let Some(index) = self.still_true(state.rendered_from.as_ref()) {
+        if let Some(index) = self.still_valid_at(state.rendered_from.as_ref()) {
             for task in state.running.values_mut() {
                 task.wanted.send_modify(|wanted| wanted.index = index);
             }
@@ -115,8 +115,8 @@ impl Task for Worker {
                 }
                 self.report_missing(&rendered, index, &mut state.missing);
                 state.leaving.retain(|name, _| !rendered.components.contains_key(name));
-                state.leaving.extend(self.part_with(&rendered, &mut state.running));
-                let rendering = Rendering { rendered, index, aside: &state.quarantine };
+                state.leaving.extend(self.stop_removed(&rendered, &mut state.running));
+                let rendering = Rendering { rendered, index, quarantine: &state.quarantine };
                 self.distribute(rendering, &mut state.running, &mut state.tasks, &state.stop);
             }
             // It has a fault of its own, and a retry would render the same.
@@ -125,14 +125,14 @@ impl Task for Worker {
         Ok(())
     }
 
-    async fn stop(&mut self, state: WorkerState) {
-        let WorkerState { mut tasks, stop, .. } = state;
+    async fn stop(&mut self, state: ReconcilerState) {
+        let ReconcilerState { mut tasks, stop, .. } = state;
         stop.cancel();
         while tasks.join_next().await.is_some() {}
     }
 }
 
-impl Worker {
+impl Reconciler {
     #[must_use]
     pub fn new(
         store: Store,
@@ -143,14 +143,13 @@ impl Worker {
         Self { changes: store.changes(), reports: parts.reports.watch(), store, node, facts, parts }
     }
 
-    /// Leaves out what turned bad, takes back what is good again. Says whether there is something
-    /// new to render.
-    async fn look_aside(&self, aside: &mut Quarantine) -> bool {
+    /// Updates the quarantine. Returns whether it has changed, so that rendering has to be repeated.
+    async fn update_quarantine(&self, quarantine: &mut Quarantine) -> bool {
         let state = self.store.state();
         let Some(facts) = self.facts.borrow().clone().filter(|_| !state.members.is_empty()) else {
             return false;
         };
-        let look = CheckInput {
+        let input = CheckInput {
             node: self.node,
             store: &self.store,
             state: &state,
@@ -158,11 +157,11 @@ impl Worker {
             checkers: &self.parts.checkers,
             reports: self.parts.reports.all(),
         };
-        aside.look(&look).await
+        quarantine.update(&input).await
     }
 
-    /// The index up to which what was rendered last surely holds, although the state moved on.
-    fn still_true(&self, from: Option<&From>) -> Option<u64> {
+    /// The current index, if the last rendering is certain to be valid for it.
+    fn still_valid_at(&self, from: Option<&RenderInput>) -> Option<u64> {
         let (state, facts) = from?;
         let now = self.store.state();
         let same_machine = self.facts.borrow().as_ref().is_some_and(|now| Arc::ptr_eq(now, facts));
@@ -175,14 +174,14 @@ impl Worker {
     }
 
     /// `None`: it is too early, the cluster or the machine is not known yet.
-    async fn rendered(&self, aside: &Quarantine) -> Result<Option<(From, Rendered)>, String> {
+    async fn rendered(&self, quarantine: &Quarantine) -> Result<Option<(RenderInput, Rendered)>, String> {
         let state = self.store.state();
         let Some(facts) = self.facts.borrow().clone().filter(|_| !state.members.is_empty()) else {
             return Ok(None);
         };
         let node = self.node;
         let from = (Arc::clone(&state), Arc::clone(&facts));
-        let state = aside.rest(&state);
+        let state = quarantine.rest(&state);
         let reports = self.parts.reports.clone();
         let rendering = move || {
             let begun = Instant::now();
@@ -199,15 +198,15 @@ impl Worker {
 
     fn distribute(
         &self,
-        Rendering { rendered, index, aside }: Rendering<'_>,
+        Rendering { rendered, index, quarantine }: Rendering<'_>,
         running: &mut BTreeMap<String, Running>,
         tasks: &mut JoinSet<()>,
         shutdown: &Shutdown,
     ) {
         for (name, component) in rendered.components {
             let (process, has_state) = (component.process.name.clone(), component.state.is_some());
-            let aside = aside.faults(&name);
-            let wanted = DesiredComponent { index, component: Arc::new(component), aside };
+            let quarantined = quarantine.faults(&name);
+            let wanted = DesiredComponent { index, component: Arc::new(component), quarantined };
             if let Some(task) = running.get(&name) {
                 task.wanted.send_replace(wanted);
                 continue;
@@ -219,7 +218,7 @@ impl Worker {
     }
 
     /// Ends the tasks of components that no longer belong here, and then their programs.
-    fn part_with(&self, rendered: &Rendered, running: &mut BTreeMap<String, Running>) -> Leaving {
+    fn stop_removed(&self, rendered: &Rendered, running: &mut BTreeMap<String, Running>) -> Leaving {
         let gone = running.extract_if(.., |name, _| !rendered.components.contains_key(name));
         let placement = Placement::of(&self.store.state());
         let leave = |(name, task): (String, Running)| {
@@ -228,7 +227,7 @@ impl Worker {
             let wait_for = if task.has_state { placement.n_replicas(shard) } else { 0 };
             let secrets_dir = task.wanted.borrow().component.secrets_dir.clone();
             let leaving = tokio::spawn(async move {
-                parts.others.take_over(&component, wait_for).await;
+                parts.others.wait_for_takeover(&component, wait_for).await;
                 tracing::info!(component, "no longer placed here, stopping it");
                 parts.specs.remove(&parts.supervisor, &task.process);
                 parts.reports.forget(&component);

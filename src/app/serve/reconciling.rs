@@ -27,7 +27,7 @@ use watchkeep_reconcile::{
     other_replicas::OtherReplicas,
     secret_files::SecretFiles,
     singleton, uploads,
-    worker::Worker,
+    worker::Reconciler,
 };
 use watchkeep_render::NodeFacts;
 use watchkeep_store::Store;
@@ -49,7 +49,7 @@ impl Node {
         &self,
         facts: NodeFacts,
         unpacking: Unpacking,
-    ) -> anyhow::Result<(Reconciling, Worker)> {
+    ) -> anyhow::Result<(Reconciling, Reconciler)> {
         let receiver = self.facts.subscribe();
         let incoming = self.data.join("blobs-incoming");
         let deps = UpstreamDeps {
@@ -86,8 +86,8 @@ impl Node {
             caught_up: self.caught_up.clone(),
             secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
         };
-        let worker = Worker::new(self.store.clone(), self.me.id, receiver.clone(), parts);
-        Ok((Reconciling { checkers, facts: receiver, unpacked }, worker))
+        let reconciler = Reconciler::new(self.store.clone(), self.me.id, receiver.clone(), parts);
+        Ok((Reconciling { checkers, facts: receiver, unpacked }, reconciler))
     }
 }
 

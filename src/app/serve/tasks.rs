@@ -27,8 +27,8 @@ use watchkeep_observe::{metadata::MetadataRefresh, rules::Watcher};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
 use watchkeep_reconcile::{
     checker::Checkers, dashboards::DashboardFiles, database, lease::Leases,
-    muted_parents::MutedParents, safety::Safety, singleton, spread::Settler,
-    uploads::UploadProgress, virtual_ip, worker::Worker,
+    muted_parents::MutedParents, safety::Safety, singleton, spread::ShardTransition,
+    uploads::UploadProgress, virtual_ip, worker::Reconciler,
 };
 use watchkeep_region::{RegionPolling, RegionSync};
 use watchkeep_silence::sync::Syncer;
@@ -57,7 +57,7 @@ impl Node {
     /// The node's own programs and hosts.
     pub(super) fn start_machine_tasks(
         &self,
-        reconciler: Worker,
+        reconciler: Reconciler,
         (local, routes): (TcpListener, axum::Router),
         certificates: CertificateUsers,
     ) {
@@ -119,7 +119,7 @@ impl Node {
         runner.spawn(every_node("keys"), self.replacer()?);
         runner.spawn(leader("membership"), Keeper::new(store(), me, self.patience()));
         runner.spawn(leader("relocation"), Relocation::new(store(), view()));
-        runner.spawn(leader("shards"), Settler { store: store(), fleet: view() });
+        runner.spawn(leader("shards"), ShardTransition { store: store(), fleet: view() });
         runner.spawn(leader("feature-level"), Raiser::new(store(), members::levels(board())));
         runner.spawn(leader("upgrade-plan"), Conductor { store: store(), cluster: view() });
         let (key, say) =
@@ -138,7 +138,7 @@ impl Node {
             .serve(every_node("virtual-ports"), move |stop| ports.clone().run(stop));
         runner.spawn(every_node("virtual-certificate"), self.virtual_certificate());
         let report = Box::new(self.notes.reporter("settings/default", "WK-3035"));
-        let address = Arc::new(virtual_ip::Keeper::new(store(), me, held, report));
+        let address = Arc::new(virtual_ip::AddressHolder::new(store(), me, held, report));
         runner.serve(every_node("virtual-address"), move |stop| {
             let address = Arc::clone(&address);
             async move { address.run(stop).await }

@@ -1,7 +1,7 @@
-//! When Alertmanager knows its alerts again, and how it is given them: it keeps them nowhere. So
-//! what it knows is read before it is restarted, and sent to it afterwards as Prometheus would.
+//! Decides when Alertmanager has its alerts again. It does not persist them, so they are read before
+//! a restart and posted to the new process as Prometheus would post them.
 
-use super::{a_moment, answer};
+use super::{poll_pause, get_or_empty};
 use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_base::{clock::now_unix_ms, timings::Timings};
@@ -12,31 +12,31 @@ use watchkeep_observe::{
 use watchkeep_render::ProgramState;
 
 /// What Prometheus sends of an alert; Alertmanager refuses further fields.
-const SENT: [&str; 5] = ["labels", "annotations", "startsAt", "endsAt", "generatorURL"];
+const POSTED_FIELDS: [&str; 5] = ["labels", "annotations", "startsAt", "endsAt", "generatorURL"];
 
-/// Alerts that an Alertmanager knew.
+/// Alerts saved from an Alertmanager before its restart.
 pub(crate) struct Alerts(Vec<Value>);
 
-/// What it knows now; `None` when it is not one, or does not answer.
-pub(crate) async fn keep(http: &LocalHttp, state: Option<&ProgramState>) -> Option<Alerts> {
+/// Reads the current alerts; `None` if the program is not Alertmanager or does not respond.
+pub(crate) async fn save_alerts(http: &LocalHttp, state: Option<&ProgramState>) -> Option<Alerts> {
     let Some(ProgramState::Alertmanager { url }) = state else { return None };
-    let answer = http.get(&format!("{url}/api/v2/alerts")).await.ok()?;
-    serde_json::from_str::<Vec<Map<String, Value>>>(&answer)
+    let response = http.get(&format!("{url}/api/v2/alerts")).await.ok()?;
+    serde_json::from_str::<Vec<Map<String, Value>>>(&response)
         .ok()
         .map(|alerts| Alerts(alerts.into_iter().map(as_sent).collect()))
 }
 
 fn as_sent(mut alert: Map<String, Value>) -> Value {
-    alert.retain(|field, _| SENT.contains(&field.as_str()));
+    alert.retain(|field, _| POSTED_FIELDS.contains(&field.as_str()));
     alert.into()
 }
 
-/// Tells a new one what the one before it knew. What has ended meanwhile ends by itself there:
-/// Prometheus says so for a quarter of an hour, and the notifier takes no firing for an ended one.
+/// Posts the saved alerts to the new process. One that has resolved meanwhile does no harm: Prometheus
+/// resends the resolution for 15 minutes, and the notifier ignores a firing that has already ended.
 ///
 /// # Errors
-/// It does not answer, or does not take them.
-pub(crate) async fn give_back(
+/// Alertmanager does not respond, or refuses them.
+pub(crate) async fn restore_alerts(
     http: &LocalHttp,
     state: Option<&ProgramState>,
     Alerts(alerts): &Alerts,
@@ -49,16 +49,16 @@ pub(crate) async fn give_back(
     }
 }
 
-/// Returns once it has found its peers and has its alerts: since they were given to it, or since
-/// every Prometheus has sent them again.
-pub(super) async fn catch_up(http: &LocalHttp, url: &str, given: impl Fn() -> bool) {
+/// Returns once it has found its peers and has its alerts: either they were restored, or it has run
+/// long enough for every Prometheus to resend them.
+pub(super) async fn catch_up(http: &LocalHttp, url: &str, is_restored: impl Fn() -> bool) {
     let status = format!("{url}/api/v2/status");
-    while !has_settled(&answer(http, &status).await) {
-        a_moment().await;
+    while !has_settled(&get_or_empty(http, &status).await) {
+        poll_pause().await;
     }
     let metrics = format!("{url}/metrics");
-    while !given() && !is_old_enough(&answer(http, &metrics).await) {
-        a_moment().await;
+    while !is_restored() && !is_old_enough(&get_or_empty(http, &metrics).await) {
+        poll_pause().await;
     }
 }
 
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_looks_for_its_peers_has_not_caught_up() {
+    fn an_alertmanager_that_is_settling_has_not_caught_up() {
         let status = |word: &str| json!({"cluster": {"status": word}}).to_string();
         assert!(!has_settled(&status("settling")) && !has_settled(""));
         assert!(has_settled(&status("ready")) && has_settled(&status("disabled")));

@@ -12,7 +12,7 @@
 mod alertmanager;
 mod prometheus;
 
-pub(super) use alertmanager::{Alerts, give_back, keep};
+pub(super) use alertmanager::{Alerts, restore_alerts, save_alerts};
 
 use super::component::{DesiredComponent, Parts};
 use std::{
@@ -40,7 +40,7 @@ use watchkeep_task::{RoundResult, Task};
 /// Between two queries.
 const POLL: Duration = Duration::from_secs(1);
 /// A program counts as caught up after this at the latest, or one stuck target would hold up every restart.
-const LIMIT: Duration = Duration::from_mins(5);
+const MAX_WAIT: Duration = Duration::from_mins(5);
 /// Without quorum for this long, a node is cut off. An election takes less.
 const CUT_OFF: Duration = Duration::from_secs(5);
 
@@ -56,8 +56,8 @@ pub struct Measurement {
 #[derive(Debug, Clone)]
 pub struct CaughtUp {
     processes: watch::Sender<BTreeMap<String, Measurement>>,
-    /// Those that were given what the process before them knew.
-    given: Arc<Mutex<BTreeMap<String, u32>>>,
+    /// The pid of each process whose predecessor's alerts were restored to it.
+    restored: Arc<Mutex<BTreeMap<String, u32>>>,
     /// Scrapes count from this instant on; `None` while the node is cut off.
     connected: watch::Sender<Option<UnixMs>>,
 }
@@ -65,7 +65,7 @@ pub struct CaughtUp {
 impl Default for CaughtUp {
     fn default() -> Self {
         let connected = watch::Sender::new(Some(UnixMs(0)));
-        Self { processes: watch::Sender::default(), given: Arc::default(), connected }
+        Self { processes: watch::Sender::default(), restored: Arc::default(), connected }
     }
 }
 
@@ -81,7 +81,7 @@ impl CaughtUp {
         self.processes.borrow().get(process).filter(|it| it.is_current).map_or(0, |it| it.pid)
     }
 
-    /// Of the Prometheus and Thanos Rule among `programs` that run.
+    /// The combined state of the running Prometheus and Thanos Rule processes among `programs`.
     #[must_use]
     pub fn of_replicas(&self, programs: &BTreeMap<String, ProcessStatus>) -> CatchUp {
         let is_running =
@@ -105,31 +105,31 @@ impl CaughtUp {
     /// The task that follows whether this node is cut off. Call it before the programs are adopted.
     #[must_use]
     pub fn quorum_watch(&self, store: Store) -> QuorumWatch {
-        self.connected.send_replace(Some(hosts_are_back(&store).unwrap_or_default()));
+        self.connected.send_replace(Some(hosts_reconnected_at(&store).unwrap_or_default()));
         QuorumWatch { store, connected: self.connected.clone(), started: Instant::now() }
     }
 
-    fn note(&self, process: &str, measurement: Measurement) {
+    fn record(&self, process: &str, measurement: Measurement) {
         tracing::info!(process, pid = measurement.pid, "process has caught up");
         self.processes.send_modify(|all| {
             all.insert(process.to_owned(), measurement);
         });
     }
 
-    fn outdate(&self, process: &str) {
+    fn mark_outdated(&self, process: &str) {
         self.processes.send_if_modified(|all| {
             all.get_mut(process).is_some_and(|it| std::mem::take(&mut it.is_current))
         });
     }
 
-    pub(super) fn was_given(&self, process: &str, pid: u32) {
-        let mut given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
-        given.insert(process.to_owned(), pid);
+    pub(super) fn mark_restored(&self, process: &str, pid: u32) {
+        let mut restored = self.restored.lock().unwrap_or_else(PoisonError::into_inner);
+        restored.insert(process.to_owned(), pid);
     }
 
-    fn is_given(&self, process: &str, pid: u32) -> bool {
-        let given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
-        given.get(process) == Some(&pid)
+    fn is_restored(&self, process: &str, pid: u32) -> bool {
+        let restored = self.restored.lock().unwrap_or_else(PoisonError::into_inner);
+        restored.get(process) == Some(&pid)
     }
 }
 
@@ -139,7 +139,7 @@ fn is_replica(process: &str) -> bool {
 }
 
 /// Measures the processes of one component, one after the other, until it is dropped.
-pub(super) async fn watch_over(parts: Parts, wanted: watch::Receiver<DesiredComponent>) {
+pub(super) async fn measure_processes(parts: Parts, wanted: watch::Receiver<DesiredComponent>) {
     let mut statuses = parts.supervisor.statuses();
     let mut connection = parts.caught_up.connected.subscribe();
     let mut measured = None;
@@ -159,15 +159,15 @@ pub(super) async fn watch_over(parts: Parts, wanted: watch::Receiver<DesiredComp
             continue;
         };
         if is_replica(&name) {
-            parts.caught_up.outdate(&name);
+            parts.caught_up.mark_outdated(&name);
         }
         let replaced = |all: &BTreeMap<String, ProcessStatus>| {
             all.get(&name).is_none_or(|status| status.pid != Some(pid))
         };
-        let given = || parts.caught_up.is_given(&name, pid);
+        let restored = || parts.caught_up.is_restored(&name, pid);
         tokio::select! {
-            () = catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), given) => {
-                parts.caught_up.note(&name, Measurement { pid, is_current: connected.is_some() });
+            () = catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), restored) => {
+                parts.caught_up.record(&name, Measurement { pid, is_current: connected.is_some() });
                 measured = Some((pid, connected));
             }
             ended = async { statuses.wait_for(replaced).await.is_err() } => if ended { return },
@@ -184,7 +184,7 @@ async fn catch_up(
     http: &LocalHttp,
     state: Option<&ProgramState>,
     since: UnixMs,
-    given: impl Fn() -> bool,
+    restored: impl Fn() -> bool,
 ) {
     let catching_up = async {
         match state {
@@ -194,26 +194,26 @@ async fn catch_up(
             }
             Some(ProgramState::Rules { url }) => prometheus::evaluate(http, url).await,
             Some(ProgramState::Alertmanager { url }) => {
-                alertmanager::catch_up(http, url, given).await;
+                alertmanager::catch_up(http, url, restored).await;
             }
         }
     };
-    if timeout(LIMIT, catching_up).await.is_err() {
+    if timeout(MAX_WAIT, catching_up).await.is_err() {
         tracing::info!(?state, "has not caught up entirely; it is not waited for any longer");
     }
 }
 
-/// What a program says; nothing, which proves nothing, when it does not answer.
-async fn answer(http: &LocalHttp, url: &str) -> String {
+/// The response body, or an empty string after an error. No check passes on an empty string.
+async fn get_or_empty(http: &LocalHttp, url: &str) -> String {
     http.get(url).await.unwrap_or_default()
 }
 
-async fn a_moment() {
+async fn poll_pause() {
     sleep(POLL).await;
 }
 
 /// Outbound hosts are scraped through connections to this node, which they have to open again.
-fn hosts_are_back(store: &Store) -> Option<UnixMs> {
+fn hosts_reconnected_at(store: &Store) -> Option<UnixMs> {
     let has_outbound = store.state().of(Kind::Host).any(host::is_outbound);
     has_outbound.then(|| UnixMs(now().0 + host::RECONNECT.as_secs() * 1_000))
 }
@@ -236,7 +236,7 @@ impl Task for QuorumWatch {
         let is_cut_off =
             age_ms.map_or_else(|| self.started.elapsed(), Duration::from_millis) >= CUT_OFF;
         if is_cut_off == self.connected.borrow().is_some() {
-            let since = (!is_cut_off).then(|| hosts_are_back(&self.store).unwrap_or_else(now));
+            let since = (!is_cut_off).then(|| hosts_reconnected_at(&self.store).unwrap_or_else(now));
             self.connected.send_replace(since);
         }
         Ok(())

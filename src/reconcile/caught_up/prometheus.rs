@@ -1,9 +1,9 @@
-//! When Prometheus knows its targets and alerts again.
+//! Decides when Prometheus has its targets and alerts again.
 //!
-//! After a start a rule group restores since when its alerts are pending at its second evaluation;
-//! what fired before fires again at the third.
+//! After a start, a rule group restores the start times of its pending alerts at its second evaluation.
+//! Alerts that fired before the restart fire again at the third.
 
-use super::{a_moment, answer};
+use super::{poll_pause, get_or_empty};
 use serde::Deserialize;
 use std::{collections::HashSet, time::Duration};
 use tokio::time::{Instant, sleep};
@@ -13,7 +13,7 @@ use watchkeep_observe::{exposition::samples, http::LocalHttp};
 
 /// Evaluations until a group fires again what it fired.
 const EVALUATIONS: f64 = 3.0;
-const LONGEST_REST: Duration = Duration::from_secs(10);
+const MAX_PAUSE: Duration = Duration::from_secs(10);
 /// Targets and groups with longer intervals are not waited for: they would hold back all other alerts. The table of
 /// firings checks the evaluation and the target of each alert before it ends it.
 const SLOW: Duration = Duration::from_mins(1);
@@ -44,11 +44,11 @@ pub(super) async fn catch_up(http: &LocalHttp, url: &str, since: UnixMs) {
     let metrics = format!("{url}/metrics");
     loop {
         let began = Instant::now();
-        let discovered = all_discovered(&answer(http, &metrics).await);
-        if all_scraped(&answer(http, &targets).await, discovered, since) {
+        let discovered = all_discovered(&get_or_empty(http, &metrics).await);
+        if all_scraped(&get_or_empty(http, &targets).await, discovered, since) {
             break;
         }
-        rest_after(began).await;
+        pause_after(began).await;
     }
     evaluate(http, url).await;
 }
@@ -58,16 +58,16 @@ pub(super) async fn evaluate(http: &LocalHttp, url: &str) {
     let since = Duration::from_millis(now_unix_ms()).as_secs_f64();
     loop {
         let began = Instant::now();
-        if all_evaluated(&answer(http, &format!("{url}/metrics")).await, since) {
+        if all_evaluated(&get_or_empty(http, &format!("{url}/metrics")).await, since) {
             return;
         }
-        rest_after(began).await;
+        pause_after(began).await;
     }
 }
 
 /// The responses of a large site have megabytes, so polling takes at most a fiftieth of the time, within a limit.
-async fn rest_after(began: Instant) {
-    tokio::join!(a_moment(), sleep((began.elapsed() * 50).min(LONGEST_REST)));
+async fn pause_after(began: Instant) {
+    tokio::join!(poll_pause(), sleep((began.elapsed() * 50).min(MAX_PAUSE)));
 }
 
 /// Whether a scrape pool has received its targets. All pools get theirs in the same step.
@@ -108,16 +108,16 @@ mod tests {
 
     #[test]
     fn targets_count_once_each_was_scraped() {
-        let answer = |times: &[&str]| {
+        let targets_json = |times: &[&str]| {
             let targets: Vec<_> =
                 times.iter().map(|time| serde_json::json!({"lastScrape": time})).collect();
             serde_json::json!({"data": {"activeTargets": targets}}).to_string()
         };
         let all_scraped = |response: &str, discovered| all_scraped(response, discovered, UnixMs(0));
         let (never, now) = ("0001-01-01T00:00:00Z", "2026-12-01T10:00:00.1Z");
-        assert!(!all_scraped(&answer(&[]), false) && !all_scraped(&answer(&[now, never]), true));
-        assert!(all_scraped(&answer(&[now, now]), false) && !all_scraped("starting", true));
-        assert!(all_scraped(&answer(&[]), true), "a shard without targets");
+        assert!(!all_scraped(&targets_json(&[]), false) && !all_scraped(&targets_json(&[now, never]), true));
+        assert!(all_scraped(&targets_json(&[now, now]), false) && !all_scraped("starting", true));
+        assert!(all_scraped(&targets_json(&[]), true), "a shard without targets");
         let synced = "prometheus_target_scrape_pool_sync_total{scrape_job=\"node\"} 1\n";
         assert!(all_discovered(synced) && !all_discovered("prometheus_ready 1\n"));
     }

@@ -1,8 +1,8 @@
-//! Does the steps of a plan, and goes back when a program does not take what it was given.
+//! Executes the steps of a plan, and rolls back if the program refuses its new configuration.
 
 use super::{
     ComponentTask,
-    files::{complaints, make_data_dir, swap},
+    files::{logged_errors, make_data_dir, swap},
     refusal::Refusal,
     restart::{Before, Probation, Restart},
 };
@@ -21,7 +21,7 @@ use watchkeep_render::Component;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Progress {
     All,
-    /// In the process that runs, which is not the wanted one (yet).
+    /// The files are live, but in the old process.
     Files,
     /// It was refused before, or has to wait.
     Nothing,
@@ -40,9 +40,9 @@ impl ComponentTask {
             return Ok(Progress::Nothing);
         }
         if steps.is_empty() {
-            self.restart.call_off();
+            self.restart.cancel();
             if self.live_spec.as_ref() != Some(&component.process) {
-                // What only the next start reads.
+                // Only parts of the spec that the next start reads have changed.
                 self.parts.specs.put(&self.parts.supervisor, component.process.clone());
                 self.note_live(component, version, index).await;
             }
@@ -50,33 +50,33 @@ impl ComponentTask {
         }
         tracing::debug!(component = component.name, ?steps, "reconciling");
         if self.failing(version).is_some() && self.present.live.is_some() {
-            self.restart.call_off();
-            return self.take_files(component, version, index).await;
+            self.restart.cancel();
+            return self.reload_files_only(component, version, index).await;
         }
         if !self.interrupts(component, &steps) {
-            self.take(&steps, component, version, None).await?;
+            self.run_steps(&steps, component, version, None).await?;
             self.note_live(component, version, index).await;
             return Ok(Progress::All);
         }
-        let Some(turn) = self.restart.take_turn() else {
+        let Some(lease) = self.restart.take_lease() else {
             self.restart.wait(&self.parts, component);
-            return self.take_files(component, version, index).await;
+            return self.reload_files_only(component, version, index).await;
         };
         let live = self.present.live.clone().zip(self.live_spec.clone());
         let live_index = self.live_index;
-        let done = self.take(&steps, component, version, Some(&turn)).await;
-        // Kept also by what was put back: it has to catch up as well.
+        let done = self.run_steps(&steps, component, version, Some(&lease)).await;
+        // The lease is kept after a rollback too: the restored process also has to catch up.
         let restarts = self.restarts(&component.process.name);
         let live = live.filter(|_| done.is_ok());
         let before = live.map(|(version, spec)| Before { version, spec, live_index });
-        self.restart = Restart::Trial(Box::new(Probation { turn, restarts, before }));
+        self.restart = Restart::Trial(Box::new(Probation { lease, restarts, before }));
         done?;
         self.note_live(component, version, index).await;
         Ok(Progress::All)
     }
 
-    /// Brings changed files into force without the restart that is due or was refused.
-    async fn take_files(
+    /// Reloads changed files in the old process, while its restart is waiting or has failed.
+    async fn reload_files_only(
         &mut self,
         component: &Component,
         version: &Version,
@@ -88,13 +88,13 @@ impl ComponentTask {
         if live.files == version.files {
             return Ok(Progress::Files);
         }
-        let known = self.for_later.as_ref() == Some(&version.files);
+        let known = self.deferred_files.as_ref() == Some(&version.files);
         if known || !self.present.running || component.reload.is_none() {
             return Ok(Progress::Nothing);
         }
         let steps = [Step::Check, Step::Swap, Step::Reload];
         let other_build = self.is_other_build(component);
-        match self.take(&steps, component, version, None).await {
+        match self.run_steps(&steps, component, version, None).await {
             Ok(()) => {
                 let version = Version { files: version.files.clone(), process: live.process };
                 let running = Component { process: spec, ..component.clone() };
@@ -103,28 +103,28 @@ impl ComponentTask {
                 Ok(Progress::Files)
             }
             Err(refusal) if other_build && refusal.by_program() => {
-                self.for_later = Some(version.files.clone());
+                self.deferred_files = Some(version.files.clone());
                 Ok(Progress::Nothing)
             }
             Err(refusal) => Err(refusal),
         }
     }
 
-    /// Whether the steps take down a program that others of its kind stand in for meanwhile.
+    /// Whether the steps restart a running program, so that other replicas have to cover for it.
     fn interrupts(&self, component: &Component, steps: &[Step]) -> bool {
         let running = self.live_spec.as_ref().map(|spec| spec.while_running());
         steps.contains(&Step::Start)
             && self.present.live.is_some()
             && (running != Some(component.process.while_running()) || component.reload.is_none())
-            && !self.gave_up(&component.process.name)
+            && !self.is_backing_off(&component.process.name)
     }
 
-    async fn take(
+    async fn run_steps(
         &mut self,
         steps: &[Step],
         component: &Component,
         version: &Version,
-        turn: Option<&Lease>,
+        lease: Option<&Lease>,
     ) -> Result<(), Refusal> {
         let before = self.present.live.clone();
         for step in steps {
@@ -132,8 +132,8 @@ impl ComponentTask {
                 Step::Check => self.parts.checkers.check(component).await.map_err(Refusal::of)?,
                 Step::Swap => swap(component, &version.files).await?,
                 Step::Reload => self.reload(component, before.as_ref()).await?,
-                Step::Start if turn.is_some_and(|turn| !turn.is_mine()) => {
-                    return Err(Refusal::turn_lost());
+                Step::Start if lease.is_some_and(|lease| !lease.is_mine()) => {
+                    return Err(Refusal::lease_lost());
                 }
                 Step::Start => self.start(component, version, before.as_ref()).await?,
             }
@@ -141,7 +141,7 @@ impl ComponentTask {
         Ok(())
     }
 
-    /// Remembers, also over our own restart, what is live now.
+    /// Records what is live now, in the ledger too.
     pub(super) async fn note_live(&mut self, component: &Component, version: &Version, index: u64) {
         self.present.live = Some(version.clone());
         self.live_spec = Some(component.process.clone());
@@ -155,7 +155,7 @@ impl ComponentTask {
         }
     }
 
-    /// Folders and live files: nothing a program could refuse.
+    /// Creates folders and writes the files that need no reload. A program cannot refuse these.
     pub(super) async fn prepare(&self, component: &Arc<Component>) -> Result<(), TreeError> {
         let component = Arc::clone(component);
         let work = move || {
@@ -167,16 +167,16 @@ impl ComponentTask {
         tokio::task::spawn_blocking(work).await.unwrap_or(Ok(()))
     }
 
-    /// Nothing to refuse either: targets say so when a password is missing.
+    /// Writes the secret files. A missing secret becomes a fault, and does not block the configuration.
     pub(super) async fn fill_secrets(&mut self, component: &Arc<Component>) {
         if component.secrets.is_empty() {
-            self.without.clear();
+            self.missing_secrets.clear();
             return;
         }
         let (files, component) = (self.parts.secret_files.clone(), component.clone());
-        let before = std::mem::take(&mut self.without);
+        let before = std::mem::take(&mut self.missing_secrets);
         let fill = move || files.fill(&component, &before);
-        self.without = tokio::task::spawn_blocking(fill).await.unwrap_or_default();
+        self.missing_secrets = tokio::task::spawn_blocking(fill).await.unwrap_or_default();
     }
 
     pub(super) async fn reload(
@@ -190,9 +190,9 @@ impl ComponentTask {
             ReloadFailure::Refused(words) => (Some(RefusedBy::Program), words),
             ReloadFailure::Unsure(words) => (None, words),
         };
-        // Prometheus answers that something failed; what it was stands in its log alone.
+        // Prometheus's response only says that the reload failed; the cause is in its log.
         let log = self.parts.supervisor.log_path(&component.process.name);
-        for line in complaints(log).await {
+        for line in logged_errors(log).await {
             words.push('\n');
             words.push_str(&line);
         }

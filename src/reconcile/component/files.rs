@@ -8,7 +8,7 @@ use watchkeep_model::process::{ProcessSpec, RunAs};
 use watchkeep_render::Component;
 use watchkeep_supervise::tail;
 
-/// How far back in its log a program's words about a failed reload are looked for.
+/// How many lines at the end of a log are searched for the cause of a failed reload.
 const LOG_LINES: usize = 20;
 
 /// Makes the generation `hash` the live one.
@@ -22,13 +22,13 @@ pub(super) async fn swap(component: &Component, hash: &str) -> Result<(), Refusa
         tree::swap(&config_dir, &hash)
     };
     match tokio::task::spawn_blocking(work).await {
-        Ok(done) => done.map_err(|error| Refusal::passing(&error)),
-        Err(error) => Err(Refusal::passing(&error)),
+        Ok(done) => done.map_err(|error| Refusal::transient(&error)),
+        Err(error) => Err(Refusal::transient(&error)),
     }
 }
 
-/// The newest complaints of a program in its log, oldest first.
-pub(super) async fn complaints(log: std::path::PathBuf) -> Vec<String> {
+/// The last errors in a program's log, oldest first.
+pub(super) async fn logged_errors(log: std::path::PathBuf) -> Vec<String> {
     let lines = tokio::task::spawn_blocking(move || tail(&log, LOG_LINES)).await;
     let lines = lines.ok().and_then(Result::ok).unwrap_or_default();
     let errors = lines.iter().filter(|line| line.contains("\"level\":\"ERROR\"")).rev().take(3);
@@ -51,7 +51,7 @@ pub(super) fn make_data_dir(dir: &Path, run_as: Option<RunAs>) -> Result<(), Tre
     run_as.map_or(Ok(()), |user| tree::give_to(dir, user.uid, user.gid))
 }
 
-/// Of what a running process cannot change: what only its next start reads restarts nothing.
+/// Hashes what a running process cannot change. Fields that only the next start reads cause no restart.
 pub(super) fn process_hash(spec: &ProcessSpec) -> String {
     let encoded = serde_json::to_vec(&spec.while_running()).unwrap_or_default();
     data_encoding::HEXLOWER.encode(&Sha256::digest(encoded))

@@ -23,7 +23,7 @@ use super::{
 use carry_out::Progress;
 use files::process_hash;
 use refusal::Refusal;
-use restart::{Moved, Restart};
+use restart::{RestartEvent, Restart};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
@@ -36,8 +36,8 @@ use watchkeep_observe::http::LocalHttp;
 use watchkeep_render::Component;
 use watchkeep_supervise::Supervisor;
 
-/// How often a task looks again although nothing woke it: repairs, retries.
-const LOOK_AGAIN: Duration = Duration::from_secs(15);
+/// How often a task runs without being woken, for repairs and retries.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(15);
 
 /// What one render wants of a component.
 #[derive(Debug, Clone)]
@@ -46,8 +46,8 @@ pub struct DesiredComponent {
     pub index: u64,
     /// The component.
     pub component: Arc<Component>,
-    /// Objects that were left out of it, each with the reason.
-    pub aside: Vec<Fault>,
+    /// Objects that were quarantined, each with the reason.
+    pub quarantined: Vec<Fault>,
 }
 
 /// What the tasks share.
@@ -63,11 +63,11 @@ pub struct Parts {
     pub reports: Reports,
     /// All process specs of the node: the supervisor takes the whole set.
     pub specs: Specs,
-    /// What was last good.
+    /// The last good version of each component.
     pub ledger: Ledger,
-    /// Whose turn it is to restart a program that runs.
+    /// Lets one replica restart at a time.
     pub leases: Leases,
-    /// Who stands in for it meanwhile.
+    /// The replicas that cover for this one during a restart.
     pub others: OtherReplicas,
     /// Which programs have their state again.
     pub caught_up: CaughtUp,
@@ -80,18 +80,18 @@ pub struct ComponentTask {
     parts: Parts,
     wanted: watch::Receiver<DesiredComponent>,
     present: Present,
-    /// Spec of `present.live`, for going back.
+    /// Spec of `present.live`, for a rollback.
     live_spec: Option<ProcessSpec>,
     live_index: u64,
     refusal: Option<Refusal>,
-    /// The process that did not come up, or did not stay: its files are taken up without it.
+    /// A process that failed to start or kept crashing. Its files are still reloaded in the old process.
     failed: Option<FailedProcess>,
-    /// Files that the running build does not take: they are for the one that is to come.
-    for_later: Option<String>,
+    /// Hash of files that the running build refused; they wait for the new build.
+    deferred_files: Option<String>,
     restart: Restart,
-    /// Secrets that it needs and cannot be given.
-    without: Vec<Fault>,
-    /// Index with which an unbroken row of refusals began.
+    /// A fault for each secret that it needs and cannot get.
+    missing_secrets: Vec<Fault>,
+    /// Index of the first of the current run of refusals.
     refused_since: Option<u64>,
     /// What was rendered when the live files were last compared with the disk, and when that was.
     prepared: Option<(Arc<Component>, Version, Instant)>,
@@ -103,7 +103,7 @@ impl ComponentTask {
     pub fn new(parts: Parts, wanted: watch::Receiver<DesiredComponent>) -> Self {
         let component = Arc::clone(&wanted.borrow().component);
         let known = parts.ledger.get(&component.name);
-        // A crash between putting files in place and noting it: take them over once more.
+        // After a crash between the swap and the ledger's update the two differ, and the files are applied again.
         let in_place = tree::live_hash(&component.config_dir);
         let live = known.as_ref().map(|entry| entry.version.clone()).filter(|version| {
             component.files.is_empty() || in_place.as_ref() == Some(&version.files)
@@ -115,9 +115,9 @@ impl ComponentTask {
             live_index: known.as_ref().map_or(0, |entry| entry.index),
             refused_since: known.as_ref().and_then(|entry| entry.refused_since),
             failed: known.as_ref().and_then(|entry| entry.failed.clone()),
-            for_later: None,
+            deferred_files: None,
             restart: Restart::default(),
-            without: Vec::new(),
+            missing_secrets: Vec::new(),
             live_spec: known.map(|entry| entry.spec),
             refusal: None,
             prepared: None,
@@ -127,7 +127,7 @@ impl ComponentTask {
     /// Runs until shutdown or until the component no longer belongs here (its sender is gone).
     /// The process itself is left running; [`Specs::remove`] stops it.
     pub async fn run(mut self, shutdown: Shutdown) {
-        let watching = caught_up::watch_over(self.parts.clone(), self.wanted.clone());
+        let watching = caught_up::measure_processes(self.parts.clone(), self.wanted.clone());
         let _watching = AbortOnDropHandle::new(tokio::spawn(watching));
         let mut caught_up = self.parts.caught_up.watch();
         loop {
@@ -138,25 +138,25 @@ impl ComponentTask {
                 () = shutdown.cancelled() => return,
             }
             let Self { wanted: newer, restart, parts, .. } = &mut self;
-            let moved = tokio::select! {
+            let event = tokio::select! {
                 changed = newer.changed() => if changed.is_err() { return } else { None },
-                moved = restart.moved(parts, &wanted.component.process.name) => Some(moved),
-                // The other nodes are told.
+                event = restart.next_event(parts, &wanted.component.process.name) => Some(event),
+                // A new pass publishes it to the other nodes.
                 _ = caught_up.changed() => None,
-                () = tokio::time::sleep(LOOK_AGAIN) => None,
+                () = tokio::time::sleep(RECHECK_INTERVAL) => None,
                 () = shutdown.cancelled() => return,
             };
             tokio::select! {
-                () = self.move_on(&wanted, moved) => {}
+                () = self.advance_restart(&wanted, event) => {}
                 () = shutdown.cancelled() => return,
             }
         }
     }
 
-    async fn move_on(&mut self, wanted: &DesiredComponent, moved: Option<Moved>) {
-        match (moved, std::mem::take(&mut self.restart)) {
-            (Some(Moved::CaughtUp), Restart::Trial(trial)) => trial.turn.give_back().await,
-            (Some(Moved::Failed(words)), Restart::Trial(trial)) => {
+    async fn advance_restart(&mut self, wanted: &DesiredComponent, event: Option<RestartEvent>) {
+        match (event, std::mem::take(&mut self.restart)) {
+            (Some(RestartEvent::CaughtUp), Restart::Trial(trial)) => trial.lease.give_back().await,
+            (Some(RestartEvent::Failed(words)), Restart::Trial(trial)) => {
                 self.fall_back(&wanted.component, *trial, words).await;
             }
             (_, restart) => self.restart = restart,
@@ -169,7 +169,7 @@ impl ComponentTask {
         let prepared = self
             .prepared
             .take()
-            .filter(|(of, _, at)| Arc::ptr_eq(of, &wanted.component) && at.elapsed() < LOOK_AGAIN);
+            .filter(|(of, _, at)| Arc::ptr_eq(of, &wanted.component) && at.elapsed() < RECHECK_INTERVAL);
         let version = prepared.as_ref().map_or_else(
             || Version {
                 files: tree::hash(&component.files),
@@ -191,14 +191,14 @@ impl ComponentTask {
                 self.prepared = Some((Arc::clone(&wanted.component), version.clone(), at));
                 self.carry_out(component, &version, wanted.index).await
             }
-            Err(error) => Err(Refusal::passing(&error)),
+            Err(error) => Err(Refusal::transient(&error)),
         };
         match outcome {
             Ok(Progress::All) => {
                 self.present.refused = None;
                 self.refusal = None;
                 self.live_index = wanted.index;
-                // Until now what ran before may have needed others.
+                // Not earlier: the previous version may have needed other secrets.
                 if let Some(dir) = &component.secrets_dir {
                     secret_files::sweep(dir, &component.secrets);
                 }
@@ -209,8 +209,8 @@ impl ComponentTask {
             }
             Ok(Progress::Files) => {
                 self.refusal = None;
-                // A changed flag is not live before its process is: who looks for a change to undo
-                // begins here. No change is to blame for a build.
+                // A changed flag is not live until its process is, so `live_index` stays: the search for a
+                // change to undo starts there. A new build is not caused by a change, so then it advances.
                 if self.is_other_build(component) {
                     self.live_index = wanted.index;
                 }
@@ -225,7 +225,7 @@ impl ComponentTask {
                     reason = refusal.words,
                     "not taken over"
                 );
-                if refusal.is_said() {
+                if refusal.is_explicit() {
                     let since = self.refused_since.unwrap_or(wanted.index);
                     self.note_refused(&component.name, Some(since)).await;
                 }
@@ -239,7 +239,7 @@ impl ComponentTask {
         self.publish(wanted, &version);
     }
 
-    /// Kept over a restart: a refusal that was there before is no newer change's fault.
+    /// Persisted, so that after a restart an old refusal is not blamed on a newer change.
     async fn note_refused(&mut self, name: &str, since: Option<u64>) {
         if self.refused_since == since {
             return;
@@ -264,7 +264,7 @@ impl ComponentTask {
             live_index: self.live_index,
             live_hash,
             refused: refusal.map(|refusal| refusal.words.clone()),
-            refusal: refusal.and_then(|it| it.told(self.refused_since.unwrap_or(wanted.index))),
+            refusal: refusal.and_then(|it| it.to_status(self.refused_since.unwrap_or(wanted.index))),
             caught_up: Some(self.parts.caught_up.current(&component.process.name)),
             failed_build: failing.filter(|_| self.is_other_build(component)).map(|failed| {
                 FailedBuild {
@@ -275,14 +275,14 @@ impl ComponentTask {
             }),
         };
         let own = refusal.map(|refusal| refusal.fault(component));
-        let faults = own.into_iter().chain(self.without.iter().cloned());
-        let faults = faults.chain(wanted.aside.iter().cloned()).collect();
+        let faults = own.into_iter().chain(self.missing_secrets.iter().cloned());
+        let faults = faults.chain(wanted.quarantined.iter().cloned()).collect();
         let runs = self.live_spec.as_ref().map(|spec| spec.generation.clone());
         let version = runs.unwrap_or_else(|| component.version.clone());
         self.parts.reports.publish(&component.name, ComponentReport { config, faults, version });
     }
 
-    /// The wanted process, if it was tried and did not come up or did not stay.
+    /// The wanted process, if it failed to start or kept crashing.
     fn failing(&self, version: &Version) -> Option<&FailedProcess> {
         self.failed.as_ref().filter(|failed| failed.process == version.process)
     }

@@ -1,6 +1,6 @@
 //! Why a version of a component is not live.
 
-use super::LOOK_AGAIN;
+use super::RECHECK_INTERVAL;
 use crate::ledger::FailedProcess;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -13,18 +13,18 @@ use watchkeep_model::{
 use watchkeep_render::Component;
 
 /// When a refused version is tried once more although nothing changed.
-const TRY_AGAIN: Duration = Duration::from_secs(300);
+const RETRY_AFTER_ROLLBACK: Duration = Duration::from_secs(300);
 
 /// Why the wanted version is not live.
 #[derive(Debug, Clone)]
 pub(super) struct Refusal {
-    /// The checker's or the program's, or what stood in the way.
+    /// The message of the checker or the program, or the error that prevented the change.
     pub(super) words: String,
     code: &'static str,
-    /// Who said no; `None` when nobody did: it may have been the machine.
+    /// Who refused it; `None` if the cause may be the machine rather than the configuration.
     by: Option<RefusedBy>,
     since: UnixMs,
-    /// Worth another try although nothing changed.
+    /// When to retry even if nothing has changed.
     pub(super) retry: Option<Instant>,
 }
 
@@ -39,15 +39,15 @@ impl Refusal {
         Self { words, code, by, since: UnixMs(now_unix_ms()), retry }
     }
 
-    /// Will pass by itself: a full disk, a program that could not be started.
-    pub(super) fn passing(error: &(dyn std::error::Error + 'static)) -> Self {
-        Self::new("WK-3013", None, ErrorChain(error).to_string(), Some(LOOK_AGAIN))
+    /// A temporary failure: a full disk, a program that could not be started.
+    pub(super) fn transient(error: &(dyn std::error::Error + 'static)) -> Self {
+        Self::new("WK-3013", None, ErrorChain(error).to_string(), Some(RECHECK_INTERVAL))
     }
 
-    /// The turn to restart it went to somebody else while the store could not be reached.
-    pub(super) fn turn_lost() -> Self {
+    /// Another node took the restart lease while the store was unreachable.
+    pub(super) fn lease_lost() -> Self {
         let words = "another node restarts its replica first".to_owned();
-        Self::new("WK-3013", None, words, Some(LOOK_AGAIN))
+        Self::new("WK-3013", None, words, Some(RECHECK_INTERVAL))
     }
 
     pub(super) fn of(error: CheckFailure) -> Self {
@@ -55,18 +55,18 @@ impl Refusal {
             CheckFailure::Refused { .. } => {
                 Self::new("WK-3011", Some(RefusedBy::Checker), error.to_string(), None)
             }
-            _ => Self::passing(&error),
+            _ => Self::transient(&error),
         }
     }
 
-    /// The previous version is back. `by` is `None` when it is not sure that the program said no
-    /// to what it was given: it did not answer, it was down before. Tried again after a while, in
-    /// case it was only busy.
+    /// The previous version was restored. `by` is `None` if it is not certain that the program refused
+    /// the configuration: it did not respond, or was already down. Retried after a while, in case it
+    /// was only busy.
     pub(super) fn rolled_back(by: Option<RefusedBy>, words: String) -> Self {
-        Self::new("WK-3012", by, words, Some(TRY_AGAIN))
+        Self::new("WK-3012", by, words, Some(RETRY_AFTER_ROLLBACK))
     }
 
-    /// A process that did not come up, or did not stay; the one before runs.
+    /// A process failed to start or kept crashing; the previous one runs.
     pub(super) fn of_failed(failed: &FailedProcess) -> Self {
         let words = match failed.by_change {
             true => format!("it did not stay up with the new settings: {}", failed.reason),
@@ -83,12 +83,12 @@ impl Refusal {
         self.by == Some(RefusedBy::Program)
     }
 
-    /// What the other nodes are told: `None` when nobody said no.
-    pub(super) fn told(&self, since_index: u64) -> Option<ConfigRefusal> {
+    /// For the node's status; `None` unless a checker or the program refused it.
+    pub(super) fn to_status(&self, since_index: u64) -> Option<ConfigRefusal> {
         Some(ConfigRefusal { by: self.by?, since_index, since: self.since })
     }
 
-    pub(super) fn is_said(&self) -> bool {
+    pub(super) fn is_explicit(&self) -> bool {
         self.by.is_some()
     }
 

@@ -1,12 +1,12 @@
-//! The way of a restart that takes a replica down.
+//! The states of a restart that takes a replica down.
 //!
 //! ```text
-//! Idle ──► Waiting (for the others, then for the turn) ──► Due ──► Trial ──► Idle
-//!                                                                    │ ends again
-//!                                                                    └──► the version before
+//! Idle ──► Waiting (for the others, then for the lease) ──► Due ──► Trial ──► Idle
+//!                                                                     │ keeps crashing
+//!                                                                     └──► the previous version
 //! ```
-//! Invariant: the turn is kept until the new process has caught up, so the next replica goes only
-//! then. Changed files are taken up in each of these states: nobody's change waits for a restart.
+//! Invariant: the lease is held until the new process has caught up, so the next replica restarts only
+//! then. Changed files are reloaded in each of these states, so no change waits for a restart.
 
 use super::Parts;
 use crate::{lease::Lease, plan::Version};
@@ -15,7 +15,6 @@ use tokio_util::task::AbortOnDropHandle;
 use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
 use watchkeep_render::Component;
 
-/// See the module.
 #[derive(Default)]
 pub(super) enum Restart {
     #[default]
@@ -25,16 +24,16 @@ pub(super) enum Restart {
     Trial(Box<Probation>),
 }
 
-/// A process that has to prove itself.
+/// A new process that has not caught up yet.
 pub(super) struct Probation {
-    pub(super) turn: Lease,
-    /// How often it had been started when the trial began.
+    pub(super) lease: Lease,
+    /// Its count of restarts when the trial began.
     pub(super) restarts: u64,
-    /// What ran before; `None` = it runs again.
+    /// What to roll back to; `None` if the rollback has happened.
     pub(super) before: Option<Before>,
 }
 
-/// What there is to go back to.
+/// The version that ran before the restart.
 pub(super) struct Before {
     pub(super) version: Version,
     pub(super) spec: ProcessSpec,
@@ -42,16 +41,16 @@ pub(super) struct Before {
     pub(super) live_index: u64,
 }
 
-/// What moves a restart on.
-pub(super) enum Moved {
-    ItsTurn,
+/// What advances a restart.
+pub(super) enum RestartEvent {
+    LeaseAcquired,
     CaughtUp,
-    /// It ends again and again; why.
+    /// The process keeps crashing, for this reason.
     Failed(String),
 }
 
 impl Restart {
-    /// Waits in the background until the others can stand in for `component` and it is its turn.
+    /// Waits in the background until other replicas can cover for `component` and the lease is acquired.
     pub(super) fn wait(&mut self, parts: &Parts, component: &Component) {
         if !matches!(self, Self::Idle) {
             return;
@@ -60,19 +59,19 @@ impl Restart {
         let has_state = component.state.is_some();
         let (component, version) = (component.name.clone(), component.version.clone());
         *self = Self::Waiting(AbortOnDropHandle::new(tokio::spawn(async move {
-            others.stand_in(&component, &version, has_state).await;
-            let turn = leases.take(&component).await;
-            // Whoever had it before may have left a replica that is not back yet.
-            others.stand_in(&component, &version, has_state).await;
-            turn
+            others.wait_until_covered(&component, &version, has_state).await;
+            let lease = leases.take(&component).await;
+            // The previous holder may have left a replica that is not back yet.
+            others.wait_until_covered(&component, &version, has_state).await;
+            lease
         })));
     }
 
-    /// The turn, if it is ours now; one that a trial keeps counts.
-    pub(super) fn take_turn(&mut self) -> Option<Lease> {
+    /// The lease, if this node holds it, including one that a trial holds.
+    pub(super) fn take_lease(&mut self) -> Option<Lease> {
         match std::mem::take(self) {
-            Self::Due(turn) if turn.is_mine() => Some(turn),
-            Self::Trial(trial) if trial.turn.is_mine() => Some(trial.turn),
+            Self::Due(lease) if lease.is_mine() => Some(lease),
+            Self::Trial(trial) if trial.lease.is_mine() => Some(trial.lease),
             waiting @ Self::Waiting(_) => {
                 *self = waiting;
                 None
@@ -81,28 +80,28 @@ impl Restart {
         }
     }
 
-    /// Nothing is to be restarted any more.
-    pub(super) fn call_off(&mut self) {
+    /// Cancels a restart that has not begun.
+    pub(super) fn cancel(&mut self) {
         match std::mem::take(self) {
-            Self::Due(turn) => drop(tokio::spawn(turn.give_back())),
+            Self::Due(lease) => drop(tokio::spawn(lease.give_back())),
             trial @ Self::Trial(_) => *self = trial,
             Self::Idle | Self::Waiting(_) => {}
         }
     }
 
     /// Returns when there is something to do. Cancel safe.
-    pub(super) async fn moved(&mut self, parts: &Parts, process: &str) -> Moved {
+    pub(super) async fn next_event(&mut self, parts: &Parts, process: &str) -> RestartEvent {
         match self {
             Self::Idle | Self::Due(_) => pending().await,
-            Self::Waiting(turn) => match turn.await {
-                Ok(turn) => {
-                    *self = Self::Due(turn);
-                    Moved::ItsTurn
+            Self::Waiting(lease) => match lease.await {
+                Ok(lease) => {
+                    *self = Self::Due(lease);
+                    RestartEvent::LeaseAcquired
                 }
-                // It panicked: the next look waits anew.
+                // The task panicked; the next pass starts it again.
                 Err(_) => {
                     *self = Self::Idle;
-                    Moved::ItsTurn
+                    RestartEvent::LeaseAcquired
                 }
             },
             Self::Trial(trial) => trial.outcome(parts, process).await,
@@ -111,7 +110,7 @@ impl Restart {
 }
 
 impl Probation {
-    async fn outcome(&self, parts: &Parts, process: &str) -> Moved {
+    async fn outcome(&self, parts: &Parts, process: &str) -> RestartEvent {
         let mut statuses = parts.supervisor.statuses();
         let mut caught_up = parts.caught_up.watch();
         loop {
@@ -119,11 +118,11 @@ impl Probation {
             caught_up.mark_unchanged();
             if let Some(status) = status {
                 if parts.caught_up.has(process, status.pid) {
-                    return Moved::CaughtUp;
+                    return RestartEvent::CaughtUp;
                 }
-                // Anything may end once: by a person, for want of memory.
+                // A single exit may be an operator's kill or the OOM killer.
                 if status.state == ProcessState::BackOff && status.restarts > self.restarts {
-                    return Moved::Failed(status.error.unwrap_or_default());
+                    return RestartEvent::Failed(status.error.unwrap_or_default());
                 }
             }
             tokio::select! {

@@ -1,4 +1,4 @@
-//! The processes this node wants, as one set: the supervisor takes nothing less.
+//! The processes that this node wants. The supervisor accepts only the complete set.
 
 use std::{
     collections::BTreeMap,
@@ -26,8 +26,8 @@ impl Specs {
         }
     }
 
-    /// What ran when we last looked, all of it at once: the supervisor's first set decides what
-    /// becomes of the processes of an earlier life.
+    /// Sets all processes from the ledger at once, because the supervisor's first set decides which
+    /// processes of an earlier start it keeps.
     pub fn seed(&self, supervisor: &Supervisor, running: impl IntoIterator<Item = ProcessSpec>) {
         self.change(supervisor, |specs| {
             specs.extend(running.into_iter().map(|spec| (spec.name.clone(), spec)));

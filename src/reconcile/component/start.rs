@@ -1,4 +1,4 @@
-//! Starts a program anew, and the one before when the new one does not come up or does not stay.
+//! Starts a program, and rolls back to the previous one if it fails to start or keeps crashing.
 
 use super::{
     ComponentTask,
@@ -29,29 +29,29 @@ impl ComponentTask {
     ) -> Result<(), Refusal> {
         let name = &component.process.name;
         let pid_before = self.pid(name);
-        let alerts = caught_up::keep(&self.parts.http, component.state.as_ref()).await;
+        let alerts = caught_up::save_alerts(&self.parts.http, component.state.as_ref()).await;
         let same = self.live_spec.as_ref() == Some(&component.process);
-        let waits = self.gave_up(name) || pid_before.is_some() && component.reload.is_none();
+        let waits = self.is_backing_off(name) || pid_before.is_some() && component.reload.is_none();
         self.put(&component.process, same && waits);
-        // Else the state of the process that is to go would be taken for that of the new one.
+        // Otherwise the old process's state would be mistaken for that of the new one.
         self.parts.supervisor.settled().await;
         let came_up = self.wait_ready(component).await;
         match (came_up, before, self.live_spec.clone()) {
             (Ok(pid), ..) if pid_before == Some(pid) => {
-                // Adopted or left running: what was swapped meanwhile still has to be taken up.
+                // The process was adopted or kept running, so it still has to load the swapped files.
                 self.reload(component, before).await
             }
             (Ok(pid), ..) => {
-                self.tell(component, pid, alerts).await;
+                self.hand_over_alerts(component, pid, alerts).await;
                 Ok(())
             }
             (Err(words), Some(before), Some(spec)) => {
-                // Only of a program that ran well until now can be said that it is the change, and
-                // only of a build that ran that it is not the build.
+                // The change is to blame only if the program ran well until now and the build is the
+                // same.
                 let by_change =
                     self.present.running && spec.generation == component.process.generation;
                 let failed = failed(component, version, by_change, words);
-                self.put_back(component, before, &spec, alerts).await?;
+                self.roll_back(component, before, &spec, alerts).await?;
                 let refusal = Refusal::of_failed(&failed);
                 self.failed = Some(failed);
                 Err(refusal)
@@ -64,42 +64,42 @@ impl ComponentTask {
         }
     }
 
-    /// The new process ended again and again after all.
+    /// Rolls back a process that started but keeps crashing.
     pub(super) async fn fall_back(
         &mut self,
         component: &Component,
         trial: Probation,
         words: String,
     ) {
-        let Probation { turn, before, .. } = trial;
+        let Probation { lease, before, .. } = trial;
         let (Some(before), Some(tried), Some(process)) =
             (before, self.present.live.clone(), self.live_spec.clone())
         else {
-            // It is the one that ran before: there is nothing better.
-            return turn.give_back().await;
+            // This already is the previous version, so there is nothing to roll back to.
+            return lease.give_back().await;
         };
         let Before { version, spec, live_index } = before;
         let by_change = spec.generation == process.generation;
         if by_change {
-            // Who looks for the change that is to blame begins where all was well.
+            // The search for the change to blame starts at the last good index.
             let since = std::mem::replace(&mut self.live_index, live_index);
             self.note_refused(&component.name, Some(since)).await;
         }
         let tried_component = Component { process, ..component.clone() };
         let failed = failed(&tried_component, &tried, by_change, words);
         tracing::warn!(component = component.name, reason = failed.reason, "did not stay up");
-        if let Err(error) = self.put_back(&tried_component, &version, &spec, None).await {
+        if let Err(error) = self.roll_back(&tried_component, &version, &spec, None).await {
             tracing::error!(component = component.name, reason = error.words, "not put back");
         }
         self.failed = Some(failed);
         let back = Component { process: spec, ..component.clone() };
         self.note_live(&back, &version, self.live_index).await;
         let restarts = self.restarts(&component.process.name);
-        self.restart = Restart::Trial(Box::new(Probation { turn, restarts, before: None }));
+        self.restart = Restart::Trial(Box::new(Probation { lease, restarts, before: None }));
     }
 
-    /// Lets the version before run again, and waits until it does.
-    async fn put_back(
+    /// Starts the previous version again, and waits until it is ready.
+    async fn roll_back(
         &self,
         component: &Component,
         version: &Version,
@@ -110,25 +110,25 @@ impl ComponentTask {
         self.put(spec, spec.while_running() == component.process.while_running());
         self.parts.supervisor.settled().await;
         if let Ok(pid) = self.wait_ready(component).await {
-            self.tell(component, pid, alerts).await;
+            self.hand_over_alerts(component, pid, alerts).await;
         }
         Ok(())
     }
 
-    /// Hands a spec to the supervisor; `anew` = it has it already, and is to start again with it.
-    fn put(&self, spec: &ProcessSpec, anew: bool) {
+    /// Hands a spec to the supervisor. `force_restart` is for a spec that it already has.
+    fn put(&self, spec: &ProcessSpec, force_restart: bool) {
         self.parts.specs.put(&self.parts.supervisor, spec.clone());
-        if anew && let Err(error) = self.parts.supervisor.restart(&spec.name) {
+        if force_restart && let Err(error) = self.parts.supervisor.restart(&spec.name) {
             tracing::error!(process = spec.name, error = %ErrorChain(&error), "cannot be restarted");
         }
     }
 
-    /// Tells a new process what the one before it knew.
-    async fn tell(&self, component: &Component, pid: u32, alerts: Option<Alerts>) {
+    /// Gives a new Alertmanager the alerts of its predecessor.
+    async fn hand_over_alerts(&self, component: &Component, pid: u32, alerts: Option<Alerts>) {
         let Some(alerts) = alerts else { return };
         let state = component.state.as_ref();
-        match caught_up::give_back(&self.parts.http, state, &alerts).await {
-            Ok(()) => self.parts.caught_up.was_given(&component.process.name, pid),
+        match caught_up::restore_alerts(&self.parts.http, state, &alerts).await {
+            Ok(()) => self.parts.caught_up.mark_restored(&component.process.name, pid),
             Err(error) => {
                 tracing::warn!(component = component.name, error = %ErrorChain(&error), "has to learn its alerts anew");
             }
@@ -180,7 +180,7 @@ impl ComponentTask {
         self.of_process(name, |status| status.state == ProcessState::Ready).unwrap_or(false)
     }
 
-    pub(super) fn gave_up(&self, name: &str) -> bool {
+    pub(super) fn is_backing_off(&self, name: &str) -> bool {
         self.of_process(name, |status| status.state == ProcessState::BackOff).unwrap_or(false)
     }
 

@@ -1,11 +1,11 @@
 //! Which revision is to blame for a refused configuration? Pure.
 //!
-//! Suspects are the revisions that changed what the refusing component is given, after its last
-//! good index and up to the index with which the refusals began. Evidence convicts first: an
-//! object that the words can be traced to, or a text that came with the revision and is quoted in
-//! them. When the words lead to an object that no suspect changed, nobody did it. Without any
-//! evidence it is the newest suspect, but only while all of them are fresh: a node
-//! that comes back after an hour and refuses must not cost somebody an innocent change.
+//! Suspects are the revisions that changed the component's configuration, after its last good index
+//! and up to the index at which the refusals began. Evidence comes first: the error message can be
+//! traced to an object that the revision changed, or quotes a text that the revision added. If the
+//! message leads to an object that no suspect changed, none is to blame. Without evidence the newest
+//! suspect is blamed, but only if all of them are recent: a node that comes back after an hour and
+//! refuses its configuration must not cause an unrelated change to be undone.
 
 use super::previous_state::Change;
 use serde_json::Value;
@@ -14,12 +14,12 @@ use watchkeep_model::{Revision, UnixMs, resource::Key};
 use watchkeep_render::Component;
 use watchkeep_store::HistoryEntry;
 
-/// Changes older than this are never undone: people have gone on since.
+/// Older changes are never undone, since users may have built on them.
 pub const FRESH_MS: u64 = 5 * 60 * 1000;
-/// Shorter texts are found in the words by chance.
-const TELLING: usize = 5;
-/// Our own name in the history.
-pub const OURSELVES: &str = "watchkeep";
+/// A shorter text could occur in an error message by chance.
+const MIN_EVIDENCE_LEN: usize = 5;
+/// The actor of automatic undos in the history.
+pub const UNDO_ACTOR: &str = "watchkeep";
 
 /// What one revision has to do with a refusal.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,17 +29,17 @@ pub struct Suspect {
     pub at: UnixMs,
     /// Who wrote it.
     pub actor: String,
-    /// The words of the refusal point at it.
+    /// The error message points at it.
     pub evidence: bool,
 }
 
 impl Suspect {
-    /// The suspect for `change`: `implicated` are the objects that the words can be traced to.
+    /// `implicated` are the objects that the error `message` can be traced to.
     #[must_use]
-    pub fn of(change: &Change, words: &str, implicated: &[Key]) -> Self {
+    pub fn of(change: &Change, message: &str, implicated: &[Key]) -> Self {
         let points_at = |entry: &HistoryEntry| {
             implicated.contains(&entry.key)
-                || came_with(entry).iter().any(|text| words.contains(text.as_str()))
+                || added_texts(entry).iter().any(|text| message.contains(text.as_str()))
         };
         Self {
             revision: change.revision,
@@ -50,13 +50,13 @@ impl Suspect {
     }
 }
 
-/// The one to undo among `suspects` (newest first), if it is clear enough. `traced`: the words
-/// lead to an object; when no suspect changed it, it turned bad by itself.
+/// The revision to undo among `suspects` (newest first), if that is clear enough. `traced`: the message
+/// leads to an object; if no suspect changed it, it became invalid for another reason.
 #[must_use]
 pub fn culprit(suspects: &[Suspect], traced: bool, now: UnixMs) -> Option<Revision> {
     let fresh = |suspect: &&Suspect| now.since(suspect.at) <= FRESH_MS;
-    // What we did ourselves is never undone by us: that would go back and forth.
-    let others: Vec<&Suspect> = suspects.iter().filter(|it| it.actor != OURSELVES).collect();
+    // Undoing an undo would go back and forth for ever.
+    let others: Vec<&Suspect> = suspects.iter().filter(|it| it.actor != UNDO_ACTOR).collect();
     if let Some(convicted) = others.iter().find(|suspect| suspect.evidence) {
         return Some(*convicted).filter(fresh).map(|it| it.revision);
     }
@@ -64,7 +64,7 @@ pub fn culprit(suspects: &[Suspect], traced: bool, now: UnixMs) -> Option<Revisi
     others.first().filter(|_| !unclear).map(|it| it.revision)
 }
 
-/// Whether a component is given the same.
+/// Whether a component's files and process are unchanged.
 #[must_use]
 pub fn same(before: Option<&Component>, after: Option<&Component>) -> bool {
     match (before, after) {
@@ -76,7 +76,7 @@ pub fn same(before: Option<&Component>, after: Option<&Component>) -> bool {
 }
 
 /// Texts in an object that were not in it before.
-fn came_with(entry: &HistoryEntry) -> BTreeSet<String> {
+fn added_texts(entry: &HistoryEntry) -> BTreeSet<String> {
     let texts = |side: &Option<std::sync::Arc<watchkeep_model::Resource>>| {
         let mut found = BTreeSet::new();
         if let Some(resource) = side {
@@ -90,7 +90,7 @@ fn came_with(entry: &HistoryEntry) -> BTreeSet<String> {
 
 fn collect(value: &Value, into: &mut BTreeSet<String>) {
     match value {
-        Value::String(text) if text.len() >= TELLING => {
+        Value::String(text) if text.len() >= MIN_EVIDENCE_LEN => {
             into.insert(text.clone());
         }
         Value::Array(items) => items.iter().for_each(|item| collect(item, into)),
@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn evidence_convicts_and_without_it_the_newest_of_fresh_suspects() {
-        for (suspects, wanted) in [
+        for (suspects, expected) in [
             (&[(0, "ann", false)][..], Some(30)),
             (&[(0, "ann", false), (1, "bob", false)], Some(30)),
             (&[(0, "ann", false), (1, "bob", true)], Some(20)),
@@ -138,7 +138,7 @@ mod tests {
             (&[(0, "watchkeep", false), (1, "bob", false)], Some(20)),
             (&[], None),
         ] {
-            assert_eq!(undone(suspects), wanted, "{suspects:?}");
+            assert_eq!(undone(suspects), expected, "{suspects:?}");
         }
     }
 
@@ -162,7 +162,7 @@ mod tests {
         let entry =
             previous_state::tests::write(&mut state, "ann", 2, (Kind::ScrapeJob, "web", new));
         let change = previous_state::changes(&state, vec![entry]).remove(0);
-        let evidence = |words: &str, keys: &[Key]| Suspect::of(&change, words, keys).evidence;
+        let evidence = |message: &str, keys: &[Key]| Suspect::of(&change, message, keys).evidence;
         assert!(evidence("unable to load specified CA cert /etc/shop-ca.pem: no such file", &[]));
         assert!(!evidence("cannot scrape /internal/metrics", &[]));
         let key = Key { kind: Kind::ScrapeJob, name: "web".parse().unwrap() };

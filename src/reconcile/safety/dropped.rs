@@ -1,14 +1,14 @@
-//! Undoes a revision after which healthy targets fall.
+//! Undoes a revision after which healthy targets go down.
 //!
-//! Each revision that has to do with scraping is watched for a while. Prometheus itself remembers
-//! what was up just before, so a new leader goes on where the old one was. Each shard is judged by its
-//! own targets; what was changed before their number did is not judged any more, since targets are then
-//! gone from a Prometheus that fell nowhere.
+//! Each revision that affects scraping is watched for a while. What was up just before is read from
+//! Prometheus, so a new leader can continue the watch. Each shard is judged by its own targets. Revisions
+//! from before a change of the number of shards are no longer judged, since healthy targets then
+//! disappear from one Prometheus by moving to another.
 
 use super::{
-    HEARD_MS, NodeObservation, Safety,
-    culprit::OURSELVES,
-    failed_targets::{Baseline, Fallen, Id, is_the_nodes_own},
+    MAX_STATUS_AGE_MS, NodeObservation, Safety,
+    culprit::UNDO_ACTOR,
+    failed_targets::{Baseline, Fallen, Id, is_node_failure},
     now,
     previous_state::{self, Change},
     scope::{self, Scope},
@@ -35,17 +35,17 @@ use watchkeep_render::surely_same;
 /// One Prometheus: where it runs, and whose targets it scrapes.
 type Replica = (NodeId, Shard);
 
-/// Between two looks at targets; longer where there are very many.
-const LOOK: Duration = Duration::from_secs(2);
-/// What a drop must outlast when another replica does not see it. It may be a node that lost its network, which its
+/// Between two checks of the targets; longer if there are very many.
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// How long a drop must last if another replica does not see it. The node may have lost its network, which its
 /// other targets show only after their next scrape.
-const DOUBT: Duration = Duration::from_secs(20);
+const CONFIRM_AFTER: Duration = Duration::from_secs(20);
 /// After an undo, older revisions of the same jobs are not judged until its effect can be seen.
 const RECOVERY: Duration = Duration::from_secs(40);
-/// The past begins this much before a revision, in seconds.
+/// The baseline is taken this many seconds before a revision.
 const JUST_BEFORE: f64 = 1.0;
 /// How far back a new leader looks for revisions it must watch.
-const ENTRIES: usize = 2000;
+const MAX_HISTORY_ENTRIES: usize = 2000;
 
 /// Runs for ever; acts only while this node leads.
 pub(super) async fn watch(safety: &Safety) {
@@ -54,15 +54,15 @@ pub(super) async fn watch(safety: &Safety) {
     loop {
         changes.mark_unchanged();
         let settings = safety.settings();
-        if !safety.leads() || !settings.undo {
+        if !safety.is_leader() || !settings.undo {
             watches = Watches::default();
         } else {
-            watches.take_in(safety, &settings);
-            watches.look(safety, &settings).await;
+            watches.add_new_revisions(safety, &settings);
+            watches.check(safety, &settings).await;
         }
         tokio::select! {
             moved = changes.changed() => if moved.is_err() { return },
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
@@ -77,18 +77,18 @@ struct Watches {
     seen_state: Option<Arc<DeclaredState>>,
     /// Newest first.
     all: Vec<Watch>,
-    /// Targets that revisions took out by name, and since when that is known: none of them fell,
-    /// whichever revision is judged.
+    /// Targets that some revision removed explicitly, and since when that is known. They do not count
+    /// as lost for any revision.
     taken_out: Vec<(Instant, Id)>,
-    next_look: Option<Instant>,
+    next_check: Option<Instant>,
 }
 
-/// What all revisions are judged with in one look.
-struct Around {
+/// The inputs that all revisions share in one check.
+struct CheckContext {
     replicas: Vec<Replica>,
-    /// Addresses of members that are not heard of.
+    /// Addresses of members without a fresh status.
     dead: BTreeSet<IpAddr>,
-    /// Taken out by name lately, and not declared again.
+    /// Removed explicitly of late, and not declared again.
     taken_out: BTreeSet<Id>,
 }
 
@@ -99,7 +99,7 @@ struct Watch {
     /// When it was written at the earliest, by our own monotonic clock.
     written: Instant,
     until: Instant,
-    /// Not judged before: a newer one was undone.
+    /// Not judged before this time, because a newer revision was undone.
     held: Option<Instant>,
     /// By replica: the moment just before by its clock, and what was up then.
     before: BTreeMap<Replica, (f64, Baseline)>,
@@ -107,15 +107,15 @@ struct Watch {
     fallen_since: Option<Instant>,
 }
 
-/// What the replicas say together.
-struct Testimony {
+/// The worst drop that a replica sees, and whether the other replicas of its shard agree.
+struct ObservedDrop {
     fallen: Fallen,
     unanimous: bool,
 }
 
 impl Watches {
     /// Begins to watch what was written since the last time.
-    fn take_in(&mut self, safety: &Safety, settings: &SafetySettings) {
+    fn add_new_revisions(&mut self, safety: &Safety, settings: &SafetySettings) {
         let state = safety.store.state();
         let window = Duration::from_secs(settings.watch_seconds.into());
         let since = self.seen.unwrap_or_else(|| first_to_watch(safety, state.index, window));
@@ -141,7 +141,7 @@ impl Watches {
             let scope = Scope::of(&change);
             let removed = scope.removed.iter().cloned();
             self.taken_out.extend(removed.map(|target| (Instant::now(), target)));
-            if scope.jobs.is_empty() || change.actor == OURSELVES {
+            if scope.jobs.is_empty() || change.actor == UNDO_ACTOR {
                 continue;
             }
             // Rather a little too early than too late: it must be before what the change did.
@@ -165,16 +165,16 @@ impl Watches {
         self.seen_state = Some(state);
     }
 
-    async fn look(&mut self, safety: &Safety, settings: &SafetySettings) {
+    async fn check(&mut self, safety: &Safety, settings: &SafetySettings) {
         let now = Instant::now();
         self.all.retain(|watch| watch.until > now);
         let window = Duration::from_secs(settings.watch_seconds.into()) + RECOVERY;
         self.taken_out.retain(|(since, _)| since.elapsed() < window);
-        if self.all.is_empty() || self.next_look.is_some_and(|at| at > now) {
+        if self.all.is_empty() || self.next_check.is_some_and(|at| at > now) {
             return;
         }
         let nodes = safety.fleet.nodes();
-        let around = Around {
+        let context = CheckContext {
             replicas: replicas(&nodes),
             dead: dead_hosts(safety, &nodes),
             taken_out: self.taken_out(safety),
@@ -182,12 +182,12 @@ impl Watches {
         let mut n_targets = 0;
         let mut undone = None;
         for (position, watch) in self.all.iter_mut().enumerate() {
-            watch.remember(safety, &around.replicas).await;
+            watch.read_baselines(safety, &context.replicas).await;
             n_targets += watch.before.values().map(|(_, it)| it.known.len()).max().unwrap_or(0);
             if watch.held.is_some_and(|until| until > now) {
                 continue;
             }
-            if let Some(reason) = watch.verdict(safety, settings, &around).await
+            if let Some(reason) = watch.verdict(safety, settings, &context).await
                 && watch.undo(safety, &reason).await
             {
                 undone = Some(position);
@@ -195,9 +195,9 @@ impl Watches {
             }
         }
         if let Some(position) = undone {
-            self.leave_alone(position);
+            self.pause_overlapping(position);
         }
-        self.next_look = Some(now + LOOK.max(Duration::from_millis(n_targets as u64)));
+        self.next_check = Some(now + CHECK_INTERVAL.max(Duration::from_millis(n_targets as u64)));
     }
 
     fn taken_out(&self, safety: &Safety) -> BTreeSet<Id> {
@@ -211,8 +211,8 @@ impl Watches {
         taken_out
     }
 
-    /// One was undone: the older ones on the same jobs are judged again once that can be seen.
-    fn leave_alone(&mut self, undone: usize) {
+    /// After an undo, pauses the older watches on the same jobs until its effect can be seen.
+    fn pause_overlapping(&mut self, undone: usize) {
         let undone = self.all.remove(undone);
         let until = Instant::now() + RECOVERY;
         for watch in self.all.iter_mut().filter(|watch| watch.scope.overlaps(&undone.scope)) {
@@ -229,16 +229,16 @@ impl Watch {
     }
 
     /// Reads what was up just before from replicas that were not asked yet.
-    async fn remember(&mut self, safety: &Safety, replicas: &[Replica]) {
+    async fn read_baselines(&mut self, safety: &Safety, replicas: &[Replica]) {
         for replica in replicas {
             if self.before.contains_key(replica) {
                 continue;
             }
             let (node, shard) = *replica;
             let prometheus = Prometheus { fleet: &*safety.fleet, node, shard };
-            let asked = Instant::now();
+            let queried_at = Instant::now();
             let Ok(time) = prometheus.time().await else { continue };
-            let at = time - asked.duration_since(self.written).as_secs_f64() - JUST_BEFORE;
+            let at = time - queried_at.duration_since(self.written).as_secs_f64() - JUST_BEFORE;
             match prometheus.baseline(&self.jobs(), at).await {
                 Ok(baseline) => {
                     self.before.insert(*replica, (at, baseline));
@@ -253,41 +253,41 @@ impl Watch {
         &mut self,
         safety: &Safety,
         settings: &SafetySettings,
-        around: &Around,
+        context: &CheckContext,
     ) -> Option<String> {
-        let Some(testimony) = self.hear(safety, settings, around).await else {
+        let Some(observed) = self.worst_drop(safety, settings, context).await else {
             self.fallen_since = None;
             return None;
         };
         let first = *self.fallen_since.get_or_insert_with(Instant::now);
         let lasts = first.elapsed();
         // Seen twice at least; longer where the replicas disagree.
-        let enough = if testimony.unanimous { LOOK / 2 } else { DOUBT };
-        (lasts >= enough).then(|| self.reason(&testimony.fallen))
+        let enough = if observed.unanimous { CHECK_INTERVAL / 2 } else { CONFIRM_AFTER };
+        (lasts >= enough).then(|| self.reason(&observed.fallen))
     }
 
-    /// The worst that a credible replica says, if that is a drop.
-    async fn hear(
+    /// The worst drop among the replicas, ignoring those whose unrelated targets are down too.
+    async fn worst_drop(
         &self,
         safety: &Safety,
         settings: &SafetySettings,
-        around: &Around,
-    ) -> Option<Testimony> {
-        let (mut worst, mut content) = (None::<(Shard, Fallen)>, BTreeSet::new());
-        for replica in &around.replicas {
+        context: &CheckContext,
+    ) -> Option<ObservedDrop> {
+        let (mut worst, mut unaffected) = (None::<(Shard, Fallen)>, BTreeSet::new());
+        for replica in &context.replicas {
             let Some((at, baseline)) = self.before.get(replica) else { continue };
             let (node, shard) = *replica;
             let prometheus = Prometheus { fleet: &*safety.fleet, node, shard };
             let Ok(now) = prometheus.now(&self.jobs()).await else { continue };
-            let fallen = Fallen::of(baseline, &now, &self.scope, &around.taken_out, &around.dead);
+            let fallen = Fallen::of(baseline, &now, &self.scope, &context.taken_out, &context.dead);
             if !fallen.is_a_drop(settings) {
-                content.insert(shard);
+                unaffected.insert(shard);
                 continue;
             }
             let Ok((n_before, n_lost)) = prometheus.others(&self.jobs(), *at).await else {
                 continue;
             };
-            if is_the_nodes_own(n_before, n_lost, settings) {
+            if is_node_failure(n_before, n_lost, settings) {
                 tracing::info!(%node, n_before, n_lost, "targets fell everywhere: not the change");
                 continue;
             }
@@ -295,9 +295,9 @@ impl Watch {
                 worst = Some((shard, fallen));
             }
         }
-        let testimony =
-            |(shard, fallen)| Testimony { fallen, unanimous: !content.contains(&shard) };
-        worst.map(testimony)
+        let observed =
+            |(shard, fallen)| ObservedDrop { fallen, unanimous: !unaffected.contains(&shard) };
+        worst.map(observed)
     }
 
     fn reason(&self, fallen: &Fallen) -> String {
@@ -316,7 +316,7 @@ impl Watch {
         )
     }
 
-    /// Says whether it is done with.
+    /// Returns `false` if it has to be retried.
     async fn undo(&self, safety: &Safety, reason: &str) -> bool {
         match safety.undo(&self.change, reason).await {
             Ok(Undone::At(_) | Undone::Nothing | Undone::Cannot) => true,
@@ -331,26 +331,26 @@ impl Watch {
 
 /// The revision after which everything is still young enough to be watched.
 fn first_to_watch(safety: &Safety, index: u64, window: Duration) -> Revision {
-    let newest = safety.store.history(None, None, ENTRIES).unwrap_or_default();
+    let newest = safety.store.history(None, None, MAX_HISTORY_ENTRIES).unwrap_or_default();
     let young = |at| u128::from(now().since(at)) < window.as_millis();
     let oldest = newest.iter().take_while(|entry| young(entry.at)).last();
     Revision(oldest.map_or(index, |entry| entry.revision.0.saturating_sub(1)))
 }
 
-/// Those that can be asked.
+/// The ready Prometheus replicas on nodes with a fresh status.
 fn replicas(nodes: &[NodeObservation]) -> Vec<Replica> {
-    let heard = nodes.iter().filter(|node| node.age_ms <= HEARD_MS);
-    let ready = heard.flat_map(|node| {
+    let fresh = nodes.iter().filter(|node| node.age_ms <= MAX_STATUS_AGE_MS);
+    let ready = fresh.flat_map(|node| {
         let ready = node.status.components.iter().filter(|it| it.state == ProcessState::Ready);
         ready.filter_map(|it| Some((node.status.id, Shard::of_prometheus(&it.name)?)))
     });
     ready.collect()
 }
 
-/// Addresses of members that are not heard of.
+/// Addresses of members without a fresh status.
 fn dead_hosts(safety: &Safety, nodes: &[NodeObservation]) -> BTreeSet<IpAddr> {
     let alive: BTreeSet<NodeId> =
-        nodes.iter().filter(|it| it.age_ms <= HEARD_MS).map(|it| it.status.id).collect();
+        nodes.iter().filter(|it| it.age_ms <= MAX_STATUS_AGE_MS).map(|it| it.status.id).collect();
     let state = safety.store.state();
     let silent = state.members.values().filter(|member| !alive.contains(&member.id));
     silent.map(|member| member.address).collect()

@@ -1,4 +1,4 @@
-//! How many of a revision's own targets fell, and is that its doing? Pure.
+//! Counts the targets of a revision that went down, and decides whether it is the cause. Pure.
 
 use super::scope::{Own, Scope};
 use std::{
@@ -46,8 +46,8 @@ pub struct Fallen {
 }
 
 impl Fallen {
-    /// Compares. Targets on the hosts `dead` are nobody's doing, those `taken_out` by this or another
-    /// revision are gone on purpose.
+    /// Compares `now` with `baseline`. Ignores targets on `dead` hosts, and those `taken_out` on purpose by
+    /// this or another revision.
     #[must_use]
     pub fn of(
         baseline: &Baseline,
@@ -62,7 +62,7 @@ impl Fallen {
             None => false,
         };
         let on_purpose = |id: &Id| scope.removed.contains(id) || taken_out.contains(id);
-        let meant = |id: &&Id| own(id) && !on_purpose(id) && !on(dead, &id.1);
+        let meant = |id: &&Id| own(id) && !on_purpose(id) && !is_on_host(dead, &id.1);
         let healthy: BTreeSet<&Id> = baseline.healthy.iter().filter(meant).collect();
         let has_fallen = |id: &Id| matches!(now.get(id), None | Some(Health::Down));
         let new = |(id, health): &(&Id, &Health)| {
@@ -91,10 +91,10 @@ impl Fallen {
     }
 }
 
-/// Whether targets that the revision has nothing to do with fell just the same: then it is the
-/// node or its network.
+/// Whether targets unrelated to the revision went down as well. Then the cause is the node or its
+/// network.
 #[must_use]
-pub fn is_the_nodes_own(
+pub fn is_node_failure(
     n_others_before: usize,
     n_others_lost: usize,
     safety: &SafetySettings,
@@ -108,7 +108,7 @@ fn enough(n_lost: usize, n_before: usize, safety: &SafetySettings) -> bool {
 }
 
 /// Whether the instance `host:port` is on one of these addresses.
-fn on(dead: &BTreeSet<IpAddr>, instance: &str) -> bool {
+fn is_on_host(dead: &BTreeSet<IpAddr>, instance: &str) -> bool {
     let host = instance.rsplit_once(':').map_or(instance, |(host, _)| host);
     let host = host.trim_start_matches('[').trim_end_matches(']');
     host.parse().is_ok_and(|address: IpAddr| dead.contains(&address))
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn a_drop_takes_a_fifth_and_at_least_three() {
-        for (n_before, n_left, wanted) in [
+        for (n_before, n_left, expected) in [
             (10, 10, false),
             (10, 8, false),
             (10, 7, true),
@@ -159,8 +159,8 @@ mod tests {
             down.extend(all(ids("web", n_left, n_before), Health::Down));
             let mut waiting = vanished.clone();
             waiting.extend(all(ids("web", n_left, n_before), Health::Unknown));
-            assert_eq!(falls(&before, &vanished, &scope("web")), wanted, "{n_before} {n_left}");
-            assert_eq!(falls(&before, &down, &scope("web")), wanted, "{n_before} {n_left}");
+            assert_eq!(falls(&before, &vanished, &scope("web")), expected, "{n_before} {n_left}");
+            assert_eq!(falls(&before, &down, &scope("web")), expected, "{n_before} {n_left}");
             assert!(!falls(&before, &waiting, &scope("web")), "not scraped yet is not down");
         }
     }
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn targets_on_a_dead_host_are_nobodys_doing() {
+    fn targets_on_a_dead_host_are_ignored() {
         let before = baseline((0..10).map(|n| ("web".into(), format!("10.0.0.1:{n}"))).collect());
         let dead = BTreeSet::from(["10.0.0.1".parse().unwrap()]);
         let fallen = Fallen::of(&before, &Now::new(), &scope("web"), &BTreeSet::new(), &dead);
@@ -232,7 +232,7 @@ mod tests {
     #[test]
     fn when_the_others_fall_too_it_is_the_node() {
         let safety = SafetySettings::default();
-        assert!(is_the_nodes_own(10, 5, &safety));
-        assert!(!is_the_nodes_own(10, 1, &safety) && !is_the_nodes_own(0, 0, &safety));
+        assert!(is_node_failure(10, 5, &safety));
+        assert!(!is_node_failure(10, 1, &safety) && !is_node_failure(0, 0, &safety));
     }
 }

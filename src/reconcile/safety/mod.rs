@@ -1,21 +1,21 @@
-//! Changes that undo themselves.
+//! Undoes harmful changes automatically.
 //!
-//! The leader watches what becomes of each revision. It is undone on all nodes, by a new revision
-//! of ours, when
+//! The leader watches the effect of each revision. It undoes one on all nodes, with a new revision
+//! by `watchkeep`, when
 //!
-//! - the program or checker of a node **refuses** what it makes of a configuration ([`refused`]),
-//! - healthy **targets fall** after it that it did not take out by name ([`dropped`]).
+//! - a node's program or checker **refuses** the configuration rendered from it ([`refused`]),
+//! - healthy **targets go down** after it that it did not remove explicitly ([`dropped`]).
 //!
 //! ```text
 //! statuses of all nodes ─► refused ─► culprit (pure) ──┐
 //! history ─► scope (pure) ─► dropped ─► fallen (pure) ─┴─► undo ─► admission ─► store
 //! ```
 //!
-//! Invariants: nothing is undone because a node is dead, restarting or was refusing before; an
-//! undo happens once, also when the leader changes in the middle: it is guarded by the revisions
-//! of the objects, and whoever looks next finds them changed; what we did is never undone by us.
-//! Nothing needed for a decision lives in memory alone: history, statuses and Prometheus' own
-//! memory of the past are read again by the next leader.
+//! Invariants: nothing is undone because a node is dead, is restarting or was refusing before. An
+//! undo happens once, even if the leader changes meanwhile: the revisions of the objects are its
+//! preconditions, so a second attempt fails. An undo is never undone automatically.
+//! No decision depends on memory alone: the next leader reads the history, the statuses and
+//! Prometheus's past data again.
 
 pub mod culprit;
 pub mod dropped;
@@ -41,18 +41,17 @@ use watchkeep_model::{
 };
 use watchkeep_store::{Store, command::Command};
 
-/// A node not heard of for so long says nothing about now.
-pub const HEARD_MS: u64 = 10_000;
-/// Between two looks for kept faults that nobody needs any more.
-const TIDY: Duration = Duration::from_secs(30);
+/// A node's status that is older than this is ignored.
+pub const MAX_STATUS_AGE_MS: u64 = 10_000;
+/// How often stored faults that are obsolete are removed.
+const CLEANUP_INTERVAL: Duration = Duration::from_secs(30);
 const DEADLINE: Duration = Duration::from_secs(8);
 
-/// The newest thing known about a node.
+/// The latest status of a node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NodeObservation {
-    /// What it said of itself.
     pub status: NodeStatus,
-    /// Milliseconds since it said so.
+    /// Milliseconds since it was received.
     pub age_ms: u64,
 }
 
@@ -61,7 +60,7 @@ pub trait Fleet: Send + Sync + 'static {
     /// Newest status of every member that was ever heard of, this node's own included.
     fn nodes(&self) -> Vec<NodeObservation>;
 
-    /// Moves whenever [`Fleet::nodes`] has something new.
+    /// Notifies when [`Fleet::nodes`] has changed.
     fn changed(&self) -> watch::Receiver<u64>;
 
     /// `GET path` of the Prometheus of `shard` on `node` → body of a 200; else why not.
@@ -74,9 +73,9 @@ pub trait Fleet: Send + Sync + 'static {
 pub struct Safety {
     /// History and state.
     pub store: Store,
-    /// The way back.
+    /// Writes the undo.
     pub admission: Admission,
-    /// What this node would render with.
+    /// Provides this node's facts, for rendering.
     pub checkers: Checkers,
     /// The other nodes.
     pub fleet: Arc<dyn Fleet>,
@@ -86,7 +85,7 @@ impl Safety {
     /// Runs until shutdown.
     pub async fn run(self, shutdown: Shutdown) {
         let watching = async {
-            tokio::join!(refused::watch(&self), dropped::watch(&self), self.tidy());
+            tokio::join!(refused::watch(&self), dropped::watch(&self), self.remove_obsolete_faults());
         };
         tokio::select! {
             () = watching => {}
@@ -94,7 +93,7 @@ impl Safety {
         }
     }
 
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.store.raft().borrow().is_leader
     }
 
@@ -106,10 +105,10 @@ impl Safety {
     }
 
     /// Removes kept faults whose object was changed since.
-    async fn tidy(&self) {
+    async fn remove_obsolete_faults(&self) {
         loop {
-            tokio::time::sleep(TIDY).await;
-            if !self.leads() {
+            tokio::time::sleep(CLEANUP_INTERVAL).await;
+            if !self.is_leader() {
                 continue;
             }
             let Ok((_, settled)) = kept_fault::all(&self.store) else { continue };
@@ -119,7 +118,7 @@ impl Safety {
             let removals = settled.iter().map(|it| kept_fault::remove(&it.code, &it.object));
             let command = Command {
                 request: random(),
-                actor: culprit::OURSELVES.into(),
+                actor: culprit::UNDO_ACTOR.into(),
                 why: "settled faults".into(),
                 at: now(),
                 preconditions: Vec::new(),
@@ -136,11 +135,11 @@ fn now() -> UnixMs {
     UnixMs(now_unix_ms())
 }
 
-/// Of no meaning but to tell two requests apart.
+/// A request id.
 fn random() -> u128 {
     let mut bytes = [0; 16];
-    // Without randomness an older outcome might answer for a newer request: the guards of the
-    // request hold all the same.
+    // Without randomness the store may take a new request for a repeat of an old one. That is
+    // safe: the request's preconditions still apply.
     let _ = getrandom::fill(&mut bytes);
     u128::from_ne_bytes(bytes)
 }

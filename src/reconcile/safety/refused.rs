@@ -1,8 +1,8 @@
 //! Undoes a revision that a node's checker or program refuses.
 
 use super::{
-    HEARD_MS, NodeObservation, Safety,
-    culprit::{OURSELVES, Suspect, culprit, same},
+    MAX_STATUS_AGE_MS, NodeObservation, Safety,
+    culprit::{UNDO_ACTOR, Suspect, culprit, same},
     now,
     previous_state::{self, Change},
     undo::Undone,
@@ -18,13 +18,11 @@ use watchkeep_model::{
 use watchkeep_render::{Component, NodeFacts, render};
 use watchkeep_store::HistoryEntry;
 
-/// Looks again although nothing woke it.
-const LOOK_AGAIN: Duration = Duration::from_secs(2);
-/// No more revisions are looked at for one refusal; where there are more the cause is too far
-/// away to be sure.
-const SUSPECTS: usize = 50;
+const RECHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// With more revisions than this since the last good one, the cause is too uncertain to undo any.
+const MAX_SUSPECTS: usize = 50;
 
-/// One refusal, told apart from others.
+/// Identifies a refusal: node, component, the index it began with, and the last undo.
 type Streak = (NodeId, String, u64, Revision);
 
 /// Runs for ever; acts only while this node leads.
@@ -33,7 +31,7 @@ pub(super) async fn watch(safety: &Safety) {
     let mut settled = BTreeSet::new();
     loop {
         changed.mark_unchanged();
-        if !safety.leads() {
+        if !safety.is_leader() {
             settled.clear();
         } else if safety.settings().undo {
             for case in cases(safety.fleet.nodes()) {
@@ -45,22 +43,22 @@ pub(super) async fn watch(safety: &Safety) {
         }
         tokio::select! {
             moved = changed.changed() => if moved.is_err() { return },
-            () = tokio::time::sleep(LOOK_AGAIN) => {}
+            () = tokio::time::sleep(RECHECK_INTERVAL) => {}
         }
     }
 }
 
-/// A node that refuses what it once took in an older form.
+/// A component that had a good configuration and refuses a newer one.
 struct Case {
     node: NodeId,
     config: ConfigStatus,
     refusal: ConfigRefusal,
 }
 
-/// What can be judged by: fresh words about something that was good before.
+/// The refusals in fresh statuses, of components that have had a good configuration.
 fn cases(nodes: Vec<NodeObservation>) -> Vec<Case> {
-    let heard = nodes.into_iter().filter(|node| node.age_ms <= HEARD_MS);
-    let cases = heard.flat_map(|NodeObservation { status, .. }| {
+    let fresh = nodes.into_iter().filter(|node| node.age_ms <= MAX_STATUS_AGE_MS);
+    let cases = fresh.flat_map(|NodeObservation { status, .. }| {
         let node = status.id;
         status.configs.into_iter().filter_map(move |config| {
             let refusal = config.refusal.clone()?;
@@ -78,11 +76,11 @@ impl Case {
         let good = Revision(self.config.live_index);
         let Ok(mut entries) = safety.store.history_since(good) else { return false };
         entries.retain(|entry| entry.revision.0 <= state.index);
-        let ours = entries.iter().find(|entry| entry.actor == OURSELVES);
+        let ours = entries.iter().find(|entry| entry.actor == UNDO_ACTOR);
         let undone = ours.map_or(Revision(0), |entry| entry.revision);
         let component = self.config.component.clone();
         let streak = (self.node, component, self.refusal.since_index, undone);
-        // What it says is from before our last undo: it may be content by now.
+        // The status is from before the last undo, which may have fixed it.
         if self.config.rendered_index < undone.0 || settled.contains(&streak) {
             return false;
         }
@@ -120,8 +118,8 @@ impl Case {
         let state = safety.store.state();
         let name = state.members.get(&self.node).map(|member| member.name.as_str());
         let name = name.unwrap_or("a node");
-        let words = self.config.refused.as_deref().unwrap_or_default();
-        format!("{} on {name} refused it: {words}", self.config.component)
+        let message = self.config.refused.as_deref().unwrap_or_default();
+        format!("{} on {name} refused it: {message}", self.config.component)
     }
 }
 
@@ -136,40 +134,40 @@ pub(crate) fn to_blame(
     node: NodeId,
     facts: &NodeFacts,
 ) -> Option<Change> {
-    let words = config.refused.as_deref().unwrap_or_default();
-    let given = |state: &DeclaredState| {
+    let message = config.refused.as_deref().unwrap_or_default();
+    let rendered = |state: &DeclaredState| {
         render(state, node, facts).ok()?.components.remove(&config.component)
     };
-    let traced = given(state).map(|now| blame::blamed(&now, words)).unwrap_or_default();
-    let suspected = suspected(previous_state::changes(state, entries), since, given)?;
+    let traced = rendered(state).map(|now| blame::blamed(&now, message)).unwrap_or_default();
+    let suspected = suspected(previous_state::changes(state, entries), since, rendered)?;
     let judged: Vec<Suspect> = suspected
         .iter()
         .filter(|(change, _)| !change.in_force(state).is_empty())
-        .map(|(change, given)| {
-            let keys = given.as_ref().map(|given| blame::blamed(given, words));
-            Suspect::of(change, words, &keys.unwrap_or_default())
+        .map(|(change, rendered)| {
+            let keys = rendered.as_ref().map(|rendered| blame::blamed(rendered, message));
+            Suspect::of(change, message, &keys.unwrap_or_default())
         })
         .collect();
     let revision = culprit(&judged, !traced.is_empty(), now())?;
     suspected.into_iter().map(|it| it.0).find(|change| change.revision == revision)
 }
 
-/// The changes up to `since` that gave the component something else, newest first, each with what
-/// it gave; `None` when there are too many to be sure.
+/// The changes up to `since` that altered the component's configuration, newest first, each with the
+/// result; `None` if there are too many.
 fn suspected(
     changes: Vec<Change>,
     since: Revision,
-    given: impl Fn(&DeclaredState) -> Option<Component>,
+    rendered: impl Fn(&DeclaredState) -> Option<Component>,
 ) -> Option<Vec<(Change, Option<Component>)>> {
     let changes: Vec<Change> =
         changes.into_iter().filter(|change| change.revision <= since).collect();
-    if changes.len() > SUSPECTS {
+    if changes.len() > MAX_SUSPECTS {
         return None;
     }
     let mut suspected = Vec::new();
-    let mut after = changes.first().map(|newest| given(&newest.after))?;
+    let mut after = changes.first().map(|newest| rendered(&newest.after))?;
     for change in changes {
-        let before = given(&change.before);
+        let before = rendered(&change.before);
         if !same(before.as_ref(), after.as_ref()) {
             suspected.push((change, after));
         }

@@ -1,7 +1,7 @@
-//! Takes a revision back, in our own name and with the reason, and leaves a fault on what it
-//! changed until somebody changes it again.
+//! Reverts a revision as the actor `watchkeep`, with the reason. Each reverted object gets a fault
+//! that stays until the object is changed again.
 
-use super::{DEADLINE, Safety, culprit::OURSELVES, now, previous_state::Change, random};
+use super::{DEADLINE, Safety, culprit::UNDO_ACTOR, now, previous_state::Change, random};
 use watchkeep_admission::{
     Request, SubmitError,
     kept_fault::{KeptFault, UNDONE},
@@ -37,8 +37,8 @@ impl Safety {
         let what = format!("revision {revision} by {actor}");
         let faults = faults(&entries, &format!("{what} was undone on all nodes: {reason}"), true);
         let named = Request {
-            actor: OURSELVES.into(),
-            why: cut(&format!("{what} undone: {reason}")),
+            actor: UNDO_ACTOR.into(),
+            why: shorten(&format!("{what} undone: {reason}")),
             request: random(),
             at: now(),
             rows: faults.iter().filter_map(|fault| fault.put().ok()).collect(),
@@ -59,14 +59,14 @@ impl Safety {
         let message =
             format!("{what} should be undone and cannot be ({}): {reason}", errors.join("; "));
         tracing::error!(%revision, reason = message, "a change cannot be undone");
-        self.keep(&faults_about(&entries, &message)).await.map_err(SubmitError::Write)?;
+        self.store_faults(&faults_about(&entries, &message)).await.map_err(SubmitError::Write)?;
         Ok(Undone::Cannot)
     }
 
-    async fn keep(&self, faults: &[KeptFault]) -> Result<(), WriteError> {
+    async fn store_faults(&self, faults: &[KeptFault]) -> Result<(), WriteError> {
         let command = Command {
             request: random(),
-            actor: OURSELVES.into(),
+            actor: UNDO_ACTOR.into(),
             why: "a change cannot be undone".into(),
             at: now(),
             preconditions: Vec::new(),
@@ -91,7 +91,7 @@ fn faults_about(entries: &[HistoryEntry], message: &str) -> Vec<KeptFault> {
     faults(entries, message, false)
 }
 
-fn cut(text: &str) -> String {
+fn shorten(text: &str) -> String {
     let plain = text.chars().map(|c| if c.is_control() { ' ' } else { c });
     plain.take(WHY_MAX).collect()
 }

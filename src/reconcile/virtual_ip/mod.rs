@@ -1,14 +1,14 @@
-//! One more address for people and agents: the leader has it (`settings.virtual_ip`).
+//! A virtual address for users and agents, held by the leader (`settings.virtual_ip`).
 //!
 //! ```text
 //! leader ──takes the lease──► address on its interface, for as long as the lease is surely its own
 //!            │ renewed                │ renewed
 //!            └───────────────────────►┤ else the kernel takes it away in time
 //! ```
-//! Invariant: an address ends with the lease of its node, also when nobody is left there who could take it
-//! away: the control plane is dead, hangs or is stopped. So it is never given for good, and what a crash
-//! leaves needs no tidying. And it is taken from nobody: neither from this machine, which would lose an address
-//! that it needs, nor from another cluster with the same settings, such as the one that this one was restored from.
+//! Invariant: the address expires with its node's lease, even if the node has died, hangs or is stopped and cannot
+//! remove it. It is never added permanently, so a crash leaves nothing to clean up. And an address in use is never
+//! taken: neither from this machine, which would lose an address that it needs, nor from another cluster with the
+//! same settings, such as the one that this one was restored from.
 
 mod announce;
 mod interface;
@@ -28,24 +28,24 @@ use watchkeep_model::{NodeId, cluster::DeclaredState, spec::VirtualIp};
 use watchkeep_render as render;
 use watchkeep_store::Store;
 
-/// As a component that runs on one node at a time.
+/// The name of its lease, as for a component that runs on one node at a time.
 const NAME: &str = "virtual_ip";
-/// Whoever is next waits for so long: longer than an election takes.
+/// How long the next holder waits: longer than an election takes.
 const LAPSE: Duration = Duration::from_secs(10);
 const SOON: Duration = Duration::from_secs(2);
-/// Whoever has the address is in the same network.
-const ANSWER: Duration = Duration::from_millis(500);
+/// Short, since any other holder of the address is in the same network.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// What to tell an operator; `None` = all is well.
-pub type Say = Box<dyn Fn(Option<String>) + Send + Sync>;
+/// Sets the message of the fault, or clears it with `None`.
+pub type ReportFault = Box<dyn Fn(Option<String>) + Send + Sync>;
 
-/// Runs on every node; has the address on the leader.
-pub struct Keeper {
+/// Runs on every node, and holds the address on the leader.
+pub struct AddressHolder {
     store: Store,
     node: NodeId,
     leases: Leases,
     held: watch::Sender<Option<IpAddr>>,
-    say: Say,
+    report: ReportFault,
 }
 
 /// Where it is.
@@ -68,12 +68,12 @@ pub fn address(state: &DeclaredState) -> Option<IpAddr> {
     Some(network.addr())
 }
 
-impl Keeper {
+impl AddressHolder {
     /// For this node. `held` says whether the address is here.
     #[must_use]
-    pub fn new(store: Store, node: NodeId, held: watch::Sender<Option<IpAddr>>, say: Say) -> Self {
+    pub fn new(store: Store, node: NodeId, held: watch::Sender<Option<IpAddr>>, report: ReportFault) -> Self {
         let leases = Leases::lapsing(store.clone(), node, LAPSE);
-        Self { store, node, leases, held, say }
+        Self { store, node, leases, held, report }
     }
 
     /// Runs until shutdown, and lets the next one have it then.
@@ -83,35 +83,35 @@ impl Keeper {
                 wanted = self.wanted() => wanted,
                 () = shutdown.cancelled() => return,
             };
-            let turn = tokio::select! {
-                turn = self.leases.lead(NAME) => turn,
+            let lease = tokio::select! {
+                lease = self.leases.lead(NAME) => lease,
                 () = self.until_not(&wanted) => continue,
                 () = shutdown.cancelled() => return,
             };
-            self.hold(turn, &wanted, &shutdown).await;
+            self.hold(lease, &wanted, &shutdown).await;
         }
     }
 
     /// Has the address until the lease is lost, something else is declared or another node leads.
-    async fn hold(&self, mut turn: Lease, wanted: &VirtualIp, shutdown: &Shutdown) {
+    async fn hold(&self, mut lease: Lease, wanted: &VirtualIp, shutdown: &Shutdown) {
         let mut place = None;
         loop {
             let free = if place.is_none() { self.free(wanted).await } else { Ok(()) };
-            match free.and_then(|()| put(wanted, turn.left())) {
+            match free.and_then(|()| put(wanted, lease.left())) {
                 Ok(now) => {
                     let is_new = place.replace(now) != Some(now);
                     if is_new {
                         tracing::info!(address = %now.network, "this node has the virtual address");
                         self.held.send_replace(Some(now.network.addr()));
                     }
-                    // Every time: the first word may be lost, and who had it may have spoken since.
-                    let told = announce::announce(now.network.addr(), now.interface);
-                    (self.say)(told.err().map(|error| untold(wanted, &error)));
+                    // Repeated, since an announcement may be lost or the previous holder may have sent one since.
+                    let announced = announce::announce(now.network.addr(), now.interface);
+                    (self.report)(announced.err().map(|error| announce_failure(wanted, &error)));
                 }
-                Err(why) => (self.say)(Some(why)),
+                Err(why) => (self.report)(Some(why)),
             }
             let goes_on = tokio::select! {
-                renewed = turn.renewed() => renewed,
+                renewed = lease.renewed() => renewed,
                 () = self.until_not(wanted) => false,
                 () = shutdown.cancelled() => false,
             };
@@ -120,7 +120,7 @@ impl Keeper {
             }
         }
         self.held.send_replace(None);
-        (self.say)(None);
+        (self.report)(None);
         if let Some(Place { network, interface }) = place
             && let Err(error) = netlink::take_away(network, interface)
         {
@@ -128,7 +128,7 @@ impl Keeper {
             // Nobody else may have it before.
             return;
         }
-        let _ = timeout(SOON, turn.give_back()).await;
+        let _ = timeout(SOON, lease.give_back()).await;
     }
 
     /// Whether nobody else has it. What an earlier life of this node has left is ours.
@@ -201,7 +201,7 @@ impl Keeper {
 
 /// Whether a machine is there; one that refuses is.
 async fn answers(there: SocketAddr) -> bool {
-    match timeout(ANSWER, TcpStream::connect(there)).await {
+    match timeout(PROBE_TIMEOUT, TcpStream::connect(there)).await {
         Ok(Ok(_)) => true,
         Ok(Err(error)) => error.kind() == io::ErrorKind::ConnectionRefused,
         Err(_) => false,
@@ -227,7 +227,7 @@ fn put(wanted: &VirtualIp, left: Duration) -> Result<Place, String> {
     Ok(Place { network, interface })
 }
 
-fn untold(wanted: &VirtualIp, error: &io::Error) -> String {
+fn announce_failure(wanted: &VirtualIp, error: &io::Error) -> String {
     format!(
         "this node has the address {}, and cannot tell its neighbours ({error}): some of them may go \
          on asking the node that had it before; give the service the capability CAP_NET_RAW and \
@@ -247,9 +247,9 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
         let held = watch::Sender::new(None);
-        let keeper = Keeper::new(store.clone(), NodeId(1), held, Box::new(|_| ()));
+        let holder = AddressHolder::new(store.clone(), NodeId(1), held, Box::new(|_| ()));
         let own = VirtualIp { address: "127.0.0.1/8".to_owned(), interface: None };
-        let refused = keeper.free(&own).await.unwrap_err();
+        let refused = holder.free(&own).await.unwrap_err();
         assert!(refused.contains("127.0.0.1 is an address of this machine already"), "{refused}");
         store.close().await.unwrap();
 

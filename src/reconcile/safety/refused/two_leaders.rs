@@ -209,7 +209,7 @@ impl Cluster {
             let store = &node.safety.store;
             store.barrier(PATIENCE).await.unwrap();
             let history = store.history_since(Revision(0)).unwrap();
-            let ours: Vec<_> = history.iter().filter(|it| it.actor == OURSELVES).collect();
+            let ours: Vec<_> = history.iter().filter(|it| it.actor == UNDO_ACTOR).collect();
             assert_eq!(ours.len(), 1, "{ours:?}");
             assert!(ours[0].why.contains("by bob undone"), "{}", ours[0].why);
             let state = store.state();
