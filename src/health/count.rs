@@ -1,5 +1,5 @@
-//! Every project with what is seen of it: one pass over what the programs said last. Pure, but for
-//! the question whether somebody was told of an alert before notifications were counted.
+//! Counts targets, alerts, silences and rules for every project, in one pass over the latest observations. Pure,
+//! except for looking up whether an alert was notified before notifications were counted.
 
 use super::{
     alert::KnownAlert,
@@ -12,10 +12,10 @@ use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::receipt::tally::{Fate, Sums, Tally};
 use watchkeep_observe::rules::SeenRules;
 
-/// An alert may fire for so long before anybody must have been told: groups wait for others.
+/// An alert may fire this long without a notification, since a group waits for more alerts.
 const GRACE_MS: u64 = 120_000;
-/// A silence that ends within this time is about to.
-const ENDING_MS: u64 = 3_600_000;
+/// A silence that ends within this time counts as ending soon.
+const ENDING_SOON_MS: u64 = 3_600_000;
 /// Days of which firings are counted.
 pub const DAYS: usize = 7;
 
@@ -47,12 +47,12 @@ pub struct Counts {
     pub fired: Vec<u64>,
 }
 
-/// Counts for every project, and the alerts of none. `told_before`: whether somebody was told of
-/// an alert that has been firing since before notifications were counted.
+/// Counts for every project, and the alerts that belong to none. `notified_before`: whether an alert that
+/// has been firing since before notifications were counted was notified.
 pub fn count(
     declared: &DeclaredProjects,
     seen: Observations<'_>,
-    told_before: &dyn Fn(Fingerprint) -> bool,
+    notified_before: &dyn Fn(Fingerprint) -> bool,
 ) -> (Vec<Counts>, AlertCounts) {
     let of = |project: &Project| {
         let notifications = seen.tally.by_project.get(&project.name);
@@ -76,7 +76,7 @@ pub fn count(
     let mut elsewhere = AlertCounts::default();
     for alert in seen.alerts {
         match places.get(&*alert.project) {
-            Some(at) => add(&mut counts[*at], alert, seen, told_before),
+            Some(at) => add(&mut counts[*at], alert, seen, notified_before),
             None => elsewhere += AlertCounts::of(alert),
         }
     }
@@ -104,7 +104,7 @@ impl TargetCounts {
 fn silences(project: &Project, now: UnixMs, own: bool) -> SilenceCounts {
     let all = project.silences.iter().filter(|it| it.own || !own);
     let active = all.filter(|it| it.starts <= now && now < it.ends);
-    let ending = active.clone().filter(|it| it.ends.since(now) <= ENDING_MS).count();
+    let ending = active.clone().filter(|it| it.ends.since(now) <= ENDING_SOON_MS).count();
     SilenceCounts { active: active.count(), ending }
 }
 
@@ -131,7 +131,7 @@ fn add(
     counts: &mut Counts,
     alert: &KnownAlert,
     seen: Observations<'_>,
-    told_before: &dyn Fn(Fingerprint) -> bool,
+    notified_before: &dyn Fn(Fingerprint) -> bool,
 ) {
     let of_alert = AlertCounts::of(alert);
     counts.alerts += of_alert;
@@ -140,7 +140,7 @@ fn add(
     }
     let earlier = counts.critical_since.take().filter(|since| *since < alert.starts_at);
     counts.critical_since = Some(earlier.unwrap_or_else(|| alert.starts_at.clone()));
-    counts.untold.extend(untold(alert, seen, told_before));
+    counts.untold.extend(untold(alert, seen, notified_before));
 }
 
 /// A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of.
@@ -153,7 +153,7 @@ pub struct UnnotifiedAlert {
     pub project: String,
     /// RFC 3339: since when it fires.
     pub since: String,
-    /// `failed`: it was tried in vain; `nobody`: there is no notification about it.
+    /// `failed`: the delivery failed; `nobody`: there is no notification about it.
     pub how: &'static str,
 }
 
@@ -201,7 +201,7 @@ pub(crate) fn severity(value: &str) -> Option<&'static str> {
 fn untold(
     alert: &KnownAlert,
     seen: Observations<'_>,
-    told_before: &dyn Fn(Fingerprint) -> bool,
+    notified_before: &dyn Fn(Fingerprint) -> bool,
 ) -> Option<UnnotifiedAlert> {
     let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
     let since = UnixMs::parse(&alert.starts_at).ok()?;
@@ -209,7 +209,7 @@ fn untold(
         Some(Fate::Notified | Fate::Waiting) => return None,
         Some(Fate::Failed) => "failed",
         None if seen.now.since(since) < GRACE_MS => return None,
-        None if since < seen.tally.since && told_before(fingerprint) => return None,
+        None if since < seen.tally.since && notified_before(fingerprint) => return None,
         None => "nobody",
     };
     Some(UnnotifiedAlert {

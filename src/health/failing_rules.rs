@@ -118,8 +118,8 @@ fn row<T: DeserializeOwned + Default>(store: &Store, key: &str) -> T {
     row.and_then(|(_, row)| serde_json::from_slice(&row).ok()).unwrap_or_default()
 }
 
-/// A task of the leader.
-pub struct Watcher {
+/// The leader's task that reads the health of all rules and stores the failing groups.
+pub struct RuleHealthCheck {
     pub store: Store,
     pub prometheus: Arc<dyn Prometheus>,
 }
@@ -131,7 +131,7 @@ pub struct LastRound {
     failed: BTreeSet<String>,
 }
 
-impl Task for Watcher {
+impl Task for RuleHealthCheck {
     type State = LastRound;
 
     async fn wait(&mut self, last: &mut LastRound) {
@@ -160,7 +160,7 @@ impl Task for Watcher {
     }
 }
 
-impl Watcher {
+impl RuleHealthCheck {
     async fn write(
         &self,
         next: &FailingRules,

@@ -9,9 +9,9 @@
 //! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day; reports, weekly or monthly
 //! ```
 //!
-//! `replica` knows which instance of a program is asked, and `read` which Prometheus of a shard gives its
-//! series to the one that reads all shards. Nothing here knows the HTTP API, who asks or
-//! what they may see: `web` does, and makes its answers of these types.
+//! `replica` chooses the instance of a program to query, and `read` the Prometheus of a shard that serves its
+//! series to the one that reads all shards. Nothing here knows the HTTP API, the caller or the caller's
+//! permissions: `web` does, and builds its responses from these types.
 
 pub mod alert;
 pub mod alert_text;

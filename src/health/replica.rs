@@ -1,4 +1,4 @@
-//! Which instance of a component answers: the own one first, then any other that is ready.
+//! Chooses the instance of a component that serves a request: this node's first, then any other that is ready.
 
 pub mod complete;
 mod federated;
@@ -17,30 +17,30 @@ use tokio::time::timeout;
 use watchkeep_model::{NodeId, cluster::DeclaredState, observed::ProcessState, shard::Shard};
 use watchkeep_peer::cluster::ReachError;
 
-/// Why a question has no answer.
+/// Why a query failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QueryError {
-    /// No instance that could answer does.
+    /// No instance responds.
     #[error("{0}")]
     Silent(String),
-    /// What several shards say makes no whole: a bug.
+    /// The responses of several shards cannot be merged: a bug.
     #[error("{0}")]
     Unreadable(String),
 }
 
-/// Nodes whose instance of `component` is ready, the own one first; where none says so, all
-/// that have one, since a status may be older than the truth.
+/// Nodes with an instance of `component`: the ready ones first, and this node first among equals.
+/// Those that are not ready are included, since a status may be out of date.
 pub fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
     sorted(replicas, component).into_iter().map(|(.., id)| id).collect()
 }
 
-/// The first of them where it says that it is ready.
+/// The first candidate, if it is ready.
 fn ready(replicas: &Replicas, component: &str) -> Option<NodeId> {
     let first = sorted(replicas, component).into_iter().next();
     first.filter(|(is_out, ..)| !is_out).map(|(.., id)| id)
 }
 
-/// Whether it is out of order or silent, is another node than this one, its age, and who it is.
+/// Sorted by: not ready or stale, not this node, age of the status, node.
 fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)> {
     let mut with: Vec<_> = replicas
         .cluster
@@ -56,12 +56,12 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)
     with
 }
 
-/// Asks one instance after the other until one answers. What Thanos Query can answer for all
-/// Prometheus at once it is asked first; of several shards each is asked what it cannot. Without it a graph
-/// is the word of replicas that have no gap there.
+/// Tries one instance after the other until one responds. Thanos Query goes first for what it can answer
+/// for all Prometheus at once; anything else goes to every shard. Without Thanos Query, a graph is made
+/// from replicas that have no gap in its range.
 ///
 /// # Errors
-/// None answered.
+/// No instance responded.
 pub async fn ask(
     replicas: &Replicas,
     state: &DeclaredState,
@@ -71,8 +71,8 @@ pub async fn ask(
     if component != "prometheus" {
         return one(replicas, component, request).await;
     }
-    if let Some(answer) = query::ask(replicas, state, request).await {
-        return Ok(answer);
+    if let Some(response) = query::ask(replicas, state, request).await {
+        return Ok(response);
     }
     let (node, response) = without_thanos(replicas, state, request).await?;
     Ok((node, query::warn_of_storage(state, request, response)))
@@ -91,26 +91,26 @@ async fn without_thanos(
     if is_sharded {
         return sharded::ask(replicas, state, request).await;
     }
-    if let Some(answer) = unbroken::ask(replicas, state, request).await {
-        return Ok(answer);
+    if let Some(response) = unbroken::ask(replicas, state, request).await {
+        return Ok(response);
     }
     one(replicas, "prometheus", request).await
 }
 
-/// What one Prometheus of each shard says; none of a shard that takes longer than `patience`.
+/// The response of one Prometheus of each shard, leaving out shards that take longer than `time_limit`.
 pub(crate) async fn of_shards(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
-    patience: Duration,
+    time_limit: Duration,
 ) -> Vec<(NodeId, Response<Bytes>)> {
-    let asked = Shard::all(state)
-        .map(|shard| timeout(patience, one(replicas, shard.prometheus(), request)));
-    join_all(asked).await.into_iter().filter_map(|answer| answer.ok()?.ok()).collect()
+    let requests = Shard::all(state)
+        .map(|shard| timeout(time_limit, one(replicas, shard.prometheus(), request)));
+    join_all(requests).await.into_iter().filter_map(|response| response.ok()?.ok()).collect()
 }
 
-/// The first of the instances that answers. An answer that says the instance cannot work now (502 to
-/// 504) counts as none while there is another one.
+/// The response of the first instance that gives one. A status of 502 to 504 is returned only if no
+/// other instance does better.
 async fn one(
     replicas: &Replicas,
     component: &str,
@@ -118,7 +118,7 @@ async fn one(
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let candidates = candidates(replicas, component);
     let mut reasons = Vec::new();
-    let mut unwell = None;
+    let mut error_response = None;
     // A write that may have arrived must not be sent to another instance, too.
     let is_read = Shard::any().any(|shard| shard.prometheus() == component);
     for &node in &candidates {
@@ -130,22 +130,22 @@ async fn one(
             }
         };
         match response {
-            Ok(answer) if cannot_now(answer.status()) => {
-                reasons.push(format!("{node} answered {}", answer.status()));
-                unwell.get_or_insert((node, answer));
+            Ok(response) if is_unavailable(response.status()) => {
+                reasons.push(format!("{node} answered {}", response.status()));
+                error_response.get_or_insert((node, response));
             }
-            Ok(answer) => return Ok((node, answer)),
+            Ok(response) => return Ok((node, response)),
             Err(ReachError::Unreachable(why) | ReachError::Missing(why)) => reasons.push(why),
         }
     }
-    if let Some(answer) = unwell {
-        return Ok(answer);
+    if let Some(response) = error_response {
+        return Ok(response);
     }
     let why = if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
     Err(QueryError::Silent(format!("no {component} is responding: {why}")))
 }
 
-const fn cannot_now(status: StatusCode) -> bool {
+const fn is_unavailable(status: StatusCode) -> bool {
     matches!(status.as_u16(), 502..=504)
 }
 

@@ -1,5 +1,5 @@
-//! The instances of the programs as seen from one node, and the Prometheus replicas among them as
-//! `observe` asks them: through the cluster's forwarder.
+//! The instances of the programs as seen from one node. Implements `observe`'s access to the Prometheus
+//! replicas, through the cluster's forwarder.
 
 use super::replica;
 use bytes::Bytes;
@@ -18,10 +18,9 @@ use watchkeep_render::{entry, thanos};
 /// A node not heard of for so long may have lost its Prometheus since.
 pub(crate) const RECENT_MS: u64 = 10_000;
 
-/// The way to the replicas from a node.
+/// A node's access to the replicas.
 #[derive(Clone)]
 pub struct Replicas {
-    /// The nodes and the way to their components.
     pub cluster: Arc<dyn Cluster>,
     /// This node: its own replica is asked first.
     pub me: NodeId,
@@ -74,19 +73,19 @@ impl Prometheus for Replicas {
     fn ask(
         &self,
         replica: Replica,
-        question: &QueryRequest,
+        query: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
-        let mut request = replica::get(&question.path);
-        if let Some(form) = &question.form {
+        let mut request = replica::get(&query.path);
+        if let Some(form) = &query.form {
             *request.method_mut() = Method::POST;
             *request.body_mut() = form.clone().into();
             let form = HeaderValue::from_static("application/x-www-form-urlencoded");
             request.headers_mut().insert(header::CONTENT_TYPE, form);
         }
         Box::pin(async move {
-            let answer = self.cluster.forward(replica.node, replica.component, request).await;
-            let answer = answer.map_err(|error| error.to_string())?;
-            Ok((answer.status().as_u16(), answer.into_body()))
+            let response = self.cluster.forward(replica.node, replica.component, request).await;
+            let response = response.map_err(|error| error.to_string())?;
+            Ok((response.status().as_u16(), response.into_body()))
         })
     }
 }

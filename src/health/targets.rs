@@ -1,4 +1,4 @@
-//! What Prometheus sees of the targets.
+//! The state of the targets according to Prometheus.
 
 use super::{replica, replicas::Replicas};
 use bytes::Bytes;
@@ -14,7 +14,7 @@ use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Label
 use watchkeep_render::{OWN_JOB, job_of_pool};
 
 /// A Prometheus that takes longer is left out.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What Prometheus says of one address.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -50,7 +50,7 @@ impl ObservedScrapes {
         declared: impl FnOnce() -> Labels,
     ) -> Option<&ObservedScrape> {
         match self.by_address.get(job)?.get(address).map_or(&[][..], Vec::as_slice) {
-            // A job's relabelling may have changed the labels: the only one there is is the one.
+            // With a single target the labels are not compared: the job's relabelling may have changed them.
             [only] => Some(only),
             several => {
                 let declared = declared();
@@ -62,10 +62,10 @@ impl ObservedScrapes {
         }
     }
 
-    pub(crate) fn read(answers: &[(NodeId, Response<Bytes>)]) -> Self {
+    pub(crate) fn read(responses: &[(NodeId, Response<Bytes>)]) -> Self {
         let mut seen = Self::default();
-        for (node, answer) in answers {
-            match active(answer) {
+        for (node, response) in responses {
+            match active(response) {
                 Ok(active) => {
                     active.into_iter().for_each(|target| seen.add(target));
                     seen.as_of = Some(now());
@@ -79,7 +79,7 @@ impl ObservedScrapes {
         seen
     }
 
-    /// Two shards have a target that moves from one to the other: one that has scraped it says how it is.
+    /// A target that moves between shards is in both; the one that has scraped it wins.
     fn add(&mut self, active: Active) {
         let Some(((job, address), seen)) = seen(active) else { return };
         let known = self.by_address.entry(job).or_default().entry(address).or_default();
@@ -91,30 +91,30 @@ impl ObservedScrapes {
     }
 }
 
-/// Asks a Prometheus of each shard; nothing is seen of targets whose shard does not answer.
+/// Queries one Prometheus of each shard. The targets of a shard that does not respond are missing.
 pub async fn see(replicas: &Replicas, state: &DeclaredState) -> ObservedScrapes {
     let mut request = replica::get("/api/v1/targets?state=active");
-    // Those of 100,000 targets are longer than an answer may be, unless they are packed.
+    // Uncompressed, the list of 100,000 targets exceeds the limit for a response.
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
-    let answers = replica::of_shards(replicas, state, &request, PATIENCE + longer(state)).await;
-    let read = tokio::task::spawn_blocking(move || ObservedScrapes::read(&answers)).await;
+    let responses = replica::of_shards(replicas, state, &request, TIMEOUT + longer(state)).await;
+    let read = tokio::task::spawn_blocking(move || ObservedScrapes::read(&responses)).await;
     read.unwrap_or_default()
 }
 
-/// How much longer all targets take than those of a small site, about.
+/// Extra time for listing the targets of a large site: a second for every 10,000.
 pub fn longer(state: &DeclaredState) -> Duration {
     Duration::from_secs(state.of(Kind::Target).count() as u64 / 10_000)
 }
 
-fn active(answer: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
-    let body = &answer.body()[..];
-    let is_packed = answer.headers().get(CONTENT_ENCODING).is_some_and(|how| how == "gzip");
-    let answer: TargetsResponse = if is_packed {
+fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
+    let body = &response.body()[..];
+    let is_gzip = response.headers().get(CONTENT_ENCODING).is_some_and(|how| how == "gzip");
+    let response: TargetsResponse = if is_gzip {
         serde_json::from_reader(BufReader::new(GzDecoder::new(body)))?
     } else {
         serde_json::from_slice(body)?
     };
-    Ok(answer.data.active)
+    Ok(response.data.active)
 }
 
 #[derive(Deserialize)]
@@ -145,7 +145,7 @@ struct Active {
     health: String,
 }
 
-/// Of a dozen labels.
+/// The one discovered label that is needed, of about a dozen.
 #[derive(Default, Deserialize)]
 struct Discovered {
     #[serde(rename = "__address__")]
@@ -184,8 +184,8 @@ mod tests {
     use std::io::Write as _;
 
     #[test]
-    fn shards_answer_packed_and_one_that_has_scraped_a_target_says_how_it_is() {
-        let answer = |node: u64, targets: &[(&str, &str, &str)]| {
+    fn responses_are_gzipped_and_the_shard_that_has_scraped_a_target_wins() {
+        let response = |node: u64, targets: &[(&str, &str, &str)]| {
             let active = targets.iter().map(|(pool, address, health)| {
                 serde_json::json!({"discoveredLabels": {"__address__": address, "env": "x"},
                     "labels": {"instance": address}, "scrapePool": pool, "health": health})
@@ -194,13 +194,13 @@ mod tests {
             let text = serde_json::json!({"data": {"activeTargets": active}}).to_string();
             let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
             packed.write_all(text.as_bytes()).unwrap();
-            let answer = Response::builder().header(CONTENT_ENCODING, "gzip");
-            (NodeId(node), answer.body(Bytes::from(packed.finish().unwrap())).unwrap())
+            let response = Response::builder().header(CONTENT_ENCODING, "gzip");
+            (NodeId(node), response.body(Bytes::from(packed.finish().unwrap())).unwrap())
         };
         let seen = ObservedScrapes::read(&[
-            answer(1, &[("node@@staying", "a:1", "up"), ("node@@moving", "b:1", "up")]),
-            answer(2, &[("node", "b:1", "unknown"), ("node", "c:1", "down")]),
-            answer(3, &[("node@@moving", "c:1", "unknown")]),
+            response(1, &[("node@@staying", "a:1", "up"), ("node@@moving", "b:1", "up")]),
+            response(2, &[("node", "b:1", "unknown"), ("node", "c:1", "down")]),
+            response(3, &[("node@@moving", "c:1", "unknown")]),
         ]);
         let health = |address| &*seen.find("node", address, Labels::new).unwrap().health;
         assert_eq!(["a:1", "b:1", "c:1"].map(health), ["up", "up", "down"]);
@@ -216,8 +216,8 @@ mod tests {
           {"discoveredLabels":{"__address__":"127.0.0.12:9100"},"labels":{},"scrapePool":"node",
            "lastError":"","lastScrape":"0001-01-01T00:00:00Z","lastScrapeDuration":0,"health":"unknown"}],
           "droppedTargets":[],"droppedTargetCounts":{}}}"#;
-        let answer: TargetsResponse = serde_json::from_str(text).unwrap();
-        let seen: HashMap<_, _> = answer.data.active.into_iter().filter_map(seen).collect();
+        let response: TargetsResponse = serde_json::from_str(text).unwrap();
+        let seen: HashMap<_, _> = response.data.active.into_iter().filter_map(seen).collect();
         let up = &seen[&("node".to_owned(), "127.0.0.11:9100".to_owned())];
         assert_eq!((up.health.as_str(), up.scrape_ms), ("up", Some(12.5)));
         let never = &seen[&("node".to_owned(), "127.0.0.12:9100".to_owned())];

@@ -164,12 +164,12 @@ impl Node {
         runner.spawn(leader("pack-alerts"), pack_alerts::Keeper(admission()));
         runner.spawn(
             leader("failing-rules"),
-            failing_rules::Watcher { store: store(), prometheus: prometheus() },
+            failing_rules::RuleHealthCheck { store: store(), prometheus: prometheus() },
         );
         let report = Box::new(self.notes.reporter("unnotified", "WK-3080"));
         runner.spawn(
             leader("unnotified-outages"),
-            unnotified::Checker {
+            unnotified::OutageCheck {
                 store: store(),
                 replicas: self.replicas(),
                 pushes: pushes(),

@@ -45,8 +45,8 @@ const NOTICE_PAUSE_MS: u64 = 3_600_000;
 /// It stands for the alerts of all that runs on its machine.
 const HOST_DOWN: &str = "HostDown";
 
-/// Runs on every node, and works on the leader.
-pub struct Checker {
+/// The leader's task that looks for outages without a notification.
+pub struct OutageCheck {
     pub store: Store,
     pub replicas: Replicas,
     pub pushes: Pushes,
@@ -202,7 +202,7 @@ pub struct LastCheck {
     reported: BTreeSet<String>,
 }
 
-impl Task for Checker {
+impl Task for OutageCheck {
     type State = LastCheck;
 
     async fn wait(&mut self, last: &mut LastCheck) {
@@ -229,7 +229,7 @@ impl Task for Checker {
     }
 }
 
-impl Checker {
+impl OutageCheck {
     async fn check(&self, suspects: &mut Suspects) -> Result<BTreeMap<String, String>, StoreError> {
         let (mut next, replicas) = (std::mem::take(suspects), &self.replicas);
         let all = replicas.replicas();
