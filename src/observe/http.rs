@@ -11,30 +11,26 @@ pub struct LocalHttp {
     client: reqwest::Client,
 }
 
-/// Why a local program gave no usable answer.
+/// Why a request to a local program failed.
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
-    /// No answer.
     #[error("{url} does not answer")]
     NoAnswer {
-        /// What was asked.
         url: String,
         source: reqwest::Error,
     },
-    /// An answer that says no.
+    /// The status is not 2xx.
     #[error("{url} answered {status}: {body}")]
     Status {
-        /// What was asked.
         url: String,
-        /// HTTP status.
         status: u16,
-        /// Its words, cut to 2 KiB.
+        /// Cut to 2,048 characters.
         body: String,
     },
 }
 
 impl LocalHttp {
-    /// A client whose requests take at most `timeout` and show `authorization`.
+    /// A client whose requests take at most `timeout` and carry `authorization`.
     ///
     /// # Errors
     /// A setting that the client does not take: a bug.
@@ -42,9 +38,9 @@ impl LocalHttp {
         timeout: Duration,
         authorization: Option<HeaderValue>,
     ) -> Result<Self, reqwest::Error> {
-        let shown = authorization.map(|value| (AUTHORIZATION, value));
+        let header = authorization.map(|value| (AUTHORIZATION, value));
         let client = http_client::local_builder()
-            .default_headers(shown.into_iter().collect())
+            .default_headers(header.into_iter().collect())
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(Duration::from_secs(2))
@@ -70,7 +66,7 @@ impl LocalHttp {
         self.send(self.client.post(url), url).await
     }
 
-    /// The same for what may take longer than usual, at most `timeout`.
+    /// Like [`Self::post`], with its own `timeout` for slow requests.
     ///
     /// # Errors
     /// No answer, or another status.
@@ -96,9 +92,9 @@ impl LocalHttp {
         url: &str,
     ) -> Result<String, LocalError> {
         let no_answer = |source| LocalError::NoAnswer { url: url.to_owned(), source };
-        let answer = request.send().await.map_err(no_answer)?;
-        let status = answer.status();
-        let body = answer.text().await.map_err(no_answer)?;
+        let response = request.send().await.map_err(no_answer)?;
+        let status = response.status();
+        let body = response.text().await.map_err(no_answer)?;
         if status.is_success() {
             return Ok(body);
         }

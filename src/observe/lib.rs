@@ -1,5 +1,5 @@
-//! What the programs we run really do: reads their metrics and APIs. Publishes; never writes
-//! declared state. The one thing it keeps is the history of alerts, in rows of its own.
+//! Reads the metrics and APIs of the programs that nodes run. It never writes declared state; the only
+//! thing it stores is the history of alerts, in rows of its own.
 
 pub mod exposition;
 pub mod http;

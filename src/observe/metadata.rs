@@ -1,6 +1,6 @@
-//! Which metrics there are, and what their exporters say of them: type, help, unit.
+//! The known metrics, with the type, help and unit that their exporters report.
 //!
-//! The union over both replicas; refreshed by one task a node, read by everybody.
+//! The union over all replicas, refreshed by one task on each node.
 
 use super::prometheus::{Prometheus, QueryRequest, each};
 use serde::Deserialize;
@@ -12,11 +12,11 @@ use std::{
 use watchkeep_model::metric::{MetricFacts, MetricKind};
 use watchkeep_task::{RoundResult, Task};
 
-/// How often it is read once nothing new comes.
+/// The refresh interval while no new metrics appear.
 pub const EVERY: Duration = Duration::from_secs(60);
-/// While no Prometheus has answered yet, and after new metrics: the next are not far then.
-const SOON: Duration = Duration::from_secs(5);
-const PATIENCE: Duration = Duration::from_secs(15);
+/// Used until Prometheus responds, and after new metrics, since more tend to follow.
+const MIN_INTERVAL: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(15);
 /// More names are left out: an installation with so many has other troubles.
 const MAX_METRICS: usize = 50_000;
 /// Longer help texts are cut.
@@ -46,7 +46,7 @@ impl Metadata {
         self.metrics.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Replaces what is known; what only the other replica knew stays only if it says so again.
+    /// Replaces all metrics, so those of a replica that did not respond are dropped.
     fn put(&self, metrics: BTreeMap<String, Metric>) {
         *self.metrics.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(metrics);
     }
@@ -56,12 +56,12 @@ impl Metadata {
         let described = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
         let named = QueryRequest::get("/api/v1/label/__name__/values");
         let (described, named) = tokio::join!(
-            each::<BTreeMap<String, Vec<MetricMetadata>>>(prometheus, &described, PATIENCE),
-            each::<Vec<String>>(prometheus, &named, PATIENCE),
+            each::<BTreeMap<String, Vec<MetricMetadata>>>(prometheus, &described, TIMEOUT),
+            each::<Vec<String>>(prometheus, &named, TIMEOUT),
         );
         let described: Vec<_> =
-            described.into_iter().filter_map(|(_, answer)| answer.ok()).collect();
-        let named: Vec<_> = named.into_iter().filter_map(|(_, answer)| answer.ok()).collect();
+            described.into_iter().filter_map(|(_, response)| response.ok()).collect();
+        let named: Vec<_> = named.into_iter().filter_map(|(_, response)| response.ok()).collect();
         if described.is_empty() && named.is_empty() {
             return RefreshOutcome::Unanswered;
         }
@@ -89,14 +89,14 @@ impl Task for MetadataRefresh {
 
     async fn round(&mut self, pause: &mut Duration) -> RoundResult {
         *pause = match self.metadata.refresh(&*self.prometheus).await {
-            RefreshOutcome::Same => (*pause * 2).clamp(SOON * 2, EVERY),
-            RefreshOutcome::Grew | RefreshOutcome::Unanswered => SOON,
+            RefreshOutcome::Same => (*pause * 2).clamp(MIN_INTERVAL * 2, EVERY),
+            RefreshOutcome::Grew | RefreshOutcome::Unanswered => MIN_INTERVAL,
         };
         Ok(())
     }
 }
 
-/// Metrics by what is said of them, and those of which only the name is known.
+/// Merges the metrics that have metadata with those of which only the name is known.
 #[must_use]
 pub fn union(
     described: Vec<BTreeMap<String, Vec<MetricMetadata>>>,
@@ -167,11 +167,11 @@ mod tests {
     #[tokio::test]
     async fn the_union_of_both_replicas_is_kept_until_one_answers_again() {
         let down = std::sync::atomic::AtomicBool::new(false);
-        let prometheus = Scripted::new(&[1, 2], |node, question| {
+        let prometheus = Scripted::new(&[1, 2], |node, request| {
             if down.load(std::sync::atomic::Ordering::SeqCst) {
                 return Err("down".into());
             }
-            let data = match (node, question.path.contains("metadata")) {
+            let data = match (node, request.path.contains("metadata")) {
                 (1, true) => r#"{"up_s":[{"type":"gauge","help":"A","unit":"seconds"}]}"#,
                 (_, true) => {
                     r#"{"h":[{"type":"histogram","help":"H","unit":""}],"up_s":[{"type":"counter"}],

@@ -1,6 +1,6 @@
-//! Questions to the Prometheus replicas, wherever they run, and how their answers are read.
+//! Sends queries to the Prometheus replicas, wherever they run, and parses their responses.
 //!
-//! Which replicas there are and how to reach them is the caller's: it gives a [`Prometheus`].
+//! The caller provides a [`Prometheus`], which knows the replicas and how to reach them.
 
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
@@ -9,8 +9,8 @@ use serde::{Deserialize, de::DeserializeOwned};
 use std::time::Duration;
 use watchkeep_model::{NodeId, UnixMs};
 
-/// Prometheus' own words are cut to this many characters.
-const MAX_WORDS: usize = 2_000;
+/// Prometheus's error messages are cut to this many characters.
+const MAX_ERROR_CHARS: usize = 2_000;
 
 /// One Prometheus of a pair, or one Thanos Rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub struct Replica {
     pub has_caught_up: bool,
 }
 
-/// A question to the query API.
+/// A request to the query API.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueryRequest {
     /// `/api/v1/…`, with the query of a GET.
@@ -57,13 +57,13 @@ pub fn form(fields: &[(&str, &str)]) -> String {
     pairs.collect::<Vec<_>>().join("&")
 }
 
-/// The way to the replicas.
+/// Access to the replicas.
 pub trait Prometheus: Send + Sync {
-    /// All there are, the one to ask first in front.
+    /// All replicas, in order of preference.
     fn replicas(&self) -> Vec<Replica>;
 
-    /// Those that know all series, the one to ask first in front: of one shard its replicas, of several
-    /// what stands before them.
+    /// The instances that know all series, in order of preference: the replicas if there is one shard, else
+    /// the programs that query all shards.
     fn entries(&self) -> Vec<Replica> {
         self.replicas()
     }
@@ -72,17 +72,17 @@ pub trait Prometheus: Send + Sync {
     fn ask(
         &self,
         replica: Replica,
-        question: &QueryRequest,
+        request: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>>;
 }
 
-/// Why a question brought nothing.
+/// Why a query failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QueryError {
     /// No replica answers.
     #[error("no Prometheus is responding: {0}")]
     NoReplica(String),
-    /// Prometheus refuses the question, in its words.
+    /// Prometheus refuses the query, with this message.
     #[error("Prometheus rejects it: {0}")]
     Refused(String),
     /// An answer that cannot be read.
@@ -90,34 +90,31 @@ pub enum QueryError {
     Odd { node: NodeId, reason: String },
 }
 
-/// What Prometheus wraps every answer in.
+/// The wrapper of every response of Prometheus.
 #[derive(Debug, Deserialize)]
 pub struct Envelope<T> {
-    /// The answer.
     pub data: Option<T>,
-    /// Why there is none.
+    /// Set if there is no data.
     #[serde(default)]
     error: String,
-    /// What should be looked at.
     #[serde(default)]
     pub warnings: Vec<String>,
-    /// What could be better.
     #[serde(default)]
     pub infos: Vec<String>,
 }
 
-/// Asks one replica that knows all series after the other until one can answer.
+/// Tries the instances that know all series, one after the other, until one responds.
 ///
 /// # Errors
 /// See [`QueryError`]; a refusal is final, the other replica would say the same.
 pub async fn first<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
-    question: &QueryRequest,
-    patience: Duration,
+    request: &QueryRequest,
+    timeout: Duration,
 ) -> Result<(NodeId, Envelope<T>), QueryError> {
     let mut reasons = Vec::new();
     for replica in prometheus.entries() {
-        match one(prometheus, replica, question, patience).await {
+        match one(prometheus, replica, request, timeout).await {
             Err(QueryError::NoReplica(why)) => reasons.push(why),
             Ok(envelope) => return Ok((replica.node, envelope)),
             Err(error) => return Err(error),
@@ -130,13 +127,13 @@ pub async fn first<T: DeserializeOwned>(
 /// Asks every replica at once: each with its answer, in the order of [`Prometheus::replicas`].
 pub async fn each<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
-    question: &QueryRequest,
-    patience: Duration,
+    request: &QueryRequest,
+    timeout: Duration,
 ) -> Vec<(Replica, Result<T, QueryError>)> {
     let replicas = prometheus.replicas();
-    let asked = replicas.iter().map(|replica| data::<T>(prometheus, *replica, question, patience));
-    let answers = join_all(asked).await;
-    replicas.into_iter().zip(answers).collect()
+    let requests = replicas.iter().map(|replica| data::<T>(prometheus, *replica, request, timeout));
+    let responses = join_all(requests).await;
+    replicas.into_iter().zip(responses).collect()
 }
 
 /// Queries one replica.
@@ -151,27 +148,27 @@ pub(crate) async fn data<T: DeserializeOwned>(
     envelope.data.ok_or(QueryError::Odd { node: replica.node, reason })
 }
 
-/// Whether every shard has a replica that answered: else what nobody says may well be.
+/// Whether a replica of every shard responded. If not, missing data proves nothing.
 #[must_use]
-pub fn all_heard<T, E>(answers: &[(Replica, Result<T, E>)]) -> bool {
-    let heard = |component: &str| {
-        answers.iter().any(|(replica, answer)| replica.component == component && answer.is_ok())
+pub fn all_heard<T, E>(responses: &[(Replica, Result<T, E>)]) -> bool {
+    let has_response = |component: &str| {
+        responses.iter().any(|(replica, response)| replica.component == component && response.is_ok())
     };
-    answers.iter().all(|(replica, _)| heard(replica.component))
+    responses.iter().all(|(replica, _)| has_response(replica.component))
 }
 
 async fn one<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     replica: Replica,
-    question: &QueryRequest,
-    patience: Duration,
+    request: &QueryRequest,
+    time_limit: Duration,
 ) -> Result<Envelope<T>, QueryError> {
     let node = replica.node;
-    let asked = tokio::time::timeout(patience, prometheus.ask(replica, question)).await;
-    let (status, body) = match asked {
-        Ok(answer) => answer.map_err(QueryError::NoReplica)?,
+    let outcome = tokio::time::timeout(time_limit, prometheus.ask(replica, request)).await;
+    let (status, body) = match outcome {
+        Ok(response) => response.map_err(QueryError::NoReplica)?,
         Err(_) => {
-            return Err(QueryError::NoReplica(format!("{node}: nothing within {patience:?}")));
+            return Err(QueryError::NoReplica(format!("{node}: nothing within {time_limit:?}")));
         }
     };
     if status >= 500 && status != 503 || status == 404 {
@@ -183,7 +180,7 @@ async fn one<T: DeserializeOwned>(
         (200..300, Err(error)) => Err(QueryError::Odd { node, reason: error.to_string() }),
         // Prometheus answers 503 for a query that took too long, and says so.
         (_, Ok(envelope)) if !envelope.error.is_empty() => {
-            Err(QueryError::Refused(envelope.error.chars().take(MAX_WORDS).collect()))
+            Err(QueryError::Refused(envelope.error.chars().take(MAX_ERROR_CHARS).collect()))
         }
         _ => Err(QueryError::NoReplica(format!("{node} answered {status}"))),
     }
@@ -196,7 +193,7 @@ pub mod testing {
     use futures_util::FutureExt as _;
     use std::sync::Mutex;
 
-    /// Replicas that answer what a test says; everything asked is noted.
+    /// Replicas whose responses come from a function. Records every request.
     pub struct Scripted<F> {
         pub replicas: Vec<Replica>,
         pub says: F,
@@ -225,11 +222,11 @@ pub mod testing {
         fn ask(
             &self,
             replica: Replica,
-            question: &QueryRequest,
+            request: &QueryRequest,
         ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
-            self.asked.lock().unwrap().push((replica.node.0, question.clone()));
-            let answer = (self.says)(replica.node.0, question);
-            async move { answer.map(|(status, body)| (status, body.into())) }.boxed()
+            self.asked.lock().unwrap().push((replica.node.0, request.clone()));
+            let response = (self.says)(replica.node.0, request);
+            async move { response.map(|(status, body)| (status, body.into())) }.boxed()
         }
     }
 }
@@ -263,7 +260,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_refusal_is_final_and_in_prometheus_own_words() {
+    async fn a_refusal_is_final_and_keeps_the_message_of_prometheus() {
         let body = r#"{"status":"error","errorType":"bad_data","error":"parse error"}"#;
         let says = move |node| if node == 1 { Ok((400, body.to_owned())) } else { Err("x".into()) };
         assert_eq!(ask(says).await, "Prometheus rejects it: parse error");

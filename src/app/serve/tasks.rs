@@ -23,7 +23,7 @@ use watchkeep_discovery::{Finder, Puller};
 use watchkeep_health::{daily::Summaries, failing_rules, unnotified};
 use watchkeep_job::JobClock;
 use watchkeep_membership::{keeper::Keeper, level::Raiser, relocation::Relocation};
-use watchkeep_observe::{metadata::MetadataRefresh, rules::Watcher};
+use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
 use watchkeep_reconcile::{
     checker::Checkers, dashboards::DashboardFiles, database, lease::Leases,
@@ -151,7 +151,7 @@ impl Node {
         let (runner, store) = (&self.runner, || self.store.clone());
         let (admission, view) = (|| deps.admission.clone(), || Arc::new(self.view()));
         let (prometheus, pushes) = (|| Arc::new(self.replicas()), || self.notify.pushes.clone());
-        let firings = Watcher {
+        let firings = FiringTracker {
             node: self.me.id,
             store: store(),
             prometheus: prometheus(),

@@ -23,4 +23,4 @@ mod watcher;
 pub use log::{AlertLog, Entry, EntryId, Filter, Fired, Firing};
 pub use observed::{SeenAlert, SeenGroup, SeenRule, SeenRules, State};
 pub use track::Transition;
-pub use watcher::Watcher;
+pub use watcher::FiringTracker;

@@ -37,8 +37,8 @@ const SWEEP: Duration = Duration::from_mins(10);
 /// Alerts in one write.
 const BATCH: usize = 300;
 
-/// A task of the leader.
-pub struct Watcher {
+/// The leader's task that keeps the table of firings current.
+pub struct FiringTracker {
     pub node: NodeId,
     pub store: Store,
     pub prometheus: Arc<dyn Prometheus>,
@@ -89,7 +89,7 @@ impl Term {
     }
 }
 
-impl Task for Watcher {
+impl Task for FiringTracker {
     type State = Term;
     const STARTS_AT_ONCE: bool = true;
 
@@ -116,7 +116,7 @@ impl Task for Watcher {
     }
 }
 
-impl Watcher {
+impl FiringTracker {
     async fn reconcile(&self, term: &mut Term) -> Result<(), RoundError> {
         let mut log = match term.log.take() {
             Some(log) => log,

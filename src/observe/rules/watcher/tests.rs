@@ -84,7 +84,7 @@ fn series((state, from, to): &(&str, u64, u64)) -> Value {
 struct Stage {
     _dir: tempfile::TempDir,
     says: Arc<Says>,
-    watcher: Watcher,
+    watcher: FiringTracker,
     term: Term,
 }
 
@@ -93,7 +93,7 @@ async fn stage() -> Stage {
     let store = testing::single(dir.path()).await;
     let says = Arc::new(Says::default());
     let watcher =
-        Watcher { node: NodeId(1), store, prometheus: says.clone(), rounds: Rounds::default() };
+        FiringTracker { node: NodeId(1), store, prometheus: says.clone(), rounds: Rounds::default() };
     Stage { _dir: dir, says, watcher, term: Term::default() }
 }
 
