@@ -15,7 +15,7 @@ use watchkeep_task::{RoundResult, Task};
 const ROW: &str = "clock";
 pub(crate) const TICK_MS: u64 = 10_000;
 const TICK: Duration = Duration::from_millis(TICK_MS);
-/// A report waits longer than this for a new leader, so a shorter gap has lost none.
+/// A report waits longer than this for a new leader, so none is lost in a shorter gap.
 const OUTAGE_MS: u64 = 20_000;
 const MAX_OUTAGES: usize = 100;
 /// The rows of all jobs are swept at every so many ticks.
@@ -38,11 +38,11 @@ impl Clock {
         self.outages.iter().map(|&(start, end)| Window { start, end }).collect()
     }
 
-    /// If the leader's process has `started` since the last tick, it may be that no node was listening. The creation
-    /// of the `first_job` stands for the tick before the first.
+    /// A long gap since the last tick is an outage. So is a leader whose process `started` after that tick, since no
+    /// node may have been listening. Before the first tick, the creation of `first_job` counts as the last one.
     fn advanced(mut self, now: UnixMs, started: UnixMs, first_job: UnixMs) -> Self {
         let last = if self.now.0 > 0 { self.now } else { first_job };
-        // What a clock that was ahead has written is cut at the present.
+        // Outages that a fast clock has put in the future are cut off at the present.
         self.outages.retain_mut(|(start, end)| {
             *end = now.min(*end);
             start < end

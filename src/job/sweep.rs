@@ -1,4 +1,4 @@
-//! Deletes the rows of jobs that are gone, and moves what a clock that was ahead has dated to the present.
+//! Deletes the rows of deleted jobs, and resets timestamps that a fast clock has put in the future to the present.
 
 use crate::{
     report::{PREFIX, Report, key},
@@ -17,7 +17,7 @@ const WRITE_DEADLINE: Duration = Duration::from_secs(10);
 const SKEW_MS: u64 = 60_000;
 
 pub(crate) async fn run(store: &Store, now: UnixMs) -> anyhow::Result<()> {
-    // The rows first: a job that has one was declared before.
+    // Read the rows before the state: a job is declared before it gets a row, so a new job's rows are not deleted.
     let rows = store.rows(Space::Job, PREFIX.as_bytes(), MAX_ROWS)?;
     let state = store.state();
     let (mut unchanged, mut changes) = (Vec::new(), Vec::new());
