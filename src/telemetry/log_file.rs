@@ -1,5 +1,5 @@
-//! The copy of the log that a node keeps beside those of its programs: standard error may lead into
-//! a journal that people at the portal, or at another machine, do not see.
+//! The copy of the log that a node keeps beside those of its programs. Standard error may go to a
+//! journal, which users cannot read from the portal or from another machine.
 
 use std::{
     fs::File,
@@ -9,20 +9,20 @@ use std::{
 
 static FILE: OnceLock<File> = OnceLock::new();
 
-/// Copies what is logged from now on to `file`, which was opened for appending. The first file of a
-/// process stays.
+/// Copies the log from now on to `file`, which was opened for appending. Only the first call in a
+/// process has an effect.
 pub fn keep(file: File) {
     let _ = FILE.set(file);
 }
 
-/// Where a node's log goes: standard error, and the file of [`keep`] once there is one. A line is
-/// one write, so whoever cuts the beginning off the file meanwhile loses none.
+/// Writes to standard error, and to the file of [`keep`] once there is one. Each line is one write, so
+/// none is lost if the file's beginning is cut off meanwhile.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Log;
 
 impl Write for Log {
-    /// What cannot be written in one place is in the other: a full disk or a closed terminal must
-    /// not end whoever logs.
+    /// Ignores errors: a full disk or a closed terminal must not stop the caller, and the other
+    /// destination still gets the line.
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         let _ = io::stderr().write_all(line);
         if let Some(mut file) = FILE.get() {

@@ -3,13 +3,12 @@
 use super::{log_file::Log, names::Named};
 use tracing_subscriber::{EnvFilter, fmt, layer::SubscriberExt as _, util::SubscriberInitExt as _};
 
-/// Raft's own talk is for those who ask for it. It warns of every single heartbeat that does not
-/// arrive, hundreds of times a minute for one machine that is off: that a member is away is said by
-/// us, once.
+/// Hides Raft's warnings unless the filter names a target. It warns of every lost heartbeat, hundreds of
+/// times a minute for one machine that is off; the node logs an absent member once instead.
 const RAFT: &str = "openraft=error";
 
-/// A part, and a crate that belongs to it beside the one of its name. A name matches all that begin with it.
-const SPLIT_OFF: [(&str, &str); 6] = [
+/// A part as users name it, and a further crate that belongs to it. A crate name also matches as a prefix.
+const EXTRA_CRATES: [(&str, &str); 6] = [
     ("web", "api"),
     ("web::api", "api"),
     ("notify", "channel"),
@@ -49,7 +48,7 @@ fn directives(filter: &str) -> String {
         };
         all.push(format!("watchkeep_{path}"));
         let (part, level) = path.split_at(path.find(['=', '[']).unwrap_or(path.len()));
-        let others = SPLIT_OFF.iter().filter(|(of, _)| *of == part);
+        let others = EXTRA_CRATES.iter().filter(|(of, _)| *of == part);
         all.extend(others.map(|(_, name)| format!("watchkeep_{name}{level}")));
     }
     if !filter.contains('=') {

@@ -1,7 +1,7 @@
 //! Our own metrics in Prometheus' text format, encoded by `prometheus-client`.
 //!
-//! What is measured lives where it happens (supervisor, store, notifier); a family here is a
-//! view of it, made when `/metrics` is asked. So nothing can be forgotten or counted twice.
+//! Values are kept where they arise (supervisor, store, notifier). A family here is a view of them,
+//! built for each request to `/metrics`, so nothing can be forgotten or counted twice.
 
 use prometheus_client::{
     collector::Collector,

@@ -1,5 +1,5 @@
-//! Log lines with names that people know: ids of nodes are 64-bit numbers, and come from everywhere,
-//! libraries and error texts included, so they are replaced where lines and errors leave the process.
+//! Replaces node ids with node names in log lines and errors. The 64-bit ids appear everywhere, also in
+//! messages of libraries, so they are replaced as the text leaves the process.
 
 use std::{
     borrow::Cow,
@@ -9,17 +9,17 @@ use std::{
 };
 
 /// Shorter numbers are left alone: they are counts, ports and times rather than nodes.
-const SHORTEST: usize = 10;
+const MIN_ID_DIGITS: usize = 10;
 
 static NAMES: RwLock<BTreeMap<u64, String>> = RwLock::new(BTreeMap::new());
 
-/// What lines call these ids from now on. Those of before stay known, since lines go on about nodes
-/// that were removed.
+/// Sets the names of these ids. Earlier ones are kept, since logs still mention nodes that were
+/// removed.
 pub fn learn(names: impl IntoIterator<Item = (u64, String)>) {
     let known = |id: &u64, name: &String| {
         NAMES.read().unwrap_or_else(PoisonError::into_inner).get(id) == Some(name)
     };
-    // Names are somebody's text: it must not make lines, or end a text of JSON.
+    // Names are user input: they must not add lines or end a JSON string.
     let plain = |c: &char| !c.is_control() && !matches!(c, '"' | '\\');
     let clean = |(id, name): (u64, String)| (id, name.chars().filter(plain).take(100).collect());
     let new: Vec<_> = names.into_iter().map(clean).filter(|(id, name)| !known(id, name)).collect();
@@ -28,13 +28,13 @@ pub fn learn(names: impl IntoIterator<Item = (u64, String)>) {
     }
 }
 
-/// A text for people, with names for the ids in it.
+/// Replaces the node ids in `text` with names.
 #[must_use]
 pub fn with_names(text: &str) -> String {
     named(text, &NAMES.read().unwrap_or_else(PoisonError::into_inner)).into_owned()
 }
 
-/// Writes whole lines with names in them.
+/// A writer that replaces node ids with names. Each write must be a whole line.
 pub(super) struct Named<W>(pub(super) W);
 
 impl<W: Write> Write for Named<W> {
@@ -53,7 +53,7 @@ impl<W: Write> Write for Named<W> {
     }
 }
 
-/// `text` with names for the ids in it. A number that is a value of JSON stays one.
+/// Replaces the ids in `text` with names, except in JSON numbers, which must stay numbers.
 fn named<'a>(text: &'a str, names: &BTreeMap<u64, String>) -> Cow<'a, str> {
     let (mut out, mut copied, mut at) = (String::new(), 0, 0);
     let bytes = text.as_bytes();
@@ -65,7 +65,7 @@ fn named<'a>(text: &'a str, names: &BTreeMap<u64, String>) -> Cow<'a, str> {
         let end = at + bytes[at..].iter().take_while(|byte| byte.is_ascii_digit()).count();
         let is_value = text[..at].ends_with("\":") || text[..at].ends_with(['[', ',']);
         let name =
-            (end - at >= SHORTEST && !is_value).then(|| names.get(&text[at..end].parse().ok()?));
+            (end - at >= MIN_ID_DIGITS && !is_value).then(|| names.get(&text[at..end].parse().ok()?));
         if let Some(name) = name.flatten() {
             out.push_str(&text[copied..at]);
             out.push_str(name);
@@ -87,7 +87,7 @@ mod tests {
     #[test]
     fn ids_of_nodes_become_their_names_and_other_numbers_stay() {
         let names = BTreeMap::from([(14_213_885_421_337_001_122, "mon3".to_owned())]);
-        for (line, wanted) in [
+        for (line, expected) in [
             ("node 14213885421337001122 left\n", "node mon3 left\n"),
             ("target=14213885421337001122", "target=mon3"),
             ("{\"node\":\"14213885421337001122\"}", "{\"node\":\"mon3\"}"),
@@ -98,7 +98,7 @@ mod tests {
             ),
             ("", ""),
         ] {
-            assert_eq!(named(line, &names), wanted);
+            assert_eq!(named(line, &names), expected);
         }
     }
 }
