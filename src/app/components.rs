@@ -70,7 +70,12 @@ impl LocalPrograms {
     /// Applies the cluster's settings: trusts `keys` too, and hides the versions whose checksums are
     /// in `excluded`. Blocking.
     #[must_use]
-    pub fn with_cluster_settings(mut self, keys: &[PublicKey], excluded: BTreeSet<String>, notes: &Notes) -> Self {
+    pub fn with_cluster_settings(
+        mut self,
+        keys: &[PublicKey],
+        excluded: BTreeSet<String>,
+        notes: &Notes,
+    ) -> Self {
         if keys.is_empty() && excluded.is_empty() {
             return self;
         }

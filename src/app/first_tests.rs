@@ -154,7 +154,14 @@ async fn an_object_that_needs_a_program_waits_until_it_is_unpacked() {
         facts.send_replace(Some(Arc::new(fixture::with_thanos())));
     };
     let (shutdown, facts_receiver) = (Shutdown::new(), facts.subscribe());
-    let declared = declare(with_conf(conf.as_ref()), dir.path(), &store, &admission, facts_receiver, &shutdown);
+    let declared = declare(
+        with_conf(conf.as_ref()),
+        dir.path(),
+        &store,
+        &admission,
+        facts_receiver,
+        &shutdown,
+    );
     tokio::join!(declared, unpacked).0.unwrap();
     let state = store.state();
     let settings = state.get(Kind::Settings, SETTINGS).unwrap();

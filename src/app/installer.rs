@@ -30,7 +30,13 @@ struct HashedFile {
 
 impl OwnProgram {
     pub(super) fn new(public: Arc<PublicListener>, is_watchkeep: bool, bundles: Intake) -> Self {
-        Self { public, size_and_hash: OnceCell::new(), is_watchkeep, bundles, for_windows: Arc::default() }
+        Self {
+            public,
+            size_and_hash: OnceCell::new(),
+            is_watchkeep,
+            bundles,
+            for_windows: Arc::default(),
+        }
     }
 
     async fn open(&self) -> io::Result<Program> {

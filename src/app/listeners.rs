@@ -131,7 +131,13 @@ impl PublicListener {
         if options.public.tls == TlsMode::Off {
             let certificate = watch::Sender::new(None);
             let virtual_address = watch::Sender::default();
-            return Ok(Self { tls: PublicTls::Off, swap: None, own: false, certificate, virtual_address });
+            return Ok(Self {
+                tls: PublicTls::Off,
+                swap: None,
+                own: false,
+                certificate,
+                virtual_address,
+            });
         }
         let ((config, certificate), own) = match (&options.public.cert, &options.public.key) {
             (Some(cert), Some(key)) => (load_certificate(cert, key)?, true),
@@ -145,7 +151,13 @@ impl PublicListener {
         let (swap, receiver) = watch::channel(Arc::new(config));
         let certificate = watch::Sender::new(certificate);
         let virtual_address = watch::Sender::default();
-        Ok(Self { tls: PublicTls::On(receiver), swap: Some(swap), own, certificate, virtual_address })
+        Ok(Self {
+            tls: PublicTls::On(receiver),
+            swap: Some(swap),
+            own,
+            certificate,
+            virtual_address,
+        })
     }
 
     /// Sets the virtual address that the next certificate includes. Returns whether it changed.

@@ -95,11 +95,13 @@ pub(crate) async fn run_with(
         tracing::warn!(before = %before.display(), "a recovery that broke off was finished");
     }
     let listeners = ports::bind(&options).await?;
-    let persistent_listeners = listeners.persistent_listeners().context("cannot keep the ports open")?;
+    let persistent_listeners =
+        listeners.persistent_listeners().context("cannot keep the ports open")?;
     let public = PublicListener::open(&options)?;
     let (startup_status, status) = watch::channel("starting".to_owned());
     let runner = Runner::new(tasks, signals.public.clone());
-    let (state, public_side) = open_public_side(&options, &data, listeners.public, &public, status, runner)?;
+    let (state, public_side) =
+        open_public_side(&options, &data, listeners.public, &public, status, runner)?;
     tracing::info!(
         version = env!("CARGO_PKG_VERSION"),
         commit = watchkeep_base::commit::get(),
@@ -114,7 +116,8 @@ pub(crate) async fn run_with(
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
         leftovers::end(&data, dir.node_id()).await;
-        return removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner).await;
+        return removed::wait_for_stop(&reason, &startup_status, &signals, &public_side.runner)
+            .await;
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.first_options())?;
@@ -137,9 +140,15 @@ pub(crate) async fn run_with(
     member_marker::write(&options.key_file, &data.path);
     public.set_virtual_address(virtual_ip::address(&started.store.state()));
     public.adopt(&started.formed.authority, &data.path, &started.me)?;
-    let (node, unpacking) =
-        Node::assemble(options, data, (public, public_side), (state, startup_status), started, signals)
-            .await?;
+    let (node, unpacking) = Node::assemble(
+        options,
+        data,
+        (public, public_side),
+        (state, startup_status),
+        started,
+        signals,
+    )
+    .await?;
     node.serve((listeners.scrape, listeners.local), persistent_listeners, &peer, unpacking).await
 }
 
@@ -248,8 +257,9 @@ impl Bootstrap<'_> {
         let (data_dir, bundle) = (self.data.path.clone(), self.options.bundle.clone());
         let notes = Notes::default();
         let unpack_notes = notes.clone();
-        let unpacking =
-            tokio::task::spawn_blocking(move || components::open(&data_dir, &bundle, &unpack_notes));
+        let unpacking = tokio::task::spawn_blocking(move || {
+            components::open(&data_dir, &bundle, &unpack_notes)
+        });
         let (me, formed, formation) = self.form(peer, startup_status).await?;
         let client = PeerClient::new(&formed.identity)?;
         client.set_book(&formed.record.members.iter().map(|m| (m.id, m.clone())).collect());
@@ -345,7 +355,8 @@ impl Bootstrap<'_> {
         let known = formation::known(dir)?;
         let kept = Place::kept(&self.data.path);
         let kept = kept.or_else(|| known.as_ref().and_then(Place::of_member));
-        let (place, own) = place::settle(&place_options, Before { kept, formed: known.is_some() }).await?;
+        let (place, own) =
+            place::settle(&place_options, Before { kept, formed: known.is_some() }).await?;
         if place.guessed && candidates.len() > 1 {
             tracing::info!(
                 address = %place.address, all = ?candidates,
@@ -369,7 +380,10 @@ impl Bootstrap<'_> {
             address: place.address,
             loopback: machine::loopback(self.options),
             ports: self.ports,
-            url: format!("{scheme}://{public}{}", self.options.public.base_path.without_trailing_slash()),
+            url: format!(
+                "{scheme}://{public}{}",
+                self.options.public.base_path.without_trailing_slash()
+            ),
             gone: false,
             join_order: None,
         }

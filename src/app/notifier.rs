@@ -110,8 +110,11 @@ impl NotifyHandler for SharedNotifier {
             // Only this node's programs use this port, so a heartbeat cannot be faked from outside.
             let is_heartbeat = receiver == RECEIVER;
             let inbound = Inbound { receiver, sender, encoding, body };
-            let response =
-                if is_heartbeat { intake.receive_heartbeat(inbound).await } else { intake.receive(inbound).await };
+            let response = if is_heartbeat {
+                intake.receive_heartbeat(inbound).await
+            } else {
+                intake.receive(inbound).await
+            };
             (response.status, response.text)
         })
     }

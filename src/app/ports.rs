@@ -95,7 +95,11 @@ async fn free_port(address: IpAddr, configured: u16, name: &'static str) -> Resu
 
 /// Like [`free_port`], for the first of several consecutive ports. After a few tries it returns one whose
 /// neighbours may be taken: only clusters with several shards need them.
-async fn free_port_range(address: IpAddr, configured: u16, port: &known::Port) -> Result<u16, BindError> {
+async fn free_port_range(
+    address: IpAddr,
+    configured: u16,
+    port: &known::Port,
+) -> Result<u16, BindError> {
     const TRIES: u32 = 20;
     let mut first = free_port(address, configured, port.name).await?;
     for _ in 0..TRIES {

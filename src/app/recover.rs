@@ -100,7 +100,8 @@ fn new_cluster(
     key: &DataKey,
 ) -> anyhow::Result<(RestoredCluster, PathBuf)> {
     let new = data.join(SCRATCH).join("new");
-    let (record, index) = restore::new_cluster(&progress.snapshot, &new, key_file, key, Verb::Recover)?;
+    let (record, index) =
+        restore::new_cluster(&progress.snapshot, &new, key_file, key, Verb::Recover)?;
     let before = swap::begin(&data.path, &new, now_unix_ms())?;
     swap::finish(&data.path)?;
     let (cluster_id, name) = (record.cluster_id, record.cluster_name);

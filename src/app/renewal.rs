@@ -34,7 +34,8 @@ impl Task for Renewal {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
-        if let Ok(Err(_closed)) = tokio::time::timeout(CHECK_INTERVAL, self.current.changed()).await {
+        if let Ok(Err(_closed)) = tokio::time::timeout(CHECK_INTERVAL, self.current.changed()).await
+        {
             std::future::pending::<()>().await;
         }
     }

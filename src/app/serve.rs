@@ -235,7 +235,8 @@ impl Node {
         let admission = deps.admission.clone();
         self.state.open(deps);
 
-        let startup = self.finish_startup(&admission, reconciling.facts.clone(), persistent_listeners);
+        let startup =
+            self.finish_startup(&admission, reconciling.facts.clone(), persistent_listeners);
         let end = tokio::select! {
             startup = startup => startup.map(|()| None)?,
             end = self.end() => Some(end),

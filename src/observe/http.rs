@@ -15,10 +15,7 @@ pub struct LocalHttp {
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
     #[error("{url} does not answer")]
-    NoAnswer {
-        url: String,
-        source: reqwest::Error,
-    },
+    NoAnswer { url: String, source: reqwest::Error },
     /// The status is not 2xx.
     #[error("{url} answered {status}: {body}")]
     Status {

@@ -152,7 +152,9 @@ pub(crate) async fn data<T: DeserializeOwned>(
 #[must_use]
 pub fn all_heard<T, E>(responses: &[(Replica, Result<T, E>)]) -> bool {
     let has_response = |component: &str| {
-        responses.iter().any(|(replica, response)| replica.component == component && response.is_ok())
+        responses
+            .iter()
+            .any(|(replica, response)| replica.component == component && response.is_ok())
     };
     responses.iter().all(|(replica, _)| has_response(replica.component))
 }

@@ -127,7 +127,9 @@ mod tests {
         let passed = CheckCache::default();
         let check = Check { only: Some("web.yml"), alone: None, ..check("/1/promtool") };
         let files = tree(&[("prometheus.yml", "c"), ("web.yml", "w")]);
-        let CheckScope::Fresh(seen, hash) = passed.only(&check, &files) else { panic!("it is new") };
+        let CheckScope::Fresh(seen, hash) = passed.only(&check, &files) else {
+            panic!("it is new")
+        };
         assert_eq!(texts(&seen), ["w"]);
         assert_ne!(passed.only(&check, &files), CheckScope::Known, "nobody said that it passed");
         passed.passed(vec![hash]);

@@ -3,7 +3,7 @@
 //! moment later.
 
 use super::{
-    check_cache::{CheckScope, CheckCache},
+    check_cache::{CheckCache, CheckScope},
     secret_files, tree,
 };
 use futures_util::future::BoxFuture;

@@ -52,7 +52,8 @@ pub async fn run(
                 Err(_) => {}
             }
         }
-        let clear_at = reported_at.map_or_else(Instant::now, |reported_at| reported_at + FAULT_DURATION);
+        let clear_at =
+            reported_at.map_or_else(Instant::now, |reported_at| reported_at + FAULT_DURATION);
         tokio::select! {
             changed = statuses.changed() => if changed.is_err() { return },
             () = tokio::time::sleep_until(clear_at), if reported_at.is_some() => {
@@ -116,7 +117,9 @@ mod tests {
         for file in [&database, &log] {
             atomic_file::write(file, b"x", 0o600).unwrap();
         }
-        assert!(database_error(&ended("listen tcp 127.0.0.1:3000: address already in use")).is_none());
+        assert!(
+            database_error(&ended("listen tcp 127.0.0.1:3000: address already in use")).is_none()
+        );
         for of_a_newer_one in ["migration failed (id = add index)", "no such column: is_folder"] {
             assert!(database_error(&ended(of_a_newer_one)).is_some(), "{of_a_newer_one}");
         }

@@ -180,7 +180,8 @@ impl Leases {
                 }
             }
         };
-        let lapses = foreign.map_or(Instant::now() + REPLICATION_WAIT, |known| known.since + self.lapse);
+        let lapses =
+            foreign.map_or(Instant::now() + REPLICATION_WAIT, |known| known.since + self.lapse);
         tokio::select! {
             () = moved => {}
             () = sleep_until(lapses) => {}

@@ -186,13 +186,19 @@ mod tests {
         assert_eq!(if_the_second(&is(Ready), &config(6), 0), Verdict::Wait(two, STARTING_TIMEOUT));
         assert_eq!(if_the_second(&is(Starting), &[], 0), Verdict::Wait(two, STARTING_TIMEOUT));
         assert_eq!(if_the_second(&is(BackOff), &[], 0), Verdict::Wait(two, DOWN_TIMEOUT));
-        assert_eq!(if_the_second(&is(Ready), &[], MAX_STATUS_AGE_MS), Verdict::Wait(two, DOWN_TIMEOUT));
+        assert_eq!(
+            if_the_second(&is(Ready), &[], MAX_STATUS_AGE_MS),
+            Verdict::Wait(two, DOWN_TIMEOUT)
+        );
     }
 
     #[test]
     fn a_node_that_was_not_heard_of_yet_is_waited_for_a_moment() {
         let two = fixture::cluster(2);
-        assert_eq!(judge("prometheus", "2", ME, &two, &[]), Verdict::Wait(NodeId(2), FIRST_STATUS_TIMEOUT));
+        assert_eq!(
+            judge("prometheus", "2", ME, &two, &[]),
+            Verdict::Wait(NodeId(2), FIRST_STATUS_TIMEOUT)
+        );
         assert_eq!(judge("prometheus", "2", ME, &fixture::cluster(1), &[]), Verdict::Go);
     }
 

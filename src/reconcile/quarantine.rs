@@ -96,7 +96,8 @@ impl Quarantine {
             let refusal = report.config.refusal.as_ref();
             let Some(refusal) = refusal.filter(|it| it.by == RefusedBy::Checker) else { continue };
             let case = (name.clone(), refusal.since_index);
-            if self.unfixable.contains(&case) || will_be_undone(input, report, refusal.since_index) {
+            if self.unfixable.contains(&case) || will_be_undone(input, report, refusal.since_index)
+            {
                 continue;
             }
             // What is left out already may be all that was wrong: the report is from before.

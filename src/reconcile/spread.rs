@@ -153,7 +153,8 @@ fn overlap(state: &DeclaredState) -> Duration {
 /// `index`.
 fn all_are_live(state: &DeclaredState, nodes: &[NodeObservation], index: u64) -> bool {
     Placement::of(state).prometheus.into_iter().all(|((shard, _), node)| {
-        let seen = nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < MAX_STATUS_AGE_MS);
+        let seen =
+            nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < MAX_STATUS_AGE_MS);
         let find = |seen: &NodeObservation| {
             let (name, status) = (shard.prometheus(), &seen.status);
             let program = status.components.iter().find(|it| it.name == name)?;
@@ -182,7 +183,11 @@ mod tests {
         state
     }
 
-    fn numbers(state: &DeclaredState, overlapped: Option<Duration>, now: u64) -> Option<(u16, u16)> {
+    fn numbers(
+        state: &DeclaredState,
+        overlapped: Option<Duration>,
+        now: u64,
+    ) -> Option<(u16, u16)> {
         next(state, overlapped, UnixMs(now)).map(|it| (it.shards, it.running))
     }
 

@@ -174,7 +174,10 @@ impl Reconciler {
     }
 
     /// `None`: it is too early, the cluster or the machine is not known yet.
-    async fn rendered(&self, quarantine: &Quarantine) -> Result<Option<(RenderInput, Rendered)>, String> {
+    async fn rendered(
+        &self,
+        quarantine: &Quarantine,
+    ) -> Result<Option<(RenderInput, Rendered)>, String> {
         let state = self.store.state();
         let Some(facts) = self.facts.borrow().clone().filter(|_| !state.members.is_empty()) else {
             return Ok(None);
@@ -218,7 +221,11 @@ impl Reconciler {
     }
 
     /// Ends the tasks of components that no longer belong here, and then their programs.
-    fn stop_removed(&self, rendered: &Rendered, running: &mut BTreeMap<String, Running>) -> Leaving {
+    fn stop_removed(
+        &self,
+        rendered: &Rendered,
+        running: &mut BTreeMap<String, Running>,
+    ) -> Leaving {
         let gone = running.extract_if(.., |name, _| !rendered.components.contains_key(name));
         let placement = Placement::of(&self.store.state());
         let leave = |(name, task): (String, Running)| {

@@ -64,8 +64,8 @@ fn named<'a>(text: &'a str, names: &BTreeMap<u64, String>) -> Cow<'a, str> {
         }
         let end = at + bytes[at..].iter().take_while(|byte| byte.is_ascii_digit()).count();
         let is_value = text[..at].ends_with("\":") || text[..at].ends_with(['[', ',']);
-        let name =
-            (end - at >= MIN_ID_DIGITS && !is_value).then(|| names.get(&text[at..end].parse().ok()?));
+        let name = (end - at >= MIN_ID_DIGITS && !is_value)
+            .then(|| names.get(&text[at..end].parse().ok()?));
         if let Some(name) = name.flatten() {
             out.push_str(&text[copied..at]);
             out.push_str(name);

@@ -71,7 +71,8 @@ impl Board {
     #[must_use]
     pub fn all(&self) -> Vec<ObservedNode> {
         let statuses = self.statuses.lock().unwrap_or_else(PoisonError::into_inner);
-        statuses.values()
+        statuses
+            .values()
             .map(|(status, received_at)| ObservedNode {
                 status: status.clone(),
                 age_ms: u64::try_from(received_at.elapsed().as_millis()).unwrap_or(u64::MAX),
@@ -87,7 +88,10 @@ impl Board {
 
     /// Forgets nodes that are no longer members.
     pub fn retain(&self, is_member: impl Fn(NodeId) -> bool) {
-        self.statuses.lock().unwrap_or_else(PoisonError::into_inner).retain(|node, _| is_member(*node));
+        self.statuses
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .retain(|node, _| is_member(*node));
     }
 }
 
@@ -168,7 +172,10 @@ async fn send(board: &Board, state: &DeclaredState, transport: &dyn Transport, s
     board.put(status);
     let others = state.members.keys().filter(|node| **node != me);
     // Errors are ignored: an unreachable node will show our status as stale.
-    join_all(others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), HEARTBEAT_INTERVAL))).await;
+    join_all(
+        others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), HEARTBEAT_INTERVAL)),
+    )
+    .await;
 }
 
 #[cfg(test)]

@@ -118,8 +118,13 @@ impl Alertmanagers for ClusterView {
                 component.name == "alertmanager" && component.state == ProcessState::Ready
             })
         };
-        let mut nodes: Vec<NodeId> =
-            self.board.all().iter().filter(|node| has_alertmanager(node)).map(|node| node.status.id).collect();
+        let mut nodes: Vec<NodeId> = self
+            .board
+            .all()
+            .iter()
+            .filter(|node| has_alertmanager(node))
+            .map(|node| node.status.id)
+            .collect();
         nodes.sort_by_key(|node| (*node != self.me, *node));
         nodes
     }

@@ -72,7 +72,10 @@ impl FirstConf {
     }
 
     /// Makes paths independent of the working directory.
-    pub fn with_absolute_paths<E>(self, absolute: impl Fn(PathBuf) -> Result<PathBuf, E>) -> Result<Self, E> {
+    pub fn with_absolute_paths<E>(
+        self,
+        absolute: impl Fn(PathBuf) -> Result<PathBuf, E>,
+    ) -> Result<Self, E> {
         let resolve = |path: Option<PathBuf>| path.map(&absolute).transpose();
         Ok(Self {
             password_hash_file: resolve(self.password_hash_file)?,

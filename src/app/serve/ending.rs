@@ -61,8 +61,13 @@ impl Node {
         self.store.close().await?;
         let listeners = &self.public_side.runner;
         if let EndReason::Removed(by) = end {
-            removed::wait_for_stop(&removed::text(&by.to_string()), &self.startup_status, &self.signals, listeners)
-                .await?;
+            removed::wait_for_stop(
+                &removed::text(&by.to_string()),
+                &self.startup_status,
+                &self.signals,
+                listeners,
+            )
+            .await?;
         }
         listeners.stopped().await;
         self.runner.stopped().await;

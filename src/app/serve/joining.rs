@@ -16,7 +16,13 @@ impl Node {
     async fn probe_members(&self) {
         let others = self.formed.record.members.iter().map(|member| member.id);
         for node in others.filter(|node| *node != self.me.id) {
-            let call = self.transport.call(node, Lane::Bulk, PROBE_METHOD, bytes::Bytes::new(), CALL_TIMEOUT);
+            let call = self.transport.call(
+                node,
+                Lane::Bulk,
+                PROBE_METHOD,
+                bytes::Bytes::new(),
+                CALL_TIMEOUT,
+            );
             if matches!(call.await, Ok(_) | Err(CallError::Removed { .. })) {
                 return;
             }

@@ -116,7 +116,9 @@ impl Node {
         Arc::new(move |at| {
             let kept = Place::kept(&data_dir)?;
             let virtual_address = virtual_ip::address(&store.state());
-            let Some(place) = kept.reached_at(at, virtual_address) else { return Some(kept.of(&me)) };
+            let Some(place) = kept.reached_at(at, virtual_address) else {
+                return Some(kept.of(&me));
+            };
             if let Err(error) = place.keep(&data_dir) {
                 tracing::warn!(%error, "the address of this node is not kept");
                 return None;

@@ -116,8 +116,10 @@ async fn unpacked(
             let keys = sources::cluster_keys(&store.state());
             let scan_notes = notes.clone();
             let excluded = versions::left(&store)?;
-            let programs =
-                tokio::task::spawn_blocking(move || found.with_cluster_settings(&keys, excluded, &scan_notes)).await?;
+            let programs = tokio::task::spawn_blocking(move || {
+                found.with_cluster_settings(&keys, excluded, &scan_notes)
+            })
+            .await?;
             let LocalPrograms { library, sources, builds } = programs;
             let leases = Leases::new(store.clone(), me);
             let leads = singleton::led(&leases);

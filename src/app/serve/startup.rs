@@ -60,7 +60,8 @@ impl Node {
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     ) {
         let (dir, store) = (&self.data.path, &self.store);
-        let declared = first::declare(first_settings, dir, store, admission, facts, &self.shutdown).await;
+        let declared =
+            first::declare(first_settings, dir, store, admission, facts, &self.shutdown).await;
         if let Err(error) = declared {
             let error = format!("{error:#}");
             tracing::error!(error, "the first settings of the conf file are not declared");

@@ -34,7 +34,9 @@ impl Node {
             cluster: Arc::new(self.view()),
             files: self.binaries.clone(),
             data_dir: self.data.path.clone(),
-            exec_into: Box::new(move |program, said| stop_signal.exec_into(program, said.takes(&ports))),
+            exec_into: Box::new(move |program, said| {
+                stop_signal.exec_into(program, said.takes(&ports))
+            }),
             say: Box::new(self.notes.reporter("upgrade", "WK-3034")),
             own: None,
         }

@@ -1,7 +1,7 @@
 //! Decides when Alertmanager has its alerts again. It does not persist them, so they are read before
 //! a restart and posted to the new process as Prometheus would post them.
 
-use super::{poll_pause, get_or_empty};
+use super::{get_or_empty, poll_pause};
 use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_base::{clock::now_unix_ms, timings::Timings};

@@ -236,7 +236,8 @@ impl Task for QuorumWatch {
         let is_cut_off =
             age_ms.map_or_else(|| self.started.elapsed(), Duration::from_millis) >= CUT_OFF;
         if is_cut_off == self.connected.borrow().is_some() {
-            let since = (!is_cut_off).then(|| hosts_reconnected_at(&self.store).unwrap_or_else(now));
+            let since =
+                (!is_cut_off).then(|| hosts_reconnected_at(&self.store).unwrap_or_else(now));
             self.connected.send_replace(since);
         }
         Ok(())

@@ -3,7 +3,7 @@
 //! After a start, a rule group restores the start times of its pending alerts at its second evaluation.
 //! Alerts that fired before the restart fire again at the third.
 
-use super::{poll_pause, get_or_empty};
+use super::{get_or_empty, poll_pause};
 use serde::Deserialize;
 use std::{collections::HashSet, time::Duration};
 use tokio::time::{Instant, sleep};
@@ -115,7 +115,10 @@ mod tests {
         };
         let all_scraped = |response: &str, discovered| all_scraped(response, discovered, UnixMs(0));
         let (never, now) = ("0001-01-01T00:00:00Z", "2026-12-01T10:00:00.1Z");
-        assert!(!all_scraped(&targets_json(&[]), false) && !all_scraped(&targets_json(&[now, never]), true));
+        assert!(
+            !all_scraped(&targets_json(&[]), false)
+                && !all_scraped(&targets_json(&[now, never]), true)
+        );
         assert!(all_scraped(&targets_json(&[now, now]), false) && !all_scraped("starting", true));
         assert!(all_scraped(&targets_json(&[]), true), "a shard without targets");
         let synced = "prometheus_target_scrape_pool_sync_total{scrape_job=\"node\"} 1\n";

@@ -23,7 +23,7 @@ use super::{
 use carry_out::Progress;
 use files::process_hash;
 use refusal::Refusal;
-use restart::{RestartEvent, Restart};
+use restart::{Restart, RestartEvent};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
@@ -166,10 +166,9 @@ impl ComponentTask {
     async fn pass(&mut self, wanted: &DesiredComponent) {
         let component = &*wanted.component;
         // Every declared change starts a pass, and few change what is rendered.
-        let prepared = self
-            .prepared
-            .take()
-            .filter(|(of, _, at)| Arc::ptr_eq(of, &wanted.component) && at.elapsed() < RECHECK_INTERVAL);
+        let prepared = self.prepared.take().filter(|(of, _, at)| {
+            Arc::ptr_eq(of, &wanted.component) && at.elapsed() < RECHECK_INTERVAL
+        });
         let version = prepared.as_ref().map_or_else(
             || Version {
                 files: tree::hash(&component.files),
@@ -264,7 +263,8 @@ impl ComponentTask {
             live_index: self.live_index,
             live_hash,
             refused: refusal.map(|refusal| refusal.words.clone()),
-            refusal: refusal.and_then(|it| it.to_status(self.refused_since.unwrap_or(wanted.index))),
+            refusal: refusal
+                .and_then(|it| it.to_status(self.refused_since.unwrap_or(wanted.index))),
             caught_up: Some(self.parts.caught_up.current(&component.process.name)),
             failed_build: failing.filter(|_| self.is_other_build(component)).map(|failed| {
                 FailedBuild {

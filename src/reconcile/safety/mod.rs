@@ -85,7 +85,11 @@ impl Safety {
     /// Runs until shutdown.
     pub async fn run(self, shutdown: Shutdown) {
         let watching = async {
-            tokio::join!(refused::watch(&self), dropped::watch(&self), self.remove_obsolete_faults());
+            tokio::join!(
+                refused::watch(&self),
+                dropped::watch(&self),
+                self.remove_obsolete_faults()
+            );
         };
         tokio::select! {
             () = watching => {}

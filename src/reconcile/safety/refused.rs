@@ -2,7 +2,7 @@
 
 use super::{
     MAX_STATUS_AGE_MS, NodeObservation, Safety,
-    culprit::{UNDO_ACTOR, Suspect, culprit, same},
+    culprit::{Suspect, UNDO_ACTOR, culprit, same},
     now,
     previous_state::{self, Change},
     undo::Undone,

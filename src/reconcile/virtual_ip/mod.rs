@@ -71,7 +71,12 @@ pub fn address(state: &DeclaredState) -> Option<IpAddr> {
 impl AddressHolder {
     /// For this node. `held` says whether the address is here.
     #[must_use]
-    pub fn new(store: Store, node: NodeId, held: watch::Sender<Option<IpAddr>>, report: ReportFault) -> Self {
+    pub fn new(
+        store: Store,
+        node: NodeId,
+        held: watch::Sender<Option<IpAddr>>,
+        report: ReportFault,
+    ) -> Self {
         let leases = Leases::lapsing(store.clone(), node, LAPSE);
         Self { store, node, leases, held, report }
     }

@@ -92,8 +92,12 @@ async fn stage() -> Stage {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let says = Arc::new(Says::default());
-    let watcher =
-        FiringTracker { node: NodeId(1), store, prometheus: says.clone(), rounds: Rounds::default() };
+    let watcher = FiringTracker {
+        node: NodeId(1),
+        store,
+        prometheus: says.clone(),
+        rounds: Rounds::default(),
+    };
     Stage { _dir: dir, says, watcher, term: Term::default() }
 }
 
