@@ -76,7 +76,7 @@ pub(super) struct Signals {
 /// # Errors
 /// It cannot start. The message is for the operator.
 pub async fn run(options: NodeOptions, stop_signal: StopSignal) -> anyhow::Result<()> {
-    run_with(options, stop_signal, TaskHealth::default()).await
+    Box::pin(run_with(options, stop_signal, TaskHealth::default())).await
 }
 
 pub(crate) async fn run_with(
@@ -149,7 +149,13 @@ pub(crate) async fn run_with(
         signals,
     )
     .await?;
-    node.serve((listeners.scrape, listeners.local), persistent_listeners, &peer, unpacking).await
+    Box::pin(node.serve(
+        (listeners.scrape, listeners.local),
+        persistent_listeners,
+        &peer,
+        unpacking,
+    ))
+    .await
 }
 
 /// Opens the public port and the command line's socket. Until the node is ready they report `status`.

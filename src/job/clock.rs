@@ -83,7 +83,7 @@ impl Task for JobClock {
     async fn round(&mut self, ticks: &mut u64) -> RoundResult {
         // From the monotonic clock, since the wall clock may have been wrong at the start.
         let started = UnixMs(now().0.saturating_sub(self.uptime_ms()));
-        tick(&self.store, started, *ticks % SWEEP_TICKS == 0).await?;
+        tick(&self.store, started, ticks.is_multiple_of(SWEEP_TICKS)).await?;
         *ticks += 1;
         Ok(())
     }
