@@ -41,7 +41,6 @@ use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_bundle::{Item, Trust};
 use watchkeep_health::Replicas;
 use watchkeep_health::describe::AlertDescriber;
-use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_membership::Timeouts;
 use watchkeep_model::{cluster::Member, rpc::Transport};
 use watchkeep_notify::{Cluster as _, Notify, OverStore, Tuning};
@@ -61,6 +60,7 @@ use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::Store;
 use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};
 use watchkeep_task::Runner;
+use watchkeep_tsdb::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_upgrade::files::Files;
 use watchkeep_web::{AppState, deps::Deps};
 

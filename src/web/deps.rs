@@ -11,7 +11,6 @@ use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_health::Replicas;
-use watchkeep_history::replicas::ReplicaBlocks;
 use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
 use watchkeep_notify::{
     Inbound,
@@ -36,6 +35,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Written},
 };
 use watchkeep_task::TaskHealth;
+use watchkeep_tsdb::replicas::ReplicaBlocks;
 use watchkeep_upgrade::Intake;
 
 pub use watchkeep_access::WRITE_DEADLINE;

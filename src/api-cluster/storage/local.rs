@@ -3,9 +3,9 @@
 use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::time::timeout;
-use watchkeep_history::replicas::StoredBlock;
 use watchkeep_model::UnixMs;
 use watchkeep_render::{self as render, Placement, thanos};
+use watchkeep_tsdb::replicas::StoredBlock;
 use watchkeep_web::deps::Deps;
 
 /// The blocks of one Prometheus that are not in long-term storage. The last two or three hours are in no block yet.

@@ -79,7 +79,7 @@ impl Node {
                 ("store/", self.store.service()),
                 ("status/", Arc::new(self.board.clone()) as Arc<dyn Service>),
                 ("notify/", self.notify.service()),
-                (watchkeep_history::replicas::METHODS, Arc::new(self.blocks.clone())),
+                (watchkeep_tsdb::replicas::METHODS, Arc::new(self.blocks.clone())),
                 (watchkeep_backup::copies::METHODS, Arc::new(self.backups())),
                 (keys::METHODS, Arc::new(self.replacer()?)),
             ],

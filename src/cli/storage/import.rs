@@ -22,7 +22,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use tokio_util::{bytes::Bytes, io::ReaderStream};
-use watchkeep_history::{
+use watchkeep_tsdb::{
     block::{self, Block, INDEX},
     index::{self, RewrittenIndex},
     owners::Owners,

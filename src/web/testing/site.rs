@@ -7,7 +7,6 @@ use std::sync::Arc;
 use watchkeep_admission::{Admission, CheckFailure, Checker};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::Lookup;
-use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_model::{Kind, NodeId, label::Labels, spec::RoleName};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
@@ -17,6 +16,7 @@ use watchkeep_store::{
     command::{Change, Space},
     testing,
 };
+use watchkeep_tsdb::replicas::{LocalBlocks, ReplicaBlocks};
 
 pub const PASSWORD: &str = "correct horse battery";
 

@@ -5,7 +5,6 @@ use crate::program;
 use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_health::replica;
-use watchkeep_history::{owners::Owners, plan::Destination};
 use watchkeep_model::{
     Kind, NodeId,
     duration::duration_ms,
@@ -16,6 +15,7 @@ use watchkeep_model::{
 use watchkeep_observe::exposition::sample;
 use watchkeep_render as render;
 use watchkeep_scope::access::DIMENSIONS;
+use watchkeep_tsdb::{owners::Owners, plan::Destination};
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn read(deps: &Deps, sink: &Sink) -> Result<Destination, String> {

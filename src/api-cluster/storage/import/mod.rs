@@ -1,4 +1,4 @@
-//! `/api/v1/storage/import`: takes the blocks of an old Prometheus. `src/history/DESIGN.md` has the reasons.
+//! `/api/v1/storage/import`: takes the blocks of an old Prometheus. `src/tsdb/DESIGN.md` has the reasons.
 
 mod destination;
 mod sink;
@@ -9,13 +9,13 @@ use sink::{ReceivedFile, Sink};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::disk;
-use watchkeep_history::{
-    block::{self, Meta},
-    plan::Destination,
-};
 use watchkeep_model::{Kind, audit::Verb, spec::RoleName};
 use watchkeep_peer::blob;
 use watchkeep_render::thanos;
+use watchkeep_tsdb::{
+    block::{self, Meta},
+    plan::Destination,
+};
 use watchkeep_web::{
     error::Problem,
     extract::{Json, Path, Query, ScopedDeps},

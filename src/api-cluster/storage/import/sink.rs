@@ -10,13 +10,13 @@ use std::{
 };
 use tokio_util::io::ReaderStream;
 use watchkeep_base::disk;
-use watchkeep_history::{
-    block::{META, Meta},
-    folder::{self, Folder},
-};
 use watchkeep_model::{NodeId, shard::Shard, spec::StoragePlace};
 use watchkeep_render::{Placement, thanos};
 use watchkeep_s3::{Bucket, Payload, S3Error};
+use watchkeep_tsdb::{
+    block::{META, Meta},
+    folder::{self, Folder},
+};
 use watchkeep_web::deps::Deps;
 
 const PARALLEL_REQUESTS: usize = 8;

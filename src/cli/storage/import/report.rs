@@ -4,8 +4,8 @@ use crate::{output, storage::size};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_history::plan::{Action, Destination, Step};
 use watchkeep_model::UnixMs;
+use watchkeep_tsdb::plan::{Action, Destination, Step};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
@@ -71,7 +71,7 @@ impl Report {
             Some(vec![
                 text.to_owned(),
                 blocks().count().to_string(),
-                size(blocks().map(watchkeep_history::block::Block::bytes).sum()),
+                size(blocks().map(watchkeep_tsdb::block::Block::bytes).sum()),
                 time(blocks().map(|block| block.meta.min_time).min()?),
                 time(blocks().map(|block| block.meta.max_time).max()?),
             ])
