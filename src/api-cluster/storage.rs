@@ -60,7 +60,7 @@ pub(crate) struct StorageState {
     blocks: Option<StorageBlocks>,
     /// The nodes that hold the data; only for `site`.
     nodes: Vec<StorageNode>,
-    /// What each Prometheus has that is not in long-term storage; without that, all of its blocks.
+    /// The blocks of each Prometheus that are not in long-term storage; all of them if there is no such storage.
     local_only: Vec<local::LocalOnlyBlocks>,
 }
 
@@ -140,8 +140,8 @@ async fn add_thanos_reports(deps: &Deps, state: &mut StorageState, reads_logs: b
     let compact = programs(|name| name == thanos::COMPACT);
     let (uploads, stores, compact, blocks) = tokio::join!(
         join_all(sidecars.iter().map(Program::uploads)),
-        join_all(stores.iter().map(Program::reads)),
-        join_all(compact.iter().map(Program::compacts)),
+        join_all(stores.iter().map(Program::reader_report)),
+        join_all(compact.iter().map(Program::compact_report)),
         blocks_by(&stores),
     );
     (state.uploads, state.stores, state.blocks) = (uploads, stores, blocks);
@@ -194,7 +194,7 @@ impl Program<'_> {
         report
     }
 
-    async fn reads(&self) -> StorageReader {
+    async fn reader_report(&self) -> StorageReader {
         let mut report = StorageReader::new(&self.node_name, self.metrics().await);
         if report.has_failed && report.error.is_empty() {
             report.error = self.confined_error(reports::sync_error(&self.log(LAST_LINES).await));
@@ -202,7 +202,7 @@ impl Program<'_> {
         report
     }
 
-    async fn compacts(&self) -> StorageCompact {
+    async fn compact_report(&self) -> StorageCompact {
         let mut report = StorageCompact::new(&self.node_name, self.metrics().await);
         if report.halted {
             report.error = self.confined_error(reports::halt_reason(&self.log(HALT_LINES).await));

@@ -164,9 +164,9 @@ fn open_bucket(deps: &BackupDeps, place: &S3Place) -> Result<Bucket, BackupError
     Ok(Bucket::new(access, &deps.lookup)?)
 }
 
-/// The sealed file, which has been opened again, with its sum and size.
+/// Writes the encrypted file and verifies it. Returns it with its checksum and size.
 async fn seal(deps: &BackupDeps, secret: &str) -> Result<(PartialFile, String, u64), BackupError> {
-    // As `snapshot restore` reads a file with it.
+    // `snapshot restore` also ignores a line break at the end of its passphrase file.
     let passphrase = (deps.secret_value)(secret).map_err(BackupError::Secret)?;
     let passphrase = Secret::new(passphrase.expose().trim_end_matches(['\r', '\n']).to_owned());
     if passphrase.expose().chars().count() < SHORTEST_PASSPHRASE {
@@ -187,7 +187,7 @@ async fn seal(deps: &BackupDeps, secret: &str) -> Result<(PartialFile, String, u
 /// Removes what is older than all in the record. A node that misses this catches up at the next backup.
 async fn prune(deps: &BackupDeps, schedule: &Schedule) -> Result<(), BackupError> {
     let backups = &schedule.record.backups;
-    // Until the record is full, older files may be from before a change of the place and back.
+    // The record starts anew when the destination changes. Until it is full, older files may still be needed.
     let is_full = backups.len() >= usize::from(schedule.settings.keep);
     let (Some(newest), Some(oldest), true) = (backups.first(), backups.last(), is_full) else {
         return Ok(());

@@ -25,7 +25,7 @@ pub struct SecretValue {
     pub value: Secret<String>,
 }
 
-/// Files that others of the same import name as passwords, certificates or keys.
+/// Imported files that a configuration refers to for a password, certificate or key.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CredentialFiles(Arc<Vec<(String, Secret<String>)>>);
 

@@ -1,10 +1,11 @@
 //! Cluster membership: admitting machines, promoting them to voters and removing them.
 //!
 //! ```text
-//! machine with a token ─► gate (any member): rows member + `joining` ─┐
-//! `members remove`, the API ─► row `leaving` ─────────────────────────┤
-//!                                                                     ▼
-//!   keeper (on the leader): decide (pure) ─► learner ─► voter ─► settled · out ─► `removed`
+//! a machine with a token ─► the gate of any member writes its row, as `joining` ─┐
+//! `members remove` or the API marks a row as `leaving` ──────────────────────────┤
+//!                                                                                ▼
+//!   the leader decides (pure):  `joining` ─► learner ─► voter
+//!                               `leaving` ─► out of Raft ─► `removed`
 //! ```
 //!
 //! Invariants: Raft's membership follows the rows one idempotent step at a time, so a new leader can continue after

@@ -162,8 +162,8 @@ pub(super) fn write(canvas: &mut Canvas, text: &str, left: f64, base: f64, ink: 
     }
 }
 
-/// Shortens `text` in the middle to fit `room` pixels, since names may differ at either end. Characters without a
-/// glyph also become `…`.
+/// Shortens `text` in the middle to fit `room` pixels, since names may differ at either end. Characters other than
+/// printable ASCII also become `…`.
 pub(super) fn fitted(text: &str, room: f64) -> String {
     let mut letters: Vec<char> = Vec::new();
     for c in text.chars() {

@@ -10,7 +10,7 @@ pub const AGENT_PROGRAMS: [&str; 2] = ["agent_check", "agent_containers"];
 /// Their one parameter: the name of that file, without `.toml`.
 pub const CHECK_PARAMETER: &str = "check";
 
-/// Spec of an `exporter`: a program out of the cluster's bundles that the agents of hosts run, or the nodes. It listens on
+/// Spec of an `exporter`: a program from the cluster's bundles, which runs on hosts or on the nodes. It listens on
 /// the host's loopback, and Prometheus reaches it through the agent. Its series have the program's name as
 /// `job`, the host's as `instance` and the object's as `exporter`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -72,7 +72,7 @@ pub struct ExporterSecret {
     pub variable: Option<String>,
 }
 
-/// Machines that an exporter queries in place of its own.
+/// Remote machines that an exporter queries, instead of the machine that it runs on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "Asked")]
 #[serde(deny_unknown_fields)]

@@ -27,7 +27,7 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState};
 pub(crate) enum Authority<'a> {
     /// On the leader. `is_retry`: the submission was held, and a round has begun since.
     Table { table: &'a Table, is_retry: bool },
-    /// On a node without quorum. While its Prometheus is starting, Alertmanager's ends are mere time-outs.
+    /// On a node without quorum. While its Prometheus is starting, a "resolved" only means that the alert has expired.
     Webhook { is_starting: bool },
 }
 
@@ -171,14 +171,15 @@ impl<'a> Planner<'a, '_> {
         let was_sent = submission.was_sent(Status::Firing);
         let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };
         match table.verdict(alert, latest.as_ref(), arrival) {
-            // What a node without quorum has sent cannot wait in memory: its end would be lost with the leader.
+            // A node without quorum has notified people already, so they need an end. A held alert is only in the
+            // leader's memory, and would lose it.
             Verdict::Hold | Verdict::Drop if was_sent && open.is_none() && table.is_complete() => {
                 return self.retract(alert);
             }
             Verdict::Hold | Verdict::Drop if was_sent => {}
             Verdict::Hold => return self.plan.held.push(alert.fingerprint),
             Verdict::Drop => return,
-            // Alertmanager let it pass before it was held.
+            // A silence or maintenance has begun while the alert was held.
             Verdict::Notify if is_retry && (self.input.is_suppressed)(alert) => return,
             Verdict::Notify => {}
         }
@@ -250,7 +251,8 @@ impl<'a> Planner<'a, '_> {
             (true, Some(notified), _) if notified.resolved.is_none() => {
                 self.notify(alert, ended(notified), Audience::All, &[Resolved]);
             }
-            // The message about a late firing says that it is over, but one from a node without quorum did not.
+            // The firing arrives after its end. Its message will say that it is over, unless a node without quorum
+            // has sent it already: then a "resolved" has to follow.
             (true, None, Status::Firing) => {
                 let kinds: &[_] =
                     if submission.notified.is_empty() { &[Firing] } else { &[Firing, Resolved] };
@@ -265,8 +267,8 @@ impl<'a> Planner<'a, '_> {
         let receiver = &self.input.submission.receiver;
         let entries = std::mem::take(&mut self.entries);
         for audience in [Audience::All, Audience::Misled] {
-            let own = entries.iter().filter(|it| it.audience == audience);
-            let (ended, firing): (Vec<_>, Vec<_>) = own.partition(|it| it.kind == Resolved);
+            let of_audience = entries.iter().filter(|it| it.audience == audience);
+            let (ended, firing): (Vec<_>, Vec<_>) = of_audience.partition(|it| it.kind == Resolved);
             let begun = firing.iter().filter(|it| it.kind == Firing).map(|it| it.item);
             let begun: Vec<Item> = begun.collect();
             let on_call =

@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_is_missed_after_a_while_and_names_are_when_none_is_found() {
+    fn an_unreachable_service_is_reported_after_the_grace_period_and_dns_if_no_name_resolves() {
         use Reach::{Closed, NoName, Open};
         for (reaches, stopped, healthy) in [
             (&[("a.example", Open), ("10.0.0.1", Open)][..], &[][..], 3),
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn channels_of_one_service_are_one_end_and_unused_ones_none() {
+    fn channels_of_one_service_share_an_endpoint_and_unused_channels_have_none() {
         let mut declared = Declared::new();
         let hook = |url: &str, title: &str| json!({"type": "webhook", "url": url, "title": title});
         declared.put(Kind::Channel, "a", hook("https://chat.example/a", "Shop chat"));

@@ -1,7 +1,7 @@
 //! A node without quorum as a cluster of its own, over its spool; and the way back.
 //!
-//! While there is no quorum the node's second [`crate::sending::sender::Sender`] leads over the spool.
-//! When quorum returns it stops, what it is sending ends, and the leader is handed what was taken here.
+//! While there is no quorum, the node's second [`crate::sending::sender::Sender`] sends from the spool. When the quorum
+//! returns, it finishes the attempts that are under way, and the spooled alerts are handed to the leader.
 
 pub(crate) mod reachability;
 pub mod spool;
@@ -75,7 +75,7 @@ pub(super) struct Local {
     secrets: SecretValue,
     /// How long a channel must be in reach without quorum.
     hold: Duration,
-    /// When that was last seen, by channel.
+    /// When each channel was last reachable.
     reached: Mutex<BTreeMap<String, Instant>>,
 }
 

@@ -53,7 +53,8 @@ pub(crate) async fn is_open(
         return false;
     }
     let guard = Guard::of(state);
-    let Some((host, port)) = declared.as_ref().and_then(|it| end_of(it, secrets, &guard)) else {
+    let Some((host, port)) = declared.as_ref().and_then(|it| endpoint_of(it, secrets, &guard))
+    else {
         return true;
     };
     reach(&guard, lookup, &host, port).await == Reach::Open
@@ -62,7 +63,7 @@ pub(crate) async fn is_open(
 /// The result of a connection attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reach {
-    /// The connection was accepted.
+    /// The connection was accepted, or the guard forbids trying it.
     Open,
     /// The name has no address.
     NoName,
@@ -104,10 +105,10 @@ pub(crate) fn end(
     channel: &str,
 ) -> Option<(String, u16)> {
     let declared: Channel = state.get(Kind::Channel, channel)?.spec_as().ok()?;
-    end_of(&declared, secrets, &Guard::of(state))
+    endpoint_of(&declared, secrets, &Guard::of(state))
 }
 
-fn end_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Option<(String, u16)> {
+fn endpoint_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Option<(String, u16)> {
     let of_url = |url: &str| {
         let url = Url::parse(url.trim()).ok()?;
         let url = guard.proxy_settings.proxy(&url).unwrap_or(&url);

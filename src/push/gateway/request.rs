@@ -17,7 +17,7 @@ use watchkeep_model::{
 
 /// Applies before and after decompression.
 pub const MAX_BODY_BYTES: usize = 1 << 20;
-/// More than fit into a row.
+/// Samples in one push. A group is stored as one row of the store, which could not hold more.
 pub(super) const MAX_SAMPLES: usize = 10_000;
 const PUSH_TIME: &str = "push_time_seconds";
 
