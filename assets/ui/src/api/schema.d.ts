@@ -41,10 +41,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Asks whether to take the alert of a message. Changes nothing. */
+        /** Shows the alert of a message, with buttons to acknowledge or silence it. Changes nothing. */
         get: operations["ack_page"];
         put?: never;
-        /** Takes the alert of a message for whoever was told, or silences it for a while. */
+        /** Acknowledges the alert of a message in the name of its recipient, or silences it for a while. */
         post: operations["ack"];
         delete?: never;
         options?: never;
@@ -147,7 +147,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Alerts: what needs a person first, the most severe of it at the top. */
+        /** Alerts. By default those that need attention come first, the most severe at the top. */
         get: operations["alerts"];
         put?: never;
         post?: never;
@@ -167,8 +167,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Why somebody was notified of an alert at some time, or nobody, from what is kept: the history of
-         *     alert states, silences, routes and receipts.
+         * Why an alert was or was not notified at some time, from the stored history of alert states, silences, routes and
+         *     receipts.
          */
         post: operations["alert_why"];
         delete?: never;
@@ -184,7 +184,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** One alert with its receipts and its timeline; also one that is over, while it is remembered. */
+        /** One alert with its receipts and its timeline. A resolved alert is found as long as its history is kept. */
         get: operations["alert"];
         put?: never;
         post?: never;
@@ -203,7 +203,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Take an alert: it is not repeated to anybody while you have it; its end is told as always. */
+        /** Acknowledge an alert. Its notifications are not repeated while you hold it; its resolution is notified as usual. */
         post: operations["acknowledge_alert"];
         delete?: never;
         options?: never;
@@ -220,7 +220,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Give an alert to an account or a contact, whoever has it. */
+        /** Assign an alert to an account or a contact, even if somebody else holds it. */
         post: operations["assign_alert"];
         delete?: never;
         options?: never;
@@ -237,7 +237,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Say something about an alert, also about one that is over. */
+        /** Comment on an alert, which may also be resolved. */
         post: operations["comment_alert"];
         delete?: never;
         options?: never;
@@ -254,7 +254,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Give an alert back: it is nobody's, and is repeated again. */
+        /** Release an alert: nobody holds it, and its notifications are repeated again. */
         post: operations["release_alert"];
         delete?: never;
         options?: never;
@@ -272,7 +272,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Apply a batch: all or nothing, or with `partial` all that is good. JSON (an object or a list;
+         * Apply a batch: all or nothing, or with `partial` all valid objects. JSON (an object or a list;
          *     `"delete": true` removes, `"if_match": "REVISION"` is refused when the object is not at that
          *     revision any more) or YAML (any number of documents).
          */
@@ -308,9 +308,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Everything, oldest first, one JSON object a line: first where the chain begins, then the records
-         *     as they were written down, each with its hash: SHA-256 over the bytes of the hash before and
-         *     the text of `record` exactly as it stands there.
+         * The whole audit, oldest first, one JSON object per line: first the chain's anchor, then the records as they were
+         *     stored. Each has its hash: SHA-256 over the bytes of the previous hash and the exact text of `record`.
          */
         get: operations["export_audit"];
         put?: never;
@@ -328,7 +327,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Follow the audit of the answering node from its first to its newest record. */
+        /** Verify the responding node's audit, from its first to its newest record. */
         get: operations["verify_audit"];
         put?: never;
         post?: never;
@@ -384,8 +383,8 @@ export interface paths {
         get: operations["ways_back"];
         put?: never;
         /**
-         * Run an older version of a component on all nodes, one replica at a time. What newer bundles
-         *     bring later is taken as before.
+         * Run an older version of a component on all nodes, one replica at a time. Versions that later bundles bring are
+         *     adopted as usual.
          */
         post: operations["back"];
         delete?: never;
@@ -442,7 +441,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Send a test over one channel, with the other side's answer. Leaves a receipt. */
+        /** Send a test over one channel, and return the service's response. Leaves a receipt. */
         post: operations["test_channel"];
         delete?: never;
         options?: never;
@@ -513,7 +512,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Dashboards, own and built-in ones, without their panels. */
+        /** Declared and built-in dashboards, without their panels. */
         get: operations["dashboard_list"];
         put?: never;
         post?: never;
@@ -554,7 +553,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** One of the dashboards that come with the product. Whoever wants it otherwise declares a copy. */
+        /** A built-in dashboard. To change one, declare a copy. */
         get: operations["built_in_dashboard"];
         put?: never;
         post?: never;
@@ -670,10 +669,10 @@ export interface paths {
         };
         /** One's own draft of an object of this kind. */
         get: operations["draft"];
-        /** Keep a draft for 30 days; it takes the place of the one before. At most 64 KiB. */
+        /** Store a draft for 30 days, replacing the previous one. At most 64 KiB. */
         put: operations["put_draft"];
         post?: never;
-        /** Forget a draft; none is no error. */
+        /** Delete a draft. Succeeds if there is none. */
         delete: operations["delete_draft"];
         options?: never;
         head?: never;
@@ -707,10 +706,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /**
-         * Declared objects as YAML that `apply` takes again; without API tokens, whose secrets nobody
-         *     knows.
-         */
+        /** Declared objects as YAML that `apply` accepts. API tokens are left out, since their secrets cannot be recovered. */
         get: operations["export"];
         put?: never;
         post?: never;
@@ -785,7 +781,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Put an exporter on more hosts: first on a few, then wave by wave, and no further once too many fail. */
+        /** Deploy an exporter to more hosts: first to a few, then wave by wave. It stops if too many fail. */
         post: operations["deploy"];
         delete?: never;
         options?: never;
@@ -802,7 +798,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Stop a deployment, go on with it, or undo it. */
+        /** Stop, resume or undo a deployment. */
         post: operations["steer"];
         delete?: never;
         options?: never;
@@ -819,7 +815,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Stop a newer version on its way to hosts, go on with it, or take it back from all of them. */
+        /** Stop, resume or undo the rollout of a newer version. */
         post: operations["steer_renewal"];
         delete?: never;
         options?: never;
@@ -854,7 +850,7 @@ export interface paths {
         /** What a new cluster still needs, for the checklist of the portal. */
         get: operations["first_steps"];
         put?: never;
-        /** Say that a message has arrived, or close the list for everybody. */
+        /** Confirm that a message has arrived, or close the list for everybody. */
         post: operations["take_first_step"];
         delete?: never;
         options?: never;
@@ -946,8 +942,8 @@ export interface paths {
          */
         get: operations["list_host"];
         /**
-         * Takes over the labels and titles of hosts from another system. Their agents make them; what is left out
-         *     loses what the system said of it, and stays a host.
+         * Takes over the labels and titles of hosts from another system. Hosts are created only by their agents. A host that
+         *     is no longer listed loses the source's values, and is not deleted.
          */
         put: operations["sync_hosts"];
         post?: never;
@@ -986,7 +982,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Import what is there already: lists of hosts in any form, rule files, `prometheus.yml`,
+         * Import existing files: lists of hosts in any form, rule files, `prometheus.yml`,
          *     `alertmanager.yml`, dashboards of Grafana. The body is one file as it is, or JSON with several:
          *     `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`. One import takes at most 16 MiB, 1000
          *     files and 20000 objects or hosts.
@@ -1103,7 +1099,7 @@ export interface paths {
         /** All join tokens, without their secrets. */
         get: operations["list"];
         put?: never;
-        /** Make a token that lets machines join as nodes or enrol as hosts; the answer is the only time it is shown. */
+        /** Make a token that lets machines join as nodes or enrol as hosts; the response is the only time it is shown. */
         post: operations["make"];
         delete?: never;
         options?: never;
@@ -1153,14 +1149,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The feature level, the step that waits, what it brings and what it ends. */
+        /** The feature level, and the pending step with its consequences. */
         get: operations["show"];
-        /** Set how long after the last exchange of a binary a step comes by itself. */
+        /** Set how long after the last change of a binary the level rises automatically. */
         put: operations["pace"];
-        /**
-         * Take the step that waits: every node can use what it brings, and none can go back to an older
-         *     binary.
-         */
+        /** Confirm the pending step. Its features become usable, and no node can go back to an older binary. */
         post: operations["confirm"];
         delete?: never;
         options?: never;
@@ -1265,7 +1258,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The members of the cluster, their part in it and where their portals answer. */
+        /** The members of the cluster, with their Raft roles and the URLs of their portals. */
         get: operations["members"];
         put?: never;
         post?: never;
@@ -1286,8 +1279,8 @@ export interface paths {
         put?: never;
         post?: never;
         /**
-         * Take a node out of the cluster for good. It begins at once; `GET /api/v1/members` shows when
-         *     it is done. The machine can come back only as a new node.
+         * Remove a node from the cluster permanently. This starts at once; `GET /api/v1/members` shows when it is done. The
+         *     machine can come back only as a new node.
          */
         delete: operations["remove"];
         options?: never;
@@ -1305,8 +1298,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Tell a receiver something, over all of its channels.
-         * @description It is queued durably. With `Idempotency-Key` it may be sent again for a week, and is told once.
+         * Send a message to a receiver, over all of its channels.
+         * @description It is queued durably. With `Idempotency-Key` the request can be repeated for a week, and the message is sent once.
          */
         post: operations["push_message"];
         delete?: never;
@@ -1444,8 +1437,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Alertmanager's webhook (version 4) for a receiver, at most 64 MiB, also with
-         *     `Content-Encoding: gzip`. Never answered with 429.
+         * Alertmanager's webhook (version 4) for a receiver, at most 64 MiB, also with `Content-Encoding: gzip`. Never
+         *     responds with 429.
          */
         post: operations["accept"];
         delete?: never;
@@ -1495,7 +1488,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Regions: how they are, and what they said last where they cannot be asked. */
+        /** The regions, with their states and their last figures. */
         get: operations["observed_regions"];
         put?: never;
         post?: never;
@@ -1580,7 +1573,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Sources, and how asking them goes. */
+        /** Sources, and the results of their last pulls. */
         get: operations["observed_sources"];
         put?: never;
         post?: never;
@@ -1648,7 +1641,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Every project in sight with its state and why, and the sums of departments. */
+        /** Every visible project with its state and the reasons, and the sums of departments. */
         get: operations["overview"];
         put?: never;
         post?: never;
@@ -1759,10 +1752,7 @@ export interface paths {
         get: operations["service_form"];
         put?: never;
         post?: never;
-        /**
-         * Stop monitoring something: all that was declared for it goes, and with the last monitor of a pack what they
-         *     shared.
-         */
+        /** Stop monitoring a service. Its objects are removed, and with the last monitor of a pack also the shared ones. */
         delete: operations["stop_monitoring"];
         options?: never;
         head?: never;
@@ -1930,7 +1920,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Send a test over all channels of a receiver, with each one's answer. Leaves receipts. */
+        /** Send a test over all channels of a receiver, and return each one's response. Leaves receipts. */
         post: operations["test_receiver"];
         delete?: never;
         options?: never;
@@ -2160,7 +2150,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Who would be told of an alert with these labels. Writes nothing. */
+        /** Who would be notified of an alert with these labels. Writes nothing. */
         post: operations["routes_explain"];
         delete?: never;
         options?: never;
@@ -2313,8 +2303,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Check one rule without saving it: `PromQL`, durations, labels, templates, and by what is known
-         *     of the metrics it names.
+         * Check one rule without saving it: `PromQL`, durations, labels, templates, and the metadata of the metrics that it
+         *     names.
          */
         post: operations["check_rule"];
         delete?: never;
@@ -2353,8 +2343,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Import a Prometheus rule file: one `rule-group` a group. What `promtool check rules` refuses
-         *     is refused with line and column; the same file again changes nothing.
+         * Import a Prometheus rule file, with one `rule-group` for each group. What `promtool check rules` refuses is refused
+         *     with line and column. Importing the same file again changes nothing.
          */
         post: operations["import_rules"];
         delete?: never;
@@ -2576,7 +2566,7 @@ export interface paths {
         /** Who am I. */
         get: operations["who_am_i"];
         put?: never;
-        /** Sign in: answers with the session cookie. */
+        /** Sign in: responds with the session cookie. */
         post: operations["sign_in"];
         /** Sign out: the session ends on every node. */
         delete: operations["sign_out"];
@@ -2643,7 +2633,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Back from the provider: opens the session. */
+        /** The provider's callback: opens the session. */
         get: operations["finish_oidc"];
         put?: never;
         post?: never;
@@ -2664,7 +2654,7 @@ export interface paths {
         get: operations["show_second_factor"];
         /** Confirm: from now on sign-in asks for a code. */
         put: operations["confirm_second_factor"];
-        /** Begin: a new secret, which counts once a code of it is confirmed within ten minutes. */
+        /** Start the setup: returns a new secret, which takes effect if one of its codes is confirmed within ten minutes. */
         post: operations["begin_second_factor"];
         delete?: never;
         options?: never;
@@ -2701,8 +2691,8 @@ export interface paths {
         put?: never;
         post?: never;
         /**
-         * Sign out everywhere else: ends all sessions but the one that asks. As admin with `user` those
-         *     of somebody else, `*` for everybody's.
+         * Sign out everywhere else: ends all sessions except the request's own. An admin can end another account's with
+         *     `user`, or everybody's with `*`.
          */
         delete: operations["end_sessions"];
         options?: never;
@@ -2793,9 +2783,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Try the providers of `settings.sign_in` as given, saved or not: an OpenID provider's own
-         *     description, a directory's connection and search. Writes nothing. The password of `bind_dn` is
-         *     sent only where the declared settings send it, too.
+         * Test the providers in `settings.sign_in`, saved or not: an OpenID provider's discovery document, a directory's
+         *     connection and search. Writes nothing. The password of `bind_dn` is sent only to where the declared settings send it.
          */
         post: operations["check_sign_in"];
         delete?: never;
@@ -2869,7 +2858,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** End a silence now. The object stays, for those who ask what was silenced. */
+        /** End a silence now. The object stays, as a record of what was silenced. */
         post: operations["expire_silence"];
         delete?: never;
         options?: never;
@@ -2945,7 +2934,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Have the leader ask a source now. */
+        /** Have the leader pull a source now. */
         post: operations["pull_source"];
         delete?: never;
         options?: never;
@@ -2978,8 +2967,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Where series are kept for years: what was uploaded, who reads it, and whether old blocks are merged and
-         *     deleted. Counts are since each program started.
+         * Long-term storage: what was uploaded, who reads it, and whether old blocks are merged and deleted. Counts are since
+         *     each program started.
          */
         get: operations["storage"];
         put?: never;
@@ -3000,8 +2989,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Try a place for series, declared or not: this node writes a small object there, reads it, finds it in a
-         *     list and deletes it.
+         * Test a place for long-term storage, declared or not: this node writes a small object there, reads it, lists it and
+         *     deletes it.
          */
         post: operations["check_storage_place"];
         delete?: never;
@@ -3058,8 +3047,8 @@ export interface paths {
          */
         get: operations["list_target"];
         /**
-         * Takes over targets from another system. Scrape jobs that are missing are made. Whoever is confined to some
-         *     projects says what those have.
+         * Takes over targets from another system, and creates missing scrape jobs. The list of a confined client covers only
+         *     its projects.
          */
         put: operations["sync_targets"];
         post?: never;
@@ -3235,7 +3224,7 @@ export interface paths {
          */
         get: operations["list_token"];
         put?: never;
-        /** Make an API token; the answer is the only time it is shown. */
+        /** Create an API token. It is shown only in this response. */
         post: operations["make_token"];
         delete?: never;
         options?: never;
@@ -3268,10 +3257,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /**
-         * Where this cluster is on the road from one machine to many, what each stage brings, costs and needs,
-         *     and the settings that lead there or back.
-         */
+        /** The cluster's stage of growth; what each stage brings, costs and needs; and the settings that switch to it. */
         get: operations["topology"];
         put?: never;
         post?: never;
@@ -3291,11 +3277,11 @@ export interface paths {
         /** The newest upgrade, and how far each node is. */
         get: operations["show_upgrade"];
         put?: never;
-        /** Exchange the binary of all nodes, one after the other, or go back to the one before. */
+        /** Replace the binary on all nodes, one after the other, or go back to the previous one. */
         post: operations["begin_upgrade"];
         /**
-         * Stop the upgrade: nodes that run the new binary keep it, and no other one goes. One that was stopped
-         *     before is forgotten.
+         * Stop the upgrade: nodes that run the new binary keep it, and no further node is upgraded. An upgrade that is
+         *     already stopped is deleted.
          */
         delete: operations["stop_upgrade"];
         options?: never;
@@ -3313,8 +3299,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Send a binary of Watchkeep, or a bundle of programs, which may hold one. Programs are exchanged from
-         *     then on; a binary waits for `POST /api/v1/upgrade`.
+         * Upload a binary of Watchkeep, or a bundle of programs, which may include one. Programs are rolled out at once; a
+         *     binary waits for `POST /api/v1/upgrade`.
          */
         post: operations["take_upgrade_file"];
         delete?: never;
@@ -3389,7 +3375,7 @@ export interface paths {
         get?: never;
         put?: never;
         post?: never;
-        /** Take the second factor of an account away: its device is lost. */
+        /** Remove an account's second factor, for example when its device is lost. */
         delete: operations["reset_second_factor"];
         options?: never;
         head?: never;
@@ -3403,7 +3389,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What the link of a screen shows, for the screen that has it. */
+        /** The page that the request's wall link shows. */
         get: operations["wall_view"];
         put?: never;
         post?: never;
@@ -3420,13 +3406,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Links of screens: one's own, as admin everybody's. */
+        /** Wall links: one's own, or for an admin everybody's. */
         get: operations["list_wall_links"];
         put?: never;
-        /**
-         * Make a link that shows a page on a screen without signing in; the answer is the only time its
-         *     token is shown.
-         */
+        /** Create a link that shows a page on a screen without a sign-in. Its token is shown only in this response. */
         post: operations["make_wall_link"];
         delete?: never;
         options?: never;
@@ -3444,7 +3427,7 @@ export interface paths {
         get?: never;
         put?: never;
         post?: never;
-        /** End a link, at once and on every node: one's own, as admin anybody's. */
+        /** Revoke a link, at once and on every node: one's own, or for an admin anybody's. */
         delete: operations["end_wall_link"];
         options?: never;
         head?: never;
@@ -3509,7 +3492,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What a browser calls the portal that somebody puts among their programs. */
+        /** The web app manifest, with which a browser installs the portal as an app. */
         get: operations["manifest"];
         put?: never;
         post?: never;
@@ -3526,10 +3509,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Where WeCom asks whether this is the right address. */
+        /** The request with which WeCom verifies the callback's address. */
         get: operations["check_callback"];
         put?: never;
-        /** Where chats and telephone services say that somebody acknowledges an alert there. */
+        /** The callback with which chat and telephone services report that a user acknowledged an alert. */
         post: operations["call_back"];
         delete?: never;
         options?: never;
@@ -3544,7 +3527,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The manual. Whoever is not signed in signs in there. */
+        /** The manual. The page asks for a sign-in if necessary. */
         get: operations["index"];
         put?: never;
         post?: never;
@@ -3733,7 +3716,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What an alert's link to its expression leads to. */
+        /** Redirects an alert's link to the graph of its expression. */
         get: operations["graph_link"];
         put?: never;
         post?: never;
@@ -3833,7 +3816,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Report that a service fails. */
+        /** Report that a check fails. */
         put: operations["agent_check_fail"];
         post?: never;
         delete?: never;
@@ -3850,7 +3833,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Report that a check passes, for as long as its time to live lasts. */
+        /** Report that a check passes. The report is valid for the check's TTL. */
         put: operations["agent_check_pass"];
         post?: never;
         delete?: never;
@@ -3900,7 +3883,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The node that answers, as an agent of Consul. */
+        /** The responding node, as a Consul agent. */
         get: operations["agent_self"];
         put?: never;
         post?: never;
@@ -3918,7 +3901,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Report that somebody should look at a service. */
+        /** Report a warning for a check. */
         put: operations["agent_check_warn"];
         post?: never;
         delete?: never;
@@ -3935,7 +3918,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Register a service: it becomes a target. The same once more changes nothing. */
+        /** Register a service, which becomes a target. Registering it again changes nothing. */
         put: operations["register_service"];
         post?: never;
         delete?: never;
@@ -3952,7 +3935,7 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Take a service out: its target goes. The scrape job stays. */
+        /** Deregister a service, which deletes its target. The scrape job stays. */
         put: operations["deregister_service"];
         post?: never;
         delete?: never;
@@ -4037,8 +4020,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Names of all services, each with the tags that its instances have. Waits for a change where `index` is that
-         *     of the last answer.
+         * Names of all services, each with the tags of its instances. Waits for a change if `index` is that of the last
+         *     response.
          */
         get: operations["catalog_services"];
         put?: never;
@@ -4330,7 +4313,7 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
-        /** @description Takes an alert. */
+        /** @description Acknowledges an alert. */
         AcknowledgeAlert: {
             /**
              * @description At most 2,000 characters.
@@ -4338,16 +4321,16 @@ export interface components {
              */
             comment: string;
             /**
-             * @description Also from somebody who has it; without it that is a conflict.
+             * @description Take it over if somebody else has acknowledged it; otherwise that is a conflict.
              * @default false
              */
             take_over: boolean;
         };
-        /** @description Who has an alert. */
+        /** @description Who has acknowledged an alert. */
         Acknowledged: {
-            /** @description An account, `token/NAME`, `contact/NAME`, `channel/NAME`, or the address that was told. */
+            /** @description An account, `token/NAME`, `contact/NAME`, `channel/NAME`, or the address that was notified. */
             by: string;
-            /** @description For people. */
+            /** @description The display name. */
             name: string;
             /** @description Since when, RFC 3339. */
             since: string;
@@ -4369,16 +4352,13 @@ export interface components {
         };
         /** @description What happens to one component of one node. */
         AffectedLine: {
-            /**
-             * @description Rendered with the builds and folders of the answering node: those of the other one are
-             *     known to it alone.
-             */
+            /** @description Rendered with the builds and folders of the responding node, since only the other node knows its own. */
             assumed: boolean;
             /** @description `prometheus`, `alertmanager`, … */
             component: string;
             /** @description `targets` (no reload), `reload`, `restart`, `start` or `stop`. */
             effect: string;
-            /** @description Files that change, come or go. */
+            /** @description Files that are changed, added or removed. */
             files: components["schemas"]["FileLine"][];
             /** @description Id of the node. */
             node: string;
@@ -4390,18 +4370,18 @@ export interface components {
             Datacenter: string;
             /** @description Name of the node. */
             NodeName: string;
-            /** @description Always: each node answers for the whole cluster. */
+            /** @description Always true: each node responds for the whole cluster. */
             Server: boolean;
             /** @description Version of Watchkeep. */
             Version: string;
         };
-        /** @description Who answers. */
+        /** @description The responding node. */
         AgentSelf: {
             Config: components["schemas"]["AgentConfig"];
         };
         /** @description An instance of a service. */
         AgentService: {
-            /** @description Where it is. */
+            /** @description The instance's address. */
             Address: string;
             /** @description Id of the instance. */
             ID: string;
@@ -4409,7 +4389,7 @@ export interface components {
             Meta: components["schemas"]["BTreeMap"];
             /**
              * Format: int64
-             * @description Of its last change.
+             * @description The index of its last change.
              */
             ModifyIndex: number;
             /** Format: int32 */
@@ -4429,9 +4409,9 @@ export interface components {
             end_reason?: string | null;
             /** @description Alertmanager's fingerprint of its labels. */
             fingerprint: string;
-            /** @description Where the rule can be looked at, as Prometheus wrote it. */
+            /** @description The link to the rule's expression, as Prometheus wrote it. */
             generator_url: string;
-            /** @description Fingerprints of alerts that hold it back. */
+            /** @description Fingerprints of the alerts that inhibit it. */
             inhibited_by: string[];
             /** @description All labels. */
             labels: components["schemas"]["BTreeMap"];
@@ -4443,19 +4423,19 @@ export interface components {
             no_data?: boolean;
             /** @description The label `project`; may be empty. */
             project: string;
-            /** @description What became of its notifications, newest first; only for a single alert. */
+            /** @description The receipts of its notifications, newest first; only for a single alert. */
             receipts: components["schemas"]["Receipt"][];
             /** @description Names of the receivers it is routed to. */
             receivers: string[];
             /** @description The label `severity`; may be empty. */
             severity: string;
-            /** @description Ids of silences that hold it back. */
+            /** @description Ids of the silences that match it. */
             silenced_by: string[];
             /** @description RFC 3339. */
             starts_at: string;
             /**
-             * @description `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
-             *     for a single one that is over, `inactive` where it was but pending.
+             * @description `firing`, `silenced`, `inhibited`, or `pending` (known only to Prometheus). A single alert may also be `resolved`,
+             *     or `inactive` if it was only pending.
              */
             state: string;
             /** @description What happened to it, oldest first; only for a single alert. */
@@ -4467,7 +4447,7 @@ export interface components {
         AlertChange: {
             /** @description Name of the alert. */
             alert: string;
-            /** @description RFC 3339: the evaluation that brought it. */
+            /** @description RFC 3339: the evaluation that caused it. */
             at: string;
             /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
             end_reason?: string | null;
@@ -4495,13 +4475,13 @@ export interface components {
              */
             value?: number | null;
         };
-        /** @description Alerts: firing ones by severity, and those that tell nobody. */
+        /** @description Firing alerts by severity, and those that notify nobody. */
         AlertCounts: {
             critical: number;
             info: number;
-            /** @description Of a severity that nobody agreed on, or of none. */
+            /** @description With another severity, or none. */
             other: number;
-            /** @description Not for long enough yet. */
+            /** @description Their `for` duration has not passed yet. */
             pending: number;
             /** @description Held back by a silence or an inhibition. */
             silenced: number;
@@ -4514,7 +4494,7 @@ export interface components {
             /** @description Give it as `before` for the next page; none = the end. */
             next?: string | null;
         };
-        /** @description What has become of it. */
+        /** @description Who holds the alert after the action. */
         AlertHolder: {
             acknowledged?: components["schemas"]["Acknowledged"] | null;
         };
@@ -4531,48 +4511,48 @@ export interface components {
             id: string;
             /** @description Objects may select it by this. */
             name: string;
-            /** @description What people call it. */
+            /** @description The display name. */
             title?: string;
         };
         /** @description A page of alerts. */
         Alerts: components["schemas"]["Page_Alert"] & {
-            /** @description Ids of nodes whose Alertmanager did not answer. */
+            /** @description Ids of nodes whose Alertmanager did not respond. */
             missing: string[];
-            /** @description How many alerts lie outside the asked scope. */
+            /** @description How many visible alerts lie outside the requested scope. */
             outside: number;
         };
         /** @description What a batch does, or would do. */
         Applied: {
             /**
-             * @description Programs that notice. In a dry run on all nodes and with differences, else on one node and
-             *     by path alone.
+             * @description The components that the change affects. A dry run lists all nodes, with diffs; a write lists one node, with
+             *     paths only.
              */
             affected: components["schemas"]["AffectedLine"][];
             /** @description Channels that could deliver nothing; each has a warning, too. */
             blocked?: components["schemas"]["BlockedChannel"][];
-            /** @description Every object of the batch that is good. */
+            /** @description The valid objects of the batch. */
             changes: components["schemas"]["ChangeLine"][];
             /** @description It was a dry run: nothing was written. */
             dry_run: boolean;
-            /** @description What is wrong: in a dry run, and what `partial` left out. */
+            /** @description The errors of a dry run, or of the objects that `partial` left out. */
             errors: components["schemas"]["ProblemItem"][];
             /** @description Log index of the write; none when nothing was written. */
             index?: string | null;
-            /** @description Alerts of which others are notified than before; only in a dry run. */
+            /** @description Alerts whose recipients change; only in a dry run. */
             notified: components["schemas"]["NotifiedLine"][];
             /** @description Alerts that the batch sets up and that would reach nobody. */
             unrouted?: components["schemas"]["UnroutedLine"][];
             /** @description What could not be checked. */
             warnings: string[];
         };
-        /** @description Gives an alert to somebody. */
+        /** @description Assigns an alert to somebody. */
         AssignAlert: {
             /** @description At most 2,000 characters. */
             comment?: string;
             /** @description Name of an account or a contact. */
             to: string;
         };
-        /** @description An alerting rule, as far as it decides who is notified. */
+        /** @description The parts of an alerting rule that decide who is notified. */
         AudienceRequest: {
             /**
              * @description Name of the alert.
@@ -4597,13 +4577,13 @@ export interface components {
              */
             project: string;
         };
-        /** @description One thing that was done or tried. */
+        /** @description One action, or one attempt at it. */
         AuditLine: {
-            /** @description What it was about, where that is no declared object. */
+            /** @description Its subject, if that is not a declared object. */
             about?: string | null;
-            /** @description Account, `token/NAME`, `local/UID`, `node/ID`, `system`; empty for nobody known. */
+            /** @description Account, `token/NAME`, `local/UID`, `node/ID` or `system`; empty if unknown. */
             actor: string;
-            /** @description What the client said it is. For admins and for the actor. */
+            /** @description The client's User-Agent. For admins and for the actor. */
             agent?: string | null;
             at: string;
             /** @description Code of the refusal; its page is `/help/CODE`. */
@@ -4621,16 +4601,16 @@ export interface components {
             last?: string | null;
             /**
              * Format: int64
-             * @description How many objects it changed, those among them that may not be seen left out.
+             * @description How many objects it changed, not counting those that the client may not see.
              */
             n_objects: number;
-            /** @description The objects it changed, at most 200; what they were and are is in the history. */
+            /** @description The objects it changed, at most 200. The history has their contents. */
             objects: components["schemas"]["AuditObject"][];
             /** @description `done` or `refused`. */
             outcome: string;
             /** @description Id of the request. */
             request?: string | null;
-            /** @description Revision of all it changed; none where it changed no object. */
+            /** @description The revision of its changes; none if it changed no object. */
             revision?: string | null;
             /** @description Method and path. */
             route?: string | null;
@@ -4663,8 +4643,8 @@ export interface components {
             /** @description Newest first. */
             items: components["schemas"]["AuditLine"][];
             /**
-             * @description Give it as `cursor` for the next page; none = the end of what is kept. A page may be
-             *     shorter than asked for, or empty, and still have a next one.
+             * @description Pass it as `cursor` for the next page; absent at the end of the retained audit. A page may be shorter than
+             *     requested, or empty, and still have a next one.
              */
             next?: string | null;
         };
@@ -4695,22 +4675,22 @@ export interface components {
         BTreeMap: {
             [key: string]: string;
         };
-        /** @description One that was stored and read back. */
+        /** @description A backup that was stored and read back. */
         BackupLine: {
             /** @description When it was made, RFC 3339. */
             at: string;
             /** Format: int64 */
             bytes: number;
-            /** @description Of its file. */
+            /** @description The name of its file. */
             name: string;
             /** @description Names of the nodes that have a copy; empty for a bucket. */
             nodes: string[];
         };
         /** @description The backups on a schedule. */
         Backups: {
-            /** @description Why the last attempt failed, or left something undone. */
+            /** @description Why the last attempt failed or was incomplete. */
             failure?: string | null;
-            /** @description Those that are kept, the newest first. */
+            /** @description The retained backups, the newest first. */
             items: components["schemas"]["BackupLine"][];
             /** @description When the next one is made, RFC 3339. */
             next?: string | null;
@@ -4745,23 +4725,23 @@ export interface components {
             name: string;
             /** @description Grafana's classic JSON model, as in the `spec` of a dashboard. */
             spec: Record<string, never>;
-            /** @description For people. */
+            /** @description The display name. */
             title: string;
         };
         /** @description An instance as the catalogue has it. */
         CatalogService: {
-            /** @description Where it is. */
+            /** @description The host's address. */
             Address: string;
             /** @description Name of the cluster. */
             Datacenter: string;
             /**
              * Format: int64
-             * @description Of its last change.
+             * @description The index of its last change.
              */
             ModifyIndex: number;
             /** @description The host. */
             Node: string;
-            /** @description Where the instance is. */
+            /** @description The instance's address. */
             ServiceAddress: string;
             /** @description Id of the instance. */
             ServiceID: string;
@@ -4782,13 +4762,13 @@ export interface components {
             kind: string;
             name: string;
         };
-        /** @description How a test went. */
+        /** @description The results of a test. */
         ChannelTest: {
             /** @description One for each channel and recipient. */
             results: components["schemas"]["TestResult"][];
         };
         /**
-         * @description How a service does, best first.
+         * @description The status of a check, best first.
          * @enum {string}
          */
         CheckStatus: "passing" | "warning" | "critical";
@@ -4810,9 +4790,8 @@ export interface components {
         };
         /** @description A report of a check. Field names are read in any case. */
         CheckUpdate: {
-            /** @description The same in words. */
+            /** @description A description of the status. */
             Output?: string | null;
-            /** @description How the service is. */
             Status: components["schemas"]["CheckStatus"];
         };
         /** @description One series of a check. */
@@ -4825,7 +4804,7 @@ export interface components {
              */
             value: number;
         };
-        /** @description A check in the terms of people. They see `offset + scale * number`, followed by `suffix`. */
+        /** @description How to display a check. Users see `offset + scale * number`, followed by `suffix`. */
         CheckWording: {
             /** Format: double */
             offset: number;
@@ -4834,26 +4813,26 @@ export interface components {
             /** Format: double */
             scale: number;
             suffix: string;
-            /** @description `{}` stands for the number; without it, the number is not for people. */
+            /** @description `{}` stands for the number; without it, the number is not shown. */
             text: string;
         };
         /** @description The Raft group. */
         ClusterLine: {
             /**
              * Format: int64
-             * @description Milliseconds since a quorum was last heard of.
+             * @description Milliseconds since the last contact with a quorum.
              */
             age_ms: number;
             /**
-             * @description Number and hash of the newest audit record on the answering node, as `NUMBER:HASH`: written
-             *     down elsewhere it proves later that nothing before it was changed.
+             * @description Number and hash of the newest audit record on the responding node, as `NUMBER:HASH`. If it is kept elsewhere, it
+             *     proves later that nothing before it was changed.
              */
             audit_head?: string;
             /** @description Minted at formation. */
             id: string;
             /**
              * Format: int64
-             * @description Log index applied on the answering node.
+             * @description Log index applied on the responding node.
              */
             index: number;
             /** @description Id of the leader, while one is known. */
@@ -4879,7 +4858,7 @@ export interface components {
             /** @description What it means, in the language of `Accept-Language`. */
             title: string;
         };
-        /** @description Says something about an alert. */
+        /** @description Comments on an alert. */
         CommentAlert: {
             /** @description 1 to 2,000 characters. */
             text: string;
@@ -4891,7 +4870,7 @@ export interface components {
         };
         /** @description One supervised program. */
         ComponentLine: {
-            /** @description What went wrong last. */
+            /** @description The last error. */
             error?: string | null;
             /** @description `prometheus`, `alertmanager`, … */
             name: string;
@@ -4907,13 +4886,13 @@ export interface components {
              * @description Starts after the first one.
              */
             restarts: number;
-            /** @description Version that runs in its place then. */
+            /** @description In that case, the version that runs instead. */
             running?: string | null;
             /** @description When `state` last changed. */
             since: string;
             /** @description `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`; `unknown` while its node is silent. */
             state: string;
-            /** @description Its version. Where the wanted one does not stay up, it is that one, as is `state`. */
+            /** @description Its version. If the wanted version keeps failing, this and `state` describe the wanted one. */
             version: string;
         };
         /** @description One component's files on one node. */
@@ -4929,7 +4908,7 @@ export interface components {
             live_index: number;
             /** @description Id of the node. */
             node: string;
-            /** @description Why the newest are not live, while they are not. */
+            /** @description Why the newest files are not live, if they are not. */
             refused?: string | null;
             /**
              * Format: int64
@@ -4937,7 +4916,7 @@ export interface components {
              */
             rendered_index: number;
         };
-        /** @description A page of dashboards: own ones first, each part by title. */
+        /** @description A page of dashboards: the declared ones, then the built-in ones, each by title. */
         DashboardList: components["schemas"]["Page_DashboardLine"];
         /** @description The projects of one department together. */
         DepartmentHealth: {
@@ -4977,49 +4956,49 @@ export interface components {
             /** @description By name. */
             items: components["schemas"]["DependencyState"][];
         };
-        /** @description One host of it. */
+        /** @description One host of a deployment. */
         DeploymentHost: {
             arch: string;
             host: string;
-            /** @description What keeps it from running there. */
+            /** @description Why the exporter cannot run there. */
             obstacles: components["schemas"]["DeploymentObstacle"][];
-            /** @description What runs there, as its agent says. */
+            /** @description Its operating system, as its agent reports it. */
             os: string;
-            /** @description In which wave it gets it, from 1; none = it is left out. */
+            /** @description Its wave, from 1; none = it is left out. */
             wave?: number | null;
         };
-        /** @description Something that is in the way. */
+        /** @description A reason why an exporter cannot run on a host. */
         DeploymentObstacle: {
-            /** @description What it is about: `9104 (nginx)`; may be empty. */
+            /** @description The subject: `9104 (nginx)`; may be empty. */
             about: string;
-            /** @description For people. */
+            /** @description In English. */
             message: string;
             /** @description `silent`, `down`, `machine`, `port` or `disk`. */
             what: string;
         };
         /** @description What a deployment does, or would do. */
         DeploymentPlan: {
-            /** @description Those that do not have it yet, by name. */
+            /** @description The hosts that do not run the exporter yet, by name. */
             hosts: components["schemas"]["DeploymentHost"][];
         };
-        /** @description More hosts for an exporter. */
+        /** @description A request to deploy an exporter to more hosts. */
         DeploymentWish: {
             /**
              * Format: int32
-             * @description Percent of the hosts that get it first; one host at least.
+             * @description Percent of the hosts in the first wave; at least one host.
              */
             canary?: number;
             /** @description By name. */
             hosts?: string[];
             /** @description Leave out the hosts that cannot run it, instead of refusing all. */
             leave_out?: boolean;
-            /** @description By label, those that are there now: `role="db"`. All hold together. */
+            /** @description By label, among the hosts that exist now: `role="db"`. All must match. */
             matchers?: string[];
-            /** @description It stops once it does not run on more hosts than these. */
+            /** @description The deployment stops if the exporter fails on more hosts than this. */
             tolerated?: number;
             /**
              * Format: int32
-             * @description Percent of the hosts that get it in each further wave.
+             * @description Percent of the hosts in each further wave.
              */
             wave?: number;
         };
@@ -5027,13 +5006,13 @@ export interface components {
             /** @description What the fault is about: `scrape-job/web`. */
             object: string;
         };
-        /** @description A program on its way from upstream. */
+        /** @description A program that is being downloaded from upstream. */
         DownloadLine: {
             /** @description `amd64` or `arm64` */
             arch: string;
             /**
              * Format: int64
-             * @description So far.
+             * @description Downloaded so far.
              */
             bytes: number;
             /** @description `prometheus`, `redis_exporter`, … */
@@ -5047,22 +5026,22 @@ export interface components {
             total_bytes?: number | null;
             version: string;
         };
-        /** @description What was typed. */
+        /** @description A stored draft. */
         Draft: {
-            /** @description RFC 3339: when it was kept. */
+            /** @description RFC 3339: when it was stored. */
             at: string;
-            /** @description The form's own. */
+            /** @description The form's state; opaque to the server. */
             content: unknown;
             /** @description `rule-group`, … */
             kind: string;
-            /** @description The object it is about; empty for a new one. */
+            /** @description The object being edited; empty for a new one. */
             name: string;
         };
-        /** @description A draft to keep. */
+        /** @description A draft to store. */
         DraftContent: {
-            /** @description The form's own. */
+            /** @description The form's state; opaque to the server. */
             content: unknown;
-            /** @description The object it is about; empty for a new one. */
+            /** @description The object being edited; empty for a new one. */
             name?: string;
         };
         /** @description Sessions that were ended. */
@@ -5070,21 +5049,21 @@ export interface components {
             /** @description How many. */
             n_ended: number;
         };
-        /** @description Who would be told. */
+        /** @description Who would be notified. */
         Explained: {
-            /** @description The instant that was asked about, RFC 3339. */
+            /** @description The requested instant, RFC 3339. */
             at: string;
-            /** @description Inhibitions that hold it back while their source fires. */
+            /** @description Inhibitions that suppress it while their source fires. */
             inhibitions: components["schemas"]["HeldBack"][];
-            /** @description The labels that were asked about, the project's included. */
+            /** @description The alert's labels, including the project's. */
             labels: components["schemas"]["BTreeMap"];
-            /** @description Nobody would be told at that instant: no receiver, muted, outside hours or silenced. */
+            /** @description Nobody would be notified at that instant: no receiver, muted, outside hours or silenced. */
             nobody: boolean;
-            /** @description Names of silences that hold it back at that instant. */
+            /** @description Names of the silences that match it at that instant. */
             silences: string[];
-            /** @description Every branch that takes the alert; at least one. */
+            /** @description Every route that matches the alert; at least one. */
             told: components["schemas"]["ToldWay"][];
-            /** @description All ways in English. */
+            /** @description All matching routes, in English. */
             words: string;
         };
         /** @description A program that hosts can run. */
@@ -5101,7 +5080,7 @@ export interface components {
             };
             /**
              * Format: int32
-             * @description The port that is known for it.
+             * @description Its usual port.
              */
             port?: number | null;
             /** @description Variables in which it takes a password. */
@@ -5126,14 +5105,14 @@ export interface components {
         };
         /** @description What happens to one file. */
         FileLine: {
-            /** @description There is more of it than is shown. */
+            /** @description The diff is truncated. */
             cut: boolean;
             /** @description Unified diff, at most 64 KiB. */
             diff: string;
             /** @description Relative to the component's folder; `process.json` is its process. */
             path: string;
         };
-        /** @description What somebody knows and no object says; what is left out stays as it is. */
+        /** @description Facts for the checklist; those that are omitted stay as they are. */
         FirstStep: {
             /**
              * @description A message has arrived.
@@ -5146,9 +5125,9 @@ export interface components {
              */
             closed: boolean | null;
         };
-        /** @description What is done already of what a new cluster needs. */
+        /** @description The setup checklist of a new cluster. */
         FirstSteps: {
-            /** @description Somebody has got a message. */
+            /** @description Somebody has confirmed that a message arrived. */
             arrived: boolean;
             /** @description Alerts go to the site's own Alertmanager: receivers are notified of what that sends them. */
             elsewhere?: boolean;
@@ -5168,38 +5147,38 @@ export interface components {
             kind: string;
             name: string;
         };
-        /** @description Which component is to run in another version. */
+        /** @description A request to run another version of a component. */
         GoBack: {
             /** @description `prometheus`, `alertmanager`, … */
             component: string;
-            /** @description Run the newest version again instead, whatever was left. */
+            /** @description Run the newest version again instead. */
             undo?: boolean;
-            /** @description The version to run; none = the one before the one that is wanted now. */
+            /** @description The version to run; defaults to the one before the current one. */
             version?: string | null;
         };
         /** @description A check of a service. */
         HealthCheck: {
             CheckID: string;
-            /** @description For people. */
+            /** @description The display name. */
             Name: string;
             /** @description The host. */
             Node: string;
-            /** @description The same in words. */
+            /** @description A description of the status. */
             Output: string;
-            /** @description Of which instance. */
+            /** @description Id of the instance. */
             ServiceID: string;
-            /** @description Of which service. */
+            /** @description Name of the service. */
             ServiceName: string;
-            /** @description How it is now. */
+            /** @description Its current status. */
             Status: components["schemas"]["CheckStatus"];
         };
         /** @description A host. */
         HealthNode: {
-            /** @description Where it is. */
+            /** @description Its address. */
             Address: string;
             /** @description Name of the cluster. */
             Datacenter: string;
-            /** @description What it is called. */
+            /** @description Its name. */
             Node: string;
         };
         /** @description An instance with its checks. */
@@ -5210,13 +5189,13 @@ export interface components {
             /** @description The instance. */
             Service: components["schemas"]["AgentService"];
         };
-        /** @description What can hold an alert back. */
+        /** @description An inhibition that can suppress the alert. */
         HeldBack: {
             /** @description Name of the inhibition. */
             name: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
-            /** @description When it does, in English. */
+            /** @description Its condition, in English. */
             words: string;
         };
         /**
@@ -5228,7 +5207,7 @@ export interface components {
         History: {
             /** @description Newest first. */
             items: components["schemas"]["HistoryLine"][];
-            /** @description Give it as `cursor` for the next page; none = the end of what is kept. */
+            /** @description Pass it as `cursor` for the next page; absent at the end of the retained history. */
             next?: string | null;
         };
         /** @description What happened to one object. */
@@ -5244,7 +5223,7 @@ export interface components {
             name: string;
             /** @description Revision of the change; several objects may share one. */
             revision: string;
-            /** @description Why; may be empty. */
+            /** @description The reason; may be empty. */
             why: string;
         };
         /** @description The first page to show. */
@@ -5252,14 +5231,14 @@ export interface components {
             /** @description `manager`, `developer` or `operations`; null = by role. */
             home?: string | null;
         };
-        /** @description How to make machines hosts. */
+        /** @description How to install the agent on a machine. */
         HostInstaller: {
             /**
              * @description To be run on each machine. It asks for a token of role `host`, or takes its file with
              *     `--token-file`.
              */
             line: string;
-            /** @description By which key curl knows the node that answers: `sha256//…`; none where it speaks no TLS. */
+            /** @description The responding node's public key, for curl: `sha256//…`; none without TLS. */
             pin?: string | null;
             /** @description Where agents reach the nodes, as `--server` takes them. */
             servers: string[];
@@ -5270,7 +5249,7 @@ export interface components {
         ImportComparison: {
             /** @description What Watchkeep changes on purpose. */
             intended: string[];
-            /** @description What could not be compared, and why. It is in no count. */
+            /** @description What could not be compared, and why. It is not part of any count. */
             not_compared: string[];
             /** @description By the channels that an alert reaches. */
             routes: components["schemas"]["ComparedCount"];
@@ -5281,7 +5260,7 @@ export interface components {
             /** @description By address, parameters, labels, interval and timeout. */
             targets: components["schemas"]["ComparedCount"];
         };
-        /** @description One thing to know about a file. */
+        /** @description A problem or note about a file. */
         ImportFinding: {
             /** @description Stable code, `WK-1234`. */
             code: string;
@@ -5293,7 +5272,7 @@ export interface components {
             /** @description What it is, and what to do about it. */
             message: string;
         };
-        /** @description What becomes of files. */
+        /** @description The result of an import. */
         Imported: {
             comparison?: components["schemas"]["ImportComparison"] | null;
             /** @description It was a dry run: nothing was written. */
@@ -5302,28 +5281,28 @@ export interface components {
             files: components["schemas"]["ImportedFile"][];
             /** @description Log index of the write; none when nothing was written. */
             index?: string | null;
-            /** @description Id of this plan, which agrees to it. */
+            /** @description Id of this plan; send it as `plan` to confirm. */
             plan: string;
             /** @description What could not be checked. */
             warnings: string[];
         };
-        /** @description What becomes of one file. */
+        /** @description The result for one file. */
         ImportedFile: {
-            /** @description How its text is written: `UTF-8`, `GB18030`, … */
+            /** @description Its encoding: `UTF-8`, `GB18030`, … */
             encoding: string;
             file: string;
             /** @description `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`. */
             kind: string;
             /** @description It has problems and changes nothing. */
             left_out: boolean;
-            /** @description What was decided for whoever sent it. */
+            /** @description Choices that the import made for the user. */
             notes: components["schemas"]["ImportFinding"][];
-            /** @description What it becomes. */
+            /** @description The objects made from it. */
             objects: components["schemas"]["ImportedObject"][];
-            /** @description What is wrong with it or cannot be held. */
+            /** @description Errors, and what cannot be represented. */
             problems: components["schemas"]["ImportFinding"][];
         };
-        /** @description What becomes of one object. */
+        /** @description The result for one object. */
         ImportedObject: {
             /** @description `create`, `update` or `unchanged`. */
             action: string;
@@ -5334,16 +5313,16 @@ export interface components {
             labels?: components["schemas"]["BTreeMap"];
             /**
              * Format: int32
-             * @description Line that it begins in, where it has one.
+             * @description The line at which it begins, if known.
              */
             line?: number | null;
             name: string;
-            /** @description Of a dashboard: what becomes of each panel but rows. */
+            /** @description For a dashboard: its panels, without the rows. */
             panels?: components["schemas"]["ImportedPanel"][];
-            /** @description What it shall be. */
+            /** @description Its spec after the import. */
             spec: Record<string, never>;
         };
-        /** @description What becomes of one panel of a dashboard. */
+        /** @description Whether a panel of a dashboard can be drawn. */
         ImportedPanel: {
             /** @description It is drawn; else its queries are shown as a table. */
             drawn: boolean;
@@ -5368,7 +5347,7 @@ export interface components {
         };
         /** @description What a job has reported. Times are RFC 3339. */
         JobStatus: {
-            /** @description What the job calls; only for who may change the job. Every node takes it. */
+            /** @description The URL that the job calls; only for clients that may change the job. Every node accepts it. */
             address?: string | null;
             /** @description When it becomes late: the end of the grace time, extended by outages of the cluster. */
             deadline: string;
@@ -5391,7 +5370,7 @@ export interface components {
             running_since?: string | null;
             /** @description It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`. */
             sender: boolean;
-            /** @description What a sender authenticates with; only for who may change it. */
+            /** @description A sender's token; only for clients that may change it. */
             token?: string | null;
         };
         /** @description One join token without its secret. */
@@ -5429,7 +5408,7 @@ export interface components {
             since?: string | null;
             /** @description Of a replacement: `requested`, `trust`, `switch` or `retire`; `done` when none is under way. */
             stage: string;
-            /** @description The nodes and programs that have not taken it yet. */
+            /** @description The nodes and programs that have not reached this stage yet. */
             waiting_for: string[];
         };
         /** @description The language to use. */
@@ -5437,23 +5416,22 @@ export interface components {
             /** @description `en` or `zh`; null = what the browser asks for. */
             language?: string | null;
         };
-        /** @description What the nodes of a cluster may write for each other to read. */
+        /** @description The feature level: what the nodes of a cluster may write for each other to read. */
         Level: {
             /**
              * Format: int32
-             * @description Feature level of the cluster: what the oldest binary that may run in it knows.
+             * @description The cluster's level: that of the oldest binary that may run in it.
              */
             level: number;
             /**
              * Format: int32
-             * @description Highest level that the answering node's binary knows.
+             * @description The highest level that the responding node's binary knows.
              */
             newest: number;
             next?: components["schemas"]["LevelStep"] | null;
             /**
              * Format: int64
-             * @description Seconds from the last exchange of a binary until a step comes by itself; none = only when it
-             *     is confirmed.
+             * @description Seconds after the last change of a binary until the level rises automatically; none = only when confirmed.
              */
             wait_s?: number | null;
         };
@@ -5462,12 +5440,12 @@ export interface components {
             id: string;
             /**
              * Format: int32
-             * @description Highest feature level that its binary knows; none = it does not answer.
+             * @description Highest feature level that its binary knows; none = it does not respond.
              */
             level?: number | null;
             name: string;
         };
-        /** @description The step that is meant. */
+        /** @description The confirmation of a step. */
         LevelConfirmed: {
             /**
              * Format: int32
@@ -5475,20 +5453,20 @@ export interface components {
              */
             level: number;
         };
-        /** @description How long the way back stays open. */
+        /** @description How long going back stays possible after an upgrade. */
         LevelPace: {
             /**
              * Format: int64
-             * @description Seconds from the last exchange of a binary until a step comes by itself, up to a year; null =
-             *     only when it is confirmed.
+             * @description Seconds after the last change of a binary until the level rises automatically, up to a year; null = only when
+             *     confirmed.
              */
             wait_s?: number | null;
         };
-        /** @description A step that waits to be confirmed, or for its time. */
+        /** @description A pending rise of the level, which waits for its confirmation or its time. */
         LevelStep: {
             /** @description Nodes that cannot follow yet; it can be confirmed when there are none. */
             behind: components["schemas"]["LevelBehind"][];
-            /** @description What ends with it, in a sentence. */
+            /** @description What is no longer possible after it, in a sentence. */
             ends: string;
             /** @description Fields that can be used after it: `channel: proxy`. */
             fields: string[];
@@ -5499,15 +5477,12 @@ export interface components {
              * @description Feature level after it.
              */
             level: number;
-            /**
-             * @description When it comes by itself, if no node is behind then and no binary is exchanged; none = not by
-             *     itself, or not known yet.
-             */
+            /** @description When it happens automatically, provided that no node is behind and no binary changes; none = never, or not known yet. */
             rises?: string | null;
         };
         /** @description What changed. */
         LiveEvent: {
-            /** @description Log index as of which to read; none for `status`, which is not in the log. */
+            /** @description The log index of the change; none for `status`, which is not in the log. */
             index?: string | null;
             /** @description Objects that changed: `target/web-1`. */
             keys: string[];
@@ -5566,7 +5541,7 @@ export interface components {
             project: string;
             title: string;
         };
-        /** @description A join token that was made. It is not shown again. */
+        /** @description A new join token. It is not shown again. */
         MadeJoinToken: {
             /** @description RFC 3339. */
             expires: string;
@@ -5580,29 +5555,29 @@ export interface components {
              */
             uses: number;
         };
-        /** @description A password that was made. */
+        /** @description A generated password. */
         MadePassword: {
             /** @description It is not shown again. */
             password: string;
             /** @description The account. */
             user: string;
         };
-        /** @description A token that was made. It is not shown again. */
+        /** @description A new token. It is not shown again. */
         MadeToken: {
             name: string;
             /** @description The token itself: `Authorization: Bearer …` */
             token: string;
         };
-        /** @description A link that was made. Its token is not shown again. */
+        /** @description A new link. Its token is not shown again. */
         MadeWallLink: {
-            /** @description Of the token, for ending it. */
+            /** @description The token's name, with which the link is revoked. */
             name: string;
             /** @description Where people reach the portal, if the settings say so. */
             portal?: string | null;
             /** @description Belongs behind the `#` of the portal's page `/wall`, where no server and no log sees it. */
             token: string;
         };
-        /** @description A maintenance that is being written. */
+        /** @description A maintenance that is not saved yet. */
         MaintenanceDraft: {
             /** @description The spec of a `maintenance`. */
             spec: Record<string, never>;
@@ -5650,7 +5625,7 @@ export interface components {
             /** @description The time zone of its schedule. */
             zone: string;
         };
-        /** @description Maintenances and where they stand. */
+        /** @description Maintenances and their states. */
         MaintenanceStates: {
             /** @description Open ones first, then by their next start, then finished ones. */
             items: components["schemas"]["MaintenanceState"][];
@@ -5666,7 +5641,7 @@ export interface components {
         };
         /** @description One matcher. */
         MatcherPart: {
-            /** @description The values of a pattern that is a list of them and nothing more. */
+            /** @description The alternatives, if the pattern is a plain list of values. */
             any_of?: string[] | null;
             /** @description Label name. */
             name: string;
@@ -5675,45 +5650,42 @@ export interface components {
             /** @description Value or pattern. */
             value: string;
         };
-        /** @description Matchers of a silence that is being written. */
+        /** @description The matchers of a silence that is not saved yet. */
         Matchers: {
             /** @description As in a silence's spec. */
             matchers: components["schemas"]["MatcherForm"][];
         };
         /** @description One member of the cluster. */
         MemberLine: {
-            /** @description Address under which the others reach it; empty for people with a scope. */
+            /** @description The address at which the other nodes reach it; empty for confined clients. */
             address: string;
-            /** @description `WK-3025` and what it means, when its state is not that of another node. */
+            /** @description `WK-3025` and its explanation, if its state differs from another node's. */
             fault?: string | null;
             /** @description Left out of placement. */
             gone: boolean;
             id: string;
             /**
              * Format: int64
-             * @description Log index applied there, when it was last heard of.
+             * @description Its applied log index, at its last report.
              */
             index?: number | null;
             /**
              * Format: int64
-             * @description Entries that the answering node had applied and it had not, when it was last heard of.
+             * @description How many entries it was behind the responding node, at its last report.
              */
             lag?: number | null;
             /**
              * Format: int64
-             * @description Milliseconds since the answering node last heard of it; none = not since its start.
+             * @description Milliseconds since the responding node last heard from it; none = not since that node's start.
              */
             last_contact_ms?: number | null;
-            /** @description For people. */
+            /** @description The display name. */
             name: string;
             /** @description `leader`, `voter` or `learner`. */
             role: string;
             /** @description `settled`, `joining` or `leaving`. */
             state: string;
-            /**
-             * @description Hash of its replicated state, when it was last heard of: the same on all nodes at the same
-             *     index.
-             */
+            /** @description The hash of its replicated state, at its last report. It is the same on all nodes at the same index. */
             state_hash?: string | null;
             /**
              * Format: int64
@@ -5722,7 +5694,7 @@ export interface components {
             state_hash_index?: number | null;
             /** @description What it waits for while it joins or leaves: `learner, 1200 entries behind`. */
             text?: string | null;
-            /** @description Where its portal answers; empty for people with a scope. */
+            /** @description The URL of its portal; empty for confined clients. */
             url: string;
             /** @description It votes. */
             voter: boolean;
@@ -5730,16 +5702,16 @@ export interface components {
         /** @description All members. */
         Members: {
             /**
-             * @description Number and hash of the newest audit record on the answering node, as `NUMBER:HASH`: with
-             *     it, written down elsewhere, an export can be checked against later cuts. Empty without any.
+             * @description Number and hash of the newest audit record on the responding node, as `NUMBER:HASH`. If it is kept elsewhere, it
+             *     can prove later that an export was not truncated. Empty without any record.
              */
             audit_head: string;
             /** @description By name. */
             items: components["schemas"]["MemberLine"][];
         };
-        /** @description Where a message leads. */
+        /** @description A link in a message. */
         MessageLink: {
-            /** @description What people call it. */
+            /** @description The link's text. */
             title?: string;
             /** @description `https://…` or `http://…` */
             url: string;
@@ -5785,7 +5757,7 @@ export interface components {
             notifies: components["schemas"]["MonitorReceiver"][];
             /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
             offered_pack?: string | null;
-            /** @description The pack that knows things like it. */
+            /** @description The pack for this kind of monitor. */
             pack?: string | null;
             /** @description Empty if it belongs to none. */
             project: string;
@@ -5796,7 +5768,7 @@ export interface components {
             source: components["schemas"]["MonitorSource"];
             /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
             state: string;
-            /** @description What people call it; not unique, and free to change. */
+            /** @description The display name; not unique, and may change. */
             title: string;
             /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
             type: string;
@@ -5851,7 +5823,7 @@ export interface components {
         MonitorCheck: {
             /** @description Name of the alert. */
             alert: string;
-            /** @description What its number is compared with now, the nearest to firing first; at most 200. */
+            /** @description The current values that are compared with the threshold, the nearest to firing first; at most 200. */
             current: components["schemas"]["CheckValue"][];
             /**
              * Format: double
@@ -5936,14 +5908,14 @@ export interface components {
             from: string;
             /** @description Of the monitor; none if that was removed. */
             id?: string | null;
-            /** @description Title of a monitor in front of it that was down at the same time. */
+            /** @description Title of a monitor that it depends on, and that was down at the same time. */
             parent?: string | null;
             project: string;
             title: string;
             /** @description RFC 3339; none if it was still down at the end of the period. */
             to?: string | null;
         };
-        /** @description What monitoring something does, or would do. */
+        /** @description The result of adding or changing a service, or of its dry run. */
         MonitorOutcome: components["schemas"]["Applied"] & {
             /** @description Its id. */
             service: string;
@@ -5964,7 +5936,7 @@ export interface components {
             kind: string;
             name: string;
         };
-        /** @description What people call the sources of series. */
+        /** @description The display names of the sources of series. */
         MonitorTitles: {
             /** @description By the label `instance`. Those that are called by their address, or have several titles, are left out. */
             titles: {
@@ -5983,7 +5955,7 @@ export interface components {
             /** Format: double */
             memory?: number | null;
         };
-        /** @description A form that is filled in. Never printed. */
+        /** @description A filled-in form. Never printed. */
         Monitored: {
             /** @description Its id; else that is derived from the title, or from the pack and the place. */
             name?: string | null;
@@ -5991,7 +5963,7 @@ export interface components {
             secrets?: {
                 [key: string]: string;
             };
-            /** @description What people call it, in any script. */
+            /** @description The display name, in any script. */
             title?: string;
             /** @description What was filled in, by field: a text, or a list of texts. */
             values?: Record<string, never>;
@@ -6001,17 +5973,17 @@ export interface components {
             /** @description When Prometheus responded; none if none did. */
             as_of?: string | null;
         };
-        /** @description Something with a title. */
+        /** @description A name with its title. */
         Named: {
             name: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
         };
         /** @description A monitor that an object names. */
         NamedMonitor: {
             id: string;
             name: string;
-            /** @description What people call it. */
+            /** @description The display name. */
             title: string;
         };
         /** @description A secret for an authenticator app. It is not shown again. */
@@ -6021,13 +5993,13 @@ export interface components {
             /** @description `otpauth://…`, to be shown as a QR code. */
             uri: string;
         };
-        /** @description What a new join token is to be. */
+        /** @description A join token to create. */
         NewJoinToken: {
-            /** @description Good for machines at these IP addresses alone; none = for any. */
+            /** @description Valid only for machines at these IP addresses; none = for any. */
             addresses?: string[];
             /**
              * Format: int64
-             * @description Seconds until it ends: a minute to 30 days.
+             * @description Seconds until it expires: a minute to 30 days.
              */
             expires_in_s?: number;
             /** @description What its holder becomes: `node`, a member of the cluster, or `host`, a monitored machine. */
@@ -6038,7 +6010,7 @@ export interface components {
              */
             uses?: number;
         };
-        /** @description What a receiver is to be told. */
+        /** @description A message for a receiver. */
         NewMessage: {
             /** @description At most 10. */
             links?: components["schemas"]["MessageLink"][];
@@ -6051,7 +6023,7 @@ export interface components {
             /** @description One line, at most 200 characters. */
             title: string;
         };
-        /** @description What a new token is to be. */
+        /** @description A token to create. */
         NewToken: {
             /** @description RFC 3339; none = never. */
             expires?: string | null;
@@ -6059,23 +6031,23 @@ export interface components {
             name: string;
             /** @description `viewer`, `developer`, `operator`, `admin` or the name of a declared role. */
             role: string;
-            /** @description Where: matchers over the dimensions of projects, all of which must hold. None = everywhere. */
+            /** @description Matchers over the dimensions of projects, all of which must match. None = all projects. */
             scope?: string[];
             /** @description What it is for. */
             title?: string;
         };
-        /** @description What a new link is to show. */
+        /** @description A link to create. */
         NewWallLink: {
             /** @description RFC 3339. */
             expires: string;
             /** @description `overview`, `dashboard/NAME` or, of one that comes with the product, `built-in/NAME`. */
             page: string;
             /**
-             * @description Matchers over the dimensions of projects, all of which must hold. None = all projects in which
-             *     one is at least developer; it is never more than these.
+             * @description Matchers over the dimensions of projects, all of which must match. The link never shows more than the projects in
+             *     which its creator is at least a developer; none = all of those.
              */
             scope?: string[];
-            /** @description Which screen it is for, for people. */
+            /** @description The name of the screen. */
             title: string;
         };
         /** @description One member. */
@@ -6090,17 +6062,17 @@ export interface components {
              * @description Log index that `state_hash` is of.
              */
             index?: number | null;
-            /** @description RFC 3339; none while never heard of. */
+            /** @description RFC 3339; none until it has reported. */
             last_seen?: string | null;
-            /** @description For people. */
+            /** @description The display name. */
             name: string;
             /** @description `leader`, `voter` or `learner`. */
             role: string;
-            /** @description `ready`, `degraded` (it has faults), `silent` (not heard of), `gone` (left out of placement). */
+            /** @description `ready`, `degraded` (it has faults), `silent` (it does not report), `gone` (left out of placement). */
             state: string;
             /** @description Hash of its replicated state: the same on all nodes at the same index. */
             state_hash?: string | null;
-            /** @description Version of its binary; empty while never heard of. */
+            /** @description Version of its binary; empty until it has reported. */
             version: string;
         };
         /** @description Notifications by how they ended. */
@@ -6111,17 +6083,17 @@ export interface components {
             failed: number;
             /**
              * Format: int64
-             * @description Still on their way.
+             * @description Still queued.
              */
             pending: number;
         };
-        /** @description Alerts of which others are notified than before. */
+        /** @description Alerts whose recipients change. */
         NotifiedLine: {
             /** @description Who will be; empty = nobody. */
             after: components["schemas"]["NotifiedReceiver"][];
             /** @description Who is notified now; empty = nobody. */
             before: components["schemas"]["NotifiedReceiver"][];
-            /** @description What else such an alert must be like, as written to Alertmanager; empty = nothing. */
+            /** @description Further matchers that the alerts must satisfy, in Alertmanager's syntax. */
             matchers: string[];
             /** @description Names of projects; an empty one stands for alerts of no project. */
             projects: string[];
@@ -6130,21 +6102,21 @@ export interface components {
         };
         /** @description A receiver, and when it is notified. */
         NotifiedReceiver: {
-            /** @description What people call its channels; empty also where they may not be seen. */
+            /** @description The titles of its channels; empty if the client may not see them. */
             channels: string[];
-            /** @description Names of the time intervals within which it is not. */
+            /** @description Names of the time intervals during which it is muted. */
             except: string[];
             receiver: string;
-            /** @description Who is notified after it while nobody takes the alert. */
+            /** @description The escalation steps, as long as nobody acknowledges the alert. */
             steps: components["schemas"]["NotifiedStep"][];
-            /** @description For people; its name where it has none. */
+            /** @description The display name; defaults to the receiver's name. */
             title: string;
-            /** @description Names of the time intervals within which alone it is notified; empty = always. */
+            /** @description Names of the time intervals during which it is notified; empty = always. */
             within: string[];
         };
         /** @description Who is notified next. */
         NotifiedStep: {
-            /** @description So long after whoever was notified before: `10m`. */
+            /** @description The delay after the previous notification: `10m`. */
             after: string;
             /** @description Title of the receiver; its name where it has none. */
             title: string;
@@ -6156,46 +6128,44 @@ export interface components {
             lost?: components["schemas"]["RegionLost"] | null;
             /** @description Name of the `region`. */
             name: string;
-            /** @description Whether it answers. */
             state: components["schemas"]["RegionState"];
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
             /** @description Address of its own portal. */
             url: string;
         };
-        /** @description A storage elsewhere as every Prometheus sees it. */
+        /** @description A remote storage, as each Prometheus sees it. */
         ObservedRemoteStorage: {
             /** @description Name of the `remote-storage`. */
             name: string;
-            /** @description Whether old series are read back from it: never along with Thanos. */
+            /** @description Whether old series are read back from it; never together with Thanos. */
             reads: boolean;
             /** @description Every Prometheus that sends there. */
             senders: components["schemas"]["RemoteSender"][];
             /** @description The worst of `senders`. */
             state: components["schemas"]["RemoteState"];
-            /** @description The same in a sentence. */
+            /** @description The state, in a sentence. */
             text: string;
         };
         /** @description A page of rules. */
         ObservedRules: components["schemas"]["Page_ObservedRule"] & {
-            /** @description When Prometheus answered; none when none did. */
+            /** @description When Prometheus responded; none when none did. */
             as_of?: string | null;
-            /** @description Ids of the nodes whose Prometheus answered. */
+            /** @description Ids of the nodes whose Prometheus responded. */
             replicas: string[];
         };
         /** @description A source as the leader sees it. */
         ObservedSource: {
             /** @description Targets that the last change made. */
             added: number;
-            /** @description When it was asked last, RFC 3339. */
+            /** @description When it was last pulled, RFC 3339. */
             at?: string | null;
             /** @description Targets that the last change changed. */
             changed: number;
             /** @description When targets last changed because of it, RFC 3339. */
             changed_at?: string | null;
-            /** @description What is wrong. */
             errors: string[];
-            /** @description Targets that it speaks of. */
+            /** @description Targets in its list. */
             found: number;
             /** @description Name of the `source`. */
             name: string;
@@ -6203,27 +6173,27 @@ export interface components {
             notes: string[];
             /** @description Targets that the last change removed. */
             removed: number;
-            /** @description How it goes. */
+            /** @description The result of the last pull. */
             state: components["schemas"]["SourceState"];
-            /** @description Fields that people have changed and that stay. */
+            /** @description Fields that users have changed, and that are kept. */
             stays: number;
-            /** @description So many targets would go; none where nothing is held. */
+            /** @description How many targets the held list would remove; none if no list is held. */
             would_remove?: number | null;
         };
         /** @description A page of targets. */
         ObservedTargets: components["schemas"]["Page_ObservedTarget"] & {
-            /** @description When Prometheus answered; none when none did. */
+            /** @description When Prometheus responded; none when none did. */
             as_of?: string | null;
-            /** @description Id of the node whose Prometheus answered. */
+            /** @description Id of the node whose Prometheus responded. */
             replica?: string | null;
         };
-        /** @description Whoever is on call. */
+        /** @description The contact on call. */
         OnCall: {
             /** @description Name of the contact. */
             name: string;
             /** @description Name of the rotation. */
             rotation: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
             /**
              * @description When the next one takes over, RFC 3339; none = not within a year, or they stand in for somebody who
@@ -6235,27 +6205,27 @@ export interface components {
         OnCallDay: {
             /** @description Name of the contact who is on call at the handover; empty = nobody. */
             contact: string;
-            /** @description As the rotation's clocks show it at the handover: `2026-01-05`. */
+            /** @description The date of the handover in the rotation's time zone: `2026-01-05`. */
             date: string;
             /** @description When it begins, RFC 3339. */
             from: string;
-            /** @description Whose turn it would be, for people; none = theirs. */
+            /** @description The display name of the contact who is being replaced; none = no swap. */
             instead_of?: string | null;
             /** @description Who is on call from the handover on, one after the other; more than one with swaps by the hour. */
             shifts: components["schemas"]["OnCallTurn"][];
-            /** @description For people; the name where it has none. */
+            /** @description The contact's display name; defaults to its name. */
             title: string;
             /** @description When it ends, RFC 3339. */
             until: string;
         };
         /** @description Who is on call. */
         OnCallList: {
-            /** @description The time that was asked about, RFC 3339. */
+            /** @description The requested time, RFC 3339. */
             at: string;
             /** @description One for each rotation, by name. */
             items: components["schemas"]["OnCallRotation"][];
         };
-        /** @description People who take turns. */
+        /** @description A rotation. */
         OnCallRotation: {
             /** @description Day by day. */
             days: components["schemas"]["OnCallDay"][];
@@ -6265,84 +6235,84 @@ export interface components {
             next?: components["schemas"]["OnCallTurn"] | null;
             /** @description Who is on call. */
             now: components["schemas"]["OnCallTurn"];
-            /** @description Whose it is; empty = it is shared. */
+            /** @description The owning project; empty = shared. */
             project: string;
-            /** @description For people; its name where it has none. */
+            /** @description The display name; defaults to `name`. */
             title: string;
-            /** @description Whoever is on call has no channel that works: others are notified, if anybody. */
+            /** @description The contact on call has no working channel, so others are notified, if there are any. */
             unreachable: boolean;
         };
-        /** @description Somebody on call without a break. */
+        /** @description An unbroken shift of one contact. */
         OnCallTurn: {
             /** @description Name of the contact; empty = nobody, on a day that is not staffed. */
             contact: string;
-            /** @description For people; the name where it has none. */
+            /** @description The contact's display name; defaults to its name. */
             title: string;
             /** @description When the next one takes over, RFC 3339; none = not within a year. */
             until?: string | null;
         };
-        /** @description How everything in sight is doing. */
+        /** @description The state of all visible projects. */
         Overview: components["schemas"]["Page_ProjectHealth"] & {
-            /** @description Some Alertmanager answered: without, nobody knows what fires. */
+            /** @description At least one Alertmanager responded. Otherwise it is unknown which alerts fire. */
             alertmanager: boolean;
-            /** @description When Prometheus answered; none when none did. */
+            /** @description When Prometheus responded; none when none did. */
             as_of?: string | null;
             /** @description Sums over the projects in scope, the worst first; of those without a department last. */
             departments: components["schemas"]["DepartmentHealth"][];
-            /** @description Alerts of no declared project, for people who may see everything and ask for all of it. */
+            /** @description Alerts of no declared project; only for an unconfined client without a filter. */
             elsewhere: components["schemas"]["AlertCounts"];
             /**
-             * @description Why people may not hear that alerts no longer reach them: `no_channel` (each is some project's),
-             *     `one_channel`, `dns` (every channel needs it). None where they do, and for people with a scope.
+             * @description Why a warning that alerts no longer arrive might not reach anybody: `no_channel` (all channels belong to projects),
+             *     `one_channel`, `dns` (every channel needs DNS). None if nothing is lacking, and for confined clients.
              */
             lacking?: string | null;
-            /** @description Ids of nodes whose Alertmanager did not answer. */
+            /** @description Ids of nodes whose Alertmanager did not respond. */
             missing: string[];
             /** @description How many of those there are. */
             n_untold: number;
             /** @description From when on notifications are counted: a day ago, or later where there are too many. */
             notified_since: string;
-            /** @description Critical alerts in scope that nobody was told of, the oldest first; at most 20. */
+            /** @description Critical alerts in scope that nobody was notified of, the oldest first; at most 20. */
             untold: components["schemas"]["Untold"][];
         };
-        /** @description One thing to fill in. */
+        /** @description A field of a pack's form. */
         PackField: {
-            /** @description Few need it: a form folds it away. */
+            /** @description Rarely needed, so the form hides it at first. */
             advanced: boolean;
-            /** @description All that it takes; empty = anything. */
+            /** @description The allowed values; empty = any. */
             choices: string[];
-            /** @description What most take; may be empty. */
+            /** @description The default value; may be empty. */
             default: string;
-            /** @description More than the title says; may be empty. */
+            /** @description Further explanation; may be empty. */
             help: string;
-            /** @description As it is sent. */
+            /** @description Its key in `values` or `secrets`. */
             name: string;
             /** @description It may stay empty. */
             optional: boolean;
-            /** @description For people. */
+            /** @description The display name. */
             title: string;
             /** @description `text`, `secret`, `list`, `words`, `hosts`, `project`, `lines`, `headers` or `flag`. */
             type: string;
         };
         /** @description Everything to monitor one kind of thing. */
         PackLine: {
-            /** @description What one learns of it. */
+            /** @description What its metrics show. */
             about: string;
-            /** @description The dashboard that comes with the product; none where one is declared with the first service. */
+            /** @description Its built-in dashboard; none if a dashboard is declared with the first service. */
             dashboard?: string | null;
             /** @description The form. */
             fields: components["schemas"]["PackField"][];
-            /** @description What to prepare, and what one gets: Markdown. */
+            /** @description Its manual, in Markdown: what to prepare, and what it provides. */
             manual: string;
             /** @description `mysqld`, `http`, … */
             name: string;
             /** @description A service must be given a name. */
             needs_name: boolean;
-            /** @description The program that hosts run for it; none where what is monitored answers by itself. */
+            /** @description The exporter that hosts run for it; none if the monitored system serves metrics itself. */
             program?: string | null;
             /** @description No bundle of the cluster has that program yet. */
             program_missing: boolean;
-            /** @description What is monitored by it, as far as it may be seen. */
+            /** @description Its services that the client may see. */
             services: components["schemas"]["PackService"][];
             /** @description It is added once, for everything of its kind. */
             single: boolean;
@@ -6355,13 +6325,13 @@ export interface components {
             /** @description None for a built-in one. */
             version?: string | null;
         };
-        /** @description One thing that is monitored. */
+        /** @description A service that a pack monitors. */
         PackService: {
             /** @description Unique in its pack. */
             name: string;
-            /** @description What was declared for it alone: `exporter/mysqld-db-1`. */
+            /** @description The objects that were declared only for this service: `exporter/mysqld-db-1`. */
             objects: string[];
-            /** @description What people call it; empty if it was given no name. */
+            /** @description The display name; may be empty. */
             title: string;
         };
         /** @description One page of a list. */
@@ -6383,9 +6353,9 @@ export interface components {
                 end_reason?: string | null;
                 /** @description Alertmanager's fingerprint of its labels. */
                 fingerprint: string;
-                /** @description Where the rule can be looked at, as Prometheus wrote it. */
+                /** @description The link to the rule's expression, as Prometheus wrote it. */
                 generator_url: string;
-                /** @description Fingerprints of alerts that hold it back. */
+                /** @description Fingerprints of the alerts that inhibit it. */
                 inhibited_by: string[];
                 /** @description All labels. */
                 labels: components["schemas"]["BTreeMap"];
@@ -6397,19 +6367,19 @@ export interface components {
                 no_data?: boolean;
                 /** @description The label `project`; may be empty. */
                 project: string;
-                /** @description What became of its notifications, newest first; only for a single alert. */
+                /** @description The receipts of its notifications, newest first; only for a single alert. */
                 receipts: components["schemas"]["Receipt"][];
                 /** @description Names of the receivers it is routed to. */
                 receivers: string[];
                 /** @description The label `severity`; may be empty. */
                 severity: string;
-                /** @description Ids of silences that hold it back. */
+                /** @description Ids of the silences that match it. */
                 silenced_by: string[];
                 /** @description RFC 3339. */
                 starts_at: string;
                 /**
-                 * @description `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
-                 *     for a single one that is over, `inactive` where it was but pending.
+                 * @description `firing`, `silenced`, `inhibited`, or `pending` (known only to Prometheus). A single alert may also be `resolved`,
+                 *     or `inactive` if it was only pending.
                  */
                 state: string;
                 /** @description What happened to it, oldest first; only for a single alert. */
@@ -6417,7 +6387,7 @@ export interface components {
                 /** @description RFC 3339. */
                 updated_at: string;
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
@@ -6438,19 +6408,19 @@ export interface components {
                 by: string;
                 /** @description May be empty. */
                 description: string;
-                /** @description Unique among own ones, and among built-in ones. */
+                /** @description Unique among the declared ones, and among the built-in ones. */
                 name: string;
-                /** @description How many there are, without rows. */
+                /** @description The number of panels, without rows. */
                 panels: number;
-                /** @description Whose it is; empty = it is for everybody. */
+                /** @description The owning project; empty = shared. */
                 project: string;
                 tags: string[];
-                /** @description For people; the name where it has none. */
+                /** @description The display name; defaults to `name`. */
                 title: string;
-                /** @description RFC 3339: its last change; none of built-in ones. */
+                /** @description RFC 3339: its last change; none for built-in ones. */
                 updated?: string | null;
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
@@ -6502,7 +6472,7 @@ export interface components {
                 notifies: components["schemas"]["MonitorReceiver"][];
                 /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
                 offered_pack?: string | null;
-                /** @description The pack that knows things like it. */
+                /** @description The pack for this kind of monitor. */
                 pack?: string | null;
                 /** @description Empty if it belongs to none. */
                 project: string;
@@ -6513,13 +6483,13 @@ export interface components {
                 source: components["schemas"]["MonitorSource"];
                 /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
                 state: string;
-                /** @description What people call it; not unique, and free to change. */
+                /** @description The display name; not unique, and may change. */
                 title: string;
                 /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
                 type: string;
                 usage?: components["schemas"]["MonitorUsage"] | null;
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
@@ -6548,7 +6518,7 @@ export interface components {
                 built_in?: string | null;
                 /** @description Who changed it. */
                 by: string;
-                /** @description It is kept, but not run. */
+                /** @description It is stored, but not evaluated. */
                 disabled: boolean;
                 /**
                  * Format: double
@@ -6580,7 +6550,7 @@ export interface components {
                 /** @description How many there are. */
                 n_active: number;
                 /**
-                 * @description It fires often and short: at least ten times in 7 days, on average for less than 10
+                 * @description It fires often and briefly: at least ten times in 7 days, on average for less than 10
                  *     minutes.
                  */
                 noisy: boolean;
@@ -6607,7 +6577,7 @@ export interface components {
                 /** @description RFC 3339: when its group was changed. */
                 updated: string;
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
@@ -6642,12 +6612,12 @@ export interface components {
                  * @description How long the last scrape took.
                  */
                 scrape_ms?: number | null;
-                /** @description The other system that said that it is there; none = somebody declared it. */
+                /** @description The discovery source that reported it; none = it was declared by hand. */
                 source?: string | null;
                 /** @description `up`, `down` (the scrape fails, or the website or server behind it), or `unknown` while it has not been scraped. */
                 state: string;
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
@@ -6669,7 +6639,7 @@ export interface components {
                 environment?: string | null;
                 /** @description How often its rules began to fire on each of the last 7 days (UTC), today last. */
                 fired: number[];
-                /** @description Of the time from `notified_since` on. */
+                /** @description Since `notified_since`. */
                 notifications: components["schemas"]["NotificationCounts"];
                 owner?: components["schemas"]["Named"] | null;
                 project: string;
@@ -6678,50 +6648,50 @@ export interface components {
                 state: string;
                 targets: components["schemas"]["TargetCounts"];
                 team?: components["schemas"]["Named"] | null;
-                /** @description For people; may be empty. */
+                /** @description The display name; may be empty. */
                 title: string;
                 untold?: components["schemas"]["Untold"] | null;
                 /** @description Why it is in that state, the worst first; empty = all is well. */
                 why: components["schemas"]["Why"][];
             }[];
-            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            /** @description Pass it as `cursor` for the next page; absent on the last page. */
             next?: string | null;
             /** @description How many there are over all pages. */
             total: number;
         };
-        /** @description What a branch comes from. */
+        /** @description The source of a branch. */
         Part: {
             /** @description Kind of the object that declares it; none for `default`. */
             kind?: string | null;
-            /** @description Of a line its place in the policy, from 0. */
+            /** @description For a line: its position in the policy, from 0. */
             line?: number | null;
-            /** @description What an alert must be like; all of them hold. */
+            /** @description All of them must match. */
             matchers: components["schemas"]["MatcherPart"][];
             /** @description Name of that object; empty for `default`. */
             name: string;
-            /** @description Of a team the project it is told of. */
+            /** @description For a team: the project whose alerts it gets. */
             project?: string | null;
-            /** @description For people: its title or, without one, its name; of a line what it takes. */
+            /** @description The object's title or name; for a line, what it matches. */
             title: string;
             /** @description `policy`, `line`, `route`, `team` or `default`. */
             what: string;
             /** @description English. */
             words: string;
         };
-        /** @description The password once more: a session left open must not be enough. */
+        /** @description The password is required again, so that a session that was left open is not enough. */
         Password: {
             password: string;
         };
-        /** @description Both. */
+        /** @description The password, and a code of the app. */
         PasswordAndCode: {
             code: string;
             password: string;
         };
-        /** @description Somebody who is reached. */
+        /** @description A contact who is notified. */
         Person: {
             /** @description Name of the contact. */
             name: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
         };
         /** @description What a silence would hide now. */
@@ -6729,8 +6699,8 @@ export interface components {
             /** @description The first of them, most severe first. */
             alerts: components["schemas"]["Alert"][];
             /**
-             * @description How many of them are critical and of another project than the one it is meant for: the
-             *     one its matchers name, else the one most of them belong to.
+             * @description How many of them are critical and belong to another project than the silence's. That is the project that its
+             *     matchers name, else the one with most of these alerts.
              */
             critical_elsewhere: number;
             /** @description Alerts it would hide. */
@@ -6768,7 +6738,7 @@ export interface components {
          * @enum {string}
          */
         PreviewRange: "6h" | "24h" | "7d";
-        /** @description A rule as far as it decides when it fires. */
+        /** @description The parts of a rule that decide when it fires. */
         PreviewRequest: {
             /** @description Name of the alert, whose thresholds then apply. */
             alert?: string | null;
@@ -6778,7 +6748,7 @@ export interface components {
             for?: string | null;
             /** @description Prometheus duration. */
             keep_firing_for?: string | null;
-            /** @description Whose rule it is. */
+            /** @description The project that owns the rule. */
             project?: string | null;
             /** @description How far to look back. */
             range?: components["schemas"]["PreviewRange"];
@@ -6799,28 +6769,28 @@ export interface components {
             /** Format: double */
             value: number;
         };
-        /** @description Something the author of a rule should know. */
+        /** @description A hint for the author of a rule. */
         PreviewWarning: {
-            /** @description `nothing`, `foreign`, `mixed`, `coarse`, `bool`; `prometheus` for its own words. */
+            /** @description `nothing`, `foreign`, `mixed`, `coarse`, `bool`; `prometheus` for a warning of Prometheus. */
             code: string;
             /** @description In English. */
             text: string;
             /** @description The project of `foreign` and `mixed`, the seconds of `coarse`; else empty. */
             value: string;
         };
-        /** @description What a client sees of a problem (RFC 9457). */
+        /** @description The body of an error response (RFC 9457). */
         Problem: {
             /** @description Stable code, `WK-1234`. */
             code: string;
-            /** @description What happened this time. */
+            /** @description What went wrong with this request. */
             detail: string;
-            /** @description The single faults, where there are several. */
+            /** @description The individual errors, if there are several. */
             errors?: components["schemas"]["ProblemItem"][];
             /** @description What to do about it; in the language of `Accept-Language`. */
             hint: string;
             /** @description Path of the request. */
             instance: string;
-            /** @description The log lines of this request carry it. */
+            /** @description Identifies this request in the log. */
             request_id: string;
             /**
              * Format: int32
@@ -6832,7 +6802,7 @@ export interface components {
             /** @description `/help/WK-1234` */
             type: string;
         };
-        /** @description One thing wrong in what was declared. */
+        /** @description One error in a declared object. */
         ProblemItem: {
             /** @description Stable code, `WK-1234`. */
             code: string;
@@ -6843,19 +6813,19 @@ export interface components {
             column?: number | null;
             /**
              * Format: int32
-             * @description Line in the text that was sent, from 1, where that is known.
+             * @description Line in the submitted text, from 1, if known.
              */
             line?: number | null;
-            /** @description What is wrong there. */
+            /** @description What is wrong. */
             message: string;
             /** @description Where: `rule-group/web/spec/rules/0/expr`. */
             path: string;
         };
-        /** @description One version of it. */
+        /** @description One version of a program. */
         ProgramVersion: {
             /** @description For which machines: `amd64`, `arm64`, `any`. */
             machines: string[];
-            /** @description As its origin spells it. */
+            /** @description As its makers write it. */
             version: string;
         };
         /** @description The monitors that a project had during the period. */
@@ -6890,18 +6860,18 @@ export interface components {
             /** @description Empty for monitors without a project. */
             project: string;
         };
-        /** @description A message that is on its way. */
+        /** @description A queued message. */
         PushedMessage: {
-            /** @description `GET /api/v1/receipts?fingerprint=ID` tells what became of it. */
+            /** @description `GET /api/v1/receipts?fingerprint=ID` shows its delivery. */
             id: string;
-            /** @description It was taken before under its key, and is not told again. */
+            /** @description It was already accepted with the same idempotency key, and is not sent again. */
             repeated: boolean;
         };
-        /** @description One alert, one instant, and what should be thought to be different. */
+        /** @description An alert, an instant, and changes to assume. */
         Question: {
             /** @description RFC 3339; none = now. */
             at?: string | null;
-            /** @description Objects as `apply` takes them in JSON, thought to be written. */
+            /** @description Objects in the JSON format of `apply`, which are assumed to be written. */
             changes?: unknown[];
             /**
              * @description Labels of the alert. With `project`, the project's other labels are added where they are
@@ -6912,24 +6882,24 @@ export interface components {
         /** @description One channel of a receiver. */
         ReachedChannel: {
             name: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             title: string;
-            /** @description Addresses with their telling parts left out: `l***@example.org`, `https://host/…`. */
+            /** @description Masked addresses: `l***@example.org`, `https://host/…`. */
             to: string[];
             /** @description `webhook`, `mail`, … */
             type: string;
         };
-        /** @description What became of one notification over one channel to one recipient. */
+        /** @description The outcome of one notification, over one channel to one recipient. */
         Receipt: {
             /** @description `firing`, `repeat` or `resolved`. */
             about: string;
-            /** @description What was told, as far as there is room. */
+            /** @description The alerts in the message, up to a limit. */
             alerts: components["schemas"]["ReceiptAlert"][];
             /** @description When it was queued. */
             at: string;
             /** @description The latest attempts, oldest first. */
             attempts: components["schemas"]["ReceiptAttempt"][];
-            /** @description Over what; empty when the receiver has no channel. */
+            /** @description Name of the channel; empty when the receiver has no channel. */
             channel: string;
             /** @description When it ended; none while pending. */
             ended?: string | null;
@@ -6937,29 +6907,29 @@ export interface components {
             id: string;
             /** @description Delivered by a node without quorum. */
             local: boolean;
-            /** @description The receipt of the message that said it. */
+            /** @description The receipt of the message that this one was merged into. */
             merged_into?: string | null;
             /**
              * Format: int64
-             * @description Alerts not named here.
+             * @description The number of alerts that are not listed here.
              */
             more: number;
             /**
              * Format: int32
-             * @description All attempts.
+             * @description The number of all attempts.
              */
             n_attempts: number;
             person?: components["schemas"]["ReceiptPerson"] | null;
-            /** @description Why, where `state` does not say it. */
+            /** @description Further explanation of `state`. */
             reason: string;
             /**
-             * @description Whom: the name of a receiver, `rotation/NAME` for whoever is on call, or `contact/NAME` for the owner
-             *     of what it is about; empty when one channel was tried.
+             * @description The name of a receiver, `rotation/NAME` for the contact on call, or `contact/NAME` for the owner of the alert's
+             *     subject; empty for the test of a single channel.
              */
             receiver: string;
             /** @description `pending`, `delivered`, `accepted` (the other side queued it), `failed` or `merged`. */
             state: string;
-            /** @description Somebody tried the channel; no alert was told. */
+            /** @description It was a test message. */
             test: boolean;
             /** @description The recipient; empty for channels that have none. */
             to: string;
@@ -6983,14 +6953,11 @@ export interface components {
         };
         /** @description One attempt. */
         ReceiptAttempt: {
-            /** @description The other side's answer in words. */
+            /** @description The service's response, as text. */
             answer: string;
             /** @description When it began. */
             at: string;
-            /**
-             * @description What that comes down to, where it was not taken: `gone`, `credentials`, `keyword`, `too_many`, …
-             *     Empty where there is no word for it.
-             */
+            /** @description The class of a failure: `gone`, `credentials`, `keyword`, `too_many`, … Empty if it has none. */
             cause?: string;
             /**
              * Format: int32
@@ -7001,7 +6968,7 @@ export interface components {
             node: string;
             /** @description `delivered`, `accepted`, `retry`, `limited`, `rejected`, `unknown`, or `sending`. */
             outcome: string;
-            /** @description The part of the answer that is the other side's own: a code and its words. */
+            /** @description The service's own code and text within `answer`. */
             said?: string;
             /**
              * Format: int64
@@ -7009,18 +6976,18 @@ export interface components {
              */
             took_ms: number;
         };
-        /** @description Somebody who is not told. */
+        /** @description A contact who was not notified. */
         ReceiptNotTold: {
             /** @description Name of the contact. */
             contact: string;
             /** @description `not_on_call`, `away`, or `unreachable`: it was their turn, but none of their channels worked. */
             why: string;
         };
-        /** @description Somebody who is told in person. */
+        /** @description A contact who is notified directly. */
         ReceiptPerson: {
             /** @description Name of the contact. */
             contact: string;
-            /** @description Others who take turns with them and are not told. */
+            /** @description Other members of the rotation, who were not notified. */
             not_told: components["schemas"]["ReceiptNotTold"][];
             /** @description End of the quiet hours for which it waits, or has waited, RFC 3339. */
             quiet_until?: string | null;
@@ -7036,97 +7003,96 @@ export interface components {
         };
         /** @description Alerts that fire in a region. */
         RegionAlerts: {
-            /** @description The same by severity. */
+            /** @description The counts by severity. */
             severities: {
                 [key: string]: number;
             };
-            /** @description All of them. */
             total: number;
         };
         /** @description A region with its worst alerts and newest receipts. */
         RegionDetail: components["schemas"]["ObservedRegion"] & {
-            /** @description Those that fire, the most severe first; at most 100. */
+            /** @description Its firing alerts, the most severe first; at most 100. */
             alerts: components["schemas"]["Alert"][];
             /** @description Newest first; at most 100. */
             receipts: components["schemas"]["Receipt"][];
         };
-        /** @description What a region says of itself. */
+        /** @description The figures that a region reports. */
         RegionFigures: {
             /**
              * Format: int64
-             * @description The same in seconds before now.
+             * @description Its age in seconds.
              */
             age_seconds: number;
             alerts?: components["schemas"]["RegionAlerts"] | null;
-            /** @description When, RFC 3339. */
+            /** @description The time of the report, RFC 3339. */
             at: string;
-            /** @description As it calls itself. */
+            /** @description The name of the region's cluster. */
             cluster: string;
-            /** @description What somebody there should look at. */
+            /** @description The number of its faults. */
             n_faults: number;
             nodes: components["schemas"]["RegionNode"][];
-            /** @description Whether it can be changed. */
+            /** @description Whether it has a quorum. */
             quorum: boolean;
         };
-        /** @description What became of the rules and dashboards for a region. */
+        /** @description The result of sending rules and dashboards to a region. */
         RegionHanded: {
-            /** @description Those for it. */
+            /** @description The number of objects for the region. */
             n_objects: number;
-            /** @description Since when it is so, RFC 3339. */
+            /** @description Since when this result holds, RFC 3339. */
             since: string;
-            /** @description What the region keeps as it is, since people there have declared or changed it. */
+            /** @description What the region keeps unchanged, since its own users have declared or changed it. */
             stays: string[];
-            /** @description Why it took nothing; empty = it did. */
+            /** @description Why it accepted nothing; empty on success. */
             trouble: string;
         };
-        /** @description A region that does not answer. */
+        /** @description A region that does not respond. */
         RegionLost: {
             /** @description `secret`, `token`, `role`, `inside`, `name`, `certificate`, `late`, `silent` or `broken`. */
             meaning: string;
-            /** @description What was seen, and where. */
+            /** @description The error, and the address at which it occurred. */
             said: string;
             /** @description RFC 3339. */
             since: string;
-            /** @description The same in words, with what to do. */
+            /** @description An explanation, with what to do. */
             text: string;
         };
         /** @description A node of a region. */
         RegionNode: {
-            /** @description For people. */
+            /** @description The display name. */
             name: string;
             /** @description `ready`, `degraded`, `silent` or `gone`. */
             state: string;
-            /** @description Of its binary. */
+            /** @description The version of its binary. */
             version: string;
         };
         /**
-         * @description Whether a region answers.
+         * @description Whether a region responds.
          * @enum {string}
          */
         RegionState: "reachable" | "lost" | "unknown";
         /** @description A service as clients register it. Field names are read in any case, as Consul does. */
         Registration: {
             /**
-             * @description Where it is; none = where the request comes from.
+             * @description Defaults to the address that the request comes from.
              * @default null
              */
             Address: string | null;
             /** @description A check that the service reports itself: `{"TTL": "30s"}`. */
             Check?: Record<string, never>;
             /**
-             * @description Several of them.
+             * @description Several such checks.
              * @default null
              */
             Checks: Record<string, never>[];
             /**
-             * @description Unique; the name where there is none.
+             * @description Unique; defaults to the name.
              * @default null
              */
             ID: string | null;
             /** @default null */
             Meta: components["schemas"]["BTreeMap"] | null;
             /**
-             * @description Which service: the scrape job.
+             * @description The service's name, which becomes the scrape job.
              * @default
              */
             Name: string;
@@ -7136,12 +7102,12 @@ export interface components {
              */
             Port: number | null;
             /**
-             * @description For clients that ask by them.
+             * @description Clients can filter by them.
              * @default null
              */
             Tags: string[] | null;
         };
-        /** @description Gives an alert back. */
+        /** @description Withdraws the acknowledgement of an alert. */
         ReleaseAlert: {
             /**
              * @description At most 2,000 characters.
@@ -7149,29 +7115,29 @@ export interface components {
              */
             comment: string;
         };
-        /** @description The last thing that went wrong with sending. */
+        /** @description The last error of remote write. */
         RemoteError: {
             /** @description RFC 3339. */
             at: string;
-            /** @description What it comes down to, as in tests. */
+            /** @description The class of the error, as in the result of a test. */
             meaning: string;
-            /** @description Prometheus' own words. */
+            /** @description Prometheus' own message. */
             said: string;
-            /** @description The same in words. */
+            /** @description An explanation of that class. */
             text: string;
         };
-        /** @description How one Prometheus does with sending. */
+        /** @description The state of remote write in one Prometheus. */
         RemoteSender: {
             /**
              * Format: int64
-             * @description Age of what waits to be sent; none while nothing has arrived since it started.
+             * @description The age of the oldest unsent sample; none while nothing has arrived since it started.
              */
             behind_seconds?: number | null;
             /** @description Its component there: `prometheus`. */
             component: string;
             /**
              * Format: int64
-             * @description Samples that were given up for another reason within the last hour.
+             * @description Samples that were dropped for another reason within the last hour.
              */
             dropped: number;
             error?: components["schemas"]["RemoteError"] | null;
@@ -7184,36 +7150,35 @@ export interface components {
             node: string;
             /**
              * Format: int64
-             * @description Samples in its queue; what waits behind that is not counted.
+             * @description Samples in its queue, not counting those still in the write-ahead log.
              */
             pending: number;
-            /** @description How it does. */
             state: components["schemas"]["RemoteState"];
         };
         /**
-         * @description How sending to a storage goes; of several Prometheus that of the worst.
+         * @description The state of remote write to a storage; with several Prometheus, the worst.
          * @enum {string}
          */
         RemoteState: "current" | "unknown" | "behind" | "losing";
-        /** @description A storage that is to be tried. */
+        /** @description A storage to test. */
         RemoteStorageDraft: {
             /** @description As in a `remote-storage`, saved or not. */
             spec: unknown;
         };
-        /** @description What a storage answered to an empty write request. */
+        /** @description A storage's response to an empty write request. */
         RemoteStorageTest: {
             /**
-             * @description What its answer comes down to: `good`, `login`, `path`, `busy`, `broken`, `redirect`, `refused`,
+             * @description The class of the result: `good`, `login`, `path`, `busy`, `broken`, `redirect`, `refused`,
              *     `name`, `certificate`, `late`, `silent` or `inside`.
              */
             meaning: string;
-            /** @description Name of the node that asked. */
+            /** @description Name of the node that sent the request. */
             node: string;
-            /** @description It takes series. */
+            /** @description It accepts writes. */
             ok: boolean;
-            /** @description Status and words of the other side, or what kept us from them. */
+            /** @description The storage's status and message, or why there was no response. */
             said: string;
-            /** @description The same in words. */
+            /** @description An explanation of that class. */
             text: string;
             /**
              * Format: int64
@@ -7223,7 +7188,7 @@ export interface components {
         };
         /** @description A removal that has begun. */
         Removal: {
-            /** @description Who is removed. */
+            /** @description The id of the node. */
             id: string;
             name: string;
             /** @description `leaving` */
@@ -7234,40 +7199,40 @@ export interface components {
             /** @description As an item of `reports` in the settings. */
             report: Record<string, never>;
         };
-        /** @description A revert that was done, or would be. */
+        /** @description The result of a revert, or of its dry run. */
         Reverted: components["schemas"]["Applied"] & {
-            /** @description The revision that undid it; none in a dry run and when everything was as before already. */
+            /** @description The revision of the revert; none in a dry run, and if there was nothing to change. */
             revision?: string | null;
         };
         /**
-         * @description One branch of the route tree. Of an alert, the first child that takes it (and those after it
-         *     while `continue`) is told; the branch itself only if no child takes it.
+         * @description One branch of the route tree. An alert goes to the first child that matches it, and to later ones while `continue`
+         *     is set. The branch itself notifies only if no child matches.
          */
         RouteNode: {
-            /** @description Time intervals within which alone it tells; empty = always. */
+            /** @description Time intervals during which it notifies; empty = always. */
             active_time_intervals: string[];
-            /** @description Asked in this order, before the branch itself. */
+            /** @description Tried in this order, before the branch itself. */
             children: components["schemas"]["RouteNode"][];
             /** @description Goes on to the next branch after a match. */
             continue: boolean;
             from?: components["schemas"]["From"] | null;
-            /** @description Labels that make a group, inherited ones too. */
+            /** @description The labels by which alerts are grouped; may be inherited. */
             group_by: string[];
-            /** @description Alertmanager duration, inherited too. */
+            /** @description Alertmanager duration; may be inherited. */
             group_interval: string;
-            /** @description Alertmanager duration, inherited too. */
+            /** @description Alertmanager duration; may be inherited. */
             group_wait: string;
             /** @description As written to Alertmanager. */
             matchers: string[];
-            /** @description Time intervals within which it does not tell. */
+            /** @description Time intervals during which it is muted. */
             mute_time_intervals: string[];
-            /** @description What it comes from. */
+            /** @description Its source. */
             part: components["schemas"]["Part"];
-            /** @description Who is told; none = nobody. */
+            /** @description Who is notified; none = nobody. */
             receiver?: string | null;
-            /** @description Alertmanager duration, inherited too. */
+            /** @description Alertmanager duration; may be inherited. */
             repeat_interval: string;
-            /** @description What an alert must be like, in English. */
+            /** @description Its matchers, in English. */
             words: string;
         };
         /** @description Alerts of a rule that reach the same receivers. */
@@ -7290,18 +7255,18 @@ export interface components {
             items: components["schemas"]["RuleAudience"][];
         };
         /**
-         * @description What is wrong with a rule, and what looks wrong. Paths are relative to the rule; line and
+         * @description The errors and warnings of a rule. Paths are relative to the rule; line and
          *     column count within the text of the field.
          */
         RuleChecked: {
-            /** @description Keep it from being saved. */
+            /** @description These prevent saving. */
             errors: components["schemas"]["ProblemItem"][];
-            /** @description Do not. */
+            /** @description These do not prevent saving. */
             warnings: components["schemas"]["ProblemItem"][];
         };
         /** @description Declared rules. */
         RuleCounts: {
-            /** @description Kept, but not run. */
+            /** @description Stored, but not evaluated. */
             disabled: number;
             /** @description Their last evaluation failed. */
             failing: number;
@@ -7309,7 +7274,7 @@ export interface components {
             /** @description Alerting rules with alerts that would notify nobody. */
             untold: number;
         };
-        /** @description A rule to look at. */
+        /** @description A rule to check. */
         RuleDraft: {
             /** @description The project it is to belong to: its labels cannot be set by the rule. */
             project?: string | null;
@@ -7321,7 +7286,7 @@ export interface components {
             /** @description One sentence; may be empty. */
             help: string;
             name: string;
-            /** @description `counter`, `gauge`, `histogram`, `summary`…; empty where nobody says. */
+            /** @description `counter`, `gauge`, `histogram`, `summary`…; empty if unknown. */
             type: string;
             /** @description May be empty. */
             unit: string;
@@ -7361,7 +7326,7 @@ export interface components {
             series: components["schemas"]["PreviewSeries"][];
             /**
              * Format: int64
-             * @description Distance of the points, at which the rule was judged.
+             * @description The time between two points, at each of which the rule was evaluated.
              */
             step_s: number;
             threshold?: components["schemas"]["PreviewThreshold"] | null;
@@ -7370,7 +7335,7 @@ export interface components {
              * @description Last point.
              */
             to_s: number;
-            /** @description What its author should know. */
+            /** @description Hints for the rule's author. */
             warnings: components["schemas"]["PreviewWarning"][];
         };
         /** @description One ready-made rule. `${name}` in the rule's texts stands for a parameter. */
@@ -7392,14 +7357,13 @@ export interface components {
             /** @description In the order in which to show them. */
             items: components["schemas"]["RuleTemplate"][];
         };
-        /** @description All that a source keeps of a kind. */
+        /** @description A source's complete list of one kind. */
         SaidList: {
             /** @description In any order. */
             items: components["schemas"]["SaidObject"][];
         };
-        /** @description An object as a source says it. What it leaves out it says nothing of. */
+        /** @description An object in a source's list. Fields that it omits are left alone. */
         SaidObject: {
-            /** @description Labels. */
             labels?: components["schemas"]["BTreeMap"];
             /** @description Unique in its kind. */
             name: string;
@@ -7427,7 +7391,7 @@ export interface components {
                 [key: string]: string;
             };
             /**
-             * @description It is over.
+             * @description Whether it is resolved.
              * @default false
              */
             resolved: boolean;
@@ -7440,7 +7404,7 @@ export interface components {
         /** @description Whether a code is asked for at sign-in. */
         SecondFactor: {
             enabled: boolean;
-            /** @description RFC 3339; null = it is not. */
+            /** @description RFC 3339; null = not enabled. */
             since?: string | null;
         };
         /** @description A secret's new value. Never printed. */
@@ -7454,7 +7418,7 @@ export interface components {
             secrets?: {
                 [key: string]: string;
             };
-            /** @description What people call it. */
+            /** @description The display name. */
             title?: string | null;
             values?: Record<string, never>;
         };
@@ -7469,11 +7433,11 @@ export interface components {
         };
         /** @description Who is signed in. */
         Session: {
-            /** @description Kinds of which it may change objects that belong to projects, somewhere at least. */
+            /** @description Kinds whose objects it may change in at least one project. */
             changes: string[];
-            /** @description Kinds of which it may change all objects, also those that belong to nobody. */
+            /** @description Kinds whose objects it may all change, including shared ones. */
             changes_shared: string[];
-            /** @description Titles of the declared roles it has, their names where they have none. */
+            /** @description The titles of its declared roles, or else their names. */
             declared_roles: string[];
             /** @description The role that is held everywhere; null = none: only `projects` can be seen. */
             everywhere?: string | null;
@@ -7484,30 +7448,30 @@ export interface components {
             /** @description Names of the projects that can be seen, where that is not everything. */
             projects: string[];
             /**
-             * @description `viewer`, `developer`, `operator` or `admin`: the highest, wherever it is held, of declared
-             *     roles their base. `none` = none: the account's role is there no more.
+             * @description The highest role in any project: `viewer`, `developer`, `operator` or `admin`. A declared role counts as its base.
+             *     `none` if the account's role has been deleted.
              */
             role: string;
-            /** @description Where one signs out at the provider who vouched, too; null = nobody did, or offers none. */
+            /** @description The provider's sign-out page; null for a local account, and if the provider has none. */
             sign_out_url?: string | null;
-            /** @description For people. */
+            /** @description The display name. */
             title: string;
             /** @description As the history shows it. */
             user: string;
         };
-        /** @description Somebody signed in somewhere. */
+        /** @description An open session. */
         SessionLine: {
-            /** @description What the client said it is. */
+            /** @description The client's User-Agent. */
             agent?: string | null;
-            /** @description Since when. */
+            /** @description When it was opened. */
             created: string;
-            /** @description The one that asks. */
+            /** @description It is the session of this request. */
             current: boolean;
             /** @description When it ends at the latest. */
             expires: string;
             /** @description Address it was opened from. */
             from?: string | null;
-            /** @description Names it in requests; not the cookie. */
+            /** @description Its handle, which is not the cookie. */
             id: string;
             /** @description Last use, at most half an hour old. */
             last: string;
@@ -7525,27 +7489,27 @@ export interface components {
             /** @description The current password; needed for one's own. */
             current?: string | null;
             /**
-             * @description 10 to 1024 characters, not made of the user's name, not among the first that are guessed;
-             *     none = a random one is made and shown once.
+             * @description 10 to 1024 characters, not based on the user's name, and not a common password. None = a random one is generated
+             *     and shown once.
              */
             password?: string | null;
         };
         /** @description One shard. */
         ShardLine: {
-            /** @description Why it says nothing; empty = it does. */
+            /** @description Why there are no figures; empty if there are. */
             error: string;
             /** @description Metrics with most series, the largest first. */
             metrics: components["schemas"]["ShardMetric"][];
             /** @description Nodes with one of its Prometheus, by name. */
             nodes: string[];
-            /** @description Who has most samples in each scrape, the largest first. */
+            /** @description The jobs with most samples per scrape, the largest first. */
             owners: components["schemas"]["ShardOwner"][];
             /**
              * Format: double
              * @description Samples a second, over five minutes.
              */
             samples?: number | null;
-            /** @description Whether it scrapes; one that was given up still answers for what it knows. */
+            /** @description Whether it scrapes. A retired shard still serves queries of its data. */
             scrapes: boolean;
             /**
              * Format: double
@@ -7568,15 +7532,15 @@ export interface components {
             name: string;
             /**
              * Format: double
-             * @description In memory.
+             * @description Its series in memory.
              */
             series: number;
         };
-        /** @description A part of what a shard scrapes. */
+        /** @description One project's scrape job in a shard. */
         ShardOwner: {
             /** @description Scrape job. */
             job: string;
-            /** @description Whose; empty = nobody's in particular. */
+            /** @description Empty = no project. */
             project: string;
             /**
              * Format: double
@@ -7588,39 +7552,37 @@ export interface components {
         Shards: {
             /**
              * Format: int32
-             * @description Over how many the targets were spread before, while both numbers hold; none = nothing moves.
+             * @description The previous number of shards, while targets are being moved; none otherwise.
              */
             before?: number | null;
-            /** @description The first one first. */
+            /** @description By number. */
             items: components["schemas"]["ShardLine"][];
             /**
              * Format: int32
-             * @description Over how many they are to be spread.
+             * @description The number of shards in the settings.
              */
             wanted: number;
         };
-        /** @description What signing in takes. */
+        /** @description The credentials of a sign-in. */
         SignIn: {
             password: string;
-            /** @description Code of the second factor, where the account has one: asked for by `WK-2026`. */
+            /** @description Code of the second factor, if the account has one: `WK-2026` asks for it. */
             totp?: string | null;
             /** @description Name of the account. */
             user: string;
         };
-        /** @description How far each provider got. */
+        /** @description The steps of each provider's test. */
         SignInChecked: {
-            /** @description In the order in which they were tried; what follows a bad one is left out. */
+            /** @description In the order in which they ran; steps that depend on a failed one are left out. */
             steps: components["schemas"]["SignInStep"][];
         };
         /** @description One step. */
         SignInStep: {
             /** @description `oidc` or `ldap`. */
             provider: string;
-            /** @description What was tried. */
             step: components["schemas"]["Tried"];
-            /** @description How it went. */
             went: components["schemas"]["Went"];
-            /** @description Why it is bad, in words; holds no secret. */
+            /** @description Why it failed; holds no secret. */
             why: string;
         };
         /** @description Silences that name the project or one of its dimensions. */
@@ -7636,13 +7598,13 @@ export interface components {
             comment: string;
             /** @description RFC 3339. */
             ends_at: string;
-            /** @description Why it does not hold as it should; none = it does. */
+            /** @description Why it is not in effect; none = it is. */
             error?: string | null;
             /** @description Alerts it hides now. */
             hides: number;
             /** @description As declared. */
             matchers: components["schemas"]["MatcherForm"][];
-            /** @description Names of nodes whose Alertmanager answers and does not have it as declared. */
+            /** @description Names of the nodes whose Alertmanager responds but does not have it as declared. */
             missing_on: string[];
             /** @description Name of the object. */
             name: string;
@@ -7651,7 +7613,7 @@ export interface components {
             /** @description `active`, `pending` or `expired`. */
             state: string;
         };
-        /** @description All declared silences and how they stand. */
+        /** @description All declared silences and their states. */
         Silences: {
             /** @description How many hide alerts now. */
             active: number;
@@ -7668,15 +7630,14 @@ export interface components {
         SourceState: "current" | "unknown" | "partial" | "held" | "failed";
         /** @description The cluster at a glance. Ids are strings: they do not fit into a JavaScript number. */
         Status: {
-            /** @description The whole. */
             cluster: components["schemas"]["ClusterLine"];
             /** @description All supervised programs. */
             components: components["schemas"]["ComponentLine"][];
             /** @description Which configuration is live where. */
             configs: components["schemas"]["ConfigLine"][];
-            /** @description Programs on their way from upstream; absent while there are none. */
+            /** @description Programs that are being downloaded from upstream; absent while there are none. */
             downloads?: components["schemas"]["DownloadLine"][];
-            /** @description What somebody should look at. */
+            /** @description What needs attention. */
             faults: components["schemas"]["FaultLine"][];
             /** @description Its members, by name. */
             nodes: components["schemas"]["NodeLine"][];
@@ -7686,46 +7647,40 @@ export interface components {
         /** @description Gaps and overlaps of the blocks in long-term storage. */
         StorageBlocks: {
             /**
-             * @description Blocks that another Watchkeep cluster has uploaded, such as that of which this one was restored. Graphs
-             *     here show them, too.
+             * @description Blocks that another Watchkeep cluster has uploaded, such as the one that this was restored from. Graphs here
+             *     include them.
              */
             foreign: number;
-            /**
-             * @description Times of which there is nothing, from no replica, though there is something before and after. The
-             *     latest 20, the last one first.
-             */
+            /** @description Periods for which no replica has a block, between periods that have one. The latest 20, the newest first. */
             gaps: components["schemas"]["StorageSpan"][];
             /** @description How many there are in all. */
             gaps_total: number;
-            /** @description Times that one Prometheus has in two blocks: Compact halts at them. The latest 20, the last one first. */
+            /** @description Periods that two blocks of one Prometheus cover; Compact halts at them. The latest 20, the newest first. */
             overlaps: components["schemas"]["StorageSpan"][];
             /** @description How many there are in all. */
             overlaps_total: number;
         };
-        /** @description How a place did. */
+        /** @description The result of the test. */
         StorageChecked: {
-            /** @description In the order in which they were tried; what follows a bad one is left out, but for deleting. */
+            /** @description In the order in which they ran. The steps after a failure are skipped, except the deletion. */
             steps: components["schemas"]["StorageStep"][];
         };
         /** @description Compact: merges and deletes blocks in long-term storage. */
         StorageCompact: {
-            /**
-             * @description Why it has halted, got no further the last time or does not answer, for operators; empty = none of
-             *     these.
-             */
+            /** @description Why it has halted, why its last iteration failed, or why it does not respond, for operators; empty = none of these. */
             error: string;
-            /** @description It does nothing any more before somebody has looked at it. */
+            /** @description It has halted, and needs an operator. */
             halted: boolean;
             /**
              * Format: int64
-             * @description Blocks that it has made of others since then.
+             * @description Its compactions since it started.
              */
             made: number;
             /** @description Name of its node. */
             node: string;
             /**
              * Format: int64
-             * @description How often it went through all blocks since it started.
+             * @description Its completed iterations since it started.
              */
             runs: number;
             /**
@@ -7734,56 +7689,51 @@ export interface components {
              */
             waiting: number;
         };
-        /** @description A node that keeps metrics of years itself, for all. */
+        /** @description A node that holds part of the site's own long-term storage. */
         StorageNode: {
-            /** @description Why it does not answer; empty = it does. */
+            /** @description Why it does not respond; empty = it does. */
             error: string;
             /**
              * Format: int64
-             * @description Bytes that its disk has left; none = it does not say.
+             * @description Free bytes on its disk; none = unknown.
              */
             free?: number | null;
             node: string;
             /**
              * Format: int64
-             * @description Pieces that belong there.
+             * @description The data blocks of Garage that belong on it.
              */
             pieces: number;
-            /** @description How it does. */
             state: components["schemas"]["StorageNodeState"];
             /**
              * Format: int64
-             * @description Those of them that it still has to look for, and to fetch where they are missing. Each new one is
-             *     looked for some minutes later.
+             * @description Those that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
              */
             waiting: number;
         };
         /**
-         * @description How such a node does.
+         * @description The state of such a node.
          * @enum {string}
          */
         StorageNodeState: "ready" | "full" | "new" | "silent" | "missing";
-        /** @description A Store: answers graphs from long-term storage. */
+        /** @description A Store, which serves queries from long-term storage. */
         StorageReader: {
             /**
              * Format: int64
-             * @description Blocks that it knows there.
+             * @description The blocks that it has loaded.
              */
             blocks: number;
-            /**
-             * @description Why it does not answer, or could not look for new blocks the last time, for operators; empty =
-             *     neither.
-             */
+            /** @description Why it does not respond, or why its last synchronisation failed, for operators; empty = neither. */
             error: string;
             /**
              * Format: int64
-             * @description Blocks there that are not of Watchkeep. It leaves them alone.
+             * @description Blocks that Watchkeep did not upload, and that it ignores.
              */
             left_out: number;
             /** @description Name of its node. */
             node: string;
         };
-        /** @description A time in long-term storage. */
+        /** @description A period in long-term storage. */
         StorageSpan: {
             /** @description The blocks that overlap. */
             blocks: string[];
@@ -7798,39 +7748,37 @@ export interface components {
         StorageState: {
             blocks?: components["schemas"]["StorageBlocks"] | null;
             compact?: components["schemas"]["StorageCompact"] | null;
-            /** @description What each Prometheus has that is not in long-term storage; without that, all of its blocks. */
+            /** @description The blocks of each Prometheus that are not in long-term storage; all of them if there is no such storage. */
             local_only: components["schemas"]["LocalOnlyBlocks"][];
-            /** @description The nodes that keep it themselves; only for `site`. */
+            /** @description The nodes that hold the data; only for `site`. */
             nodes: components["schemas"]["StorageNode"][];
-            /** @description Where it is, for people. */
+            /** @description Its location, for display. */
             place: string;
-            /** @description Who answers from there. */
+            /** @description The Stores, which serve queries from it. */
             stores: components["schemas"]["StorageReader"][];
             /** @description `s3`, `directory` or `site`; none = no place is declared, and only `local_only` has entries. */
             type?: string | null;
-            /** @description What each Prometheus has brought there. */
+            /** @description What each Prometheus has uploaded. */
             uploads: components["schemas"]["StorageUploads"][];
         };
         /** @description One step. */
         StorageStep: {
-            /** @description What was tried. */
             step: components["schemas"]["StorageTried"];
             /**
              * Format: int64
              * @description Milliseconds that it took.
              */
             took_ms: number;
-            /** @description How it went. */
             went: components["schemas"]["StorageWent"];
-            /** @description Why it is not good, in words; holds no secret. */
+            /** @description Why it failed or was slow; holds no secret. */
             why: string;
         };
         /**
-         * @description What was tried.
+         * @description A step of the test.
          * @enum {string}
          */
         StorageTried: "secret" | "write" | "read" | "list" | "delete";
-        /** @description What a Prometheus has brought to long-term storage. */
+        /** @description What a Prometheus has uploaded to long-term storage. */
         StorageUploads: {
             /**
              * Format: int64
@@ -7839,9 +7787,9 @@ export interface components {
             blocks: number;
             /** @description Why uploads fail at the moment, for operators; empty = they do not. */
             error: string;
-            /** @description Whether any failed since then. */
+            /** @description Whether any upload has failed since the sidecar started. */
             has_failed: boolean;
-            /** @description When the last file arrived, RFC 3339; none = not since then. */
+            /** @description The last successful upload, RFC 3339; none = not since the sidecar started. */
             last?: string | null;
             /** @description Name of its node. */
             node: string;
@@ -7849,17 +7797,17 @@ export interface components {
             program: string;
         };
         /**
-         * @description How it went.
+         * @description The result of a step.
          * @enum {string}
          */
         StorageWent: "good" | "slow" | "bad";
-        /** @description What became of a list. */
+        /** @description The result of a list. */
         Synced: components["schemas"]["Applied"] & {
-            /** @description Hosts whose agents have not enrolled: what is said of them counts once they have and it is said again. */
+            /** @description Listed hosts that have not enrolled. Their entries apply when the list is sent again after that. */
             missing: string[];
             /**
-             * @description Fields that people have changed and that stay so: `host/db-1/labels/environment`; and rule groups and
-             *     dashboards that are not the source's: `rule-group/disks`.
+             * @description Fields that users have changed and that are kept (`host/db-1/labels/environment`), and rule groups and dashboards
+             *     that do not belong to the source (`rule-group/disks`).
              */
             stays: string[];
         };
@@ -7870,7 +7818,7 @@ export interface components {
             down: number;
             /** @description Left out if there is none. */
             maintenance?: number;
-            /** @description Not scraped yet, or nobody says. */
+            /** @description Not scraped yet, or no Prometheus responds. */
             unknown: number;
             up: number;
         };
@@ -7883,7 +7831,7 @@ export interface components {
         };
         /** @description A template that is not saved yet, and an alert to try it on. */
         TemplateDraft: {
-            /** @description Without it, one that is made up. */
+            /** @description Defaults to a sample alert. */
             alert?: components["schemas"]["SampleAlert"];
             /** @description As in `spec.template` of a receiver. */
             template: string;
@@ -7903,39 +7851,39 @@ export interface components {
             /** @description `%`, `s`, `min`, `h`, `d`, `1/s`, `duration`, `regex` or nothing. */
             unit: string;
         };
-        /** @description What a template makes of an alert. */
+        /** @description A template rendered for an alert. */
         TemplatePreview: {
             error?: components["schemas"]["TemplateFault"] | null;
-            /** @description What messages say; empty where the usual text is sent. */
+            /** @description The rendered text; empty if the default text would be sent. */
             text: string;
         };
-        /** @description A test of rules, with promtool's words for what is in `tests`. */
+        /** @description A unit test of rules; `tests` has promtool's format. */
         TestDraft: {
             /**
-             * @description Objects as `/api/v1/apply` takes them that are to be in force while the test runs: a rule
-             *     group that is not saved yet.
+             * @description Objects in the format of `/api/v1/apply` that apply only during the test, such as a rule group that is not saved
+             *     yet.
              */
             changes?: unknown[];
             /** @description Prometheus duration; promtool's default is 1 m. */
             evaluation_interval?: string | null;
             /** @description Names of the rule groups under test. */
             rule_groups: string[];
-            /** @description promtool's own. */
+            /** @description In promtool's format. */
             tests: {
                 [key: string]: unknown;
             }[];
         };
-        /** @description How one channel, or one recipient of it, answered. */
+        /** @description The result for one channel, or one recipient of it. */
         TestResult: {
-            /** @description Its answer, or what kept us from one. */
+            /** @description Its response, or why there was none. */
             answer: string;
-            /** @description What that comes down to, where it was not taken, as in receipts. */
+            /** @description The class of a failure, as in receipts. */
             cause?: string;
             /** @description Name of the channel. */
             channel: string;
-            /** @description The other side took it. */
+            /** @description The service accepted the message. */
             ok: boolean;
-            /** @description The part of the answer that is the other side's own. */
+            /** @description The service's own code and text within `answer`. */
             said?: string;
             /** @description The recipient; empty for channels that have none. */
             to: string;
@@ -7944,14 +7892,14 @@ export interface components {
              * @description Milliseconds.
              */
             took_ms: number;
-            /** @description Type of it. */
+            /** @description Type of the channel. */
             type: string;
         };
-        /** @description How a test ended. */
+        /** @description The result of a test. */
         Tested: {
-            /** @description promtool's words. */
+            /** @description The output of promtool. */
             output: string;
-            /** @description Everything came out as expected. */
+            /** @description All expectations were met. */
             passed: boolean;
         };
         /** @description A span of time. */
@@ -7969,27 +7917,27 @@ export interface components {
              * @description Which attempt this was, from 1; only of `sent`.
              */
             attempt?: number | null;
-            /** @description Who did it, where people did. */
+            /** @description The person who acted, if any. */
             by?: string | null;
-            /** @description What an answer comes down to, where it was not taken, as in receipts. */
+            /** @description The class of a failure, as in receipts. */
             cause?: string;
-            /** @description Over what. */
+            /** @description The channel. */
             channel?: string | null;
             /**
-             * @description What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-             *     (another message said it). Of `resolved`: `recovered`, `replaced`, `removed` or `changed`.
+             * @description Of `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (into another message). Of `resolved`:
+             *     `recovered`, `replaced`, `removed` or `changed`.
              */
             end?: string | null;
-            /** @description Who was to be told. */
+            /** @description The receiver that was to be notified. */
             receiver?: string | null;
-            /** @description The part of an answer that is the other side's own. */
+            /** @description The service's own code and text within the response. */
             said?: string;
             /**
-             * @description What else there is to say: the answer to an attempt, the reason of a failure, the value with
-             *     which it was pending or fired, a comment. May be empty.
+             * @description Details: the response to an attempt, the reason of a failure, the value with which it was pending or fired, or a
+             *     comment. May be empty.
              */
             text: string;
-            /** @description To whom, where a channel has several: an address. Who was given the alert. */
+            /** @description The address, where a channel has several; for `assigned`, the assignee. */
             to?: string;
             /**
              * @description `pending`, `firing`, `received`, `queued`, `sent`, `delivered`, `failed`, `silenced`,
@@ -8012,26 +7960,26 @@ export interface components {
             /** @description By name. */
             items: components["schemas"]["TokenUse"][];
         };
-        /** @description Who is told next of an alert that nobody takes. */
+        /** @description An escalation step for an alert that nobody acknowledges. */
         ToldStep: {
-            /** @description So long after whoever was told before: `10m`. */
+            /** @description The delay after the previous notification: `10m`. */
             after: string;
             on_call?: components["schemas"]["OnCall"] | null;
-            /** @description Who is behind it, as far as declared. */
+            /** @description The contacts behind the receiver, as far as they are declared. */
             people: components["schemas"]["Person"][];
             /** @description Name of the receiver, or `rotation/NAME` for whoever is on call. */
             receiver: string;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             receiver_title: string;
         };
-        /** @description One way from the root to a receiver. */
+        /** @description One path from the root of the route tree to a receiver. */
         ToldWay: {
-            /** @description It would tell at that instant, silences and inhibitions aside. */
+            /** @description It would notify at that instant, apart from silences and inhibitions. */
             active: boolean;
             /** @description Where the notification goes. */
             channels: components["schemas"]["ReachedChannel"][];
             from?: components["schemas"]["From"] | null;
-            /** @description Labels that make a group. */
+            /** @description The labels by which alerts are grouped. */
             group_by: string[];
             /** @description Alertmanager duration. */
             group_interval: string;
@@ -8040,37 +7988,36 @@ export interface components {
             /** @description Time intervals that mute it at that instant. */
             muted_by: string[];
             on_call?: components["schemas"]["OnCall"] | null;
-            /** @description Time intervals within one of which it would tell, if that instant lies outside of them. */
+            /** @description The route's active time intervals, if that instant lies outside all of them. */
             outside: string[];
-            /** @description Its steps; the root only if nothing else takes the alert. */
+            /** @description Its branches; the root only if nothing else matches the alert. */
             path: components["schemas"]["Part"][];
-            /** @description Who is behind it, as far as declared. */
+            /** @description The contacts behind the receiver, as far as they are declared. */
             people: components["schemas"]["Person"][];
-            /** @description Who is told; none = nobody. */
+            /** @description Who is notified; none = nobody. */
             receiver?: string | null;
-            /** @description For people; may be empty. */
+            /** @description The display name; may be empty. */
             receiver_title: string;
             /** @description Alertmanager duration. */
             repeat_interval: string;
-            /** @description Who is told after it, one after the other, while nobody takes the alert. */
+            /** @description The escalation steps, as long as nobody acknowledges the alert. */
             steps: components["schemas"]["ToldStep"][];
             /** @description English: `policy Night shift → line Critical → receiver on-call`. */
             words: string;
         };
         /** @description The settings of the cluster as they would be. */
         TopologyChange: {
-            /** @description Their revision now: refused when somebody has changed them since. */
+            /** @description The current revision, so that a concurrent change is not overwritten. */
             if_match?: string | null;
             /** @description `settings` */
             kind: string;
-            /** @description As they are. */
+            /** @description The current labels. */
             labels: components["schemas"]["BTreeMap"];
             /** @description `default` */
             name: string;
-            /** @description What they say. */
             spec: Record<string, never>;
         };
-        /** @description Something that goes from one kind of program to another. */
+        /** @description A flow of data between two kinds of program. */
         TopologyFlow: {
             /** @description A program as in the status, or `targets`. */
             from: string;
@@ -8079,7 +8026,7 @@ export interface components {
             /** @description `scrape`, `alerts`, `queries` or `blocks`. */
             what: string;
         };
-        /** @description A stage of the road. */
+        /** @description A stage of growth. */
         TopologyStage: {
             /** @description What it brings, in a sentence. */
             brings: string;
@@ -8088,12 +8035,12 @@ export interface components {
             costs: string;
             /** @description What is missing for it: `receiver`, `nodes`, `thanos`, `region`, `place` or `fewer_nodes`. */
             needs: string[];
-            /** @description Which, as in `here`. */
+            /** @description Its name, as in `here`. */
             topology: string;
         };
         /** @description The topology of a cluster. */
         TopologyState: {
-            /** @description What goes from program to program now. */
+            /** @description The current flows of data between programs. */
             flows: components["schemas"]["TopologyFlow"][];
             /** @description Where the cluster is: `single`, `alerting`, `ha`, `sharded`, `federated` or `distributed`. */
             here: string;
@@ -8101,7 +8048,7 @@ export interface components {
             stages: components["schemas"]["TopologyStage"][];
         };
         /**
-         * @description What was tried.
+         * @description A step of the test.
          * @enum {string}
          */
         Tried: "document" | "keys" | "secret" | "connect" | "bind" | "search";
@@ -8114,11 +8061,11 @@ export interface components {
             /** @description Name of the project; empty = no project. */
             project: string;
         };
-        /** @description A critical alert that fires, is neither silenced nor inhibited, and that nobody was told of. */
+        /** @description A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of. */
         Untold: {
             /** @description Alertmanager's. */
             fingerprint: string;
-            /** @description `failed`: it was tried in vain; `nobody`: there is no notification about it. */
+            /** @description `failed`: the delivery failed; `nobody`: no notification was queued. */
             how: string;
             /** @description The label `alertname`. */
             name: string;
@@ -8138,18 +8085,18 @@ export interface components {
              * @description Highest feature level that it can apply.
              */
             level: number;
-            /** @description Sum of the file. */
+            /** @description The SHA-256 of the file. */
             sha256: string;
             version: string;
         };
-        /** @description What a file held. */
+        /** @description The contents of an uploaded file. */
         UpgradeFile: {
             binary?: components["schemas"]["UpgradeBuild"] | null;
             programs?: components["schemas"]["UpgradePrograms"] | null;
             /** @description Id of the key that has signed the bundle. */
             signer?: string | null;
         };
-        /** @description How far a node is. */
+        /** @description The progress of a node. */
         UpgradeNode: {
             id: string;
             name: string;
@@ -8158,30 +8105,30 @@ export interface components {
              *     has tried, and runs the one before).
              */
             state: string;
-            /** @description What is in the way; empty for people with a scope. */
+            /** @description What holds it up; empty for confined clients. */
             why: string;
         };
         /** @description One upgrade of all nodes. */
         UpgradePlan: {
-            /** @description Who wanted it; empty for people with a scope. */
+            /** @description Who started it; empty for confined clients. */
             by: string;
             /** @description All nodes, by name. */
             nodes: components["schemas"]["UpgradeNode"][];
-            /** @description Nothing is exchanged: the nodes only say whether they could. */
+            /** @description Nothing is replaced: the nodes only test the binary. */
             rehearsal: boolean;
-            /** @description Id of the key that has signed it; none = it was taken by its sum alone. */
+            /** @description Id of the key that has signed it; none = it is unsigned. */
             signer?: string | null;
-            /** @description Since when. */
+            /** @description When it was started. */
             since: string;
             /** @description `running`, `done` or `stopped`. */
             state: string;
-            /** @description What is to run. */
+            /** @description The new binary. */
             to: components["schemas"]["UpgradeBuild"];
             waits?: components["schemas"]["UpgradeWait"] | null;
-            /** @description What has stopped it; empty for people with a scope. */
+            /** @description Why it was stopped; empty for confined clients. */
             why: string;
         };
-        /** @description What becomes of the programs of a bundle. */
+        /** @description What a bundle changes about the programs. */
         UpgradePrograms: {
             /** @description New: all nodes fetch them, and exchange one replica at a time. */
             added: string[];
@@ -8195,51 +8142,51 @@ export interface components {
             /** @description Name of the node. */
             node: string;
             /**
-             * @description What it has to do: `answer`, `quorum` (answer, since too few others would be left), `file` (fetch
+             * @description What it has to do: `current_upgrade`, `quorum` (answer, since too few others would be left), `file` (fetch
              *     and try the binary), `exchange` or `program` (have it ready, with its state).
              */
             on: string;
             /** @description Which program. */
             program?: string | null;
         };
-        /** @description What is to be done. */
+        /** @description A request to start an upgrade. */
         UpgradeWish: {
-            /** @description Go back to what ran before, instead. */
+            /** @description Go back to the previous binary instead. */
             back?: boolean;
-            /** @description Exchange nothing: every node fetches the binary and tries whether it runs there. */
+            /** @description Replace nothing: every node only fetches the binary and tests that it runs there. */
             rehearsal?: boolean;
-            /** @description Sum of a binary that this node was sent before. */
+            /** @description The SHA-256 of a binary that was uploaded to this node. */
             sha256?: string | null;
         };
-        /** @description Whether the audit is what was written down. */
+        /** @description The result of verifying the audit's hash chain. */
         Verified: {
             /**
              * Format: int64
-             * @description The first one that does not fit.
+             * @description The number of the first invalid record.
              */
             broken?: number | null;
             /**
              * Format: int64
-             * @description The first one that is kept.
+             * @description The number of the first retained record.
              */
             first: number;
             head: string;
             /**
              * Format: int64
-             * @description Number of the last one that fits.
+             * @description The number of the last valid record.
              */
             last: number;
             /**
              * Format: int64
-             * @description Records that were read and fit.
+             * @description The number of records that were verified.
              */
             n_records: number;
-            /** @description Whether every record fits the one before it. */
+            /** @description Whether every record's hash follows from the previous one. */
             ok: boolean;
-            /** @description Why it does not. */
+            /** @description Why it is invalid. */
             reason?: string | null;
         };
-        /** @description A link of a screen. */
+        /** @description A wall link. */
         WallLink: {
             /** @description Who made it. */
             by: string;
@@ -8251,9 +8198,9 @@ export interface components {
             from: string[];
             /** @description Last use, at most an hour old; none = never. */
             last?: string | null;
-            /** @description Whether it still opens its page: its time is not over, and its maker may show it. */
+            /** @description Whether it still works: it has not expired, and its creator may still show the page. */
             live: boolean;
-            /** @description Of the token. */
+            /** @description The token's name. */
             name: string;
             /** @description `overview`, `dashboard/NAME`, `built-in/NAME` */
             page: string;
@@ -8262,7 +8209,7 @@ export interface components {
             /** @description Which screen it is for. */
             title: string;
         };
-        /** @description Links of screens. */
+        /** @description Wall links. */
         WallLinks: {
             /** @description By name. */
             items: components["schemas"]["WallLink"][];
@@ -8275,7 +8222,7 @@ export interface components {
             page: string;
             /** @description Which screen it is. */
             title: string;
-            /** @description Of the node that answers: a page of another version is loaded anew. */
+            /** @description The responding node's version. The page reloads itself when that changes. */
             version: string;
         };
         /** @description Components that can go back to an older version. */
@@ -8320,17 +8267,17 @@ export interface components {
             finding: string;
         };
         /**
-         * @description How it went.
+         * @description The result of a step.
          * @enum {string}
          */
         Went: "good" | "bad" | "later";
-        /** @description The way from one version of a component to another. */
+        /** @description A change of a component's version. */
         WentBack: {
             /** @description The component. */
             component: string;
-            /** @description The version that it leaves. */
+            /** @description The current version. */
             from: string;
-            /** @description The version that it goes to. */
+            /** @description The target version. */
             to: string;
         };
         /**
@@ -8344,9 +8291,9 @@ export interface components {
             count: number;
             what: components["schemas"]["What"];
         };
-        /** @description The way of an alert, stage by stage. */
+        /** @description The path of an alert, stage by stage. */
         WhyAnswer: {
-            /** @description The instant that was asked about, RFC 3339. */
+            /** @description The requested instant, RFC 3339. */
             at: string;
             /** @description Alertmanager's fingerprint; none where no such alert is remembered. */
             fingerprint?: string | null;
@@ -8354,24 +8301,21 @@ export interface components {
             labels: components["schemas"]["BTreeMap"];
             /** @description Whether anybody was notified; none = that is no longer known. */
             notified?: boolean | null;
-            /** @description In the order in which an alert comes by. */
+            /** @description In the order in which an alert passes them. */
             steps: components["schemas"]["WhyStep"][];
         };
         /** @description One alert and one instant. */
         WhyQuestion: {
             /** @description RFC 3339; none = now. */
             at?: string | null;
-            /**
-             * @description Labels of the alert: as many as are needed to tell it from others. Of several the one that
-             *     was firing is meant.
-             */
+            /** @description Enough of the alert's labels to tell it from others. If several match, the one that was firing is meant. */
             labels?: components["schemas"]["BTreeMap"];
         };
         /** @description One stage. */
         WhyStep: {
             /** @description RFC 3339: since when, where that is known. */
             at?: string | null;
-            /** @description What else there is to say; may be empty. */
+            /** @description Details; may be empty. */
             more: string;
             /** @description Whom or what it is about; may be empty. `?` is something that you may not see. */
             name: string;
@@ -9384,29 +9328,29 @@ export interface components {
         };
         /** @description Spec of a `department`. */
         Department: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of a contact. */
             owner?: string | null;
         };
         /** @description Spec of a `contact`. */
         Contact: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Mail address. */
             mail?: string | null;
             /** @description Telephone number, E.164. */
             phone?: string | null;
             /**
-             * @description Names of channels that reach them in person, the preferred one first: whoever is on call is
-             *     notified over the first, and over the next where that fails. Mail and text messages go to the
-             *     address above, whomever the channel reaches otherwise.
+             * @description Names of their personal channels, the preferred one first. When on call they are notified over
+             *     the first, and over the next if that fails. Mail and text messages go to `mail` and `phone`,
+             *     not to the channel's own recipients.
              */
             channels?: string[];
-            /** @description When what is not urgent waits for the morning. */
+            /** @description Hours in which notifications that are not urgent are held back. */
             quiet_hours?: components["schemas"]["QuietHours"] | null;
         };
-        /** @description Hours in which somebody is left in peace, unless it is bad: what waits comes together at their end. */
+        /** @description Hours in which less severe notifications to a person are held back. They are sent together at the end. */
         QuietHours: {
             /** @description `22:00` */
             from: string;
@@ -9415,25 +9359,25 @@ export interface components {
             /** @description Their time zone, such as `Europe/Berlin`. None = UTC. */
             zone?: string;
             /**
-             * @description The worst severity that waits. What is `critical` waits only if this says so.
+             * @description The highest severity that is held back.
              * @default warning
              */
             up_to: components["schemas"]["QuietSeverity"];
         };
-        /** @description A severity that may wait. */
+        /** @description The highest severity that quiet hours hold back. */
         QuietSeverity: "info" | "warning" | "critical";
         /** @description Spec of a `team`. */
         Team: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Names of contacts. */
             members?: string[];
-            /** @description Name of the receiver that is told of its projects' alerts which no route or policy takes. */
+            /** @description Name of the receiver for those alerts of its projects that match no route or policy. */
             receiver?: string | null;
         };
         /** @description Spec of a `project`. The dimension fields become labels of all its series. */
         Project: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of a department. */
             department?: string | null;
@@ -9465,16 +9409,16 @@ export interface components {
             port?: number;
             /** @description The nodes cannot connect to it, as behind NAT: they scrape it through connections that it opens. */
             outbound?: boolean;
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
         };
         /**
-         * @description Spec of an `exporter`: a program out of the cluster's bundles that the agents of hosts run, or the nodes. It listens on
+         * @description Spec of an `exporter`: a program from the cluster's bundles, which runs on hosts or on the nodes. It listens on
          *     the host's loopback, and Prometheus reaches it through the agent. Its series have the program's name as
          *     `job`, the host's as `instance` and the object's as `exporter`.
          */
         Exporter: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Which program: `mysqld_exporter`. */
             program: string;
@@ -9486,8 +9430,8 @@ export interface components {
              */
             matchers?: string[];
             /**
-             * @description It runs on the nodes, too, beside each Prometheus: for what nothing may be installed on. Its series have
-             *     the object's name as `instance`.
+             * @description Also run it on the nodes, next to each Prometheus, for systems on which nothing can be installed. Its series
+             *     have the object's name as `instance`.
              */
             central?: boolean;
             /**
@@ -9502,26 +9446,26 @@ export interface components {
             parameters?: {
                 [key: string]: string;
             };
-            /** @description Variables of its environment. */
+            /** @description Environment variables. */
             environment?: {
                 [key: string]: string;
             };
-            /** @description Passwords and the like: never in its arguments. */
+            /** @description Passwords and other secrets. They are never passed as arguments. */
             secrets?: components["schemas"]["ExporterSecret"][];
             /**
-             * @description Other machines that it asks, for a program that does: devices that speak SNMP, say. Each becomes a
-             *     target of its own, with its address as `instance`, the host that asks as `host` and this object as
+             * @description Remote machines to query, for programs that do so, such as the SNMP exporter. Each becomes a
+             *     target of its own, with its address as `instance`, the querying host as `host` and this object as
              *     `via`.
              */
             asks?: components["schemas"]["Asked"] | null;
-            /** @description Name of the project that it is about: its series carry that project's labels. */
+            /** @description Name of its project. Its series carry that project's labels. */
             project?: string | null;
             /** @description Labels put on its series; none of the dimensions a project sets. */
             labels?: {
                 [key: string]: string;
             };
         };
-        /** @description A secret that an exporter is given: by a file, or in its environment. */
+        /** @description A secret that is passed to an exporter in a file or an environment variable. */
         ExporterSecret: {
             /** @description Name of the secret. */
             secret: string;
@@ -9530,9 +9474,9 @@ export interface components {
             /** @description The variable that holds the value: `MYSQLD_EXPORTER_PASSWORD`. */
             variable?: string | null;
         };
-        /** @description Machines that an exporter queries in place of its own. */
+        /** @description Remote machines that an exporter queries, instead of the machine that it runs on. */
         Asked: {
-            /** @description Where it answers for one of them: `/snmp`, `/probe`. */
+            /** @description The exporter's path for querying a remote target: `/snmp`, `/probe`. */
             path: string;
             /** @description Their addresses, each passed as the parameter `target`. */
             targets: string[];
@@ -9611,21 +9555,21 @@ export interface components {
         };
         /** @description A user and the password of a secret. */
         BasicLogin: {
-            /** @description Who signs in. */
+            /** @description User name. */
             username: string;
             /** @description Name of the secret that holds the password. */
             password_secret: string;
         };
         /** @description A token in the header `Authorization`. */
         TokenLogin: {
-            /** @description What stands before it; `Bearer` where nothing is said. */
+            /** @description The scheme before the token. Default: `Bearer`. */
             type?: string | null;
             /** @description Name of the secret that holds the token. */
             credentials_secret: string;
         };
         /** @description Spec of a `job`: something that runs on a schedule and calls an address when it has run. */
         Job: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of the project that it belongs to. */
             project: string;
@@ -9653,18 +9597,15 @@ export interface components {
             /** @description A group of the Pushgateway API ends so long after its last push. None = `2d`. */
             expiry?: string | null;
         };
-        /**
-         * @description Spec of a `source`: another system is asked again and again which targets there are, and they become
-         *     `target` objects here.
-         */
+        /** @description Spec of a `source`: an external system that is polled for targets, which become `target` objects. */
         Source: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
-            /** @description What is asked. */
+            /** @description Type of the system. */
             type: components["schemas"]["SourceType"];
-            /** @description Where it is: `http://consul.example:8500`, `https://cmdb.example/hosts.csv`. Not for `dns`. */
+            /** @description Its URL: `http://consul.example:8500`, `https://cmdb.example/hosts.csv`. Not for `dns`. */
             url?: string | null;
-            /** @description Consul: its datacentre; none = that of the agent that is asked. */
+            /** @description Consul: the datacenter; none = that of the queried agent. */
             datacenter?: string | null;
             /** @description Consul: names of services; none = all but Consul itself. */
             services?: string[];
@@ -9674,34 +9615,34 @@ export interface components {
             filter?: string | null;
             /** @description DNS: names that are looked up: `_http._tcp.example.com`. */
             names?: string[];
-            /** @description DNS: which records; `SRV` where nothing is said. */
+            /** @description DNS: the record type. Default: `SRV`. */
             record?: components["schemas"]["RecordType"] | null;
             /**
              * Format: uint16
              * @description Port of addresses that have none.
              */
             port?: number | null;
-            /** @description Name of the secret with a token: shown to Consul as its own, to others as `Authorization: Bearer`. */
+            /** @description Name of the secret with a token. It is sent to Consul as a Consul token, to others as `Authorization: Bearer`. */
             token_secret?: string | null;
             /** @description User and password, in place of a token. */
             basic_auth?: components["schemas"]["BasicLogin"] | null;
             /** @description Certificates of its authority as PEM text; none = the public ones. */
             ca?: string | null;
-            /** @description From one pull to the next; Prometheus duration, at least 5s. */
+            /** @description Time between pulls; Prometheus duration, at least 5s. */
             interval?: string;
-            /** @description Project of what is found; none = each entry says it, in a column or label `project`. */
+            /** @description Project of the discovered targets; none = taken from each entry's column or label `project`. */
             project?: string | null;
             /**
-             * @description Scrape job of what is found; none = each entry says it, and a service of Consul is its own. One
-             *     that is missing is made.
+             * @description Scrape job of the discovered targets; none = taken from each entry, or for Consul the name of the
+             *     service. A missing job is created.
              */
             job?: string | null;
-            /** @description Whether targets go that it does not say any more. */
+            /** @description Whether to delete targets that the source no longer lists. */
             prune?: boolean;
             /**
              * Format: uint8
-             * @description Percent of its targets that may go at once: 0 to 100. More than that, and nothing changes until
-             *     somebody lets it pass.
+             * @description Percentage of its targets that one pull may delete: 0 to 100. Above that, nothing changes until
+             *     a user confirms it.
              */
             max_removed?: number;
         };
@@ -9710,11 +9651,11 @@ export interface components {
         /** @description Part of [`Source`]. */
         RecordType: "SRV" | "A" | "AAAA";
         /**
-         * @description Spec of a `remote-storage`: where every Prometheus sends its series to as well, and may read old ones
-         *     from. Fields that Prometheus' `remote_write` has, too, are called as there.
+         * @description Spec of a `remote-storage`: a store to which every Prometheus also writes its series, and from which it
+         *     may read old ones. Fields that exist in Prometheus' `remote_write` have the same names.
          */
         RemoteStorage: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Where series are sent to: `https://mimir.example/api/v1/push`. */
             url: string;
@@ -9735,80 +9676,77 @@ export interface components {
             basic_auth?: components["schemas"]["BasicLogin"] | null;
             /** @description A token, in place of `basic_auth`. */
             authorization?: components["schemas"]["TokenLogin"] | null;
-            /** @description Whom to believe, where the public certificate authorities do not vouch for it. */
+            /** @description TLS settings, if the server's certificate is not from a public authority. */
             tls_config?: components["schemas"]["RemoteTls"] | null;
             /**
              * Format: uint8
-             * @description Version of the remote write protocol: 1, which every storage takes, or 2.
+             * @description Version of the remote write protocol: 1, which every storage supports, or 2.
              */
             protocol?: number;
-            /** @description How long an answer is waited for; Prometheus duration, 30s where nothing is said. */
+            /** @description Request timeout; Prometheus duration. Default: 30s. */
             remote_timeout?: string | null;
-            /** @description Limits of what waits to be sent. What is not said is chosen for a storage of usual size. */
+            /** @description Limits of the send queue. The defaults suit a storage of ordinary size. */
             queue_config?: components["schemas"]["RemoteQueue"] | null;
-            /** @description Reads series back that the Prometheus here do not have any more. Without Thanos only. */
+            /** @description Reads series that the local Prometheus no longer have. Without Thanos only. */
             read?: components["schemas"]["RemoteRead"] | null;
         };
-        /** @description How the storage proves who it is. */
+        /** @description How the storage's certificate is verified. */
         RemoteTls: {
             /** @description Certificates of its authority as PEM text; none = the public ones. */
             ca?: string | null;
             /** @description Name in its certificate, where that is not the one in `url`. */
             server_name?: string | null;
         };
-        /** @description Limits of what waits to be sent, for each Prometheus. */
+        /** @description Limits of the send queue of each Prometheus. */
         RemoteQueue: {
             /**
              * Format: uint32
-             * @description Samples that wait for each connection: 10000 where nothing is said.
+             * @description Samples queued per connection. Default: 10000.
              */
             capacity?: number | null;
             /**
              * Format: uint32
-             * @description Connections at the same time, at most: 20 where nothing is said.
+             * @description Maximum number of concurrent connections. Default: 20.
              */
             max_shards?: number | null;
             /**
              * Format: uint32
-             * @description Connections at the same time, at least.
+             * @description Minimum number of concurrent connections.
              */
             min_shards?: number | null;
             /**
              * Format: uint32
-             * @description Samples in one request: 2000 where nothing is said.
+             * @description Samples per request. Default: 2000.
              */
             max_samples_per_send?: number | null;
-            /** @description After so long a request is sent that is not full; Prometheus duration. */
+            /** @description Time after which a partial batch is sent; Prometheus duration. */
             batch_send_deadline?: string | null;
-            /** @description First wait before a request is repeated; Prometheus duration. */
+            /** @description Delay before the first retry; Prometheus duration. */
             min_backoff?: string | null;
-            /** @description Longest one; Prometheus duration. */
+            /** @description Longest delay between retries; Prometheus duration. */
             max_backoff?: string | null;
-            /**
-             * @description Whether samples are kept and sent again that the storage takes no more of for now (status 429).
-             *     They are, unless `false` is said.
-             */
+            /** @description Whether to retry when the storage responds with status 429. Default: true. */
             retry_on_http_429?: boolean | null;
             /** @description Samples that are older are not sent any more; Prometheus duration. */
             sample_age_limit?: string | null;
         };
-        /** @description Where and how series are read back, with the login, headers and TLS of sending. */
+        /** @description Remote read settings. Login, headers and TLS are the same as for writing. */
         RemoteRead: {
             /** @description `https://mimir.example/prometheus/api/v1/read` */
             url: string;
-            /** @description Ask for times, too, of which the Prometheus here have everything. */
+            /** @description Also query time ranges for which the local Prometheus have complete data. */
             read_recent?: boolean;
             /**
-             * @description Only series with the labels `cluster` and `replica` of the Prometheus that asks, and without these
-             *     labels. `false` where the storage has taken one of them away.
+             * @description Read only series with the querying Prometheus' `cluster` and `replica` labels, and strip these
+             *     labels. Set it to `false` if the storage has dropped one of them.
              */
             filter_external_labels?: boolean;
         };
         /** @description Spec of a `region`: another Watchkeep cluster whose state, alerts and aggregated series are seen here. */
         Region: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
-            /** @description Addresses of its portal, one a node: `https://mon1.eu.example:8420`. They are tried in turn. */
+            /** @description Addresses of its portal, one per node: `https://mon1.eu.example:8420`. They are tried in order. */
             servers: string[];
             /** @description Name of the secret that holds an API token of that cluster. The role `viewer` is enough. */
             token_secret: string;
@@ -9817,12 +9755,12 @@ export interface components {
              *     rules there record under names that begin with `region:`.
              */
             federate?: string[];
-            /** @description How often they are copied; Prometheus duration, 30s where nothing is said. */
+            /** @description How often they are copied; Prometheus duration. Default: 30s. */
             interval?: string | null;
         };
         /** @description Spec of a `rule-group`: Prometheus' rule group without `name`, plus the project. */
         RuleGroup: {
-            /** @description For people; the group's own name where it came from a rule file and is no object name. */
+            /** @description Display name; the group's own name where it came from a rule file and is no object name. */
             title?: string;
             /**
              * @description Name of the project that owns it. Its rules read that project's series only, and their results
@@ -9876,7 +9814,7 @@ export interface components {
         };
         /** @description Spec of a `rule-test`: promtool's test file without `rule_files`. */
         RuleTest: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Names of the rule groups under test, at least one. */
             rule_groups: string[];
@@ -9889,7 +9827,7 @@ export interface components {
         };
         /** @description Spec of a `threshold`: another threshold of an alerting rule for some of its series. */
         Threshold: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of the project whose series it applies to. None = all projects. */
             project?: string | null;
@@ -9908,19 +9846,18 @@ export interface components {
             never?: boolean;
         };
         /**
-         * @description Spec of a `dashboard`: Grafana's classic JSON model as it was sent, with fields that nobody here
-         *     knows, and `project` beside them: the name of the project that owns it. Without one it is for
-         *     everybody.
+         * @description Spec of a `dashboard`: Grafana's classic JSON model as it was sent, including unknown fields,
+         *     plus `project`, the name of the project that owns it. Without a project it is shared.
          */
         Dashboard: {
             [key: string]: unknown;
         };
-        /** @description Spec of a `secret`. Its value is not part of it: it is set apart and never read back. */
+        /** @description Spec of a `secret`. The value is not part of it: it is set separately and cannot be read back. */
         Secret: {
             /** @description What it is for. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own channels use
+             * @description Name of its project, whose members may change it. Only that project's channels may use
              *     it. None = shared, and for shared channels and scrape jobs only.
              */
             project?: string | null;
@@ -9929,11 +9866,11 @@ export interface components {
         Channel: {
             /** @constant */
             type: "webhook";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description `http://` or `https://`. */
@@ -9946,22 +9883,22 @@ export interface components {
             secret_headers?: {
                 [key: string]: string;
             };
-            /** @description What the body looks like. */
+            /** @description Format of the body. */
             format?: components["schemas"]["WebhookFormat"];
             /**
-             * @description The body in Jinja's language, for an address that takes another one. If it cannot be filled in,
-             *     the body of `format` is sent.
+             * @description A Jinja template for the body, for services that need another format. If it fails to render,
+             *     the body is sent in `format`.
              */
             template?: string | null;
-            /** @description Of the template's body; JSON unless it says something else. */
+            /** @description Content type of the template's body. Default: JSON. */
             content_type?: string | null;
             /** @description Name of the secret that requests are signed with. */
             sign_secret?: string | null;
-            /** @description How an answer says that the message was taken, where its status does not. */
+            /** @description How to recognize success in the response body, for services whose status code does not show it. */
             success?: components["schemas"]["WebhookSuccess"] | null;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -9970,7 +9907,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -9983,18 +9920,18 @@ export interface components {
         } | {
             /** @constant */
             type: "mail";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name or address of the mail server. */
             host: string;
             /**
              * Format: uint16
-             * @description 587 unless said otherwise.
+             * @description 587 by default.
              * @default 587
              */
             port: number;
@@ -10016,7 +9953,7 @@ export interface components {
             token_url?: string | null;
             /** @description ID of that application. */
             client_id?: string | null;
-            /** @description What its tokens are for. */
+            /** @description The OAuth scope of its tokens. */
             token_scope?: string;
             /** @description Sender: `Watchkeep <alerts@example.org>`. */
             from: string;
@@ -10026,9 +9963,9 @@ export interface components {
             contacts?: string[];
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10037,7 +9974,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10050,11 +9987,11 @@ export interface components {
         } | {
             /** @constant */
             type: "dingtalk-robot";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /**
@@ -10064,7 +10001,7 @@ export interface components {
             token_secret: string;
             /** @description Name of the secret that messages are signed with (`SEC…`), where the robot asks for that. */
             sign_secret?: string | null;
-            /** @description In every message, where the robot asks for a keyword. */
+            /** @description Added to every message, if the robot requires a keyword. */
             keyword?: string;
             /**
              * @description Who is mentioned when something fires: phone numbers or user ids as DingTalk has them, or
@@ -10073,9 +10010,9 @@ export interface components {
             mention?: string[];
             /** @description Another address for a private deployment. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10084,7 +10021,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10097,11 +10034,11 @@ export interface components {
         } | {
             /** @constant */
             type: "wecom-robot";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the robot's address, whole as WeCom shows it. */
@@ -10113,9 +10050,9 @@ export interface components {
             mention?: string[];
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10124,7 +10061,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10137,24 +10074,24 @@ export interface components {
         } | {
             /** @constant */
             type: "feishu-robot";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the bot's address, whole as Feishu or Lark shows it. */
             address_secret: string;
             /** @description Name of the secret that messages are signed with, where the bot asks for that. */
             sign_secret?: string | null;
-            /** @description In every message, where the bot asks for a keyword. */
+            /** @description Added to every message, if the bot requires a keyword. */
             keyword?: string;
             /** @description Who is mentioned when something fires: open ids (`ou_…`) or user ids, or `all`. */
             mention?: string[];
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10163,7 +10100,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10176,18 +10113,18 @@ export interface components {
         } | {
             /** @constant */
             type: "slack";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the webhook's address, whole as Slack shows it. Empty for a bot. */
             address_secret?: string;
             /**
-             * @description Name of the secret that holds the token of a bot (`xoxb-…`), in place of an address: its messages say
-             *     later who has taken their alert.
+             * @description Name of the secret that holds the token of a bot (`xoxb-…`), instead of an address. A bot's messages are
+             *     updated to show who has acknowledged the alert.
              */
             token_secret?: string | null;
             /** @description Id of the channel that the bot writes to (`C…`). */
@@ -10200,15 +10137,15 @@ export interface components {
              */
             mention?: string[];
             /**
-             * @description Name of the secret that holds the signing secret of the Slack app: the button of a message then acknowledges the alert where it
-             *     stands. None = it opens a page for that.
+             * @description Name of the secret that holds the Slack app's signing secret. With it, a message's button acknowledges the
+             *     alert directly; without it, the button opens a page.
              */
             callback_secret?: string | null;
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10217,7 +10154,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10230,11 +10167,11 @@ export interface components {
         } | {
             /** @constant */
             type: "telegram";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the bot's token, as `@BotFather` gives it. */
@@ -10252,17 +10189,17 @@ export interface components {
             /** @description Who is mentioned when something fires: user names without `@`. */
             mention?: string[];
             /**
-             * @description Name of the secret that holds the `secret_token` that the bot's webhook was set with: the button of a message then acknowledges the alert where it
-             *     stands. None = it opens a page for that.
+             * @description Name of the secret that holds the `secret_token` of the bot's webhook. With it, a message's button
+             *     acknowledges the alert directly; without it, the button opens a page.
              */
             callback_secret?: string | null;
             /** @description Another address for a Bot API server of one's own. */
             url?: string;
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10271,7 +10208,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10284,11 +10221,11 @@ export interface components {
         } | {
             /** @constant */
             type: "teams";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the workflow's address, whole as Teams shows it. */
@@ -10298,9 +10235,9 @@ export interface components {
              *     `ann@corp.example`.
              */
             mention?: string[];
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10309,7 +10246,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10322,11 +10259,11 @@ export interface components {
         } | {
             /** @constant */
             type: "discord";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the webhook's address, whole as Discord shows it. */
@@ -10338,9 +10275,9 @@ export interface components {
             mention?: string[];
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10349,7 +10286,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10362,11 +10299,11 @@ export interface components {
         } | {
             /** @constant */
             type: "ntfy";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description What people subscribe to. */
@@ -10375,9 +10312,9 @@ export interface components {
             token_secret?: string | null;
             /** @description Address of a server of one's own. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10386,7 +10323,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10399,20 +10336,20 @@ export interface components {
         } | {
             /** @constant */
             type: "gotify";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Address of the server. */
             url: string;
             /** @description Name of the secret that holds the application's token. */
             token_secret: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10421,7 +10358,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10434,25 +10371,25 @@ export interface components {
         } | {
             /** @constant */
             type: "bark";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the device's key, as the app shows it. */
             token_secret: string;
             /**
-             * @description Name of the secret that holds the key of 16, 24 or 32 characters under which the app decrypts
-             *     (AES, CBC, PKCS#7): the server and Apple read nothing then.
+             * @description Name of the secret that holds the app's decryption key, of 16, 24 or 32 characters (AES, CBC, PKCS#7).
+             *     With it, neither the server nor Apple can read the messages.
              */
             encrypt_secret?: string | null;
             /** @description Address of a server of one's own. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10461,7 +10398,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10474,18 +10411,18 @@ export interface components {
         } | {
             /** @constant */
             type: "pagerduty";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of the secret that holds the integration key of the service. */
             token_secret: string;
             /**
-             * @description Name of the secret of a webhook in PagerDuty: who acknowledges an incident there then has its alert
-             *     here, too.
+             * @description Name of the secret of a webhook in PagerDuty. With it, acknowledging an incident there acknowledges its
+             *     alert here.
              */
             callback_secret?: string | null;
             /** @description Another address: `https://events.eu.pagerduty.com` in Europe. */
@@ -10497,7 +10434,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10510,29 +10447,29 @@ export interface components {
         } | {
             /** @constant */
             type: "syslog";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name or address of the server. */
             host: string;
             /**
              * Format: uint16
-             * @description 514 unless said otherwise, and 6514 with TLS.
+             * @description 514 by default, or 6514 with TLS.
              */
             port?: number | null;
             /** @description How messages get there. */
             transport?: components["schemas"]["SyslogTransport"];
-            /** @description What they are filed under there. */
+            /** @description The syslog facility of the messages. */
             facility?: components["schemas"]["SyslogFacility"];
             /** @description The server's CA or its own certificate as PEM; without it the public authorities count. */
             ca?: string | null;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10541,7 +10478,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10554,11 +10491,11 @@ export interface components {
         } | {
             /** @constant */
             type: "exec";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Name of a file in the folder that each node's conf file names as `programs`. */
@@ -10570,7 +10507,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10583,11 +10520,11 @@ export interface components {
         } | {
             /** @constant */
             type: "wecom-app";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the company (`ww…`). */
@@ -10611,11 +10548,11 @@ export interface components {
              *     not shown to those who read in WeChat. None = text with links.
              */
             callback_secret?: string | null;
-            /** @description Another address for a private deployment. */
+            /** @description Base URL of the API, for private deployments. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10624,7 +10561,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10637,11 +10574,11 @@ export interface components {
         } | {
             /** @constant */
             type: "dingtalk-app";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Key of the application (`ding…`), which DingTalk also calls Client ID. */
@@ -10653,15 +10590,15 @@ export interface components {
              * @description Number of the application, which DingTalk calls AgentId: messages are work notifications.
              */
             agent_id?: number | null;
-            /** @description Code of the application's robot, in place of `agent_id`: messages stand in the chat with it. */
+            /** @description Code of the application's robot, instead of `agent_id`: messages appear in the chat with the robot. */
             robot_code?: string | null;
-            /** @description User ids of those whom it writes to. Each has a delivery of its own. */
+            /** @description User ids of the recipients. Each has a delivery of its own. */
             to: string[];
             /** @description Another address for a private deployment. */
             url?: string | null;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10670,7 +10607,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10683,11 +10620,11 @@ export interface components {
         } | {
             /** @constant */
             type: "feishu-app";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the application (`cli_…`). */
@@ -10695,23 +10632,22 @@ export interface components {
             /** @description Name of the secret that holds the application's secret. */
             app_secret: string;
             /**
-             * @description Whom it writes to: ids of groups (`oc_…`) and people (`ou_…`), mail addresses or user ids. Each
-             *     has a delivery of its own.
+             * @description The recipients: ids of groups (`oc_…`) and people (`ou_…`), mail addresses or user ids. Each has a
+             *     delivery of its own.
              */
             to: string[];
             /**
-             * @description Name of the secret that holds the application's verification token, and after a blank its `Encrypt
-             *     Key` if it has one: the button of a message then acknowledges the alert where it stands. None = it
-             *     opens a page for that.
+             * @description Name of the secret that holds the application's verification token and, after a space, its `Encrypt Key`
+             *     if it has one. With it, a message's button acknowledges the alert directly; without it, the button opens a page.
              */
             callback_secret?: string | null;
             /** @description Another address: `https://open.larksuite.com` for Lark. */
             url?: string;
             /** @description Whether messages have a picture of the graph of what the alert watches. */
             picture?: boolean;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10720,7 +10656,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10733,11 +10669,11 @@ export interface components {
         } | {
             /** @constant */
             type: "wechat";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the account (`wx…`). */
@@ -10746,22 +10682,22 @@ export interface components {
             app_secret: string;
             /** @description Id of the template. */
             template: string;
-            /** @description What stands in the fields of the template, by their names: `thing1: name`. */
+            /** @description Content of the template's fields, by field name: `thing1: name`. */
             params?: {
                 [key: string]: components["schemas"]["TemplateWord"];
             };
             /** @description Open ids of followers. Each has a delivery of its own. */
             to: string[];
             /**
-             * @description Name of the secret that holds the token of the account's server configuration: WeChat then says which
-             *     followers did not get a message, and another channel takes over.
+             * @description Name of the secret that holds the token of the account's server configuration. With it, WeChat reports
+             *     failed deliveries, and a fallback channel takes over.
              */
             callback_secret?: string | null;
-            /** @description Another address. */
+            /** @description Base URL of the API. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10770,7 +10706,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10783,11 +10719,11 @@ export interface components {
         } | {
             /** @constant */
             type: "aliyun-sms";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the access key. */
@@ -10798,7 +10734,7 @@ export interface components {
             sign_name: string;
             /** @description Code of the approved template (`SMS_…`). */
             template: string;
-            /** @description What stands in the template's variables, by their names: `host: instance`. */
+            /** @description The values of the template's variables, by name: `host: instance`. */
             params?: {
                 [key: string]: components["schemas"]["TemplateWord"];
             };
@@ -10808,9 +10744,9 @@ export interface components {
             contacts?: string[];
             /** @description Another address: `https://dysmsapi.ap-southeast-1.aliyuncs.com` abroad. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10819,7 +10755,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10832,11 +10768,11 @@ export interface components {
         } | {
             /** @constant */
             type: "tencent-sms";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the API key (`AKID…`). */
@@ -10849,7 +10785,7 @@ export interface components {
             sign_name: string;
             /** @description Number of the approved template. */
             template: string;
-            /** @description What stands in the template's variables, in their order. */
+            /** @description The values of the template's variables, in order. */
             params?: components["schemas"]["TemplateWord"][];
             /** @description Telephone numbers. Each has a delivery of its own. */
             to?: string[];
@@ -10859,9 +10795,9 @@ export interface components {
             region?: string;
             /** @description Another address. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10870,7 +10806,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10883,11 +10819,11 @@ export interface components {
         } | {
             /** @constant */
             type: "twilio-sms";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the account (`AC…`). */
@@ -10902,9 +10838,9 @@ export interface components {
             contacts?: string[];
             /** @description Another address: `https://api.ie1.twilio.com` in Ireland. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10913,7 +10849,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10926,11 +10862,11 @@ export interface components {
         } | {
             /** @constant */
             type: "aliyun-voice";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the access key. */
@@ -10939,21 +10875,21 @@ export interface components {
             key_secret: string;
             /** @description Code of the approved text (`TTS_…`). */
             template: string;
-            /** @description What stands in the text's variables, by their names: `host: instance`. */
+            /** @description The values of the text's variables, by name: `host: instance`. */
             params?: {
                 [key: string]: components["schemas"]["TemplateWord"];
             };
             /** @description The number that the telephone shows; without it one that Aliyun's customers share. */
             from?: string | null;
-            /** @description Telephone numbers. Each is called by itself. */
+            /** @description Telephone numbers. Each is called separately. */
             to?: string[];
             /** @description Names of contacts with a telephone number. */
             contacts?: string[];
             /** @description Another address. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -10962,7 +10898,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -10975,11 +10911,11 @@ export interface components {
         } | {
             /** @constant */
             type: "tencent-voice";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the API key (`AKID…`). */
@@ -10990,9 +10926,9 @@ export interface components {
             app_id: string;
             /** @description Number of the approved text. */
             template: string;
-            /** @description What stands in the text's variables, in their order. */
+            /** @description The values of the text's variables, in order. */
             params?: components["schemas"]["TemplateWord"][];
-            /** @description Telephone numbers. Each is called by itself. */
+            /** @description Telephone numbers. Each is called separately. */
             to?: string[];
             /** @description Names of contacts with a telephone number. */
             contacts?: string[];
@@ -11005,9 +10941,9 @@ export interface components {
             region?: string;
             /** @description Another address. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -11016,7 +10952,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -11029,11 +10965,11 @@ export interface components {
         } | {
             /** @constant */
             type: "twilio-voice";
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes
-             *     and policies use it. None = shared.
+             * @description The project that owns it: its members may change it, and only its routes and policies may use it.
+             *     None = shared.
              */
             project?: string | null;
             /** @description Id of the account (`AC…`). */
@@ -11042,7 +10978,7 @@ export interface components {
             token_secret: string;
             /** @description The number that calls come from. */
             from: string;
-            /** @description Telephone numbers. Each is called by itself. */
+            /** @description Telephone numbers. Each is called separately. */
             to?: string[];
             /** @description Names of contacts with a telephone number. */
             contacts?: string[];
@@ -11050,9 +10986,9 @@ export interface components {
             acknowledge?: boolean;
             /** @description Another address: `https://api.ie1.twilio.com` in Ireland. */
             url?: string;
-            /** @description What the message is written in, around the alerts' own texts. */
+            /** @description The language of the message, apart from the alerts' own texts. */
             language?: components["schemas"]["Language"];
-            /** @description Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time. */
+            /** @description The readers' time zone: `Europe/Berlin`. By default UTC, or China's time for messages in Chinese. */
             location?: string | null;
             /**
              * @description Whether resolved alerts are sent too.
@@ -11061,7 +10997,7 @@ export interface components {
             send_resolved: boolean;
             /**
              * Format: uint32
-             * @description Whole exchange, in seconds: 1 to 120.
+             * @description Timeout for a whole request with its response, in seconds: 1 to 120.
              * @default 30
              */
             timeout_seconds: number;
@@ -11074,14 +11010,14 @@ export interface components {
         };
         /** @description The body of a webhook's requests. */
         WebhookFormat: "watchkeep" | "alertmanager";
-        /** @description What the JSON of a good answer says. */
+        /** @description A condition that the JSON body of a successful response meets. */
         WebhookSuccess: {
             /** @description Name of the field; `data.code` is `code` within `data`. */
             field: string;
-            /** @description What it is then. */
+            /** @description Its value on success. */
             equals: components["schemas"]["WebhookValue"];
         };
-        /** @description A plain value of JSON. */
+        /** @description A JSON scalar. */
         WebhookValue: boolean | number | string;
         /** @description A language there are texts in. */
         Language: "en" | "zh";
@@ -11089,20 +11025,20 @@ export interface components {
         MailTls: "starttls" | "tls" | "none";
         /** @description How messages get to a syslog server. */
         SyslogTransport: "tcp" | "tls" | "udp";
-        /** @description What a syslog server files messages under. */
+        /** @description A syslog facility. */
         SyslogFacility: "user" | "daemon" | "local0" | "local1" | "local2" | "local3" | "local4" | "local5" | "local6" | "local7";
-        /** @description What stands in a variable of a template that a service has approved. */
+        /** @description The value for a variable of a template that the service has approved. */
         TemplateWord: "status" | "name" | "severity" | "instance" | "summary" | "count" | "time" | "receiver" | "cluster";
         /** @description Spec of a `rotation`: people who are on call one after the other. */
         Rotation: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own receivers and
-             *     policies use it. None = shared.
+             * @description Name of its project, whose members may change it. Only that project's receivers and policies
+             *     may use it. None = shared.
              */
             project?: string | null;
-            /** @description Names of contacts in the order of their turns, at least one. */
+            /** @description Names of contacts in the order of their shifts, at least one. */
             contacts: string[];
             /**
              * @description The unit of a shift's length.
@@ -11119,10 +11055,10 @@ export interface components {
              *     days do not count them. None = all.
              */
             weekdays?: components["schemas"]["Weekday"][];
-            /** @description A day on which a turn of the first contact begins: `2026-01-05`. */
+            /** @description A day on which a shift of the first contact begins: `2026-01-05`. */
             starts: string;
             /**
-             * @description When one hands over to the next: `09:00`, which is the default.
+             * @description Time of day at which shifts change. Default: `09:00`.
              * @default 09:00
              */
             handover: string;
@@ -11133,20 +11069,20 @@ export interface components {
             /** @description Days or hours in which a contact cannot be on call: the next one takes them. */
             away?: components["schemas"]["OnCallDays"][];
         };
-        /** @description How long a turn lasts. */
+        /** @description The unit of a shift's length. */
         TurnLength: "day" | "week";
         /**
          * @description A day of the week.
          * @enum {string}
          */
         Weekday: "monday" | "tuesday" | "wednesday" | "thursday" | "friday" | "saturday" | "sunday";
-        /** @description Days of somebody in a rotation. A day goes from its handover to the next. */
+        /** @description A period for one contact in a rotation. A day lasts from its handover to the next. */
         OnCallDays: {
             /** @description Name of a contact. */
             contact: string;
             /** @description The first day: `2026-01-15`. */
             from: string;
-            /** @description The last day, if it is another one. */
+            /** @description The last day, if it differs from the first. */
             to?: string | null;
             /** @description When it starts on the first day: `18:00`. None = at the handover. */
             from_time?: string | null;
@@ -11158,11 +11094,11 @@ export interface components {
         };
         /** @description Spec of a `receiver`. */
         Receiver: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes and
-             *     policies use it. None = shared.
+             * @description Name of its project, whose members may change it. Only that project's routes and policies may
+             *     use it. None = shared.
              */
             project?: string | null;
             /**
@@ -11171,21 +11107,21 @@ export interface components {
              */
             channels: string[];
             /**
-             * @description Names of channels that take over, one after the other, where one of `channels` refuses a notification or
-             *     has not taken it after five minutes.
+             * @description Names of channels that are tried in order if one of `channels` rejects a notification or has not
+             *     accepted it within five minutes.
              */
             fallback?: string[];
-            /** @description Name of a rotation: whoever is on call is notified, too, over their own channels. */
+            /** @description Name of a rotation. The person on call is notified as well, over their own channels. */
             rotation?: string | null;
             /**
-             * @description What messages say of an alert below its name, in place of summary, description and labels: a
+             * @description Text shown below an alert's name in messages, instead of summary, description and labels: a
              *     template with `status`, `since`, `labels.NAME` and `annotations.NAME`.
              */
             template?: string | null;
         };
         /** @description Spec of a `route`: one branch below the root of Alertmanager's tree. */
         Route: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Shorthand for the matcher `project="…"`. */
             project?: string | null;
@@ -11209,18 +11145,18 @@ export interface components {
             group_interval?: string | null;
             /** @description Alertmanager duration. */
             repeat_interval?: string | null;
-            /** @description Names of time intervals: it tells only within them. */
+            /** @description Names of time intervals. It notifies only within them. */
             active_time_intervals?: string[];
-            /** @description Names of time intervals: it does not tell within them. */
+            /** @description Names of time intervals. It does not notify within them. */
             mute_time_intervals?: string[];
         };
         /** @description Spec of a `time-interval`: Alertmanager's without `name` (it is the object's name). */
         TimeInterval: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
-             * @description Name of the project it belongs to: its own people change it, and only its own routes and
-             *     policies use it. None = shared.
+             * @description Name of its project, whose members may change it. Only that project's routes and policies may
+             *     use it. None = shared.
              */
             project?: string | null;
             /**
@@ -11232,11 +11168,11 @@ export interface components {
             }[];
         };
         /**
-         * @description Spec of a `policy`: who is told of a part of the organisation. One branch below the root of
+         * @description Spec of a `policy`: who is notified for a part of the organisation. One branch below the root of
          *     Alertmanager's tree; its lines are the branches below it.
          */
         Policy: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /**
              * Format: int32
@@ -11250,13 +11186,13 @@ export interface components {
             departments?: string[];
             /** @description Alertmanager matchers, all of which must hold: `severity="critical"`. */
             matchers?: string[];
-            /** @description Name of the receiver of what no line takes. */
+            /** @description Name of the receiver for alerts that match no line. */
             receiver: string;
             /** @description Tried in this order. */
             lines?: components["schemas"]["PolicyLine"][];
-            /** @description Names of time intervals: it tells only within them. */
+            /** @description Names of time intervals. It notifies only within them. */
             active_time_intervals?: string[];
-            /** @description Names of time intervals: it does not tell within them. */
+            /** @description Names of time intervals. It does not notify within them. */
             mute_time_intervals?: string[];
             /** @description Goes on to the next route or policy after a match. */
             continue?: boolean;
@@ -11271,7 +11207,7 @@ export interface components {
         };
         /** @description One line of a policy: these alerts, at these times, to this receiver. */
         PolicyLine: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Values of the label `severity`; none = all. */
             severities?: string[];
@@ -11279,11 +11215,11 @@ export interface components {
             matchers?: string[];
             /** @description Name of a receiver. */
             receiver: string;
-            /** @description Who is told next, one after the other, while nobody has taken the alert. */
+            /** @description Escalation steps, followed in order until the alert is acknowledged. */
             steps?: components["schemas"]["PolicyStep"][];
-            /** @description Names of time intervals: it tells only within them. */
+            /** @description Names of time intervals. It notifies only within them. */
             active_time_intervals?: string[];
-            /** @description Names of time intervals: it does not tell within them. */
+            /** @description Names of time intervals. It does not notify within them. */
             mute_time_intervals?: string[];
             /** @description Goes on to the next line after a match. */
             continue?: boolean;
@@ -11296,30 +11232,30 @@ export interface components {
             /** @description Alertmanager duration. */
             repeat_interval?: string | null;
         };
-        /** @description Who else is told of an alert that nobody takes. */
+        /** @description An escalation step for an alert that has not been acknowledged. */
         PolicyStep: {
-            /** @description So long after whoever was told before; at least `1m`. */
+            /** @description Delay after the previous notification; at least `1m`. */
             after: string;
             /** @description Name of a receiver, unless there is a `rotation`. */
             receiver?: string;
-            /** @description Name of a rotation: whoever is on call by then is told, over their own channels. */
+            /** @description Name of a rotation. The person on call at that time is notified over their own channels. */
             rotation?: string | null;
         };
         /** @description Spec of an `inhibition`: Alertmanager's inhibition rule. */
         Inhibition: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
-            /** @description Alertmanager matchers of the alert that holds others back. */
+            /** @description Alertmanager matchers for the inhibiting alert. */
             source_matchers: string[];
-            /** @description Alertmanager matchers of those held back. */
+            /** @description Alertmanager matchers for the inhibited alerts. */
             target_matchers: string[];
             /**
-             * @description Labels that must be equal in both. `project` is one of them in any case, unless
-             *     `source_matchers` name projects: no project's alerts hold back those of another.
+             * @description Labels that must be equal in both. `project` is always among them, unless `source_matchers`
+             *     name projects, so that one project's alerts cannot inhibit another's.
              */
             equal?: string[];
         };
-        /** @description Spec of a `silence`, in Alertmanager's words. */
+        /** @description Spec of a `silence`, with Alertmanager's field names. */
         Silence: {
             /** @description All must hold. */
             matchers: components["schemas"]["SilenceMatcher"][];
@@ -11348,7 +11284,7 @@ export interface components {
         };
         /** @description Spec of a `maintenance`: times in which monitors notify nobody, and do not count towards availability. */
         Maintenance: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of the project whose monitors it applies to. None = all projects. */
             project?: string | null;
@@ -11387,7 +11323,7 @@ export interface components {
         };
         /** @description Spec of a `dependency`: monitors that cannot be reached while another one is down. */
         Dependency: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description Name of the project of the parent and the monitors. None = they may be of any project. */
             project?: string | null;
@@ -11404,24 +11340,18 @@ export interface components {
             /** @description Name of the site, shown in the portal. */
             site?: string;
             /**
-             * @description Address of the portal as people reach it: `https://monitoring.example`. Links in messages
-             *     begin with it; none = with the address of the node that sends.
+             * @description Public address of the portal: `https://monitoring.example`. Links in messages begin with it;
+             *     none = they use the address of the sending node.
              */
             public_url?: string | null;
-            /**
-             * @description The language of people who have chosen none: `en` or `zh`; none = what their
-             *     browser asks for.
-             */
+            /** @description Default language for users who have not chosen one: `en` or `zh`; none = the browser's. */
             language?: components["schemas"]["Language"] | null;
             /**
              * @description The site's time zone, as `Asia/Shanghai`: of times in messages, and of summaries and reports
              *     that name none. Empty = UTC.
              */
             time_zone?: string;
-            /**
-             * @description One more address for people and agents, which the leader has; none = there is none. Only an
-             *     admin can change it.
-             */
+            /** @description An additional address for users and agents, held by the leader. Only an admin can change it. */
             virtual_ip?: components["schemas"]["VirtualIp"] | null;
             /**
              * @description Prometheus.
@@ -11451,26 +11381,26 @@ export interface components {
              *     }
              */
             alertmanager: components["schemas"]["AlertmanagerSettings"];
-            /** @description An address outside that is called every minute while alerts reach people; none = nobody is. */
+            /** @description An external address that is called every minute as long as notifications work; none = no heartbeat. */
             heartbeat?: components["schemas"]["HeartbeatSettings"] | null;
             /** @description The daily summary; none = it is not sent. */
             daily_summary?: components["schemas"]["DailySummary"] | null;
             /** @description Reports that are sent every week or month. */
             reports?: components["schemas"]["ScheduledReport"][];
             /**
-             * @description Packs that monitor by themselves what hosts say runs there: `redis`, `nginx`. One that needs a password
-             *     cannot.
+             * @description Packs that are applied automatically to services discovered on hosts: `redis`, `nginx`. Not possible
+             *     for packs that need a password.
              */
             monitor?: string[];
             /**
-             * @description Where the notifier may go besides the open network.
+             * @description Outgoing connections of the notifier.
              * @default {
              *       "allow": []
              *     }
              */
             outgoing: components["schemas"]["OutgoingSettings"];
             /**
-             * @description Which bundles of components are taken.
+             * @description Which component bundles are accepted.
              * @default {
              *       "trusted_keys": []
              *     }
@@ -11479,7 +11409,7 @@ export interface components {
             /** @description Backups on a schedule; none = only by hand. */
             backups?: components["schemas"]["BackupSettings"] | null;
             /**
-             * @description When a change undoes itself.
+             * @description When a change is undone automatically.
              * @default {
              *       "undo": true,
              *       "drop_percent": 20,
@@ -11504,9 +11434,9 @@ export interface components {
              */
             sign_in: components["schemas"]["SignInSettings"];
         };
-        /** @description Part of [`Settings`]: an address that goes from node to node. */
+        /** @description Part of [`Settings`]: an address that moves between nodes. */
         VirtualIp: {
-            /** @description With the length of its network: `10.0.0.10/24`. Nothing else may have it. */
+            /** @description Address with prefix length: `10.0.0.10/24`. No other machine may use it. */
             address: string;
             /** @description Network interface that gets it; none = the one in the same network. */
             interface?: string | null;
@@ -11546,7 +11476,7 @@ export interface components {
         };
         /** @description Part of [`super::Settings`]: where blocks of series are kept for years. Needs Thanos. */
         StorageSettings: {
-            /** @description Where they are. */
+            /** @description Where the blocks are stored. */
             place: components["schemas"]["StoragePlace"];
             /**
              * @description How long they are kept there.
@@ -11554,8 +11484,8 @@ export interface components {
              */
             retention: components["schemas"]["StorageRetention"];
             /**
-             * @description How long Prometheus keeps what is there, too: a Prometheus duration of at least 12 hours. It
-             *     counts for a Prometheus once all that it has is there; none = `prometheus.retention_time`.
+             * @description Retention in Prometheus: a Prometheus duration of at least 12 hours. It applies to a Prometheus
+             *     once all its blocks are uploaded; none = `prometheus.retention_time`.
              */
             local_retention?: string | null;
         };
@@ -11569,7 +11499,7 @@ export interface components {
             /** @description Folder in the bucket, for one that is used for other things, too. */
             prefix?: string;
             /**
-             * @description Region of the bucket; services of one's own mostly take any.
+             * @description Region of the bucket; most self-hosted services accept any.
              * @default us-east-1
              */
             region: string;
@@ -11579,38 +11509,38 @@ export interface components {
             secret_key: string;
             /** @description PEM of the authorities that the service's certificate may come from; none = the system's. */
             ca?: string | null;
-            /** @description How the service encrypts what it keeps; none = as the bucket says. */
+            /** @description Server-side encryption; none = the bucket's default. */
             encryption?: components["schemas"]["S3Encryption"] | null;
             /** @description Id of the key of `sse-kms`. */
             kms_key?: string | null;
             /**
-             * @description Plain HTTP: everybody on the way can read all series.
+             * @description Use plain HTTP. Anyone on the network path can read all series.
              * @default false
              */
             insecure: boolean;
         } | {
             /** @constant */
             type: "directory";
-            /** @description Its absolute path, the same on every node; made where it is missing. */
+            /** @description Its absolute path, the same on every node; created if missing. */
             directory: string;
         } | {
             /** @constant */
             type: "site";
             /**
              * Format: uint32
-             * @description How much of its disk each node gives, in GiB.
+             * @description Disk space that each node contributes, in GiB.
              */
             size_gib: number;
             /**
              * Format: uint8
-             * @description On how many nodes everything is: 3, which needs as many, or 1 on a single node.
+             * @description Number of copies: 3, which needs three nodes, or 1 on a single node.
              * @default 3
              */
             copies: number;
         };
-        /** @description How a service encrypts what it keeps. */
+        /** @description Server-side encryption of a bucket. */
         S3Encryption: "sse-s3" | "sse-kms";
-        /** @description How long samples are kept, by how far they are apart: Prometheus durations; none = for ever. */
+        /** @description Retention by resolution, as Prometheus durations; none = for ever. */
         StorageRetention: {
             /** @description As they were scraped; at least 40 hours. */
             raw?: string | null;
@@ -11621,7 +11551,7 @@ export interface components {
         };
         /** @description Part of [`Settings`]: timings of the root route. */
         AlertmanagerSettings: {
-            /** @description Receiver of alerts that no route takes; none = they are shown, and nobody is notified. */
+            /** @description Receiver of alerts that match no route; none = they are shown, and nobody is notified. */
             default_receiver?: string | null;
             /**
              * @description Labels that make a group.
@@ -11660,22 +11590,22 @@ export interface components {
         /** @description Part of [`HeartbeatSettings`]. */
         HeartbeatMethod: "get" | "post";
         /**
-         * @description Part of [`super::Settings`]: once a day a receiver is told what was critical since the day before,
-         *     for how long, and who took it.
+         * @description Part of [`super::Settings`]: a daily message that lists the critical alerts of the last day,
+         *     how long they fired, and who acknowledged them.
          */
         DailySummary: {
             /** @description Name of a receiver. */
             receiver: string;
             /**
-             * @description When: `08:00`.
+             * @description Time of day: `08:00`.
              * @default 08:00
              */
             time: string;
             /** @description Time zone of `time`: `Asia/Shanghai`. None = UTC. */
             location?: string;
-            /** @description Also on days on which nothing was critical. */
+            /** @description Send it also on days without critical alerts. */
             always?: boolean;
-            /** @description What it is written in. */
+            /** @description Language of the message. */
             language?: components["schemas"]["Language"];
         };
         /** @description Part of [`super::Settings`]: availability, outages and the use of machines, sent to a receiver. */
@@ -11714,19 +11644,19 @@ export interface components {
              */
             allow: string[];
             /**
-             * @description Proxy through which channels reach services over HTTP: `http://proxy.example:3128`. It must refuse
-             *     what nobody may be led to.
+             * @description Proxy through which channels reach services over HTTP: `http://proxy.example:3128`. The proxy itself
+             *     must block destinations that are off limits.
              */
             proxy?: string | null;
-            /** @description Names, with all below them, and addresses that are reached without the proxy. */
+            /** @description Domains (including subdomains) and addresses that are reached without the proxy. */
             direct?: string[];
-            /** @description PEM of certificate authorities that vouch for such services, in addition to the usual ones. */
+            /** @description PEM of further certificate authorities to trust for these services. */
             ca?: string | null;
         };
         /** @description Part of [`Settings`]. */
         BundleSettings: {
             /**
-             * @description Public keys (`wkpub1.…`) whose bundles every node takes, besides the release keys and those
+             * @description Public keys (`wkpub1.…`) whose bundles every node accepts, besides the release keys and those
              *     of the node's own `--trust`.
              * @default []
              */
@@ -11764,7 +11694,7 @@ export interface components {
             /** @description Folder in the bucket, for one that is used for other things, too. */
             prefix?: string;
             /**
-             * @description Region of the bucket; services of one's own mostly take any.
+             * @description Region of the bucket; most self-hosted services accept any.
              * @default us-east-1
              */
             region: string;
@@ -11774,32 +11704,32 @@ export interface components {
             secret_key: string;
             /** @description PEM of the authorities that the service's certificate may come from; none = the system's. */
             ca?: string | null;
-            /** @description How the service encrypts what it keeps; none = as the bucket says. */
+            /** @description Server-side encryption; none = the bucket's default. */
             encryption?: components["schemas"]["S3Encryption"] | null;
             /** @description Id of the key of `sse-kms`. */
             kms_key?: string | null;
             /**
-             * @description Plain HTTP: everybody on the way can read all series.
+             * @description Use plain HTTP. Anyone on the network path can read all series.
              * @default false
              */
             insecure: boolean;
         };
-        /** @description Part of [`Settings`]: a change that a program refuses, or after which targets fall, is undone. */
+        /** @description Part of [`Settings`]: a change is undone if a program rejects it or if targets go down after it. */
         SafetySettings: {
             /**
-             * @description Whether changes undo themselves.
+             * @description Whether changes are undone automatically.
              * @default true
              */
             undo: boolean;
             /**
              * Format: uint32
-             * @description Share of a change's own targets that must have fallen, in percent: 1 to 100.
+             * @description Share of the affected targets that must have gone down, in percent: 1 to 100.
              * @default 20
              */
             drop_percent: number;
             /**
              * Format: uint32
-             * @description How many of them must have fallen, at least 1.
+             * @description How many of them must have gone down, at least 1.
              * @default 3
              */
             drop_targets: number;
@@ -11810,7 +11740,7 @@ export interface components {
              */
             watch_seconds: number;
         };
-        /** @description Part of [`Settings`]. Whichever is reached first. */
+        /** @description Part of [`Settings`]: retention of the audit log. The limit that is reached first applies. */
         AuditSettings: {
             /**
              * Format: uint32
@@ -11831,14 +11761,14 @@ export interface components {
             contact?: string;
             /**
              * Format: uint32
-             * @description Hours after which people whom a provider or directory vouched for sign in again, 1 to 168:
-             *     for so long at most somebody who was removed there still has access.
+             * @description Length of sessions from a provider or directory, in hours: 1 to 168. A person who was removed
+             *     there keeps access for at most this long.
              * @default 12
              */
             session_hours: number;
             /** @description An OpenID Connect provider; none = not offered. */
             oidc?: components["schemas"]["OidcSettings"] | null;
-            /** @description An LDAP directory, asked for names that are no accounts here; none = not asked. */
+            /** @description An LDAP directory, used for names that are not local accounts; none = not used. */
             ldap?: components["schemas"]["LdapSettings"] | null;
         };
         /**
@@ -11848,14 +11778,14 @@ export interface components {
         OidcSettings: {
             /** @description On the button of the sign-in page; none = "Single sign-on". */
             title?: string;
-            /** @description As the provider writes it; `/.well-known/openid-configuration` is read below it. */
+            /** @description The provider's issuer URL, exactly; `/.well-known/openid-configuration` is read below it. */
             issuer: string;
-            /** @description What the provider calls us. */
+            /** @description The client ID registered with the provider. */
             client_id: string;
             /** @description Name of the `secret` with the client secret; none = a public client. */
             client_secret?: string | null;
             /**
-             * @description Asked of the provider; `openid` is always among them.
+             * @description Scopes to request; `openid` is always included.
              * @default [
              *       "openid",
              *       "profile",
@@ -11881,16 +11811,16 @@ export interface components {
              */
             public_url?: string | null;
             /**
-             * @description What members of which group may do. Whoever is in none of them is refused.
+             * @description Roles by group. People in none of these groups are refused.
              * @default []
              */
             grants: components["schemas"]["GroupGrant"][];
         };
         /** @description What members of a group may do. */
         GroupGrant: {
-            /** @description As the provider writes it. */
+            /** @description Name of the group, exactly as the provider spells it. */
             group: string;
-            /** @description What they may do. */
+            /** @description The role of its members. */
             role: components["schemas"]["RoleRef"];
             /** @description Where: matchers over the dimensions of projects, all of which must hold. None = everywhere. */
             scope?: string[];
@@ -11903,7 +11833,7 @@ export interface components {
             url: string;
             /** @description PEM of the authorities that its certificate may come from; none = the system's. */
             ca?: string | null;
-            /** @description Whom to search as; none = anonymously. */
+            /** @description DN to bind as for searches; none = anonymous. */
             bind_dn?: string | null;
             /** @description Name of the `secret` with the password of `bind_dn`. */
             bind_password?: string | null;
@@ -11927,17 +11857,17 @@ export interface components {
              */
             group_base?: string | null;
             /**
-             * @description What members of which group may do; a group is its DN or its `cn`. Whoever is in none of
-             *     them is refused.
+             * @description Roles by group; a group is given by its DN or its `cn`. People in none of these groups are
+             *     refused.
              * @default []
              */
             grants: components["schemas"]["GroupGrant"][];
         };
-        /** @description Spec of a `role`: what a built-in role may do, and changing objects of some kinds more. */
+        /** @description Spec of a `role`: the rights of a built-in role, and the right to change some further kinds. */
         Role: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
-            /** @description What may be done at least: `viewer`, `developer` or `operator`. */
+            /** @description The built-in role that it extends: `viewer`, `developer` or `operator`. */
             base: components["schemas"]["RoleName"];
             /**
              * @description Kinds whose objects may be changed, too; never accounts, roles,
@@ -11949,7 +11879,7 @@ export interface components {
         RoleName: "viewer" | "developer" | "operator" | "admin";
         /** @description Spec of a `user`. The password's hash is not part of it. */
         User: {
-            /** @description For people. */
+            /** @description Display name. */
             title?: string;
             /** @description What it may do. */
             role: components["schemas"]["RoleRef"];
@@ -11983,21 +11913,21 @@ export interface components {
             scope?: string[];
             /** @description RFC 3339; none = never. */
             expires?: string | null;
-            /** @description It is the link of a screen on a wall, and opens that page alone. */
+            /** @description Set if it is the link of a screen on a wall. It then opens only that page. */
             wall?: components["schemas"]["Wall"] | null;
         };
         /** @description What a screen on a wall shows. */
         Wall: {
-            /** @description `overview`, `dashboard/NAME` or, of one that comes with the product, `built-in/NAME`. */
+            /** @description `overview`, `dashboard/NAME`, or `built-in/NAME` for a built-in dashboard. */
             page: string;
-            /** @description Who made the link: the screen never shows more than they may show by now. */
+            /** @description Who made the link. The screen never shows more than they may currently see. */
             maker: string;
-            /** @description When that account, or that token, was made; another one of the same name is somebody else. */
+            /** @description When that account or token was created, to tell it from a later one with the same name. */
             since?: string | null;
         };
-        /** @description How a host is, in the words of its agent. */
+        /** @description A host as its agent reports it. */
         ObservedHost: {
-            /** @description When it said so; RFC 3339. A host on which nothing changes says so once an hour. */
+            /** @description The time of the report; RFC 3339. A host on which nothing changes reports once an hour. */
             at: string;
             /** @description Version of the agent. */
             version: string;
@@ -12007,32 +11937,26 @@ export interface components {
             kernel: string;
             /** @description `x86_64` */
             arch: string;
-            /**
-             * Format: uint32
-             * @description How many.
-             */
+            /** Format: uint32 */
             processors: number;
-            /**
-             * Format: uint64
-             * @description All of it.
-             */
+            /** Format: uint64 */
             memory_bytes: number;
             /** @description Local file systems. */
             disks: components["schemas"]["Disk"][];
-            /** @description At which it can be reached, the likeliest first. */
+            /** @description Its addresses, the most likely to be reachable first. */
             addresses: string[];
             /**
              * Format: int64
              * @description How far its clock is ahead of the cluster's; negative = behind.
              */
             clock_ahead_ms?: number | null;
-            /** @description The exporters that were declared for it and that it knows of, by name. */
+            /** @description The declared exporters that it has reported on, by name. */
             exporters: {
                 [key: string]: components["schemas"]["ObservedExporter"];
             };
-            /** @description What runs there and could be monitored, but is not. */
+            /** @description Services that run there and could be monitored, but are not. */
             found: components["schemas"]["FoundService"][];
-            /** @description What somebody should look at, the worst first. */
+            /** @description Problems that need attention, the worst first. */
             wrong: components["schemas"]["Wrong"][];
         };
         /** @description One local file system. */
@@ -12054,36 +11978,35 @@ export interface components {
              */
             free_bytes: number;
             /**
-             * @description The kernel writes to it no more, as after an error.
+             * @description The kernel has made it read-only, as it does after an error.
              * @default false
              */
             read_only: boolean;
         };
-        /** @description How an exporter does on one host. */
+        /** @description The state of an exporter on one host. */
         ObservedExporter: {
-            /** @description How it does. */
             state: components["schemas"]["ExporterState"];
-            /** @description Of its program; empty while there is none. */
+            /** @description The version of its program; empty while there is none. */
             version: string;
             /** @description Since when it is in this state; RFC 3339. */
             since: string;
-            /** @description When it was first scraped; RFC 3339. Nothing = not yet, as far as its agent says. */
+            /** @description When it was first scraped, as its agent reports; RFC 3339. None = not yet. */
             first_scrape?: string | null;
             /**
              * Format: uint16
              * @description Where it listens, on the host's loopback.
              */
             port?: number | null;
-            /** @description What went wrong last, for operators: it may repeat the log. */
+            /** @description The last error. Only for operators, since it may quote the log. */
             error?: string | null;
-            /** @description The end of its log, for operators, the oldest line first. Only in answers about hosts. */
+            /** @description The end of its log, the oldest line first. Only for operators, and only in responses about hosts. */
             log: string[];
         };
-        /** @description How an exporter does. */
+        /** @description The state of an exporter. */
         ExporterState: "running" | "starting" | "failing" | "waiting";
-        /** @description A program that a host says runs there, and how it would be monitored. */
+        /** @description A program that a host has detected, and how it would be monitored. */
         FoundService: {
-            /** @description By which pack. */
+            /** @description The pack that would monitor it. */
             pack: string;
             /** @description What it is, as `MariaDB`; only where the host's package manager has installed it. */
             product?: string | null;
@@ -12094,109 +12017,107 @@ export interface components {
              * @description Where it listens.
              */
             port: number;
-            /** @description Fields of the pack's form that are known by that. */
+            /** @description The values of the pack's form that are already known. */
             values: {
                 [key: string]: string;
             };
         };
-        /** @description One thing that is wrong. */
+        /** @description One fault of a host. */
         Wrong: {
-            /** @description What kind of thing. */
+            /** @description Its kind. */
             what: components["schemas"]["HostFault"];
-            /** @description Which disk, exporter, other hosts, what words; may be empty. */
+            /** @description The disk, exporter, other hosts or error that it is about; may be empty. */
             about: string;
             /**
              * Format: int64
              * @description Milliseconds that a clock is ahead (negative: behind), or bytes that a disk has left.
              */
             value?: number | null;
-            /** @description All of it in words, with what to do. */
+            /** @description A description, with what to do. */
             message: string;
         };
-        /** @description Kinds of what can be wrong. */
+        /** @description The kinds of faults that a host can have. */
         HostFault: "clock" | "disk-full" | "disk-read-only" | "same-machine" | "same-key" | "agent" | "exporter" | "service";
-        /** @description An exporter, wherever it is to run. */
+        /** @description The state of an exporter on all of its hosts. */
         OnHosts: {
-            /** @description By the host's name; `null` = that host has not said anything of it yet. */
+            /** @description By host name; `null` = that host has not reported on it yet. */
             hosts: {
                 [key: string]: components["schemas"]["ObservedExporter"] | null;
             };
-            /** @description How it does on nodes, by their names, if it is to run there. */
+            /** @description Its state on the nodes, by node name, if it runs there. */
             nodes: {
                 [key: string]: components["schemas"]["ObservedExporter"] | null;
             };
             /** @description Hosts that are named and have not enrolled. */
             missing: string[];
-            /** @description How it comes to more hosts. */
+            /** @description Its deployment to more hosts. */
             deployment?: components["schemas"]["ObservedDeployment"] | null;
-            /** @description How a newer version of its program comes to hosts, or why the last one did not. */
+            /** @description The rollout of a newer version of its program, or why the last one failed. */
             renewal?: components["schemas"]["ObservedRenewal"] | null;
         };
-        /** @description How an exporter comes to more hosts. */
+        /** @description The progress of a deployment. */
         ObservedDeployment: {
-            /** @description How far it is. */
             phase: components["schemas"]["Phase"];
             /**
              * Format: uint
-             * @description So many hosts have been told to run it.
+             * @description The number of hosts that the waves have reached.
              */
             reached: number;
             /**
              * Format: uint
-             * @description All that are to run it.
+             * @description The number of all its hosts.
              */
             total: number;
             /** @description When the last wave began, or it was stopped or resumed; RFC 3339. */
             since: string;
-            /** @description Who wanted it. */
+            /** @description Who started it. */
             by: string;
         };
         /** @description How far a deployment is. */
         Phase: "going" | "stopped" | "done";
-        /** @description A newer version of an exporter's program, for all hosts that run the program. */
+        /** @description The rollout of a newer version of an exporter's program. */
         ObservedRenewal: {
-            /** @description The newer one. */
+            /** @description The new version. */
             version: string;
-            /** @description What hosts run until it has reached them. */
+            /** @description The version that hosts run until the rollout reaches them. */
             before: string;
-            /** @description How far it is. */
             phase: components["schemas"]["RenewalPhase"];
-            /** @description When the last wave began, or it was stopped, resumed or taken back; RFC 3339. */
+            /** @description When the last wave began, or the rollout was stopped, resumed or rolled back; RFC 3339. */
             since: string;
-            /** @description Where it is; none once it was taken back. */
+            /** @description Its progress; none after a rollback. */
             waves?: components["schemas"]["Waves"] | null;
-            /** @description Hosts on which it does not work, with what they say: for operators. */
+            /** @description The hosts on which it fails, with their errors. Only for operators. */
             failed: {
                 [key: string]: string;
             };
         };
-        /** @description How far a newer version is. */
+        /** @description The phase of a rollout. */
         RenewalPhase: "going" | "stopped" | "taken-back";
-        /** @description Where a newer version is on its way. */
+        /** @description The progress of a rollout. */
         Waves: {
             /**
              * Format: uint
-             * @description The one that it is in, from 1 on.
+             * @description The current wave, from 1.
              */
             wave: number;
             /**
              * Format: uint
-             * @description How many there are.
+             * @description The number of waves.
              */
             waves: number;
             /**
              * Format: uint
-             * @description So many hosts run it.
+             * @description The number of hosts that run the new version.
              */
             running: number;
             /**
              * Format: uint
-             * @description So many have been told to.
+             * @description The number of hosts that the waves have reached.
              */
             reached: number;
             /**
              * Format: uint
-             * @description All that are to run it.
+             * @description The number of all its hosts.
              */
             total: number;
         };
@@ -12289,11 +12210,11 @@ export interface operations {
     ack_page: {
         parameters: {
             query?: {
-                /** @description What the message holds. */
+                /** @description The signed ticket from the message. */
                 t?: string;
-                /** @description Also from whoever has it. */
+                /** @description Take the alert over from whoever has acknowledged it. */
                 over?: string;
-                /** @description Silence it in place of taking it: for `1h`, `4h`, or until `tomorrow`. */
+                /** @description Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`. */
                 silence?: string;
             };
             header?: never;
@@ -12335,11 +12256,11 @@ export interface operations {
     ack: {
         parameters: {
             query?: {
-                /** @description What the message holds. */
+                /** @description The signed ticket from the message. */
                 t?: string;
-                /** @description Also from whoever has it. */
+                /** @description Take the alert over from whoever has acknowledged it. */
                 over?: string;
-                /** @description Silence it in place of taking it: for `1h`, `4h`, or until `tomorrow`. */
+                /** @description Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`. */
                 silence?: string;
             };
             header?: never;
@@ -12688,11 +12609,11 @@ export interface operations {
                 state?: string;
                 /** @description Words that must all occur in group or labels. */
                 q?: string;
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 before?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -12733,15 +12654,15 @@ export interface operations {
     alerts: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
                 /** @description Items to skip. */
                 offset?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur. */
                 q?: string;
-                /** @description `need` (the default), `severity`, `name`, `project` or `starts_at`; `-` turns it around. */
+                /** @description `need` (the default), `severity`, `name`, `project` or `starts_at`; a leading `-` reverses the order. */
                 sort?: string;
                 /** @description Comma-separated: `firing,pending`. */
                 state?: string;
@@ -12757,7 +12678,7 @@ export interface operations {
                 owner?: string;
                 /** @description Only this environment. */
                 environment?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -13106,11 +13027,11 @@ export interface operations {
     apply: {
         parameters: {
             query?: {
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
                 /** @description `true`: keeps the good objects and reports the rest. */
                 partial?: string;
-                /** @description Label selector: objects that fulfil it and are not in the batch are deleted. */
+                /** @description Label selector: objects that match it and are not in the batch are deleted. */
                 prune?: string;
             };
             header?: never;
@@ -13181,9 +13102,9 @@ export interface operations {
                 since?: string;
                 /** @description Before this time, RFC 3339. */
                 until?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
             };
             header?: never;
@@ -13522,19 +13443,19 @@ export interface operations {
     list_channel: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -13811,19 +13732,19 @@ export interface operations {
     list_contact: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -14021,13 +13942,13 @@ export interface operations {
     dashboard_list: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur in name, title, description or tags. */
                 q?: string;
-                /** @description `en` or `zh`: of the built-in ones; else the account's, else the browser's. */
+                /** @description `en` or `zh`, for the built-in dashboards. Default: the account's language, else the browser's. */
                 language?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -14076,19 +13997,19 @@ export interface operations {
     list_dashboard: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -14137,16 +14058,13 @@ export interface operations {
     sync_dashboards: {
         parameters: {
             query: {
-                /** @description Who says it: a name like `cmdb`. Each source has its own list. */
+                /** @description The sender's name, such as `cmdb`. Each source has its own list. */
                 source: string;
-                /** @description `true`: what the source said before and does not say now goes. */
+                /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
-                /**
-                 * @description Percent of its objects that may go at once, 20 unless said otherwise. More than that, and nothing at
-                 *     all is written.
-                 */
+                /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
             };
             header?: never;
@@ -14393,19 +14311,19 @@ export interface operations {
     list_department: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -14603,19 +14521,19 @@ export interface operations {
     list_dependency: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -15071,19 +14989,19 @@ export interface operations {
     list_exporter: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -15567,13 +15485,13 @@ export interface operations {
                 kind?: string;
                 /** @description Only objects of this name. */
                 name?: string;
-                /** @description Only changes by this account; `watchkeep` for what undid itself. */
+                /** @description Only changes by this account; `watchkeep` for automatic reverts. */
                 by?: string;
                 /** @description Only revisions below this one: `next` of the page before. */
                 before?: string;
                 /** @description The same as `before`. */
                 cursor?: string;
-                /** @description Items a page, 1 to 1000; a page ends with a whole revision. */
+                /** @description Items per page, 1 to 1000; a revision is never split across pages. */
                 limit?: string;
             };
             header?: never;
@@ -15614,7 +15532,7 @@ export interface operations {
     one_revision: {
         parameters: {
             query?: {
-                /** @description Another revision: what differs between the states after the two, older to newer, instead. */
+                /** @description Another revision: returns the diff between the states after the two, from older to newer. */
                 against?: string;
             };
             header?: never;
@@ -15658,9 +15576,9 @@ export interface operations {
     revert: {
         parameters: {
             query?: {
-                /** @description `true`: also where an object changed again since; those later changes are lost. */
+                /** @description `true`: reverts even if an object was changed again since; those later changes are lost. */
                 force?: string;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
                 /** @description Only what the revision changed in the object of this kind; needs `name`. */
                 kind?: string;
@@ -15746,19 +15664,19 @@ export interface operations {
     list_host: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -15807,16 +15725,13 @@ export interface operations {
     sync_hosts: {
         parameters: {
             query: {
-                /** @description Who says it: a name like `cmdb`. Each source has its own list. */
+                /** @description The sender's name, such as `cmdb`. Each source has its own list. */
                 source: string;
-                /** @description `true`: what the source said before and does not say now goes. */
+                /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
-                /**
-                 * @description Percent of its objects that may go at once, 20 unless said otherwise. More than that, and nothing at
-                 *     all is written.
-                 */
+                /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
             };
             header?: never;
@@ -16023,23 +15938,23 @@ export interface operations {
                 project?: string;
                 /** @description Scrape job of targets that name none; `node` without it. */
                 job?: string;
-                /** @description Port of addresses that have none, instead of the one that the job's others have. */
+                /** @description Port for addresses without one, instead of the port of the job's other targets. */
                 port?: number;
-                /** @description Encoding of the texts, instead of the recognised one: `gb18030`, `latin1`. */
+                /** @description Encoding of the texts, instead of the detected one: `gb18030`, `latin1`. */
                 encoding?: string;
                 /** @description `true`: scrapes names where a list has both names and addresses. */
                 by_name?: string;
                 /** @description Host name or IP address of the machine that `localhost` means in a `prometheus.yml`. */
                 old_host?: string;
-                /** @description Name of the file, where the body is one. */
+                /** @description Name of the file, if the body is a single file. */
                 file?: string;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
-                /** @description `true`: says what the files are and hold, and checks nothing of it: for while somebody types. */
+                /** @description `true`: only parses the files, without validating them: for a preview while the user types. */
                 only_read?: string;
-                /** @description `true`: takes the good objects of files that have problems, too. */
+                /** @description `true`: also imports the valid objects of files that have problems. */
                 partial?: string;
-                /** @description Id of the plan that was shown: needed where objects that exist are changed. */
+                /** @description Id of the plan from a dry run; required if existing objects are changed. */
                 plan?: string;
             };
             header?: never;
@@ -16094,19 +16009,19 @@ export interface operations {
     list_inhibition: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -16304,19 +16219,19 @@ export interface operations {
     list_job: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -16901,7 +16816,7 @@ export interface operations {
             query?: {
                 /** @description Last lines to begin with, at most 10000; default 200. */
                 tail?: string;
-                /** @description `true`: go on with what is appended. */
+                /** @description `true`: keep streaming new lines. */
                 follow?: string;
             };
             header?: never;
@@ -16947,19 +16862,19 @@ export interface operations {
     list_maintenance: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -17469,11 +17384,11 @@ export interface operations {
     list_monitors: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
                 /** @description Items to skip. */
                 offset?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur in the title, the name, the address or the labels. */
                 q?: string;
@@ -17497,7 +17412,7 @@ export interface operations {
                 owner?: string;
                 /** @description Only this environment. */
                 environment?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -17959,17 +17874,17 @@ export interface operations {
     observed_rules: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
                 /** @description Items to skip. */
                 offset?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur. */
                 q?: string;
                 /**
                  * @description `state` (worst first, the default), `name`, `group`, `project`, `severity` (worst first),
-                 *     `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; `-` turns it around.
+                 *     `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; a leading `-` reverses the order.
                  */
                 sort?: string;
                 /** @description Comma-separated: `pending,firing`. */
@@ -17990,7 +17905,7 @@ export interface operations {
                 owner?: string;
                 /** @description Only this environment. */
                 environment?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -18107,15 +18022,15 @@ export interface operations {
     observed_targets: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
                 /** @description Items to skip. */
                 offset?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur. */
                 q?: string;
-                /** @description `name`, `state`, `job`, `project`, `address` or `last_scrape`; `-` turns it around. */
+                /** @description `name`, `state`, `job`, `project`, `address` or `last_scrape`; a leading `-` reverses the order. */
                 sort?: string;
                 /** @description Comma-separated: `down,unknown`. */
                 state?: string;
@@ -18129,7 +18044,7 @@ export interface operations {
                 owner?: string;
                 /** @description Only this environment. */
                 environment?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -18172,9 +18087,9 @@ export interface operations {
             query?: {
                 /** @description At this time, RFC 3339; none = now. */
                 at?: string;
-                /** @description The first day that is listed, such as `2026-01-05`; none = the one in which that time lies. */
+                /** @description The first day that is listed, such as `2026-01-05`; defaults to the day of `at`. */
                 first?: string;
-                /** @description So many days are listed, up to 92; default 7. */
+                /** @description The number of days to list, up to 92; default 7. */
                 days?: number;
             };
             header?: never;
@@ -18253,17 +18168,17 @@ export interface operations {
     overview: {
         parameters: {
             query?: {
-                /** @description Projects a page, 1 to 1000. */
+                /** @description Projects per page, 1 to 1000. */
                 limit?: string;
                 /** @description Projects to skip. */
                 offset?: string;
-                /** @description `next` of the page before. */
+                /** @description `next` of the previous page. */
                 cursor?: string;
                 /** @description Words that must all occur in names and titles. */
                 q?: string;
                 /**
                  * @description `state` (worst first, the default), `project`, `department`, `owner`, `targets` (most of
-                 *     them down first), `alerts`, `rules` or `fired`; `-` turns it around.
+                 *     them down first), `alerts`, `rules` or `fired`; a leading `-` reverses the order.
                  */
                 sort?: string;
                 /** @description Comma-separated: `critical,warning`. */
@@ -18276,7 +18191,7 @@ export interface operations {
                 owner?: string;
                 /** @description Only this environment. */
                 environment?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
             };
             header?: never;
@@ -18317,19 +18232,19 @@ export interface operations {
     list_pack_definition: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -18568,7 +18483,7 @@ export interface operations {
     add_pack_alerts: {
         parameters: {
             query?: {
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
                 /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
                 language?: string;
@@ -18614,7 +18529,7 @@ export interface operations {
     monitor: {
         parameters: {
             query?: {
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
                 /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
                 language?: string;
@@ -18716,7 +18631,7 @@ export interface operations {
     stop_monitoring: {
         parameters: {
             query?: {
-                /** @description `true`: says what would go, removes nothing. */
+                /** @description `true`: reports what would be removed, and removes nothing. */
                 dry_run?: string;
             };
             header?: never;
@@ -18769,7 +18684,7 @@ export interface operations {
     edit_service: {
         parameters: {
             query?: {
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
                 /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
                 language?: string;
@@ -18874,19 +18789,19 @@ export interface operations {
     list_policy: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -19084,19 +18999,19 @@ export interface operations {
     list_project: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -19310,11 +19225,11 @@ export interface operations {
                 owner?: string;
                 /** @description Only of alerts of this environment. */
                 environment?: string;
-                /** @description `next` of the page before: only older ones. */
+                /** @description `next` of the previous page: only older ones. */
                 before?: string;
                 /** @description The same as `before`. */
                 cursor?: string;
-                /** @description Items a page, 1 to 1000. */
+                /** @description Items per page, 1 to 1000. */
                 limit?: string;
             };
             header?: never;
@@ -19355,19 +19270,19 @@ export interface operations {
     list_receiver: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -19606,19 +19521,19 @@ export interface operations {
     list_region: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -19816,19 +19731,19 @@ export interface operations {
     list_remote_storage: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -20131,19 +20046,19 @@ export interface operations {
     list_role: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -20341,19 +20256,19 @@ export interface operations {
     list_rotation: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -20551,19 +20466,19 @@ export interface operations {
     list_route: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -20850,19 +20765,19 @@ export interface operations {
     list_rule_group: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -20911,16 +20826,13 @@ export interface operations {
     sync_rule_groups: {
         parameters: {
             query: {
-                /** @description Who says it: a name like `cmdb`. Each source has its own list. */
+                /** @description The sender's name, such as `cmdb`. Each source has its own list. */
                 source: string;
-                /** @description `true`: what the source said before and does not say now goes. */
+                /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
-                /**
-                 * @description Percent of its objects that may go at once, 20 unless said otherwise. More than that, and nothing at
-                 *     all is written.
-                 */
+                /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
             };
             header?: never;
@@ -21123,19 +21035,19 @@ export interface operations {
     list_rule_test: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -21480,11 +21392,11 @@ export interface operations {
     import_rules: {
         parameters: {
             query?: {
-                /** @description Name of the project that will own the groups; general ones of an admin belong to none. */
+                /** @description Name of the project that will own the groups. When an admin imports, general groups belong to no project. */
                 project?: string;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
-                /** @description `true`: keeps the good groups and reports the rest. */
+                /** @description `true`: keeps the valid groups and reports the rest. */
                 partial?: string;
             };
             header?: never;
@@ -21770,19 +21682,19 @@ export interface operations {
     list_scrape_job: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -22021,19 +21933,19 @@ export interface operations {
     list_secret: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -22898,19 +22810,19 @@ export interface operations {
     list_settings: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -23198,19 +23110,19 @@ export interface operations {
     list_silence: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -23539,19 +23451,19 @@ export interface operations {
     list_source: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -23749,7 +23661,7 @@ export interface operations {
     pull_source: {
         parameters: {
             query?: {
-                /** @description `true`: take over its list, however many targets go. */
+                /** @description `true`: apply its list, however many targets that removes. */
                 let_pass?: string;
             };
             header?: never;
@@ -24081,19 +23993,19 @@ export interface operations {
     list_target: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -24142,16 +24054,13 @@ export interface operations {
     sync_targets: {
         parameters: {
             query: {
-                /** @description Who says it: a name like `cmdb`. Each source has its own list. */
+                /** @description The sender's name, such as `cmdb`. Each source has its own list. */
                 source: string;
-                /** @description `true`: what the source said before and does not say now goes. */
+                /** @description `true`: removes the objects that the source listed before and no longer lists. */
                 prune?: string;
-                /**
-                 * @description Percent of its objects that may go at once, 20 unless said otherwise. More than that, and nothing at
-                 *     all is written.
-                 */
+                /** @description The percentage of its objects that one list may remove; default 20. If it removes more, nothing is written. */
                 max_removed?: number;
-                /** @description `true`: says what would happen, writes nothing. */
+                /** @description `true`: reports what would happen, and writes nothing. */
                 dry_run?: string;
             };
             header?: never;
@@ -24354,19 +24263,19 @@ export interface operations {
     list_team: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -24564,19 +24473,19 @@ export interface operations {
     list_threshold: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -24774,19 +24683,19 @@ export interface operations {
     list_time_interval: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -25022,19 +24931,19 @@ export interface operations {
     list_token: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -25379,7 +25288,7 @@ export interface operations {
             query?: {
                 /** @description `true`: programs of a bundle are only checked. */
                 rehearsal?: string;
-                /** @description `true`: also takes what is older than what runs. */
+                /** @description `true`: also accepts versions older than the running ones. */
                 allow_older?: string;
             };
             header?: never;
@@ -25433,19 +25342,19 @@ export interface operations {
     list_user: {
         parameters: {
             query?: {
-                /** @description Items a page, 1 to 1000; default 50. */
+                /** @description Items per page, 1 to 1000; default 50. */
                 limit?: number;
                 /** @description Items to skip. */
                 offset?: number;
                 /** @description `next` of the page before; instead of `offset`. */
                 cursor?: string;
-                /** @description Words that must all occur, whatever their case. */
+                /** @description Words that must all occur, ignoring case. */
                 q?: string;
                 /** @description The object's own labels: `team=web,stage!=test`. */
                 label?: string;
-                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; a leading `-` reverses the order. */
                 sort?: string;
-                /** @description `strong`: as of no earlier than this request. */
+                /** @description `strong`: the response reflects all writes that were completed before the request. */
                 consistency?: string;
                 /** @description Only this department. */
                 department?: string;
