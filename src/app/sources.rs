@@ -69,7 +69,12 @@ impl Sources {
         if self.last_scan.as_ref() == Some(&now) {
             return Ok(false);
         }
-        let found = lookup::import_all(library, &self.places, &self.trust(cluster))?;
+        let mut places = self.places.clone();
+        if self.last_scan.is_some() {
+            // A named bundle has to exist at the start. Once it is imported, its file may be deleted.
+            places.named.retain(|path| path.exists());
+        }
+        let found = lookup::import_all(library, &places, &self.trust(cluster))?;
         let mut refused = Vec::new();
         for found in &found {
             if found.outcome.is_ok() {

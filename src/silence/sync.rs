@@ -70,7 +70,11 @@ impl Task for Syncer {
         for step in plan(&wanted, &instances, &mut last.missing, now) {
             self.execute(step).await;
         }
-        Ok(retention::sweep(&self.store, state, now).await?)
+        // The round does not fail, since its back-off would delay new silences.
+        if let Err(error) = retention::sweep(&self.store, state, now).await {
+            tracing::warn!(error, "finished maintenances were not deleted");
+        }
+        Ok(())
     }
 }
 

@@ -109,16 +109,27 @@ impl Refusals {
             return Ok(());
         }
         let changes = notes.iter().map(Change::from).collect();
-        let written = write(store, "system", "refused", Vec::new(), changes).await;
-        if written.is_err() {
-            self.pending().put_back(notes);
-        }
-        written.map(drop)
+        let mut unwritten = UnwrittenNotes { refusals: self, notes };
+        write(store, "system", "refused", Vec::new(), changes).await?;
+        unwritten.notes.clear();
+        Ok(())
     }
 
     fn is_empty(&self) -> bool {
         let pending = self.pending();
         pending.windows.is_empty() && pending.ready.is_empty() && pending.overflow.is_none()
+    }
+}
+
+/// Queues its notes again when their write fails or is cancelled.
+struct UnwrittenNotes<'a> {
+    refusals: &'a Refusals,
+    notes: Vec<Note>,
+}
+
+impl Drop for UnwrittenNotes<'_> {
+    fn drop(&mut self) {
+        self.refusals.pending().put_back(std::mem::take(&mut self.notes));
     }
 }
 

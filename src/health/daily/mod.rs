@@ -76,31 +76,36 @@ impl Task for Summaries {
     }
 
     async fn round(&mut self, done: &mut BTreeSet<String>) -> RoundResult {
-        self.send_due(now(), done).await
+        self.send_due(now(), done).await;
+        Ok(())
     }
 }
 
 impl Summaries {
     /// Sends what is due, unless its key is among those that this node has `done`.
-    async fn send_due(&self, now: UnixMs, done: &mut BTreeSet<String>) -> RoundResult {
+    async fn send_due(&self, now: UnixMs, done: &mut BTreeSet<String>) {
         let state = self.store.state();
         let settings = state.get(Kind::Settings, "default");
-        let Some(settings) = settings.and_then(|it| it.spec_as().ok()) else { return Ok(()) };
+        let Some(settings) = settings.and_then(|it| it.spec_as().ok()) else { return };
         let jobs = jobs(&settings, now);
         done.retain(|key| jobs.contains_key(key));
-        let mut result = Ok(());
         for (key, job) in jobs {
             if done.contains(&key) {
                 continue;
             }
             match self.send(&key, job, &settings, now).await {
                 Ok(()) => drop(done.insert(key)),
+                // The round does not fail: the runner would repeat a report's heavy queries within seconds.
                 Err(error) => {
-                    result = Err(format!("{key} was not sent: {}", ErrorChain(&*error)).into())
+                    let error = ErrorChain(&*error).to_string();
+                    tracing::warn!(
+                        error,
+                        key,
+                        "a summary or report was not sent; it is tried again"
+                    );
                 }
             }
         }
-        result
     }
 
     async fn send(

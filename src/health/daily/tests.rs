@@ -105,17 +105,17 @@ async fn it_is_told_once_a_day_whoever_leads() {
     let store =
         site(dir.path(), json!({"daily_summary": {"receiver": "managers", "always": true}})).await;
     let mut done = BTreeSet::new();
-    leader(&store).send_due(at("2030-11-05T07:59:00Z"), &mut done).await.unwrap();
+    leader(&store).send_due(at("2030-11-05T07:59:00Z"), &mut done).await;
     assert_eq!((done.len(), told(&store).len()), (0, 0));
-    leader(&store).send_due(at("2030-11-05T08:00:00Z"), &mut done).await.unwrap();
+    leader(&store).send_due(at("2030-11-05T08:00:00Z"), &mut done).await;
     assert_eq!(Vec::from_iter(done), ["daily-summary/2030-11-05"]);
     assert_eq!(told(&store), ["Daily summary: nothing was critical"]);
-    leader(&store).send_due(at("2030-11-05T08:01:00Z"), &mut BTreeSet::new()).await.unwrap();
+    leader(&store).send_due(at("2030-11-05T08:01:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1);
     let renamed = Summaries { sender: "Lighthouse".into(), ..leader(&store) };
-    renamed.send_due(at("2030-11-05T08:02:00Z"), &mut BTreeSet::new()).await.unwrap();
+    renamed.send_due(at("2030-11-05T08:02:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1, "whatever the product is called by then");
-    leader(&store).send_due(at("2030-11-06T08:00:00Z"), &mut BTreeSet::new()).await.unwrap();
+    leader(&store).send_due(at("2030-11-06T08:00:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 2);
 }
 
@@ -136,14 +136,14 @@ async fn a_day_without_a_critical_alert_is_left_out() {
     let later = firing("Late", "critical", "2030-11-05T08:05:00Z");
     write(&store, vec![lesser, later]).await;
     let now = at("2030-11-05T08:10:00Z");
-    leader(&store).send_due(now, &mut BTreeSet::new()).await.unwrap();
+    leader(&store).send_due(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store), [""; 0]);
     write(&store, vec![firing("Down", "critical", "2030-11-01T00:00:00Z")]).await;
-    leader(&store).send_due(now, &mut BTreeSet::new()).await.unwrap();
+    leader(&store).send_due(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store), ["Daily summary: 1 critical alert"]);
     // Another one meanwhile: the next leader has other words, and the day is told already.
     write(&store, vec![firing("Full", "critical", "2030-11-05T01:00:00Z")]).await;
-    leader(&store).send_due(now, &mut BTreeSet::new()).await.unwrap();
+    leader(&store).send_due(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1);
 }
 
@@ -155,7 +155,7 @@ async fn each_report_is_sent_once_whoever_leads() {
         json!({"time_zone": "Asia/Shanghai", "reports": [report("weekly"), report("monthly")]});
     let store = site(dir.path(), settings).await;
     let sent_by = async |now| {
-        leader(&store).send_due(at(now), &mut BTreeSet::new()).await.unwrap();
+        leader(&store).send_due(at(now), &mut BTreeSet::new()).await;
         BTreeSet::from_iter(told(&store))
     };
     // The first of July 2030 is a Monday.
@@ -177,6 +177,6 @@ async fn a_report_waits_while_no_prometheus_responds() {
     let name = "web-3".parse().unwrap();
     write(&store, vec![Change::Put { kind: Kind::Host, name, labels: Labels::new(), spec }]).await;
     let mut done = BTreeSet::new();
-    leader(&store).send_due(at("2030-07-01T08:00:00Z"), &mut done).await.unwrap();
+    leader(&store).send_due(at("2030-07-01T08:00:00Z"), &mut done).await;
     assert_eq!((done.len(), told(&store).len()), (0, 0));
 }
