@@ -4,7 +4,7 @@
 //! target for five minutes, and fires alerts about something that it no longer watches. If the target is added again, they
 //! go on until it has been scraped, and the rules have been evaluated after that.
 
-use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS};
+use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS, targets::TargetState};
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
 use std::collections::HashMap;
@@ -71,6 +71,19 @@ impl Orphans {
         Self(all)
     }
 
+    /// The state of a target, given the one that its samples show. A sample from before the start proves no recovery.
+    pub(super) fn state(&self, labels: &Labels, sampled: TargetState) -> TargetState {
+        let mut targets =
+            labels.get("instance").and_then(|it| self.0.get(it)).into_iter().flatten();
+        if self.owns(labels) {
+            TargetState::Gone
+        } else if targets.any(|(target, is_unscraped)| *is_unscraped && target == labels) {
+            sampled.min(TargetState::Flapping)
+        } else {
+            sampled
+        }
+    }
+
     /// Whether a series or alert comes from an orphan: of the targets whose labels it has, the one with the most.
     pub(super) fn owns(&self, labels: &Labels) -> bool {
         let targets = labels.get("instance").and_then(|it| self.0.get(it)).into_iter().flatten();
@@ -115,6 +128,11 @@ mod tests {
         assert!(owns("removed", &["job"]) && owns("more", &[]) && owns("fewer", &["rack"]));
         assert!(!owns("slow", &[]) && !owns("more", &["rack"]) && !owns("fewer", &[]));
         assert!(owns("restored", &[]), "its samples are from before it was removed");
+        let state = |instance| orphans.state(&labels(instance, &[]), TargetState::Up);
+        assert_eq!(
+            ["restored", "slow", "scraped"].map(state),
+            [TargetState::Gone, TargetState::Flapping, TargetState::Up]
+        );
         assert!(!owns("removed", &[]), "an aggregate may have other sources");
     }
 }

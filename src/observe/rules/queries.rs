@@ -143,10 +143,14 @@ impl<'a> RoundQueries<'a> {
             let request = targets::request(self.state, evaluation, &instances);
             let targets = match self.query::<Vector>(replica.replica, &request).await {
                 Ok(vector) => {
-                    let series = vector.result.into_iter().map(|it| {
-                        let is_gone = self.is_orphan(replica.replica, &it.metric);
-                        let state = TargetState::of(it.value.value);
-                        (it.metric, if is_gone { TargetState::Gone } else { state })
+                    let orphans =
+                        self.orphans.get(&(replica.replica.node, replica.replica.component));
+                    let series = vector.result.into_iter().map(|mut it| {
+                        it.metric.remove("__name__");
+                        let sampled = TargetState::of(it.value.value);
+                        let state =
+                            orphans.map_or(sampled, |orphans| orphans.state(&it.metric, sampled));
+                        (it.metric, state)
                     });
                     series.collect()
                 }

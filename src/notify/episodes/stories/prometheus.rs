@@ -197,8 +197,11 @@ impl Prometheus {
         let state = |key: (usize, usize)| {
             let before = self.sample(world, key, at.saturating_sub(INTERVAL));
             let after = self.sample(world, key, at + INTERVAL).or(before);
-            Some(match self.sample(world, key, at)?.is_failing {
+            let sample = self.sample(world, key, at)?;
+            Some(match sample.is_failing {
                 None | Some(true) => TargetState::Down,
+                // As `Orphans::state`.
+                _ if self.started.is_some_and(|it| sample.at < it) => TargetState::Flapping,
                 _ if [before, after]
                     .iter()
                     .all(|it| it.is_some_and(|it| it.is_failing.is_some())) =>
