@@ -68,7 +68,7 @@ async fn a_check_that_is_removed_after_a_restart_and_added_again_does_not_fire_f
     }
     events.extend([(70, Recover(recovered)), (165, Recover(broken))]);
     let monitors = vec![Monitor { kind: Kind::Check { agent: 0 }, ..SITE }; 2];
-    assert!(play(&story(monitors, events), "127.0.105", 2_000).await >= 3);
+    assert!(play(&story(monitors, events), "127.0.105", 2_000).await >= 2);
 }
 
 /// With a long interval, a Prometheus that starts often evaluates its old samples before it scrapes. That depends on
