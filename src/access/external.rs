@@ -6,9 +6,8 @@
 
 use serde::{Deserialize, Serialize};
 use watchkeep_model::{
-    Kind,
     cluster::DeclaredState,
-    spec::{GroupGrant, Settings, SignInSettings},
+    spec::{GroupGrant, SignInSettings},
 };
 use watchkeep_scope::Access;
 
@@ -117,8 +116,7 @@ impl Person {
 
     /// Their access under the current settings; `None` if none of their groups is mapped any more.
     pub fn access(&self, state: &DeclaredState) -> Option<Access> {
-        let settings = settings(state);
-        let grants = mapping(&settings, self.provider, &self.source);
+        let grants = mapping(settings(state), self.provider, &self.source);
         let mut held = grants.iter().filter(|grant| self.groups.contains(&grant.group)).peekable();
         held.peek()?;
         Some(Access::of_grants(state, held.map(|grant| (&grant.role, grant.scope.as_slice()))))
@@ -126,10 +124,8 @@ impl Person {
 }
 
 /// The settings as declared now.
-pub fn settings(state: &DeclaredState) -> SignInSettings {
-    let settings = state.get(Kind::Settings, "default");
-    let settings = settings.and_then(|resource| resource.spec_as::<Settings>().ok());
-    settings.unwrap_or_default().sign_in
+pub fn settings(state: &DeclaredState) -> &SignInSettings {
+    &state.settings().sign_in
 }
 
 /// How long their sessions last at most, in milliseconds.

@@ -46,8 +46,7 @@ pub struct Authenticated {
 
 /// The account behind a name, while it may sign in.
 pub fn account(state: &DeclaredState, name: &str) -> Option<spec::User> {
-    let user: spec::User = state.get(Kind::User, name)?.spec_as().ok()?;
-    (!user.disabled).then_some(user)
+    state.spec::<spec::User>(name).filter(|user| !user.disabled).cloned()
 }
 
 impl Identity {

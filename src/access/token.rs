@@ -9,7 +9,7 @@ use subtle::ConstantTimeEq as _;
 use watchkeep_base::clock::now;
 use watchkeep_base::{redact::Secret, unguessable};
 pub use watchkeep_model::api_token::{PREFIX, split};
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, spec};
 use watchkeep_scope::Access;
 use watchkeep_store::{
     Store,
@@ -64,13 +64,12 @@ pub fn verify(
     if !bool::from(hash.as_slice().ct_eq(&stored)) {
         return Err(refused());
     }
-    let object = state.get(Kind::Token, id).ok_or_else(refused)?;
-    let spec: spec::Token = object.spec_as().map_err(|_| refused())?;
-    let until = end(&spec);
+    let spec: &spec::Token = state.spec(id).ok_or_else(refused)?;
+    let until = end(spec);
     if until.is_some_and(|until| now() >= until) {
         return Err(AccessError::ExpiredToken { id: id.to_owned() });
     }
-    Ok(VerifiedToken { id: id.to_owned(), spec, until })
+    Ok(VerifiedToken { id: id.to_owned(), spec: spec.clone(), until })
 }
 
 /// When a token expires. A time that cannot be parsed counts as past, so that the token is not valid for ever.

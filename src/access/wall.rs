@@ -44,10 +44,8 @@ pub fn visible_projects(
         None => account(state, &wall.maker).map(|user| Access::of_user(state, &user)),
         Some(("local", _)) => Some(Access::everywhere(RoleName::Admin)),
         Some(("token", name)) => {
-            let token = state.get(Kind::Token, name);
-            let token = token.and_then(|token| token.spec_as::<spec::Token>().ok());
-            let is_valid = |token: &spec::Token| token::end(token).is_none_or(|end| now() < end);
-            token.filter(is_valid).map(|token| Access::of_token(state, &token))
+            let is_valid = |token: &&spec::Token| token::end(token).is_none_or(|end| now() < end);
+            state.spec(name).filter(is_valid).map(|token| Access::of_token(state, token))
         }
         Some(_) => external_creator(store, id)?.and_then(|person| person.access(state)),
     };

@@ -7,7 +7,7 @@ use watchkeep_bundle::{
     manifest::{Description, ItemKind},
     version,
 };
-use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER, Settings};
+use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
 use watchkeep_store::{Store, StoreError, command::Space};
 
 /// A limit that is never reached.
@@ -31,7 +31,7 @@ pub struct Program {
 /// # Errors
 /// The store cannot be read.
 pub fn exporters(store: &Store) -> Result<Vec<Program>, StoreError> {
-    let mut programs = of_items(announced(store)?, Settings::of(&store.state()).bundles.online);
+    let mut programs = of_items(announced(store)?, store.state().settings().bundles.online);
     programs.extend(
         AGENT_PROGRAMS.into_iter().zip(["A check of the host", "Containers"]).map(of_agent),
     );

@@ -7,12 +7,13 @@ use super::{
     plan::{Action, Plan},
 };
 use std::collections::BTreeSet;
+use watchkeep_model::spec::Target;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     resource::Key,
     shard::{MOST, Shard},
-    spec::{RuleGroup, Settings, Target},
+    spec::{RuleGroup, Settings},
 };
 use watchkeep_render::{NodeFacts, cross_target, entry, thanos};
 
@@ -74,8 +75,8 @@ pub(super) fn unmet(
     for resource in plan.candidate.of(Kind::RuleGroup) {
         let key = resource.key();
         let is_changed = changed.contains(&key);
-        let group = (is_changed || grows).then(|| resource.spec_as::<RuleGroup>().ok()).flatten();
-        for (position, part) in group.iter().flat_map(needing_all) {
+        let group = resource.spec::<RuleGroup>().filter(|_| is_changed || grows);
+        for (position, part) in group.into_iter().flat_map(needing_all) {
             let (blamed, path, subject) = match settings_key().filter(|_| !is_changed) {
                 Some(settings) => (settings, SETTING.to_owned(), format!("{key}/rules/{position}")),
                 None => (key.clone(), format!("rules/{position}/expr"), "this rule".to_owned()),

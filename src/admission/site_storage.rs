@@ -1,8 +1,9 @@
 //! The site's own S3 needs as many nodes as copies when it is set up. Pure.
 
 use super::{code::Code, field_error::FieldError};
-use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
-use watchkeep_render::{garage, settings};
+use watchkeep_model::Kind;
+use watchkeep_model::{cluster::DeclaredState, resource::Key};
+use watchkeep_render::garage;
 
 /// Rejects setting it up if losing a node would lose data, or if nothing could be written. Later changes
 /// of the settings are accepted whatever the number of nodes.
@@ -10,7 +11,8 @@ pub(super) fn without_nodes(
     before: &DeclaredState,
     after: &DeclaredState,
 ) -> Option<(Key, FieldError)> {
-    let copies = |state| Some(garage::place(settings(state).ok()?.storage.as_ref())?.copies);
+    let copies =
+        |state: &DeclaredState| Some(garage::place(state.settings().storage.as_ref())?.copies);
     let wanted = copies(after)?;
     if copies(before) == Some(wanted) {
         return None;

@@ -137,7 +137,7 @@ fn callback(
     headers: &HeaderMap,
 ) -> Result<String, OidcError> {
     const PATH: &str = "api/v1/session/oidc/callback";
-    let settings = external::settings(&deps.unconfined_state());
+    let settings = external::settings(&deps.unconfined_state()).clone();
     if let Some(url) = settings.oidc.and_then(|oidc| oidc.public_url) {
         return Ok(format!("{}/{PATH}", url.trim_end_matches('/')));
     }

@@ -79,8 +79,7 @@ impl Session {
     #[must_use]
     pub fn of(deps: &Deps, identity: &Identity) -> Self {
         let state = deps.unconfined_state();
-        let user = state.get(Kind::User, &identity.actor);
-        let title = user.and_then(|user| user.spec_as::<spec::User>().ok()).map(|user| user.title);
+        let title = state.spec::<spec::User>(&identity.actor).map(|user| user.title.clone());
         let Preferences { language, home } = Preferences::of(deps, identity);
         let outside = identity.external.as_deref();
         let title = outside.map(|person| person.title().to_owned()).or(title);
@@ -114,14 +113,16 @@ fn kinds(wanted: impl Fn(Kind) -> bool) -> Vec<String> {
 }
 
 fn declared_roles(state: &DeclaredState, identity: &Identity) -> Vec<String> {
-    let user = state.get(Kind::User, &identity.actor).filter(|_| identity.via == Via::Session);
-    let Some(user) = user.and_then(|user| user.spec_as::<spec::User>().ok()) else {
-        return Vec::new();
-    };
+    let user = state.spec::<spec::User>(&identity.actor).filter(|_| identity.via == Via::Session);
+    let Some(user) = user else { return Vec::new() };
     let roles = [&user.role].into_iter().chain(user.also.iter().map(|grant| &grant.role));
     let title = |role: &spec::RoleRef| {
-        let declared: spec::Role = state.get(Kind::Role, role.name().as_str())?.spec_as().ok()?;
-        Some(if declared.title.is_empty() { role.name().to_string() } else { declared.title })
+        let declared: &spec::Role = state.spec(role.name().as_str())?;
+        Some(if declared.title.is_empty() {
+            role.name().to_string()
+        } else {
+            declared.title.clone()
+        })
     };
     let mut titles: Vec<String> = roles.filter_map(title).collect();
     titles.dedup();

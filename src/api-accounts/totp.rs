@@ -10,11 +10,7 @@ use watchkeep_access::{
     Identity, Policy, Via, account_data::Owner, second_factor, throttle, totp::TotpSecret,
 };
 use watchkeep_base::clock::now;
-use watchkeep_model::{
-    Kind,
-    audit::Verb,
-    spec::{RoleName, Settings},
-};
+use watchkeep_model::{Kind, audit::Verb, spec::RoleName};
 use watchkeep_store::{
     WriteError,
     command::{Change, Precondition},
@@ -119,9 +115,7 @@ async fn begin_second_factor(
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
     let put = owner.put(DATA_KEY, sealed, Some(PENDING_LIFETIME_MS));
     deps.write(user, "second factor begun", Vec::new(), vec![put]).await?;
-    let settings = declared.get(Kind::Settings, "default");
-    let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
-    let site = settings.map(|settings| settings.site).filter(|site| !site.is_empty());
+    let site = Some(declared.settings().site.clone()).filter(|site| !site.is_empty());
     let uri =
         totp_secret.uri(&site.unwrap_or_else(|| state.settings().brand.name.to_string()), user);
     let (secret, uri) = (totp_secret.to_base32().expose().clone(), uri.expose().clone());

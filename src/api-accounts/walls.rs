@@ -180,10 +180,8 @@ async fn make_wall_link(
     );
     let absent = vec![Precondition::Absent(key)];
     deps.write(&identity.actor, "link of a screen made", absent, changes).await?;
-    let settings = state.get(Kind::Settings, "default");
-    let settings = settings.and_then(|it| it.spec_as::<spec::Settings>().ok()).unwrap_or_default();
     let token = token.expose().clone();
-    let made = MadeWallLink { name, token, portal: settings.public_url };
+    let made = MadeWallLink { name, token, portal: state.settings().public_url.clone() };
     Ok((StatusCode::CREATED, axum::Json(made)))
 }
 
@@ -242,7 +240,7 @@ fn named(name: &str) -> Option<Key> {
 
 /// The token as a wall link, if it is one.
 fn link(token: &Resource) -> Option<(&Resource, spec::Token, Wall)> {
-    let spec: spec::Token = token.spec_as().ok()?;
+    let spec: spec::Token = token.spec().cloned()?;
     let wall = spec.wall.clone()?;
     Some((token, spec, wall))
 }

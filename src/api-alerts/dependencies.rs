@@ -75,8 +75,8 @@ async fn observed_dependencies(
 
 /// `None` unless it concerns the monitor `wanted`.
 fn describe(object: &Resource, all: &Monitors, wanted: Option<&str>) -> Option<DependencyState> {
-    let spec: Dependency = object.spec_as().ok()?;
-    let (project, parent) = (spec.project.as_deref(), dependency::parent(all, &spec));
+    let spec: &Dependency = object.spec()?;
+    let (project, parent) = (spec.project.as_deref(), dependency::parent(all, spec));
     let concerns = |id: &str| {
         all.covered(project, &spec.monitors).into_iter().chain(parent).any(|it| it.id == id)
     };
@@ -102,8 +102,8 @@ fn redacted(
     wanted: Option<&str>,
     deps: &Deps,
 ) -> Option<DependencyState> {
-    let spec: Dependency = object.spec_as().ok()?;
-    let parent = visible(deps, vec![dependency::parent(all, &spec)?]).pop();
+    let spec: &Dependency = object.spec()?;
+    let parent = visible(deps, vec![dependency::parent(all, spec)?]).pop();
     let monitors = visible(deps, all.covered(spec.project.as_deref(), &spec.monitors));
     let concerns = monitors.iter().chain(&parent).any(|it| wanted.is_none_or(|id| it.id == id));
     concerns.then(|| DependencyState {

@@ -217,9 +217,7 @@ fn assignee(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Prob
     if deps.visibility(identity).state_for(Kind::Contact).get(Kind::Contact, name).is_some() {
         return Ok(contact(&deps.unconfined_state(), name));
     }
-    let account = deps.unconfined_state().get(Kind::User, name).cloned();
-    let account = account.and_then(|account| account.spec_as::<spec::User>().ok());
-    if account.is_some_and(|account| !account.disabled) {
+    if deps.unconfined_state().spec::<spec::User>(name).is_some_and(|account| !account.disabled) {
         return Ok(Person { id: name.to_owned(), name: name.to_owned() });
     }
     let message = format!("there is no contact or account `{name}`");

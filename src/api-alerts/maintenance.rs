@@ -327,11 +327,12 @@ async fn end_maintenance(
     let author = Author::of(identity, &parts)?;
     let (name, state, now) = (parse_name(Kind::Maintenance, &name)?, deps.state(), now());
     let found = state.get(Kind::Maintenance, name.as_str()).and_then(DeclaredMaintenance::of);
-    let DeclaredMaintenance { object, mut spec, schedule } =
+    let DeclaredMaintenance { object, spec, schedule } =
         found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
     if !schedule.next(now).is_some_and(|window| window.contains(now)) {
         return Ok(StatusCode::NO_CONTENT);
     }
+    let mut spec = spec.clone();
     spec.ended_early.retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < KEPT_MS));
     spec.ended_early.push(now.to_string());
     let spec = serde_json::to_value(spec).map_err(|error| Problem::internal(error.to_string()))?;

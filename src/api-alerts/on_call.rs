@@ -135,14 +135,14 @@ async fn on_call_list(
     let state = deps.visibility(&identity).state_for(Kind::Rotation);
     let rotation = |object: &Resource| {
         let read = on_call::read(&state, object.name.as_str())?;
-        let Rotation { title, project, .. } = object.spec_as().ok()?;
+        let Rotation { title, project, .. } = object.spec()?;
         let now = read.turn(at);
         let listed = read.days(first.unwrap_or_else(|| read.date(at)), days);
         let gaps = read.gaps(at, UnixMs(at.0.saturating_add(GAPS_AHEAD_MS)));
         Some(OnCallRotation {
             name: object.name.to_string(),
-            title: if title.is_empty() { object.name.to_string() } else { title },
-            project: project.unwrap_or_default(),
+            title: if title.is_empty() { object.name.to_string() } else { title.clone() },
+            project: project.clone().unwrap_or_default(),
             next: now.until.map(|until| turn(&state, &read.turn(until))),
             now: turn(&state, &now),
             unreachable: on_call::unreachable(&deps.unconfined_state(), object.name.as_str(), at)
@@ -179,7 +179,7 @@ fn day(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> O
 }
 
 fn contact_title(state: &DeclaredState, contact: &str) -> String {
-    let declared = state.get(Kind::Contact, contact).and_then(|it| it.spec_as::<Contact>().ok());
-    let title = declared.map(|declared| declared.title).filter(|title| !title.is_empty());
+    let title =
+        state.spec::<Contact>(contact).map(|it| it.title.clone()).filter(|title| !title.is_empty());
     title.unwrap_or_else(|| contact.to_owned())
 }

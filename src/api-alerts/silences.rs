@@ -282,7 +282,7 @@ pub async fn expire(deps: &Deps, author: &Author, name: &str) -> Result<StatusCo
         .get(Kind::Silence, name.as_str())
         .ok_or_else(|| Problem::missing(format!("silence {name}")))?;
     let mut silence: spec::Silence =
-        object.spec_as().map_err(|error| Problem::internal(error.to_string()))?;
+        object.try_spec().cloned().map_err(|error| Problem::internal(error.to_string()))?;
     let end = now();
     let ended = UnixMs::parse(&silence.ends_at).is_ok_and(|ends| ends <= end);
     if ended {

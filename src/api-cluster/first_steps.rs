@@ -61,8 +61,7 @@ impl FirstSteps {
         let exists = |row: &str| -> Result<bool, Problem> {
             Ok(deps.store.row(Space::Cluster, row.as_bytes())?.is_some())
         };
-        let settings = declared.get(Kind::Settings, "default");
-        let settings: Settings = settings.and_then(|it| it.spec_as().ok()).unwrap_or_default();
+        let settings = declared.settings();
         let tree =
             routing::tree(&declared).map_err(|error| Problem::internal(error.to_string()))?;
         let steps = Self {
@@ -75,7 +74,7 @@ impl FirstSteps {
                 .filter(|_| routes_all(&declared, &tree))
                 .map(str::to_owned),
             arrived: exists(ARRIVED)?,
-            spare: has_other_admin(&declared, &settings) || exists(BACKED_UP_ROW)?,
+            spare: has_other_admin(&declared, settings) || exists(BACKED_UP_ROW)?,
             elsewhere: state.settings().own_alertmanager,
         };
         let Self { named, monitored, arrived, spare, .. } = steps;
@@ -102,8 +101,8 @@ fn routes_all(state: &DeclaredState, tree: &Branch) -> bool {
 
 /// Whether there is still an administrator if one's password is lost.
 fn has_other_admin(state: &DeclaredState, settings: &Settings) -> bool {
-    let accounts = state.of(Kind::User).filter_map(|it| it.spec_as::<User>().ok());
-    let is_admin = |it: &User| {
+    let accounts = state.specs::<User>();
+    let is_admin = |it: &&User| {
         !it.disabled && it.scope.is_empty() && it.role.built_in() == Some(RoleName::Admin)
     };
     let oidc = settings.sign_in.oidc.iter().flat_map(|it| &it.grants);

@@ -168,13 +168,13 @@ fn observed(
     name: &str,
     seen: Option<&RegionObservation>,
 ) -> Option<ObservedRegion> {
-    let region: Region = state.get(Kind::Region, name)?.spec_as().ok()?;
+    let region: &Region = state.spec(name)?;
     let lost = seen.and_then(|seen| seen.lost.as_ref());
     let last = seen.and_then(|seen| seen.last_status.as_ref());
     Some(ObservedRegion {
         name: name.to_owned(),
-        title: region.title,
-        url: region.servers.into_iter().next().unwrap_or_default(),
+        title: region.title.clone(),
+        url: region.servers.first().cloned().unwrap_or_default(),
         state: match (lost, last) {
             (Some(_), _) => RegionState::Lost,
             (None, Some(_)) => RegionState::Reachable,

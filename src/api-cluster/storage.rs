@@ -19,9 +19,9 @@ use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
     shard::Shard,
-    spec::{RoleName, StoragePlace, StorageSettings},
+    spec::{RoleName, StoragePlace},
 };
-use watchkeep_render::{self as render, garage, thanos};
+use watchkeep_render::{garage, thanos};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -107,8 +107,7 @@ async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json
 }
 
 fn declared(state: &DeclaredState) -> Option<StoragePlace> {
-    let settings = render::settings(state).ok()?;
-    settings.storage.map(|StorageSettings { place, .. }| place)
+    state.settings().storage.as_ref().map(|storage| storage.place.clone())
 }
 
 /// A program on a node.

@@ -110,9 +110,9 @@ async fn export_rules(
     let text = match query.test.as_deref().and_then(|name| state.get(Kind::RuleTest, name)) {
         None => rules::export::rule_file(&state, query.project.as_deref(), query.group.as_deref()),
         Some(stored) => stored
-            .spec_as::<RuleTest>()
+            .try_spec::<RuleTest>()
             .map_err(|error| error.to_string())
-            .and_then(|test| rules::export::test_file(&test)),
+            .and_then(rules::export::test_file),
     };
     let text = text.map_err(Problem::internal)?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];

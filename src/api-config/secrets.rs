@@ -5,7 +5,7 @@ use serde::Deserialize;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_base::redact::Secret;
-use watchkeep_model::spec::{RoleName, Settings};
+use watchkeep_model::spec::RoleName;
 use watchkeep_model::{Kind, Revision, audit::Verb, resource::Key};
 use watchkeep_notify::secret::SecretError;
 use watchkeep_protocol::problem::ProblemItem;
@@ -89,7 +89,8 @@ pub(super) fn may_set(
     let key = Key { kind: Kind::Secret, name: parse_name(Kind::Secret, name)? };
     let state = deps.unconfined_state();
     let object = state.get(Kind::Secret, name).ok_or_else(missing)?;
-    let seals_backups = Settings::of(&state).backups.is_some_and(|it| it.passphrase_secret == name);
+    let seals_backups =
+        state.settings().backups.as_ref().is_some_and(|it| it.passphrase_secret == name);
     match may_touch(&state, &key, identity) {
         Ok(()) if seals_backups && !identity.access.is_everywhere(RoleName::Admin) => Err(
             Problem::forbidden(format!("secret {name} seals the backups: only an admin sets it")),

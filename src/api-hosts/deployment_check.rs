@@ -54,7 +54,7 @@ pub(super) async fn check_hosts(
     let machines: Vec<String> = versions.flat_map(|(_, machines)| machines).collect();
     let needs = Needs { exporter: name, port: spec.port, machines: &machines };
     let check = |host: &Resource| -> Result<DeploymentHost, Problem> {
-        let agent = host.spec_as::<Host>().map(|it| it.agent).unwrap_or_default();
+        let agent = host.spec::<Host>().map_or("", |it| &it.agent);
         let row = deps.store.row(Space::Host, agent.as_bytes())?;
         let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let report = stored.map(|stored| stored.report).unwrap_or_default();

@@ -155,7 +155,8 @@ fn exporter(deps: &Deps, name: &str) -> Result<(Resource, Exporter), Problem> {
         || Problem::missing(format!("exporter/{}", name.chars().take(80).collect::<String>()));
     let exporter =
         deps.unconfined_state().get(Kind::Exporter, name).cloned().ok_or_else(missing)?;
-    let spec = exporter.spec_as().map_err(|error| Problem::internal(error.to_string()))?;
+    let spec =
+        exporter.try_spec().cloned().map_err(|error| Problem::internal(error.to_string()))?;
     Ok((exporter, spec))
 }
 

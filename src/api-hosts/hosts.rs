@@ -128,9 +128,8 @@ impl HostView {
     pub fn with<'a>(&self, object: &'a Resource) -> ObservedObject<'a> {
         let observed = match object.kind {
             Kind::Exporter => object
-                .spec_as()
-                .ok()
-                .map(|spec| Observation::Exporter(Box::new(self.on_hosts(object, &spec)))),
+                .spec()
+                .map(|spec| Observation::Exporter(Box::new(self.on_hosts(object, spec)))),
             _ => self
                 .reports
                 .of(object)
@@ -235,7 +234,7 @@ impl Reports {
 
     /// The latest report of a declared host.
     pub(super) fn of(&self, host: &Resource) -> Option<&StoredHost> {
-        self.stored.get(&host.spec_as::<Host>().ok()?.agent)
+        self.stored.get(&host.spec::<Host>()?.agent)
     }
 }
 

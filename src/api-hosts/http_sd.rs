@@ -48,5 +48,5 @@ async fn http_sd(
         labels.extend(state.project_labels(&target.project));
         TargetGroup { targets: target.targets, labels }
     };
-    Ok(axum::Json(of_job.filter_map(|it| it.spec_as().ok()).map(group).collect()))
+    Ok(axum::Json(of_job.filter_map(|it| it.parse_spec().ok()).map(group).collect()))
 }

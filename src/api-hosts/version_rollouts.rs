@@ -156,9 +156,9 @@ async fn steer_renewal(
     let state = deps.unconfined_state();
     let exporter = state.get(Kind::Exporter, &name);
     let exporter = exporter.ok_or_else(|| Problem::missing(format!("exporter/{shown}")))?;
-    let spec: Exporter =
-        exporter.spec_as().map_err(|error| Problem::internal(error.to_string()))?;
-    let program = spec.program;
+    let spec: &Exporter =
+        exporter.try_spec().map_err(|error| Problem::internal(error.to_string()))?;
+    let program = spec.program.clone();
     let missing = || Problem::missing(format!("newer version of {program} on its way to hosts"));
     let (revision, row) =
         deps.store.row(Space::Renewal, program.as_bytes())?.ok_or_else(missing)?;

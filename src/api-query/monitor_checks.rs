@@ -184,13 +184,13 @@ fn checks(
     let pack = pack.or(monitor.is_machine().then_some(MACHINE_PACK));
     let mut checks = Vec::new();
     for object in state.of(Kind::RuleGroup) {
-        let Ok(group) = object.spec_as::<RuleGroup>() else { continue };
+        let Some(group) = object.spec::<RuleGroup>() else { continue };
         // A monitor that is new or down has no metrics yet, but the rules of its pack are meant for it.
         let is_of_pack = pack.is_some() && object.labels.get(PACK).map(String::as_str) == pack;
         for rule in group.rules.iter().filter(|rule| !rule.disabled) {
-            let Some(parsed) = AlertRule::new(state, &group, rule) else { continue };
+            let Some(parsed) = AlertRule::new(state, group, rule) else { continue };
             if parsed.watches(monitor, &|name| is_of_pack || metrics.contains(name)) {
-                let mut check = MonitorCheck::new(object, &group, rule, &parsed);
+                let mut check = MonitorCheck::new(object, group, rule, &parsed);
                 check.for_ = thresholds.delay(&parsed, monitor).map(str::to_owned).or(check.for_);
                 check.add(thresholds.of_monitor(&parsed, monitor), visible);
                 let owner = object.labels.get(PACK).and_then(|name| packs.get(name));

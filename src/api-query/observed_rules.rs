@@ -242,9 +242,7 @@ async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
     let external = ExternalLabels::of(&state);
     let mut rules = observed::rules(&deps.replicas(), "", &external, TIMEOUT).await;
     for name in watchkeep_render::cross_target::Groups::evaluated(&state).names() {
-        let group =
-            state.get(Kind::RuleGroup, name).and_then(|it| it.spec_as::<spec::RuleGroup>().ok());
-        rules.reorder(name, &group.map(|it| it.rules).unwrap_or_default());
+        rules.reorder(name, state.spec::<spec::RuleGroup>(name).map_or(&[][..], |it| &it.rules));
     }
     let as_of = (!rules.answered.is_empty()).then(now);
     let fired = fired(deps).await?;
@@ -278,7 +276,7 @@ async fn shared(
     let projects = Projects::only(names.iter().filter(|it| scope.holds(&whole.project_labels(it))));
     let mut items = Vec::new();
     for (object, group) in groups(&whole, query).filter(|(_, group)| group.project.is_empty()) {
-        for item in items_of(object, &group, observation, query, &projects) {
+        for item in items_of(object, group, observation, query, &projects) {
             // An error can quote the series of any project.
             let (last_error, by) = Default::default();
             let shared = Some(group.rules[item.index].clone());
@@ -304,16 +302,16 @@ fn join(
     let scope = query.scope();
     let groups = groups(state, query);
     let within = groups.filter(|(_, group)| scope.holds(&state.project_labels(&group.project)));
-    within.flat_map(|(object, group)| items_of(object, &group, seen, query, projects)).collect()
+    within.flat_map(|(object, group)| items_of(object, group, seen, query, projects)).collect()
 }
 
 fn groups<'s>(
     state: &'s DeclaredState,
     query: &'s RuleQuery,
-) -> impl Iterator<Item = (&'s Resource, spec::RuleGroup)> {
+) -> impl Iterator<Item = (&'s Resource, &'s spec::RuleGroup)> {
     let is_wanted =
         move |it: &&Resource| query.group.as_deref().is_none_or(|name| name == it.name.as_str());
-    state.of(Kind::RuleGroup).filter(is_wanted).filter_map(|it| Some((it, it.spec_as().ok()?)))
+    state.of(Kind::RuleGroup).filter(is_wanted).filter_map(|it| Some((it, it.spec()?)))
 }
 
 fn items_of(

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use watchkeep_access::Policy;
 use watchkeep_health::receivers::{AlertingRule, Audience, AudienceCache, title};
 use watchkeep_model::{
-    Kind,
     cluster::DeclaredState,
     label::{DIMENSIONS, Labels},
     spec::{RoleName, RuleGroup},
@@ -112,8 +111,7 @@ async fn rule_audiences(
     if !deps.visible.holds(&project) {
         return Err(Problem::forbidden("`project` must be in your scope"));
     }
-    let group: Option<RuleGroup> =
-        deps.state().get(Kind::RuleGroup, &group).and_then(|it| it.spec_as().ok());
+    let group: Option<RuleGroup> = deps.state().spec(&group).cloned();
     let group = group.filter(|group| group.project == project);
     let read_all_projects =
         deps.visible.is_all() && group.as_ref().is_some_and(|group| group.read_all_projects);

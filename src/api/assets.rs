@@ -18,7 +18,6 @@ use watchkeep_api_accounts::session::Session;
 use watchkeep_api_query::grafana;
 use watchkeep_base::unguessable;
 use watchkeep_model::duration::duration_ms;
-use watchkeep_model::{Kind, spec};
 use watchkeep_web::error::Problem;
 use watchkeep_web::{
     AppState, auth, language,
@@ -104,9 +103,7 @@ fn fill(
 
 /// The data that the portal needs first. Embedding it saves a round trip.
 fn boot(state: &AppState, session: Option<&Session>) -> String {
-    let settings = state.deps().ok().and_then(|deps| {
-        deps.unconfined_state().get(Kind::Settings, "default")?.spec_as::<spec::Settings>().ok()
-    });
+    let settings = state.deps().map(|deps| deps.unconfined_state().settings().clone());
     let settings = settings.unwrap_or_default();
     let oidc = settings.sign_in.oidc.map(|oidc| serde_json::json!({ "title": oidc.title }));
     let brand = &state.settings().brand;

@@ -8,7 +8,7 @@ use std::{
     time::SystemTime,
 };
 use watchkeep_bundle::{BundleError, Library, PublicKey, Trust, lookup};
-use watchkeep_model::{Kind, cluster::DeclaredState, spec::Settings};
+use watchkeep_model::cluster::DeclaredState;
 
 /// The code of a bundle that is not taken.
 const REFUSED: &str = "WK-3020";
@@ -95,9 +95,7 @@ impl Sources {
 /// The keys that the cluster trusts besides those of each node: `settings.bundles.trusted_keys`.
 #[must_use]
 pub fn cluster_keys(state: &DeclaredState) -> Vec<PublicKey> {
-    let settings = state.get(Kind::Settings, "default");
-    let settings = settings.and_then(|settings| settings.spec_as::<Settings>().ok());
-    let keys = settings.map(|settings| settings.bundles.trusted_keys).unwrap_or_default();
+    let keys = &state.settings().bundles.trusted_keys;
     // Admission has checked them. A key in the format of a newer version is ignored.
     keys.iter().filter_map(|text| text.parse().ok()).collect()
 }

@@ -27,7 +27,7 @@ use watchkeep_bundle::{
     build::{self, DownloadRequest, Network, progress_text},
     catalog::{self, Entry},
 };
-use watchkeep_model::{NodeId, observed::Download, spec::Settings};
+use watchkeep_model::{NodeId, observed::Download};
 use watchkeep_store::Store;
 
 const FAILED: &str = "WK-3021";
@@ -140,13 +140,13 @@ impl Upstream {
     /// What is needed and not here; and the optional programs that nobody has decided about.
     fn missing(&self, library: &Library) -> anyhow::Result<(BTreeSet<Program>, Vec<String>)> {
         let state = self.store.state();
-        let settings = Settings::of(&state);
+        let settings = state.settings();
         let (mut missing, mut offered) = (BTreeSet::new(), Vec::new());
         if !self.is_online && !settings.bundles.online {
             return Ok((missing, offered));
         }
         let hosts = wanted::architectures_of_hosts(&self.store)?;
-        for (name, arch) in wanted::programs(&state, &settings, Arch::current(), &hosts) {
+        for (name, arch) in wanted::programs(&state, settings, Arch::current(), &hosts) {
             let is_off = arch.runs_here() && self.off.contains(&name);
             if !is_off && self.entry(&name).is_some() && !library.has_for(&name, arch)? {
                 missing.insert((name, arch));

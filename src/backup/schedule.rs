@@ -2,11 +2,7 @@
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use watchkeep_model::{
-    Revision, UnixMs,
-    duration::duration_ms,
-    spec::{BackupSettings, Settings},
-};
+use watchkeep_model::{Revision, UnixMs, duration::duration_ms, spec::BackupSettings};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
@@ -73,7 +69,7 @@ impl Schedule {
     /// The store cannot be read.
     pub fn read(store: &Store) -> Result<Option<Self>, StoreError> {
         let state = store.state();
-        let Some(settings) = Settings::of(&state).backups else { return Ok(None) };
+        let Some(settings) = state.settings().backups.clone() else { return Ok(None) };
         let (revision, row) = store.row(Space::Cluster, ROW)?.unzip();
         let stored = row.and_then(|row| serde_json::from_slice::<Record>(&row).ok());
         let mut schedule = Self { settings, record: Record::default(), revision };

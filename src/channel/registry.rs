@@ -154,7 +154,7 @@ impl Channels {
             return Ok(cached.open.clone());
         }
         let settings: spec::Channel =
-            resource.spec_as().map_err(|error| unusable(error.to_string()))?;
+            resource.try_spec().cloned().map_err(|error| unusable(error.to_string()))?;
         let kind = settings.kind();
         let lookup = &self.outside.lookup;
         let deps = ChannelDeps { guard: &guard, lookup, secrets: &self.secrets };

@@ -16,7 +16,6 @@ use watchkeep_model::{
     name::NameError, spec::Host,
 };
 use watchkeep_pack::{Coverage, DetectedService, FieldKind, InputValue, Packs};
-use watchkeep_render as render;
 use watchkeep_store::{
     Store,
     command::{Change, Space},
@@ -56,7 +55,7 @@ impl Task for Finder {
 impl Finder {
     /// Declares monitoring for newly detected services.
     pub async fn look(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
-        let settings = render::settings(&self.store.state())?;
+        let settings = self.store.state().settings().clone();
         let language = settings.language.unwrap_or_default();
         let mut missing = Vec::new();
         if !settings.monitor.is_empty() {
@@ -113,7 +112,7 @@ impl Finder {
         let monitored = Coverage::of(state.clone(), Packs::of(&state));
         let mut missing = Vec::new();
         for host in state.of(Kind::Host) {
-            let agent = host.spec_as::<Host>()?.agent;
+            let agent = &host.try_spec::<Host>()?.agent;
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
             let Ok(stored) = serde_json::from_slice::<StoredHost>(&row) else { continue };
             for found in monitored.missing(host, &stored.report.listening) {

@@ -104,7 +104,7 @@ impl Puller {
         let mut wanted = BTreeMap::new();
         for it in state.of(Kind::Source) {
             // A source that only a newer release understands is left to that release.
-            let Ok(source) = it.spec_as::<Source>() else { continue };
+            let Some(source) = it.spec::<Source>().cloned() else { continue };
             // A request older than the last change was meant for another list, or an earlier source of this name.
             let pull_request = rows::pull_request(&self.store, it.name.as_str())?
                 .filter(|(at, _)| *at > it.revision);

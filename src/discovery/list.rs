@@ -74,7 +74,9 @@ pub(super) fn read(
     for Put { declared, .. } in targets {
         let Ok(target) = serde_json::from_value::<Target>(declared.spec) else { continue };
         let existing = others.get(Kind::Target, declared.name.as_str());
-        if existing.and_then(|it| it.spec_as().ok()).is_some_and(|it| is_same(&it, &target, source))
+        if existing
+            .and_then(|it| it.parse_spec().ok())
+            .is_some_and(|it| is_same(&it, &target, source))
         {
             list.elsewhere += 1;
             continue;
@@ -162,7 +164,7 @@ fn may_receive_credentials(
     };
     let is_known = || {
         let existing =
-            state.get(Kind::Target, own.as_str()).and_then(|it| it.spec_as::<Target>().ok());
+            state.get(Kind::Target, own.as_str()).and_then(|it| it.parse_spec::<Target>().ok());
         existing.is_some_and(|existing| {
             existing.job == target.job && existing.targets == target.targets
         })

@@ -13,7 +13,7 @@ use std::{
     sync::Arc,
 };
 use watchkeep_base::redact::Secret;
-use watchkeep_model::{Kind, cluster::DeclaredState, spec::Settings};
+use watchkeep_model::cluster::DeclaredState;
 
 /// Resolves a host name. The error is for people.
 pub type Lookup =
@@ -75,10 +75,7 @@ impl Guard {
     /// Built from members and settings. Entries of `allow` that are not `address:port` are ignored.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        let settings: Settings = state
-            .get(Kind::Settings, "default")
-            .and_then(|resource| resource.spec_as().ok())
-            .unwrap_or_default();
+        let settings = state.settings();
         let own = state.members.values().flat_map(|member| [member.address, member.loopback]);
         Self {
             own: own.map(|address| address.to_canonical()).collect(),
@@ -192,7 +189,7 @@ mod tests {
     fn internal_addresses_are_blocked_in_every_form_unless_listed() {
         let mut declared = Declared::new();
         let allow = json!({"outgoing": {"allow": ["127.0.0.1:9999", "nonsense"]}});
-        declared.put(Kind::Settings, "default", allow);
+        declared.put(watchkeep_model::Kind::Settings, "default", allow);
         let guard = Guard::of(&declared.state());
         for inside in [
             "127.0.0.1:80",

@@ -15,7 +15,7 @@ use std::{
 use tokio::time::timeout;
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::SitePlace};
 use watchkeep_peer::{cluster::Cluster, data_key::DataKey};
-use watchkeep_render::{self as render, garage};
+use watchkeep_render::garage;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
@@ -72,7 +72,7 @@ impl Task for Keeper {
 
     async fn round(&mut self, progress: &mut Progress) -> RoundResult {
         let state = progress.state.insert(self.store.state());
-        let storage = render::settings(state).ok().and_then(|settings| settings.storage);
+        let storage = state.settings().storage.clone();
         let missing = match garage::place(storage.as_ref()) {
             None => None,
             Some(place) => match self.join(state, place, &mut progress.new).await {

@@ -81,8 +81,7 @@ impl DeclaredProjects {
         let mut projects: Vec<Project> = state
             .of(Kind::Project)
             .filter_map(|object| {
-                let spec: spec::Project = object.spec_as().ok()?;
-                Some(project(state, object.name.as_str(), spec))
+                Some(project(state, object.name.as_str(), object.spec().cloned()?))
             })
             .collect();
         let places: HashMap<String, usize> =
@@ -90,8 +89,8 @@ impl DeclaredProjects {
         rules(state, &places, &mut projects);
         silences(state, &mut projects);
         let heads = state.of(Kind::Department).filter_map(|object| {
-            let spec: spec::Department = object.spec_as().ok()?;
-            Some((object.name.to_string(), named(state, Kind::Contact, spec.owner?)))
+            let owner = object.spec::<spec::Department>()?.owner.clone()?;
+            Some((object.name.to_string(), named(state, Kind::Contact, owner)))
         });
         Self { projects, heads: heads.collect() }
     }
@@ -123,14 +122,15 @@ fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut 
         audiences.any(|audience| audience.receivers.is_empty())
     };
     for object in state.of(Kind::RuleGroup) {
-        let Ok(group) = object.spec_as::<spec::RuleGroup>() else { continue };
+        let Some(group) = object.spec::<spec::RuleGroup>() else { continue };
         let Some(at) = places.get(&group.project) else { continue };
         let name = object.name.to_string();
         let enabled = group.rules.iter().filter(|rule| !rule.disabled);
-        let alerting = enabled.filter_map(|rule| AlertingRule::of(&group, rule));
+        let alerting = enabled.filter_map(|rule| AlertingRule::of(group, rule));
         projects[*at].unrouted_rules.extend(alerting.filter(reaches_nobody));
-        let rules = group.rules.into_iter();
-        let rules = rules.map(|it| (it.alert.or(it.record).unwrap_or_default(), !it.disabled));
+        let rules = group.rules.iter().map(|it| {
+            (it.alert.as_ref().or(it.record.as_ref()).cloned().unwrap_or_default(), !it.disabled)
+        });
         projects[*at].groups.push(Group { name, rules: rules.collect() });
     }
 }

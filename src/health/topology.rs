@@ -10,7 +10,6 @@ use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     shard::{MOST, Shard},
-    spec::Settings,
 };
 use watchkeep_render as render;
 
@@ -149,8 +148,7 @@ fn needs(topology: Topology, state: &DeclaredState, has_thanos: bool) -> Vec<Nee
 
 /// Whoever is told about alerts of nobody in particular, or of some project.
 fn tells_somebody(state: &DeclaredState) -> bool {
-    let settings: Settings = render::settings(state).unwrap_or_default();
-    settings.alertmanager.default_receiver.is_some()
+    state.settings().alertmanager.default_receiver.is_some()
         || [Kind::Route, Kind::Policy].into_iter().any(|kind| state.of(kind).next().is_some())
 }
 

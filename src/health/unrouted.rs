@@ -127,9 +127,9 @@ fn wants_receiver(labels: &Labels) -> bool {
 
 /// The labels of each alerting rule that a group runs.
 fn alerts(group: &Resource) -> Vec<Labels> {
-    let Ok(group) = group.spec_as::<RuleGroup>() else { return Vec::new() };
+    let Some(group) = group.spec::<RuleGroup>() else { return Vec::new() };
     let enabled = group.rules.iter().filter(|rule| !rule.disabled);
-    enabled.filter_map(|rule| alert_labels(&group, rule)).collect()
+    enabled.filter_map(|rule| alert_labels(group, rule)).collect()
 }
 
 /// The dimension labels of the series that a target or an exporter brings.
@@ -139,19 +139,18 @@ fn series_dimensions(state: &DeclaredState, object: &Resource) -> Vec<Labels> {
         own.map(|(name, value)| (name.clone(), value.clone())).chain(inherited).collect()
     };
     if object.kind == Kind::Target
-        && let Ok(target) = object.spec_as::<Target>()
+        && let Ok(target) = object.parse_spec::<Target>()
     {
         return vec![with(state.project_labels(&target.project), &target.labels)];
     }
     if object.kind == Kind::Job {
         return vec![state.project_labels(object.spec["project"].as_str().unwrap_or_default())];
     }
-    let exporter = (object.kind == Kind::Exporter).then(|| object.spec_as::<Exporter>().ok());
-    let Some(exporter) = exporter.flatten() else { return Vec::new() };
+    let Some(exporter) = object.spec::<Exporter>() else { return Vec::new() };
     if let Some(project) = &exporter.project {
         return vec![with(state.project_labels(project), &exporter.labels)];
     }
-    let choice = host::Choice::of(&exporter);
+    let choice = host::Choice::of(exporter);
     let hosts = state.of(Kind::Host).filter(|it| choice.takes(it));
     // What an exporter says of other machines has no labels of its host.
     let inherited = hosts.map(|it| match exporter.asks {

@@ -171,7 +171,7 @@ fn rule(known: &Evidence<'_>) -> Step {
     for object in
         known.visible.of(Kind::RuleGroup).chain(known.state.of(Kind::RuleGroup).filter(is_shared))
     {
-        let Ok(group) = object.spec_as::<RuleGroup>() else { continue };
+        let Some(group) = object.spec::<RuleGroup>() else { continue };
         for rule in group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert)) {
             // What a rule sets itself must be as asked; templates may be anything.
             let fits = |(name, value): (&String, &String)| {
@@ -221,7 +221,7 @@ fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
         .collect();
     let mut steps = Vec::new();
     for object in known.state.of(Kind::Inhibition) {
-        let Ok(declared) = object.spec_as::<Inhibition>() else { continue };
+        let Some(declared) = object.spec::<Inhibition>() else { continue };
         let holds = |matchers: &[String], labels: &Labels| -> Result<bool, MatcherError> {
             let tests = matchers.iter().map(|text| Ok(Matcher::parse(text)?.test()?));
             Ok(all_hold(&tests.collect::<Result<Vec<_>, MatcherError>>()?, labels))
@@ -229,7 +229,7 @@ fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
         if !holds(&declared.target_matchers, known.labels)? {
             continue;
         }
-        let equal = routing::equal(&declared);
+        let equal = routing::equal(declared);
         for source in &firing {
             let is_same = |name: &String| source.labels.get(name) == known.labels.get(name);
             if equal.iter().all(is_same) && holds(&declared.source_matchers, &source.labels)? {

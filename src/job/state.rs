@@ -51,7 +51,7 @@ struct Delays {
 impl Criteria {
     /// `None` if the schedule cannot be read.
     pub(crate) fn read(store: &Store, job: &Resource) -> Result<Option<Self>, StoreError> {
-        let schedule = job.spec_as().ok().and_then(|spec| Schedule::parse(&spec).ok());
+        let schedule = job.spec().and_then(|spec| Schedule::parse(spec).ok());
         let Some(schedule) = schedule else { return Ok(None) };
         let state = store.state();
         let kinds = [Kind::Settings, Kind::Dependency];
@@ -76,8 +76,7 @@ impl Criteria {
 
 /// The hold is long enough to be scraped twice, evaluated and sent: only then is it in history and availability.
 fn delays(state: &DeclaredState) -> Delays {
-    let settings = state.of(Kind::Settings).find_map(|it| it.spec_as::<Settings>().ok());
-    let Settings { prometheus, alertmanager, .. } = settings.unwrap_or_default();
+    let Settings { prometheus, alertmanager, .. } = state.settings();
     let ms = |text: &str| duration_ms(text).unwrap_or(0);
     let (scrape, evaluation) =
         (ms(&prometheus.scrape_interval), ms(&prometheus.evaluation_interval));

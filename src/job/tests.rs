@@ -37,7 +37,7 @@ impl Job {
     }
 
     fn criteria(&self, now: u64) -> Criteria {
-        let schedule = Schedule::parse(&self.resource.spec_as().unwrap()).unwrap();
+        let schedule = Schedule::parse(self.resource.spec().unwrap()).unwrap();
         let clock = Clock { now: at(now), outages: self.outages.clone() };
         Criteria { schedule, clock, hold_ms: 30_000, warm_up_ms: 60_000 }
     }

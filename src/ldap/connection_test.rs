@@ -63,7 +63,7 @@ fn bind_password(
     let destination = |ldap: &LdapSettings| {
         (ldap.url.clone(), ldap.ca.clone(), ldap.bind_dn.clone(), ldap.bind_password.clone())
     };
-    let declared = settings(&directory.state).ldap;
+    let declared = settings(&directory.state).ldap.clone();
     Ok(declared.filter(|declared| destination(declared) == destination(draft)).map(|_| value))
 }
 

@@ -59,7 +59,7 @@ impl Directory {
         let identity = self.look_up(user, password, Mode::Verify).await?;
         let Some(identity) = identity else { return Ok(LoginResult::Rejected) };
         let (name, groups) = (identity.name.clone(), identity.groups.join(", "));
-        Ok(match Person::of(&settings(&self.state), identity) {
+        Ok(match Person::of(settings(&self.state), identity) {
             Some(person) => LoginResult::Accepted(Box::new(person)),
             None => {
                 tracing::warn!(
@@ -88,7 +88,7 @@ impl Directory {
         password: &Secret<String>,
         mode: Mode,
     ) -> Result<Option<ExternalIdentity>, LdapError> {
-        let Some(settings) = settings(&self.state).ldap else { return Ok(None) };
+        let Some(settings) = settings(&self.state).ldap.clone() else { return Ok(None) };
         let typed = password.expose();
         if typed.is_empty() || typed.len() > MAX_PASSWORD || !is_name(user) {
             return Ok(None);

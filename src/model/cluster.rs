@@ -224,7 +224,7 @@ impl DeclaredState {
             kind: declared.kind,
             name: declared.name.clone(),
             labels: declared.labels.clone(),
-            spec: Arc::new(declared.spec.clone()),
+            spec: declared.spec.clone().into(),
             revision: Revision::default(),
             created: UnixMs(0),
             updated: UnixMs(0),

@@ -5,7 +5,7 @@ use crate::{
     cluster::DeclaredState,
     duration::duration_ms,
     monitor::{self, Monitor, Monitors},
-    spec::{Dependency, Settings},
+    spec::Dependency,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -38,8 +38,7 @@ pub fn start_delay_ms(state: &DeclaredState) -> u64 {
     if state.of(Kind::Dependency).next().is_none() {
         return 0;
     }
-    let settings = state.of(Kind::Settings).find_map(|it| it.spec_as::<Settings>().ok());
-    let interval = duration_ms(&settings.unwrap_or_default().prometheus.evaluation_interval);
+    let interval = duration_ms(&state.settings().prometheus.evaluation_interval);
     RESEND_MS + interval.unwrap_or(0).min(RESEND_MS) + 5_000
 }
 
@@ -130,7 +129,7 @@ impl Graph {
         state.cached(&kinds, |_| {
             let (all, mut by_parent) = (monitor::all(state), BTreeMap::<_, Vec<_>>::new());
             let edges = state.of(Kind::Dependency);
-            for edge in edges.filter_map(|it| Edge::new(&it.name, it.spec_as().ok()?, &all)) {
+            for edge in edges.filter_map(|it| Edge::new(&it.name, it.spec().cloned()?, &all)) {
                 by_parent.entry(edge.parent).or_default().push(edge);
             }
             Self { all, by_parent }
@@ -276,10 +275,7 @@ mod tests {
     #[test]
     fn parents_in_a_cycle_are_found_and_do_not_inhibit_each_other() {
         let state = site(&[(None, "core", "edge"), (None, "edge", "core a"), (None, "a", "b")]);
-        let is_cycle = |name| {
-            let spec = state.get(Kind::Dependency, name).unwrap().spec_as().unwrap();
-            Graph::of(&state).is_cycle(name, &spec)
-        };
+        let is_cycle = |name| Graph::of(&state).is_cycle(name, state.spec(name).unwrap());
         assert_eq!(["core", "edge", "a"].map(is_cycle), [true, true, false]);
         assert_eq!(summary(&state, "core").1, "a b core");
         assert_eq!(summary(&state, "edge").1, "a b edge");

@@ -122,7 +122,7 @@ impl Schedule {
 #[derive(Debug, Clone)]
 pub struct DeclaredMaintenance<'s> {
     pub object: &'s Resource,
-    pub spec: Maintenance,
+    pub spec: &'s Maintenance,
     pub schedule: Schedule,
 }
 
@@ -134,8 +134,8 @@ impl<'s> DeclaredMaintenance<'s> {
 
     #[must_use]
     pub fn of(object: &'s Resource) -> Option<Self> {
-        let spec: Maintenance = object.spec_as().ok()?;
-        Some(Self { object, schedule: Schedule::parse(&spec).ok()?, spec })
+        let spec: &Maintenance = object.spec()?;
+        Some(Self { object, schedule: Schedule::parse(spec).ok()?, spec })
     }
 
     /// Its title, or else its name.

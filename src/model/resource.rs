@@ -1,8 +1,8 @@
 //! The envelope that every declared object shares.
 
-use super::{Kind, Name, UnixMs, label::Labels};
+use super::{Kind, Name, UnixMs, label::Labels, spec::StoredSpec};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
-use std::{fmt, str::FromStr, sync::Arc};
+use std::{fmt, str::FromStr};
 
 /// When an object last changed: the Raft log index of that write. Opaque to clients (a string
 /// in JSON), ordered only by the server.
@@ -57,8 +57,8 @@ pub struct Resource {
     /// Free labels of the object itself, for selection (`--prune --label k=v`).
     #[serde(default)]
     pub labels: Labels,
-    /// The declared content; its type is the kind's (see [`super::spec`]). Shared, not copied.
-    pub spec: Arc<serde_json::Value>,
+    /// The declared content. [`Self::spec()`] returns it as the kind's type.
+    pub spec: StoredSpec,
     /// Log index of the last change.
     pub revision: Revision,
     /// When it was first written.
@@ -74,16 +74,6 @@ impl Resource {
     #[must_use]
     pub fn key(&self) -> Key {
         Key { kind: self.kind, name: self.name.clone() }
-    }
-
-    /// The spec as its type.
-    ///
-    /// # Errors
-    /// The spec has another shape. Admission ensures that this does not happen for stored objects.
-    pub fn spec_as<T: serde::de::DeserializeOwned>(&self) -> Result<T, serde_json::Error> {
-        // The same deserialiser as in admission, so that the binary holds each spec's code only once.
-        serde_path_to_error::deserialize(&*self.spec)
-            .map_err(serde_path_to_error::Error::into_inner)
     }
 }
 

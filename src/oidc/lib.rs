@@ -75,7 +75,7 @@ impl Oidc {
         secret_value: &SecretValue,
         cache: &Cache,
     ) -> Result<Self, OidcError> {
-        let sign_in = external::settings(state);
+        let sign_in = external::settings(state).clone();
         let settings = sign_in.oidc.clone().ok_or(OidcError::NotConfigured)?;
         let http = Http::new(settings.ca.as_deref(), Guard::of(state), lookup.clone())?;
         let metadata = cache.get(&settings, &http).await?;

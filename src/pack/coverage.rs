@@ -31,7 +31,7 @@ impl Coverage {
     /// The services among `listening` on a host that are not monitored.
     #[must_use]
     pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<DetectedService> {
-        let address = host.spec_as::<Host>().ok().and_then(|spec| spec.address.parse().ok());
+        let address = host.spec::<Host>().and_then(|spec| spec.address.parse().ok());
         let mut found =
             address.map(|address| found(&self.packs, listening, address)).unwrap_or_default();
         // A service without an exporter is scraped at the host's address.
@@ -60,9 +60,10 @@ impl Coverage {
 
     fn exporters(&self) -> &[(String, Choice)] {
         self.exporters.get_or_init(|| {
-            let specs =
-                self.state.of(Kind::Exporter).filter_map(|it| it.spec_as::<Exporter>().ok());
-            specs.map(|spec| (spec.program.clone(), Choice::of(&spec))).collect()
+            self.state
+                .specs::<Exporter>()
+                .map(|spec| (spec.program.clone(), Choice::of(spec)))
+                .collect()
         })
     }
 

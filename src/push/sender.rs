@@ -26,11 +26,14 @@ impl Sender {
     /// `None` if the job does not push.
     #[must_use]
     pub fn of(job: &Resource, state: &DeclaredState) -> Option<Self> {
-        let spec: Job = job.spec_as().ok()?;
+        let spec: &Job = job.spec()?;
         let limits = PushLimits::parse(spec.push.as_ref()?).ok()?;
-        let grace_ms = Schedule::parse(&spec).ok()?.grace_ms();
+        let grace_ms = Schedule::parse(spec).ok()?.grace_ms();
         let mut labels = state.project_labels(&spec.project);
-        labels.extend([("project".into(), spec.project), (LABEL.into(), job.name.to_string())]);
+        labels.extend([
+            ("project".into(), spec.project.clone()),
+            (LABEL.into(), job.name.to_string()),
+        ]);
         Some(Self { name: job.name.clone(), created: job.created, labels, limits, grace_ms })
     }
 

@@ -6,7 +6,7 @@ use imbl::OrdMap;
 use std::sync::Arc;
 use tokio::sync::watch;
 use watchkeep_model::{Kind, Name, Resource, language::Language};
-use watchkeep_render::{self as render, NodeFacts, grafana};
+use watchkeep_render::{NodeFacts, grafana};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
@@ -56,7 +56,7 @@ impl Task for DashboardFiles {
 /// Writes them if they differ from those `written`.
 async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>) -> RoundResult {
     let state = store.state();
-    let language = render::settings(&state).ok().and_then(|it| it.language).unwrap_or_default();
+    let language = state.settings().language.unwrap_or_default();
     let declared = state.resources.get(&Kind::Dashboard).cloned().unwrap_or_default();
     let is_same = |written: &Written| {
         let before = &written.declared;

@@ -14,13 +14,13 @@ use std::{
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
-    Kind, UnixMs,
+    UnixMs,
     cluster::DeclaredState,
     observed::ProcessState,
     shard::{SETTLED_LEVEL, Settled, Shard, Spread},
-    spec::{RuleGroup, Settings},
+    spec::RuleGroup,
 };
-use watchkeep_render::{self as render, Placement};
+use watchkeep_render::Placement;
 use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
@@ -126,7 +126,7 @@ fn next(state: &DeclaredState, overlapped: Option<Duration>, now: UnixMs) -> Opt
             since: now,
         });
     }
-    let settings = render::settings(state).unwrap_or_default();
+    let settings = state.settings();
     let past = duration_ms(&settings.prometheus.retention_time)?;
     let is_past = now.0 >= settled.since.0.saturating_add(past);
     (settled.running > settled.shards && is_past)
@@ -136,11 +136,11 @@ fn next(state: &DeclaredState, overlapped: Option<Duration>, now: UnixMs) -> Opt
 /// For how long both shards scrape what moves: the new one has to find what the old one has found, and
 /// to fire what it fires.
 fn overlap(state: &DeclaredState) -> Duration {
-    let settings: Settings = render::settings(state).unwrap_or_default();
+    let settings = state.settings();
     let declared = settings.prometheus.shard_overlap.as_deref().and_then(duration_ms);
     let longest = || {
-        let groups = state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok());
-        let rules = groups.flat_map(|group| group.rules).filter(|rule| !rule.disabled);
+        let rules =
+            state.specs::<RuleGroup>().flat_map(|group| &group.rules).filter(|rule| !rule.disabled);
         let pending = rules.filter_map(|rule| duration_ms(rule.for_.as_deref()?));
         LOOK_BACK_MS + pending.max().unwrap_or(0)
     };
@@ -170,6 +170,7 @@ fn all_are_live(state: &DeclaredState, nodes: &[NodeObservation], index: u64) ->
 mod tests {
     use super::*;
     use serde_json::json;
+    use watchkeep_model::Kind;
     use watchkeep_model::fixture::{cluster, put};
 
     const MINUTE: Duration = Duration::from_mins(1);

@@ -13,7 +13,7 @@ use std::{collections::BTreeSet, fs, path::Path, sync::Arc, time::Duration};
 use tokio::{sync::watch, time::sleep};
 use watchkeep_base::{atomic_file, clock::now_unix_ms};
 use watchkeep_model::{cluster::DeclaredState, shard};
-use watchkeep_render::{self as render, NodeFacts, thanos};
+use watchkeep_render::{NodeFacts, thanos};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
@@ -61,11 +61,11 @@ impl Task for UploadProgress {
 /// The Prometheus of which all is there, as components. None where none is to keep less. Blocking.
 #[must_use]
 pub fn seen(state: &DeclaredState, components_dir: &Path) -> BTreeSet<String> {
-    let storage = render::settings(state).ok().and_then(|settings| settings.storage);
+    let storage = state.settings().storage.as_ref();
     let Some(storage) = storage.filter(|storage| storage.local_retention.is_some()) else {
         return BTreeSet::new();
     };
-    let list = thanos::list_of_uploaded(&storage);
+    let list = thanos::list_of_uploaded(storage);
     let all = shard::PROMETHEUS.into_iter().filter(|name| look(components_dir, name, &list));
     all.map(str::to_owned).collect()
 }
@@ -169,7 +169,7 @@ mod tests {
         let block = "01ARZ3NDEKTSV4RRFFQ69G5FAV";
         fs::create_dir_all(data.join(block)).unwrap();
         assert!(seen(&state).is_empty(), "it is not uploaded");
-        let storage = render::settings(&state).unwrap().storage.unwrap();
+        let storage = state.settings().storage.clone().unwrap();
         let list = json!({"version": 1, "uploaded": [block]}).to_string();
         let list_file = data.join(thanos::list_of_uploaded(&storage));
         atomic_file::write(&list_file, list.as_bytes(), 0o644).unwrap();

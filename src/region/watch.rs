@@ -101,7 +101,7 @@ impl Regions {
         state: &DeclaredState,
         name: &str,
     ) -> Result<(Region, Arc<RegionClient>), RegionError> {
-        let region = state.get(Kind::Region, name).and_then(|it| it.spec_as::<Region>().ok());
+        let region = state.spec::<Region>(name).cloned();
         let region =
             region.ok_or_else(|| RegionError::new(ErrorKind::Broken, "it is not declared"))?;
         let token = (self.secret)(&region.token_secret);

@@ -28,10 +28,9 @@ pub(super) struct Claims<'a> {
 
 impl<'a> Claims<'a> {
     pub(super) fn of(state: &'a DeclaredState) -> Self {
-        let claiming = state.of(Kind::ScrapeJob).filter(|job| {
-            let spec: Result<ScrapeJob, _> = job.spec_as();
-            spec.is_ok_and(|ScrapeJob(job)| may_claim(&job))
-        });
+        let claiming = state
+            .of(Kind::ScrapeJob)
+            .filter(|job| job.spec().is_some_and(|ScrapeJob(job)| may_claim(job)));
         let mut jobs: BTreeMap<_, BTreeMap<&str, BTreeSet<&str>>> =
             claiming.map(|job| (job.name.as_str(), BTreeMap::new())).collect();
         if !jobs.is_empty() {

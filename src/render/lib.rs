@@ -74,6 +74,7 @@ use watchkeep_model::{
     Kind, NodeId,
     cluster::{DeclaredState, Member},
     resource::Key,
+    spec::KindSpec,
     spec::Settings,
 };
 
@@ -169,12 +170,9 @@ pub fn render(
     Ok(rendered)
 }
 
-/// The settings object, or its defaults.
-///
-/// # Errors
-/// [`RenderError::Spec`].
-pub fn settings(state: &DeclaredState) -> Result<Settings, RenderError> {
-    state.get(Kind::Settings, "default").map_or_else(|| Ok(Settings::default()), spec)
+/// Unreadable settings stop the rendering: with the defaults, Prometheus could delete data.
+fn settings(state: &DeclaredState) -> Result<&Settings, RenderError> {
+    state.get(Kind::Settings, "default").map_or_else(|| Ok(state.settings()), spec)
 }
 
 /// What every part of rendering reads.
@@ -182,7 +180,7 @@ struct Context<'a> {
     state: &'a DeclaredState,
     member: &'a Member,
     facts: &'a NodeFacts,
-    settings: Settings,
+    settings: &'a Settings,
     placement: Placement,
 }
 
@@ -216,8 +214,6 @@ impl Rendered {
     }
 }
 
-fn spec<T: serde::de::DeserializeOwned>(
-    resource: &watchkeep_model::Resource,
-) -> Result<T, RenderError> {
-    resource.spec_as().map_err(|source| RenderError::Spec { key: resource.key(), source })
+fn spec<T: KindSpec>(resource: &watchkeep_model::Resource) -> Result<&T, RenderError> {
+    resource.try_spec().map_err(|source| RenderError::Spec { key: resource.key(), source })
 }

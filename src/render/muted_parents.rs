@@ -50,12 +50,12 @@ fn alert_labels(parent: &Monitor) -> Labels {
     labels
 }
 
-fn active_silences(state: &DeclaredState, at: UnixMs) -> Vec<Silence> {
-    let is_active = |it: &Silence| {
+fn active_silences(state: &DeclaredState, at: UnixMs) -> Vec<&Silence> {
+    let is_active = |it: &&Silence| {
         UnixMs::parse(&it.starts_at).is_ok_and(|start| start <= at)
             && UnixMs::parse(&it.ends_at).is_ok_and(|end| at < end)
     };
-    state.of(Kind::Silence).filter_map(|it| it.spec_as().ok()).filter(is_active).collect()
+    state.specs().filter(is_active).collect()
 }
 
 /// Relabelling and external labels add labels that are unknown here. A matcher on one counts as matching, since a

@@ -1,17 +1,16 @@
 //! What is rendered of each object is kept from one state to the next, so that a change costs what it changes.
 
 use crate::RenderError;
-use serde_json::Value;
 use std::sync::Arc;
-use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState};
+use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState, spec::StoredSpec};
 
 /// The rendered part of each object of one kind, sorted by name.
 pub(crate) struct Parts<T>(Vec<Arc<Part<T>>>);
 
 struct Part<T> {
     name: Name,
-    spec: Arc<Value>,
-    project_spec: Option<Arc<Value>>,
+    spec: StoredSpec,
+    project_spec: Option<StoredSpec>,
     value: T,
 }
 
@@ -32,14 +31,14 @@ impl<T> Parts<T> {
             while known.next_if(|it| it.name < object.name).is_some() {}
             let is_same = |it: &&Arc<Part<T>>| {
                 it.name == object.name
-                    && Arc::ptr_eq(&it.spec, &object.spec)
-                    && it.project_spec.as_ref().map(Arc::as_ptr) == project_spec.map(Arc::as_ptr)
+                    && it.spec.ptr_eq(&object.spec)
+                    && StoredSpec::option_ptr_eq(it.project_spec.as_ref(), project_spec)
                     && is_valid(object, &it.value)
             };
             if let Some(part) = known.next_if(is_same) {
                 return Ok(Arc::clone(part));
             }
-            let (name, spec) = (object.name.clone(), Arc::clone(&object.spec));
+            let (name, spec) = (object.name.clone(), object.spec.clone());
             Ok(Arc::new(Part {
                 name,
                 spec,

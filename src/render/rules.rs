@@ -127,7 +127,7 @@ pub(super) fn file(
     version: (u32, u32),
     which: Which<'_>,
 ) -> Result<(String, File), RenderError> {
-    let mut group: RuleGroup = spec(resource)?;
+    let mut group: RuleGroup = spec(resource).cloned()?;
     let is_test = matches!(which, Which::All);
     group.rules.retain(|rule| !rule.disabled || is_test);
     if let Which::Enabled(thresholds) = which {

@@ -127,8 +127,8 @@ fn exporters(
 ) -> Result<Vec<Entry>, RenderError> {
     let mut entries = Vec::new();
     for resource in context.state.of(Kind::Exporter) {
-        let exporter: Exporter = spec(resource)?;
-        let (choice, name) = (Choice::of(&exporter), resource.name.as_str());
+        let exporter: &Exporter = spec(resource)?;
+        let (choice, name) = (Choice::of(exporter), resource.name.as_str());
         let of_project = exporter.project.as_deref().map(|it| projects.labels(it).clone());
         let with = |dimensions: Labels| -> Labels {
             exporter.labels.clone().into_iter().chain(dimensions).collect()
@@ -141,7 +141,7 @@ fn exporters(
             entries.push(host_entry(host, name, &exporter.program, labels)?);
             for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
                 let labels = with(of_project.clone().unwrap_or_default());
-                entries.push(remote_target(host, (name, &exporter), address, labels)?);
+                entries.push(remote_target(host, (name, exporter), address, labels)?);
             }
         }
     }
@@ -178,7 +178,7 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
     let own = socket(context.member.address, context.member.ports.scrape);
     let mut entries = Vec::new();
     for resource in context.state.of(Kind::Exporter) {
-        let exporter: Exporter = spec(resource)?;
+        let exporter: &Exporter = spec(resource)?;
         if !exporter.central {
             continue;
         }
@@ -196,7 +196,7 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         let itself = ["exporter", "instance"].map(|label| (label.to_owned(), name.to_owned()));
         add(name, itself.into());
         for address in exporter.asks.iter().flat_map(|remote| &remote.targets) {
-            add(&RemoteTargets::place(name), remote_labels(name, &exporter, address));
+            add(&RemoteTargets::place(name), remote_labels(name, exporter, address));
         }
     }
     Ok(entries)
@@ -221,7 +221,7 @@ fn host_entry(
     job: &str,
     mut labels: Labels,
 ) -> Result<Entry, RenderError> {
-    let host: Host = spec(resource)?;
+    let host: &Host = spec(resource)?;
     let address = match host.address.parse() {
         Ok(address) => socket(address, host.port),
         // Not reached: admission accepts only IP addresses.

@@ -36,7 +36,7 @@ pub(super) struct Website<'a> {
 pub(super) fn all(state: &DeclaredState) -> impl Iterator<Item = Website<'_>> {
     TargetIndex::of(state).with_check.clone().into_iter().filter_map(|name| {
         let object = state.get(Kind::Target, name.as_str())?;
-        let mut target: Target = object.spec_as().ok()?;
+        let mut target: Target = object.spec().cloned()?;
         let check = *target.check.take()?;
         Some(Website { object, target, check })
     })

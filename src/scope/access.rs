@@ -146,8 +146,8 @@ fn resolve(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<Sc
     if let Some(role) = role.built_in() {
         return Some(ScopedRole { role, kinds: Vec::new(), projects });
     }
-    let declared: Role = state.get(Kind::Role, role.name().as_str())?.spec_as().ok()?;
-    let mut kinds = declared.write;
+    let declared: &Role = state.spec(role.name().as_str())?;
+    let mut kinds = declared.write.clone();
     kinds.retain(|kind| Role::may_give(*kind));
     // Admission refuses a role based on admin. Check again in case it was bypassed.
     (declared.base < RoleName::Admin).then_some(ScopedRole { role: declared.base, kinds, projects })

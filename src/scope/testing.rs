@@ -26,7 +26,7 @@ pub fn state(objects: &[(&str, &str)]) -> DeclaredState {
             kind,
             name: name.parse().unwrap(),
             labels: BTreeMap::new(),
-            spec: Arc::new(serde_json::from_str(spec).unwrap()),
+            spec: serde_json::from_str(spec).unwrap(),
             revision: Revision(1),
             created: UnixMs(1),
             updated: UnixMs(1),

@@ -53,14 +53,14 @@ impl DeclaredSilence {
 
     #[must_use]
     pub fn of(object: &Resource) -> Option<Self> {
-        let spec: Silence = object.spec_as().ok()?;
+        let spec: &Silence = object.spec()?;
         Some(Self {
             name: object.name.to_string(),
             by: object.by.clone(),
             starts: UnixMs::parse(&spec.starts_at).ok()?,
             ends: UnixMs::parse(&spec.ends_at).ok()?,
-            matchers: spec.matchers,
-            comment: spec.comment,
+            matchers: spec.matchers.clone(),
+            comment: spec.comment.clone(),
         })
     }
 

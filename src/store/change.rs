@@ -98,7 +98,7 @@ impl CommandApplier<'_, '_> {
             kind,
             name: key.name.clone(),
             labels,
-            spec: Arc::new(spec),
+            spec: spec.into(),
             revision,
             created: old.as_ref().map_or(at, |old| old.created),
             updated: at,

@@ -109,7 +109,7 @@ fn audit_note(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
 /// The person behind an account. A contact of the same name is the same person.
 pub fn person(state: &DeclaredState, account: &str) -> Person {
     let contact = contact_title(state, account);
-    let title = || Some(state.get(Kind::User, account)?.spec_as::<spec::User>().ok()?.title);
+    let title = || Some(state.spec::<spec::User>(account)?.title.clone());
     let name = contact.or_else(title).filter(|title| !title.is_empty());
     Person { id: account.to_owned(), name: name.unwrap_or_else(|| account.to_owned()) }
 }
@@ -125,7 +125,7 @@ pub fn contact(state: &DeclaredState, name: &str) -> Person {
 }
 
 fn contact_title(state: &DeclaredState, name: &str) -> Option<String> {
-    Some(state.get(Kind::Contact, name)?.spec_as::<spec::Contact>().ok()?.title)
+    Some(state.spec::<spec::Contact>(name)?.title.clone())
 }
 
 /// When it began to fire, as Alertmanager has it.

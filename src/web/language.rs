@@ -3,7 +3,7 @@
 
 use super::deps::Deps;
 use axum::http::{HeaderMap, header};
-use watchkeep_model::{Kind, language::Language, spec::Settings};
+use watchkeep_model::language::Language;
 
 /// Written by the portal.
 const COOKIE: &str = "wk_language";
@@ -16,7 +16,7 @@ pub fn of(account: Option<Language>, site: Option<Language>, headers: &HeaderMap
 
 /// The site's language, if the settings have one.
 pub fn of_site(deps: &Deps) -> Option<Language> {
-    deps.unconfined_state().get(Kind::Settings, "default")?.spec_as::<Settings>().ok()?.language
+    deps.unconfined_state().settings().language
 }
 
 /// The language of API responses: English unless `Accept-Language` asks for another. The site's setting and the cookie

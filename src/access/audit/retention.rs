@@ -3,20 +3,17 @@
 
 use crate::write;
 use watchkeep_model::{
-    Kind, UnixMs,
+    UnixMs,
     audit::{Note, Record, Verb},
     cluster::AUDIT_LEVEL,
-    spec::{AuditSettings, Settings},
+    spec::AuditSettings,
 };
 use watchkeep_store::{Store, StoreError, command::Change};
 
 const DAY_MS: u64 = 24 * 3_600_000;
 
 fn settings(store: &Store) -> AuditSettings {
-    let state = store.state();
-    let settings = state.get(Kind::Settings, "default");
-    let settings = settings.and_then(|it| it.spec_as::<Settings>().ok());
-    settings.unwrap_or_default().audit
+    store.state().settings().audit.clone()
 }
 
 /// Removes the records that have expired at `at`, and returns how many. If the write fails, they are left for the next

@@ -34,7 +34,7 @@ fn groups_give_the_roles_they_are_mapped_to_and_no_others() {
         {"group": "shop", "role": "developer", "scope": ["project=\"shop\""]},
         {"group": "root", "role": "admin"},
     ]));
-    let settings = settings(&state);
+    let settings = settings(&state).clone();
     let person = Person::of(&settings, identity(&["everyone", "shop", "chess"])).unwrap();
     assert_eq!(person.actor(), "oidc/alice");
     assert_eq!(person.groups, ["everyone", "shop"]);
@@ -50,19 +50,19 @@ fn groups_give_the_roles_they_are_mapped_to_and_no_others() {
 fn a_user_without_a_mapped_group_is_rejected() {
     let state = state(json!([{"group": "shop", "role": "developer"}]));
     for groups in [&[][..], &["Shop"], &["shop "], &["chess"]] {
-        assert_eq!(Person::of(&settings(&state), identity(groups)), None, "{groups:?}");
+        assert_eq!(Person::of(settings(&state), identity(groups)), None, "{groups:?}");
     }
 }
 
 #[test]
 fn access_needs_a_current_mapping_and_the_declared_issuer() {
     let mapped = state(json!([{"group": "shop", "role": "developer"}]));
-    let person = Person::of(&settings(&mapped), identity(&["shop"])).unwrap();
+    let person = Person::of(settings(&mapped), identity(&["shop"])).unwrap();
     assert!(person.access(&mapped).is_some());
     assert_eq!(person.access(&state(json!([{"group": "bank", "role": "admin"}]))), None);
     assert_eq!(person.access(&testing::state(&[])), None);
     let other = ExternalIdentity { source: "https://evil.example".into(), ..identity(&["shop"]) };
-    assert_eq!(Person::of(&settings(&mapped), other), None);
+    assert_eq!(Person::of(settings(&mapped), other), None);
 }
 
 #[test]

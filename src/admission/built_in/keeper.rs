@@ -123,7 +123,7 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
         (None, None) => Some((shipped().clone(), labels())),
         (Some(before), Some(stored)) => {
             let delivered: RuleGroup = serde_json::from_value(before.group.clone())?;
-            let group = merged(&delivered, &stored.spec_as()?, shipped());
+            let group = merged(&delivered, stored.try_spec()?, shipped());
             Some((group, stored.labels.clone()))
         }
         // A user's own group of that name, or an admin removed ours.
@@ -166,8 +166,7 @@ fn pack_updates(
     before: Option<&Delivered>,
 ) -> anyhow::Result<Vec<Declared>> {
     let edition = before.map_or(0, |before| before.edition);
-    let settings = watchkeep_render::settings(state).ok();
-    let language = settings.and_then(|settings| settings.language).unwrap_or_default();
+    let language = state.settings().language.unwrap_or_default();
     let mut puts = Vec::new();
     let built_in = watchkeep_pack::built_in::all().iter();
     for pack in built_in.filter(|it| state.get(Kind::PackDefinition, it.name.as_str()).is_none()) {

@@ -92,7 +92,7 @@ impl Site {
     }
 
     fn group(&self) -> Option<RuleGroup> {
-        Some(self.store.state().get(Kind::RuleGroup, GROUP)?.spec_as().unwrap())
+        self.store.state().spec(GROUP).cloned()
     }
 }
 

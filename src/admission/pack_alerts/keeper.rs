@@ -91,7 +91,7 @@ impl Keeper {
 
     async fn add(&self, pack: &Pack) -> anyhow::Result<()> {
         let state = self.0.store.state();
-        let language = watchkeep_render::settings(&state)?.language.unwrap_or_default();
+        let language = state.settings().language.unwrap_or_default();
         let puts = pack.missing_alerts(&state, language)?.into_iter().map(Put::new);
         let puts: Vec<Put> = puts.map(|put| Put { expect: Expect::Absent, ..put }).collect();
         if !puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
@@ -148,7 +148,7 @@ fn has_own_rule(state: &DeclaredState, pack: &Pack) -> bool {
         !group.labels.contains_key(PACK) && group.name.as_str() != built_in::GROUP
     };
     let groups = state.of(Kind::RuleGroup).filter(is_users);
-    let rules = groups.filter_map(|it| it.spec_as::<RuleGroup>().ok()).flat_map(|it| it.rules);
+    let rules = groups.filter_map(Resource::spec::<RuleGroup>).flat_map(|it| &it.rules);
     let rules = rules.filter(|rule| rule.alert.is_some() && !rule.disabled);
     let trees: Vec<_> = rules.filter_map(|rule| promql::read(&rule.expr).ok()).collect();
     let packs = Packs::of(state);

@@ -210,9 +210,9 @@ fn admins<'s>(
 ) -> impl Iterator<Item = &'s Resource> {
     state.of(Kind::User).filter(|user| {
         let is_admin =
-            |user: User| user.role.built_in() == Some(RoleName::Admin) && user.scope.is_empty();
+            |user: &User| user.role.built_in() == Some(RoleName::Admin) && user.scope.is_empty();
         !request.without_password.contains(&user.name)
-            && user.spec_as::<User>().is_ok_and(|user| !user.disabled && is_admin(user))
+            && user.spec::<User>().is_some_and(|user| !user.disabled && is_admin(user))
     })
 }
 
@@ -296,7 +296,7 @@ fn candidate(state: &DeclaredState, selection: &Selection<'_>, request: &Request
             kind: declared.kind,
             name: declared.name.clone(),
             labels: declared.labels.clone(),
-            spec: Arc::new(declared.spec.clone()),
+            spec: declared.spec.clone().into(),
             revision,
             created,
             updated: request.at,

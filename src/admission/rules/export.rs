@@ -54,7 +54,7 @@ pub fn rule_file(
     let mut titles = BTreeSet::new();
     let mut groups = Vec::new();
     for resource in state.of(Kind::RuleGroup) {
-        let read: RuleGroup = resource.spec_as().map_err(|error| error.to_string())?;
+        let read: RuleGroup = resource.try_spec().cloned().map_err(|error| error.to_string())?;
         let name = resource.name.as_str();
         if project.is_some_and(|project| project != read.project)
             || group.is_some_and(|group| group != name)

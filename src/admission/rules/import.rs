@@ -101,8 +101,10 @@ impl Group {
         let stored = state.get(Kind::RuleGroup, name.as_str());
         let labels = stored.map(|stored| stored.labels.clone()).unwrap_or_default();
         let title = if name.as_str() == self.name {
-            let read = stored.and_then(|stored| stored.spec_as::<RuleGroup>().ok());
-            read.map(|group| group.title).unwrap_or_default()
+            stored
+                .and_then(|it| it.spec::<RuleGroup>())
+                .map(|group| group.title.clone())
+                .unwrap_or_default()
         } else {
             self.name
         };

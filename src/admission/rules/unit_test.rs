@@ -42,15 +42,15 @@ pub(crate) fn due(plan: &Plan) -> Vec<DueTest> {
         return Vec::new();
     }
     let tests = plan.candidate.of(Kind::RuleTest).filter_map(|resource| {
-        let test: RuleTest = resource.spec_as().ok()?;
+        let test: &RuleTest = resource.spec()?;
         let key = resource.key();
         let mut blamed: Vec<Key> = Vec::new();
-        for key in std::iter::once(key.clone()).chain(dependencies(&plan.candidate, &test)) {
+        for key in std::iter::once(key.clone()).chain(dependencies(&plan.candidate, test)) {
             if changed.contains(&key) && !blamed.contains(&key) {
                 blamed.push(key);
             }
         }
-        (!blamed.is_empty()).then_some(DueTest { key, test, changed: blamed })
+        (!blamed.is_empty()).then(|| DueTest { key, test: test.clone(), changed: blamed })
     });
     tests.collect()
 }

@@ -3,7 +3,6 @@
 use super::{Code, Findings};
 use std::collections::BTreeSet;
 use watchkeep_model::{
-    Kind,
     cluster::DeclaredState,
     quiet_hours, rotation,
     spec::{Channel, Contact, Rotation},
@@ -31,9 +30,7 @@ pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut F
     }
     let mut seen = BTreeSet::new();
     for (position, name) in contact.channels.iter().enumerate() {
-        let channel = state.get(Kind::Channel, name);
-        let channel = channel.and_then(|object| object.spec_as::<Channel>().ok());
-        let error = match channel {
+        let error = match state.spec::<Channel>(name) {
             _ if !seen.insert(name) => Some(format!("`{name}` is listed twice")),
             // Planning reports a missing channel.
             None => None,

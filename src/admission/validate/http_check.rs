@@ -51,7 +51,7 @@ fn duplicates(name: &str, target: &Target, state: &DeclaredState, findings: &mut
                 .any(|it| target.targets.iter().any(|own| it == own))
     });
     for object in others {
-        let Ok(other) = object.spec_as::<Target>() else { continue };
+        let Some(other) = object.spec::<Target>() else { continue };
         let position = target.targets.iter().position(|it| other.targets.contains(it));
         if let Some(position) = position
             && other.job == target.job

@@ -4,7 +4,7 @@ use super::{Code, Findings};
 use std::collections::BTreeSet;
 use watchkeep_base::mailbox::Mailbox;
 use watchkeep_model::{
-    Kind, body,
+    body,
     cluster::DeclaredState,
     spec::{
         Channel, Contact, MailTls, Receiver,
@@ -80,8 +80,7 @@ fn syslog(settings: &Syslog, findings: &mut Findings) {
 fn reachable(channel: &Channel, state: &DeclaredState, findings: &mut Findings) {
     let Some(people) = channel.people() else { return };
     for (position, name) in people.contacts.iter().enumerate() {
-        let contact = state.get(Kind::Contact, name).and_then(|object| object.spec_as().ok());
-        if contact.is_some_and(|contact: Contact| people.address_of(contact).is_none()) {
+        if state.spec::<Contact>(name).is_some_and(|contact| people.address_of(contact).is_none()) {
             let missing = people.wanted();
             let path = format!("contacts/{position}");
             findings.spec(path, Code::BadValue, format!("contact `{name}` has no {missing}"));

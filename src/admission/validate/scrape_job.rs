@@ -4,7 +4,7 @@ use super::{Code, Findings, duration, labels, regexp};
 use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_model::duration::parse_duration;
-use watchkeep_model::{Kind, cluster::DeclaredState, spec};
+use watchkeep_model::{cluster::DeclaredState, spec};
 use watchkeep_render::OWN_JOB;
 
 /// Secret fields, which a job must not have. Files and references are recognised by their suffix.
@@ -101,10 +101,7 @@ fn intervals(job: &Map<String, Value>, state: &DeclaredState, findings: &mut Fin
         duration::check(findings, field, text, min).map(|duration| (duration, true))
     };
     let (interval, timeout) = (own("scrape_interval"), own("scrape_timeout"));
-    let settings: spec::Settings = state
-        .get(Kind::Settings, "default")
-        .and_then(|settings| settings.spec_as().ok())
-        .unwrap_or_default();
+    let settings = state.settings();
     let global = |text: &str| parse_duration(text).ok().map(|duration| (duration, false));
     let interval = interval.or_else(|| global(&settings.prometheus.scrape_interval));
     let timeout = timeout.or_else(|| global(&settings.prometheus.scrape_timeout));

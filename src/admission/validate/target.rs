@@ -53,8 +53,7 @@ pub fn steers_scrape(name: &str) -> bool {
 
 /// A job that rewrites `__address__` takes what an exporter is to probe: a URL, for instance.
 pub fn probes(state: &DeclaredState, job: &str) -> bool {
-    let Some(resource) = state.get(Kind::ScrapeJob, job) else { return false };
-    let Ok(ScrapeJob(job)) = resource.spec_as() else { return false };
+    let Some(ScrapeJob(job)) = state.spec(job) else { return false };
     let rules = job.get("relabel_configs").and_then(Value::as_array);
     rules
         .into_iter()

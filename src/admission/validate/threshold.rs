@@ -40,9 +40,9 @@ pub(super) fn check(threshold: &Threshold, state: &DeclaredState, findings: &mut
     let Some(parsed) = Override::new("", threshold.clone(), &Monitors::default()) else { return };
     let alert = &threshold.alert;
     let mut outcomes = Vec::new();
-    for group in state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok()) {
+    for group in state.specs::<RuleGroup>() {
         let named = group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert));
-        let rules = named.filter_map(|rule| AlertRule::new(state, &group, rule));
+        let rules = named.filter_map(|rule| AlertRule::new(state, group, rule));
         let open = rules.filter(|rule| rule.is_open_to(threshold.project.as_deref()));
         outcomes.extend(open.map(|rule| parsed.fits(&rule)));
     }

@@ -73,7 +73,7 @@ mod tests {
                 "secrets": [{"secret": secret, "parameter": "config.my-cnf"}]});
             fixture::put(&mut state, Kind::Exporter, "mysql", spec);
             let resource = state.get(Kind::Exporter, "mysql").unwrap();
-            let assignment = assignment(resource, &resource.spec_as().unwrap(), &state, &open);
+            let assignment = assignment(resource, resource.spec().unwrap(), &state, &open);
             (
                 assignment.files.get("config.my-cnf").map(|it| it.0.expose().clone()),
                 assignment.trouble,

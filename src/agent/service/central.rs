@@ -202,8 +202,8 @@ impl Central {
     fn assignments(&self) -> BTreeMap<String, Arc<Assignment>> {
         let state = self.store.state();
         let assignment = |resource: &Resource| {
-            let spec: Exporter = resource.spec_as().ok().filter(|spec: &Exporter| spec.central)?;
-            let assignment = assignments::assignment(resource, &spec, &state, &self.open);
+            let spec = resource.spec::<Exporter>().filter(|spec| spec.central)?;
+            let assignment = assignments::assignment(resource, spec, &state, &self.open);
             Some((resource.name.to_string(), Arc::new(assignment)))
         };
         let assignments: BTreeMap<_, _> = state.of(Kind::Exporter).filter_map(assignment).collect();

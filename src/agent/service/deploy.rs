@@ -118,8 +118,7 @@ fn step(
 }
 
 fn outcome(store: &Store, state: &DeclaredState, host: &Name, exporter: &str) -> Outcome {
-    let host = state.get(Kind::Host, host.as_str()).and_then(|it| it.spec_as::<Host>().ok());
-    let Some(host) = host else { return Outcome::Fails };
+    let Some(host) = state.spec::<Host>(host.as_str()) else { return Outcome::Fails };
     let row = store.row(Space::Host, host.agent.as_bytes()).ok().flatten();
     let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
     match stored.and_then(|stored| Some(stored.report.exporters.get(exporter)?.state)) {
@@ -159,10 +158,10 @@ mod tests {
     }
 
     fn progress(store: &Store) -> (Vec<String>, Option<Phase>) {
-        let exporter = store.state().get(Kind::Exporter, "x").map(|it| it.spec_as::<Exporter>());
+        let hosts = store.state().spec::<Exporter>("x").map(|it| it.hosts.clone());
         let row = store.row(Space::Deployment, b"x").unwrap();
         let row = row.map(|(_, row)| serde_json::from_slice::<Deployment>(&row).unwrap().phase);
-        (exporter.map(|it| it.unwrap().hosts).unwrap_or_default(), row)
+        (hosts.unwrap_or_default(), row)
     }
 
     #[tokio::test]

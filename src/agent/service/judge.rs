@@ -37,8 +37,8 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
         Err(reason) => return Verdict::Refuse(reason),
     };
     let own = facts.host.to_string();
-    let known = facts.state.of(Kind::Host).find(|host| host.spec["agent"] == own);
-    let known = known.and_then(|host| host.spec_as::<Host>().ok()?.address.parse().ok());
+    let known = facts.state.specs::<Host>().find(|host| host.agent == own);
+    let known = known.and_then(|host| host.address.parse().ok());
     if let Some(address) = known {
         return Verdict::AlreadyEnrolled(address);
     }

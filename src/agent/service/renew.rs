@@ -119,9 +119,9 @@ fn steps(
     let mut users: BTreeMap<String, Vec<(String, Choice)>> = BTreeMap::new();
     users.insert(HOST_EXPORTER.to_owned(), Vec::new());
     for exporter in state.of(Kind::Exporter) {
-        let Ok(spec) = exporter.spec_as::<Exporter>() else { continue };
-        let choice = Choice::of(&spec);
-        users.entry(spec.program).or_default().push((exporter.name.to_string(), choice));
+        let Some(spec) = exporter.spec::<Exporter>() else { continue };
+        let choice = Choice::of(spec);
+        users.entry(spec.program.clone()).or_default().push((exporter.name.to_string(), choice));
     }
     let mut steps = Vec::new();
     for (name, exporters) in &users {
@@ -236,7 +236,7 @@ impl Program<'_> {
     }
 
     fn stored(&self, host: &Resource) -> Option<StoredHost> {
-        let agent = host.spec_as::<Host>().map(|host| host.agent).unwrap_or_default();
+        let agent = &host.spec::<Host>()?.agent;
         let row = self.store.row(Space::Host, agent.as_bytes()).ok().flatten();
         row.and_then(|(_, row)| serde_json::from_slice(&row).ok())
     }

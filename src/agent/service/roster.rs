@@ -38,8 +38,7 @@ pub struct Entry {
 pub(super) type Rollouts = BTreeMap<String, VersionRollout>;
 
 pub(super) fn hosts(state: &DeclaredState) -> BTreeSet<HostId> {
-    let hosts = state.of(Kind::Host).filter_map(|host| host.spec_as::<Host>().ok());
-    hosts.filter_map(|host| host.agent.parse().ok()).collect()
+    state.specs::<Host>().filter_map(|host| host.agent.parse().ok()).collect()
 }
 
 fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> Roll {
@@ -52,13 +51,13 @@ fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> Roll {
     let steady = rollouts.iter().map(|(program, it)| (program.clone(), it.steady.clone()));
     let steady: BTreeMap<String, String> = steady.collect();
     let exporters = state.of(Kind::Exporter).filter_map(|resource| {
-        let spec: Exporter = resource.spec_as().ok()?;
-        let assignment = Arc::new(assignments::assignment(resource, &spec, state, open));
-        Some((resource.name.to_string(), Choice::of(&spec), assignment))
+        let spec: &Exporter = resource.spec()?;
+        let assignment = Arc::new(assignments::assignment(resource, spec, state, open));
+        Some((resource.name.to_string(), Choice::of(spec), assignment))
     });
     let exporters: Vec<_> = exporters.collect();
     let entry = |resource: &Resource| {
-        let host: Host = resource.spec_as().ok()?;
+        let host: &Host = resource.spec()?;
         let chosen = exporters.iter().filter(|(_, choice, _)| choice.takes(resource));
         let assignments =
             chosen.map(|(name, _, assignment)| (name.clone(), Arc::clone(assignment))).collect();

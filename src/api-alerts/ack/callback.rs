@@ -19,7 +19,7 @@ use watchkeep_channel::callback::{
     self, Acknowledgement, AlertRef, CallbackError, CallbackEvent, CallbackRequest,
     CallbackResponse, send_response,
 };
-use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
+use watchkeep_model::{audit::Verb, cluster::DeclaredState, language::Language, spec};
 use watchkeep_notify::{
     content::link::portal,
     receipt::Filter,
@@ -108,8 +108,7 @@ fn callback_channel(
     name: &str,
 ) -> Result<(spec::Channel, Secret<String>), Problem> {
     let missing = || Problem::missing("channel of this name that accepts calls");
-    let declared = state.get(Kind::Channel, name).ok_or_else(missing)?;
-    let channel: spec::Channel = declared.spec_as().map_err(|_| missing())?;
+    let channel: spec::Channel = state.spec(name).cloned().ok_or_else(missing)?;
     let secret = callback::secret(&channel).ok_or_else(missing)?;
     let value = (deps.secret_value)(secret).map_err(|why| {
         tracing::warn!(channel = name, why, "a service that calls back cannot be known");

@@ -166,15 +166,14 @@ fn recipient(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
     if receipt.to.is_empty() {
         let name = receipt.channel.as_str();
-        let declared = state.get(Kind::Channel, name);
-        let channel = declared.and_then(|it| it.spec_as::<spec::Channel>().ok());
+        let channel = state.spec::<spec::Channel>(name);
         let title = channel.map(|it| it.common().title.to_owned()).filter(|it| !it.is_empty());
         let name = title.unwrap_or_else(|| name.to_owned());
         return Person { id: format!("channel/{}", receipt.channel), name };
     }
     let has_address = |contact: &&Resource| {
-        let spec = contact.spec_as::<spec::Contact>().ok();
-        spec.and_then(|spec| spec.mail).is_some_and(|mail| mail.eq_ignore_ascii_case(&receipt.to))
+        let mail = contact.spec::<spec::Contact>().and_then(|spec| spec.mail.as_ref());
+        mail.is_some_and(|mail| mail.eq_ignore_ascii_case(&receipt.to))
     };
     match state.of(Kind::Contact).find(has_address) {
         Some(contact) => watchkeep_web::alert_action::contact(state, contact.name.as_str()),

@@ -94,47 +94,40 @@ impl Reach {
 
     pub(super) fn of(state: &DeclaredState, receiver: &str, at: UnixMs) -> Self {
         let mut reach = Self::default();
-        let declared = state.get(Kind::Receiver, receiver);
-        let Some(Receiver { title, channels, rotation, .. }) =
-            declared.and_then(|it| it.spec_as().ok())
-        else {
+        let Some(Receiver { title, channels, rotation, .. }) = state.spec(receiver) else {
             return reach;
         };
-        reach.title = title;
+        reach.title.clone_from(title);
         let mut people = BTreeSet::new();
         for name in channels {
-            let declared = state.get(Kind::Channel, &name);
-            let Some(channel) = declared.and_then(|it| it.spec_as::<Channel>().ok()) else {
-                continue;
-            };
+            let Some(channel) = state.spec::<Channel>(name) else { continue };
             if let Some(recipients) = channel.people() {
                 people.extend(recipients.contacts.iter().filter_map(|name| person(state, name)));
             }
-            reach.channels.push(reached(state, name, &channel));
+            reach.channels.push(reached(state, name.clone(), channel));
         }
-        for team in state.of(Kind::Team).filter_map(|team| team.spec_as::<Team>().ok()) {
+        for team in state.specs::<Team>() {
             if team.receiver.as_deref() == Some(receiver) {
                 people.extend(team.members.iter().filter_map(|name| person(state, name)));
             }
         }
         reach.people = people.into_iter().collect();
         if let Some(rotation) = rotation {
-            reach.add_on_call(state, &rotation, at);
+            reach.add_on_call(state, rotation, at);
         }
         reach
     }
 }
 
 fn person(state: &DeclaredState, name: &str) -> Option<Person> {
-    let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
-    Some(Person { name: name.to_owned(), title: contact.title })
+    Some(Person { name: name.to_owned(), title: state.spec::<Contact>(name)?.title.clone() })
 }
 
 /// The channel of one contact, with only that contact's address.
 fn reached_by(state: &DeclaredState, destination: Destination) -> Option<ReachedChannel> {
-    let channel: Channel = state.get(Kind::Channel, &destination.channel)?.spec_as().ok()?;
+    let channel: &Channel = state.spec(&destination.channel)?;
     let to = if destination.to.is_empty() { Vec::new() } else { vec![masked(&destination.to)] };
-    let reached = reached(state, destination.channel, &channel);
+    let reached = reached(state, destination.channel, channel);
     Some(if to.is_empty() { reached } else { ReachedChannel { to, ..reached } })
 }
 
@@ -153,10 +146,8 @@ fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedCha
 }
 
 fn masked_recipients(state: &DeclaredState, people: &People<'_>) -> Vec<String> {
-    let of_contacts = people.contacts.iter().filter_map(|name| {
-        let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
-        people.address_of(contact)
-    });
+    let of_contacts =
+        people.contacts.iter().filter_map(|name| people.address_of(state.spec(name)?));
     people.to.iter().cloned().chain(of_contacts).map(|to| masked(&to)).collect()
 }
 

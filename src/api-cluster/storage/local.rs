@@ -4,7 +4,7 @@ use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::time::timeout;
 use watchkeep_model::UnixMs;
-use watchkeep_render::{self as render, Placement, thanos};
+use watchkeep_render::{Placement, thanos};
 use watchkeep_tsdb::replicas::StoredBlock;
 use watchkeep_web::deps::Deps;
 
@@ -30,8 +30,7 @@ pub(crate) struct LocalOnlyBlocks {
 /// One entry for each Prometheus that has such blocks, or does not respond.
 pub(super) async fn only(deps: &Deps) -> Vec<LocalOnlyBlocks> {
     let state = deps.unconfined_state();
-    let storage = render::settings(&state).ok().and_then(|settings| settings.storage);
-    let upload_list = storage.as_ref().map(thanos::list_of_uploaded);
+    let upload_list = state.settings().storage.as_ref().map(thanos::list_of_uploaded);
     let entries = Placement::of(&state).prometheus.into_iter().filter_map(|((shard, _), node)| {
         let name = state.members.get(&node)?.name.clone();
         let listed = timeout(super::TIMEOUT, deps.blocks.list(node, shard, upload_list.clone()));

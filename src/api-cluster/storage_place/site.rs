@@ -4,7 +4,7 @@ use super::{StepLog, StorageStep, StorageTried::Secret, s3};
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
-use watchkeep_model::spec::{S3Place, Settings, StoragePlace};
+use watchkeep_model::spec::{S3Place, StoragePlace};
 use watchkeep_render::garage::{BUCKET, REGION, s3_of};
 use watchkeep_s3::Access;
 use watchkeep_web::deps::Deps;
@@ -25,7 +25,7 @@ pub(super) fn access(deps: &Deps) -> Result<Access, String> {
     let Some(member) = state.members.get(&deps.node) else {
         return Err("this node is not ready yet".to_owned());
     };
-    let place = Settings::of(&state).storage.map(|storage| storage.place);
+    let place = state.settings().storage.as_ref().map(|storage| &storage.place);
     if !matches!(place, Some(StoragePlace::Site(_))) {
         return Err("Garage starts with these settings: apply them, then try it".to_owned());
     }

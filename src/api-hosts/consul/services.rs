@@ -94,7 +94,7 @@ pub(super) fn instances(
         if service.is_some_and(|service| !is_in_service(object, service)) {
             continue;
         }
-        let Ok(target) = object.spec_as::<Target>() else { continue };
+        let Ok(target) = object.parse_spec::<Target>() else { continue };
         let mut meta = target.labels.clone();
         meta.extend(state.project_labels(&target.project));
         let (id, tags) = (id_of(object), object.labels.get(TAGS));

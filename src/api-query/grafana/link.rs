@@ -9,7 +9,7 @@ use axum::{
     response::{IntoResponse as _, Redirect, Response},
 };
 use watchkeep_dashboard::uid::{of_built_in, uids};
-use watchkeep_model::{Kind, Name, cluster::Ports, spec};
+use watchkeep_model::{Kind, Name, cluster::Ports};
 use watchkeep_render::grafana::{NAME, PORTAL};
 use watchkeep_web::{AppState, auth, deps::Deps, own_url::own_url, proxies::Scheme};
 
@@ -64,9 +64,7 @@ pub(super) fn back(state: &AppState, parts: &Parts) -> Option<String> {
 /// The portal's URL for this client, without a trailing slash.
 fn portal(state: &AppState, parts: &Parts) -> Option<String> {
     let declared = state.deps().ok()?.unconfined_state();
-    let settings = declared.get(Kind::Settings, "default");
-    let settings = settings.and_then(|settings| settings.spec_as::<spec::Settings>().ok());
-    match settings.and_then(|settings| settings.public_url) {
+    match &declared.settings().public_url {
         Some(url) => Some(url.trim_end_matches('/').to_owned()),
         None => {
             let base_path = state.settings().base_path.trim_end_matches('/');

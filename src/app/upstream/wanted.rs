@@ -75,7 +75,7 @@ mod tests {
         let (own, nothing) = (Arch::Amd64, fixture::empty());
         let always = programs(&nothing, &Settings::default(), own, &BTreeSet::new());
         assert_eq!(always.len(), 4);
-        let all = programs(&state, &Settings::of(&state), own, &hosts.iter().copied().collect());
+        let all = programs(&state, state.settings(), own, &hosts.iter().copied().collect());
         all.difference(&always).map(|(name, arch)| format!("{name} {arch}")).collect()
     }
 

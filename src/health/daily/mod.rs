@@ -29,7 +29,7 @@ use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_channel::alert::Severity;
 use watchkeep_model::{
-    Kind, PRODUCT, UnixMs,
+    PRODUCT, UnixMs,
     label::Labels,
     maintenance::Window,
     spec::{DailySummary, ScheduledReport, Settings},
@@ -85,15 +85,14 @@ impl Summaries {
     /// Sends what is due, unless its key is among those that this node has `done`.
     async fn send_due(&self, now: UnixMs, done: &mut BTreeSet<String>) {
         let state = self.store.state();
-        let settings = state.get(Kind::Settings, "default");
-        let Some(settings) = settings.and_then(|it| it.spec_as().ok()) else { return };
-        let jobs = jobs(&settings, now);
+        let settings = state.settings();
+        let jobs = jobs(settings, now);
         done.retain(|key| jobs.contains_key(key));
         for (key, job) in jobs {
             if done.contains(&key) {
                 continue;
             }
-            match self.send(&key, job, &settings, now).await {
+            match self.send(&key, job, settings, now).await {
                 Ok(()) => drop(done.insert(key)),
                 // The round does not fail: the runner would repeat a report's heavy queries within seconds.
                 Err(error) => {

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use futures_util::{future::BoxFuture, stream::BoxStream};
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
-use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
+use watchkeep_model::{Kind, Name, NodeId, fingerprint::Fingerprint};
 use watchkeep_notify::{OverStore, record::episode::Episode};
 use watchkeep_observe::rules::{State, track::TrackedAlert};
 use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};

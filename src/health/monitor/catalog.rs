@@ -71,8 +71,8 @@ impl Catalog {
         let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
         for object in state.of(Kind::Maintenance) {
-            let Ok(spec) = object.spec_as::<Maintenance>() else { continue };
-            let Ok(schedule) = Schedule::parse(&spec) else { continue };
+            let Some(spec) = object.spec::<Maintenance>() else { continue };
+            let Ok(schedule) = Schedule::parse(spec) else { continue };
             for covered in graph.coverage(spec.project.as_deref(), &spec.monitors).all() {
                 maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
             }

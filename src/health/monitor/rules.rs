@@ -70,7 +70,7 @@ struct ParsedGroup {
 
 impl ParsedGroup {
     fn of(object: &Resource) -> Self {
-        let mut spec = object.spec_as::<RuleGroup>().ok();
+        let mut spec = object.spec::<RuleGroup>().cloned();
         let rules = spec.as_mut().map(|it| std::mem::take(&mut it.rules)).unwrap_or_default();
         let rules = rules.into_iter().filter(|rule| rule.alert.is_some() && !rule.disabled);
         let rules = rules.filter_map(|rule| promql::read(&rule.expr).ok().map(|tree| (rule, tree)));

@@ -17,9 +17,7 @@ use std::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::duration::duration_ms;
-use watchkeep_model::{
-    Kind, NodeId, UnixMs, cluster::DeclaredState, promql::reach, spec::Settings,
-};
+use watchkeep_model::{NodeId, UnixMs, cluster::DeclaredState, promql::reach};
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_render::OWN_JOB;
 use watchkeep_scope::params;
@@ -171,9 +169,7 @@ impl RangeRequest {
 
 /// How long it is from one scrape to the next.
 pub(crate) fn interval_ms(state: &DeclaredState) -> u64 {
-    let settings = state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok());
-    let settings: Settings = settings.unwrap_or_default();
-    duration_ms(&settings.prometheus.scrape_interval).unwrap_or(15_000)
+    duration_ms(&state.settings().prometheus.scrape_interval).unwrap_or(15_000)
 }
 
 /// How often a replica has scraped the cluster's own programs in the last `counted_ms`, every `step_ms`.

@@ -18,7 +18,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
 use watchkeep_model::{
-    Kind, UnixMs,
+    UnixMs,
     cluster::DeclaredState,
     duration::duration_ms,
     maintenance::Window,
@@ -81,14 +81,13 @@ pub async fn message(
     period: Window,
 ) -> Result<Push, String> {
     let state = store.state();
-    let settings = state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok());
-    let settings: Settings = settings.unwrap_or_default();
+    let settings = state.settings();
     let (of, projects) = (store.clone(), spec.projects.clone());
     let incidents = move || critical_incidents(&of, period, &projects, now());
     let incidents = tokio::task::spawn_blocking(incidents).await.map_err(|it| it.to_string())?;
     let kept = &settings.prometheus.retention_time;
     let is_short = duration_ms(kept).is_some_and(|ms| ms < period.end.since(period.start));
-    let zone = zone(spec, &settings)?;
+    let zone = zone(spec, settings)?;
     let report = Report {
         incidents: incidents.map_err(|error| error.to_string())?,
         retention: (is_short && settings.storage.is_none()).then(|| kept.clone()),

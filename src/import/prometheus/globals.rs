@@ -45,7 +45,7 @@ impl Globals {
         state: &DeclaredState,
         file: &mut FileRead,
     ) -> Self {
-        let cluster = watchkeep_render::settings(state).unwrap_or_default().prometheus;
+        let cluster = state.settings().prometheus.clone();
         let mut globals = Self::default();
         let mut evaluation = has_defaults.then(|| DEFAULT_INTERVAL.to_owned());
         for (key, value) in section.map_or(&[][..], pairs) {

@@ -82,7 +82,7 @@ struct StoredTargets(BTreeMap<String, Vec<Rc<(Name, Target)>>>);
 
 impl StoredTargets {
     fn of(state: &DeclaredState, job: &Name) -> Self {
-        let read = |it: &Resource| Some((it.name.clone(), it.spec_as::<Target>().ok()?));
+        let read = |it: &Resource| Some((it.name.clone(), it.parse_spec::<Target>().ok()?));
         let of_job = state.of(Kind::Target).filter(|it| it.spec["job"] == job.as_str());
         let mut by_address: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for stored in of_job.filter_map(read).map(Rc::new) {

@@ -14,7 +14,7 @@ fn read_in(state: &DeclaredState, text: &str) -> Vec<String> {
     let (objects, after) = plan_file(&file, state);
     let targets = objects.iter().filter(|object| object.key.kind == Kind::Target);
     let line = |name: &str| {
-        let target: Target = after.get(Kind::Target, name).unwrap().spec_as().unwrap();
+        let target: &Target = after.spec(name).unwrap();
         let labels = target.labels.iter().map(|(name, value)| format!(" {name}={value}"));
         format!("{name} {}{}", target.targets.join(","), labels.collect::<String>())
     };

@@ -12,7 +12,7 @@ use form::{PackForm, is_true};
 use serde_json::json;
 use std::collections::BTreeSet;
 use watchkeep_admission::{code::Code, document::raw::Raw};
-use watchkeep_model::{Kind, Name, language::Language, resource::Declared, spec::Settings};
+use watchkeep_model::{Kind, Name, language::Language, resource::Declared};
 use watchkeep_pack::{Declaration, InputValue};
 
 const MONITORS: &str = "monitorList";
@@ -34,8 +34,7 @@ pub(super) fn read(backup: &Raw, declarer: &mut Declarer<'_>) {
         Ok(project) => project,
         Err(message) => return declarer.file.problem(0, Code::MissingReference, message),
     };
-    let settings = declarer.state.get(Kind::Settings, "default");
-    let language = settings.and_then(|it| it.spec_as::<Settings>().ok()?.language);
+    let language = declarer.state.settings().language;
     let mut importer = Importer {
         declarer,
         project,

@@ -48,7 +48,7 @@ impl<'a> Watched<'a> {
     /// A target as it is, or will be by this list.
     pub(super) fn get(&mut self, name: &Name) -> Option<Rc<KnownTarget>> {
         if !self.known.contains_key(name) {
-            let spec = self.state.get(Kind::Target, name.as_str())?.spec_as().ok()?;
+            let spec = self.state.get(Kind::Target, name.as_str())?.parse_spec().ok()?;
             self.remember(name, spec);
         }
         self.known.get(name).cloned()

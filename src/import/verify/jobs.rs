@@ -306,8 +306,7 @@ fn rendered(
             "targets": [SAMPLE_ADDRESS], "labels": labels});
         state.suppose(&Declared { kind: Kind::Target, name, labels: Labels::new(), spec });
     }
-    let settings =
-        watchkeep_render::settings(&state).map_err(|error| error.to_string())?.prometheus;
+    let settings = &state.settings().prometheus;
     let global = json!({"scrape_interval": settings.scrape_interval, "scrape_timeout": settings.scrape_timeout});
     let pools = scrape_pools(&state, *node, facts).map_err(|error| error.to_string())?;
     Ok((pools, global.to_string()))

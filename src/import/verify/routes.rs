@@ -109,13 +109,12 @@ fn reached(paths: &[Vec<&Branch>], probe: &RouteProbe, state: &DeclaredState) ->
     };
     let mut reached = BTreeSet::new();
     for end in paths.iter().filter_map(|path| path.last()) {
-        let receiver = end.receiver.as_deref().and_then(|name| state.get(Kind::Receiver, name));
-        let receiver = receiver.and_then(|it| it.spec_as::<Receiver>().ok());
+        let receiver = end.receiver.as_deref().and_then(|name| state.spec::<Receiver>(name));
         if let Some(receiver) = receiver
             && !end.mute_time_intervals.iter().any(mutes_always)
         {
             reached.extend(receiver.channels.iter().map(|name| format!("channel/{name}")));
-            reached.extend(receiver.rotation.map(|name| format!("rotation/{name}")));
+            reached.extend(receiver.rotation.iter().map(|name| format!("rotation/{name}")));
         }
     }
     reached

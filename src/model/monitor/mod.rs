@@ -118,8 +118,8 @@ fn read(state: &DeclaredState, targets: &TargetMonitors) -> Vec<Arc<Monitor>> {
     let hosts = state.of(Kind::Host).filter_map(|it| of_host(it, state)).map(Arc::new);
     let mut monitors: Vec<_> = hosts.chain(targets.iter().cloned()).collect();
     for object in state.of(Kind::Exporter) {
-        let Ok(exporter) = object.spec_as::<Exporter>() else { continue };
-        monitors.extend(of_exporter(object, &exporter, state).into_iter().map(Arc::new));
+        let Some(exporter) = object.spec::<Exporter>() else { continue };
+        monitors.extend(of_exporter(object, exporter, state).into_iter().map(Arc::new));
     }
     monitors.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
     distinguish(&mut monitors);
@@ -154,7 +154,7 @@ fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
         name: name.to_owned(),
         title: title(own_title(object), None, name),
         source: object.key(),
-        address: object.spec_as::<Host>().ok()?.address,
+        address: object.spec::<Host>()?.address.clone(),
         machine: Some(name.to_owned()),
         distinct: Vec::new(),
         labels: with(labels, [("job", HOST_EXPORTER), ("instance", name)]),

@@ -1,8 +1,12 @@
 //! The monitors of each target, kept from one state to the next: a change costs what it touches.
 
 use super::{Monitor, of_target};
-use crate::{Kind, Name, Resource, cluster::DeclaredState, label::Labels, spec::Target};
-use serde_json::Value;
+use crate::{
+    Kind, Name, Resource,
+    cluster::DeclaredState,
+    label::Labels,
+    spec::{StoredSpec, Target},
+};
 use std::{collections::HashMap, sync::Arc};
 
 /// In the order of the targets' names.
@@ -12,9 +16,9 @@ pub(super) struct TargetMonitors(Vec<Arc<Entry>>);
 #[derive(Debug)]
 struct Entry {
     name: Name,
-    spec: Arc<Value>,
+    spec: StoredSpec,
     project: String,
-    project_spec: Option<Arc<Value>>,
+    project_spec: Option<StoredSpec>,
     monitors: Vec<Arc<Monitor>>,
 }
 
@@ -43,26 +47,25 @@ impl Entry {
         state: &DeclaredState,
         dimensions: &mut HashMap<String, Labels>,
     ) -> Option<Self> {
-        let target = object.spec_as::<Target>().ok()?;
+        let target = object.parse_spec::<Target>().ok()?;
         let project = target.project.clone();
         let dimensions =
             dimensions.entry(project.clone()).or_insert_with(|| state.project_labels(&project));
         let monitor = |address: &String| Arc::new(of_target(object, &target, address, dimensions));
         Some(Self {
             name: object.name.clone(),
-            spec: Arc::clone(&object.spec),
-            project_spec: state.get(Kind::Project, &project).map(|it| Arc::clone(&it.spec)),
+            spec: object.spec.clone(),
+            project_spec: state.get(Kind::Project, &project).map(|it| it.spec.clone()),
             monitors: target.targets.iter().map(monitor).collect(),
             project,
         })
     }
 
     fn is_current(&self, object: &Resource, state: &DeclaredState) -> bool {
-        let project_spec =
-            || state.get(Kind::Project, &self.project).map(|it| Arc::as_ptr(&it.spec));
+        let project_spec = || state.get(Kind::Project, &self.project).map(|it| &it.spec);
         self.name == object.name
-            && Arc::ptr_eq(&self.spec, &object.spec)
-            && self.project_spec.as_ref().map(Arc::as_ptr) == project_spec()
+            && self.spec.ptr_eq(&object.spec)
+            && StoredSpec::option_ptr_eq(self.project_spec.as_ref(), project_spec())
     }
 }
 

@@ -24,6 +24,7 @@ mod settings;
 mod sign_in;
 mod source;
 mod storage;
+mod stored;
 mod tuning;
 
 pub use accounts::{Grant, NoWallPage, Role, RoleName, RoleRef, Token, User, Wall, WallPage};
@@ -58,6 +59,7 @@ pub use storage::{
     DirectoryPlace, S3Encryption, S3Place, SitePlace, StoragePlace, StorageRetention,
     StorageSettings,
 };
+pub use stored::{KindSpec, StoredSpec};
 pub use tuning::{Dependency, Maintenance, Recurrence, Threshold, Weekday};
 
 const fn yes() -> bool {

@@ -1,7 +1,7 @@
 //! The settings of the cluster.
 
 use super::{BackupSettings, DailySummary, ScheduledReport, SignInSettings, StorageSettings};
-use crate::{Kind, cluster::DeclaredState, language::Language};
+use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -60,14 +60,6 @@ pub struct Settings {
     pub audit: AuditSettings,
     /// Who may sign in besides the accounts of this site. Only an admin can change it.
     pub sign_in: SignInSettings,
-}
-
-impl Settings {
-    /// The cluster's settings, or the defaults if they are missing or unreadable.
-    #[must_use]
-    pub fn of(state: &DeclaredState) -> Self {
-        state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok()).unwrap_or_default()
-    }
 }
 
 /// Part of [`Settings`].

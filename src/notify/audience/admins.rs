@@ -13,7 +13,7 @@ use watchkeep_channel::{
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
-    spec::{RoleName, Settings, User},
+    spec::{RoleName, User},
 };
 
 /// In place of a receiver's name, in messages to the admins and notices about channels. When one of these
@@ -27,18 +27,16 @@ pub(crate) fn destinations(
     now: UnixMs,
     usable: &dyn Fn(&Destination) -> bool,
 ) -> Vec<Destination> {
-    let is_admin = |user: User| {
+    let is_admin = |user: &User| {
         user.role.built_in() == Some(RoleName::Admin) && user.scope.is_empty() && !user.disabled
     };
-    let admins = state.of(Kind::User).filter(|user| user.spec_as().is_ok_and(is_admin));
+    let admins = state.of(Kind::User).filter(|user| user.spec().is_some_and(is_admin));
     let own = admins.filter_map(|user| {
         on_call::own_destinations(state, user.name.as_str(), now).into_iter().find(usable)
     });
-    let settings =
-        state.get(Kind::Settings, "default").and_then(|it| it.spec_as::<Settings>().ok());
-    let default = settings.and_then(|settings| settings.alertmanager.default_receiver);
-    let default = default.filter(|name| name != ADMINS);
-    let default = default.into_iter().flat_map(|name| recipients::destinations(state, &name, now));
+    let default =
+        state.settings().alertmanager.default_receiver.iter().filter(|name| *name != ADMINS);
+    let default = default.flat_map(|name| recipients::destinations(state, name, now));
     distinct(own.chain(default.filter(usable)))
 }
 

@@ -57,8 +57,7 @@ pub fn unreachable(state: &DeclaredState, rotation: &str, at: UnixMs) -> Option<
 /// A rotation as declared; `None` = there is none that can be read.
 #[must_use]
 pub fn read(state: &DeclaredState, name: &str) -> Option<rotation::Rotation> {
-    let declared: Rotation = state.get(Kind::Rotation, name)?.spec_as().ok()?;
-    rotation::read(&declared).ok()
+    rotation::read(state.spec::<Rotation>(name)?).ok()
 }
 
 /// All destinations in the order in which they are tried: the channels of the person on call, then those of the
@@ -106,12 +105,11 @@ fn others_not_notified(order: &[Candidate<'_>], position: usize) -> Vec<NotNotif
 
 /// A contact's own channels that exist and reach them, the preferred one first.
 fn contact_destinations(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<Destination> {
-    let contact = state.get(Kind::Contact, name).and_then(|it| it.spec_as::<Contact>().ok());
-    let Some(contact) = contact else { return Vec::new() };
-    let quiet = quiet(&contact, at);
+    let Some(contact) = state.spec::<Contact>(name) else { return Vec::new() };
+    let quiet = quiet(contact, at);
     let destination = |channel: &String| {
-        let declared: Channel = state.get(Kind::Channel, channel)?.spec_as().ok()?;
-        let to = declared.in_person(&contact).ok()?;
+        let declared: &Channel = state.spec(channel)?;
+        let to = declared.in_person(contact).ok()?;
         // People are no project's: what is one's is not for them.
         Owner::Shared.may_use(state, Kind::Channel, channel).then(|| Destination {
             channel: channel.clone(),
@@ -156,8 +154,8 @@ pub(crate) fn in_quiet_hours(
     at: UnixMs,
 ) -> BTreeMap<String, (String, Quiet)> {
     let in_quiet_hours = people.contacts.iter().filter_map(|name| {
-        let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
-        let quiet = quiet(&contact, at)?;
+        let contact: &Contact = state.spec(name)?;
+        let quiet = quiet(contact, at)?;
         Some((people.address_of(contact)?, (name.clone(), quiet)))
     });
     in_quiet_hours.collect()

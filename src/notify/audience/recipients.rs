@@ -30,17 +30,15 @@ pub(crate) fn destinations(state: &DeclaredState, receiver: &str, at: UnixMs) ->
     if let Some(rotation) = on_call::addressed(receiver) {
         return on_call::destination(state, rotation, at).into_iter().collect();
     }
-    let declared: spec::Receiver = state
-        .get(Kind::Receiver, receiver)
-        .and_then(|resource| resource.spec_as().ok())
-        .unwrap_or_default();
+    let Some(declared) = state.spec::<spec::Receiver>(receiver) else { return Vec::new() };
     let owner = Owner::of_declared(state, Kind::Receiver, receiver).unwrap_or(Owner::Shared);
-    let names: BTreeSet<String> = declared.channels.into_iter().collect();
+    let names: BTreeSet<&String> = declared.channels.iter().collect();
     let usable = names.iter().filter(|name| owner.may_use(state, Kind::Channel, name));
     let mut destinations: Vec<Destination> =
         usable.flat_map(|channel| channel_destinations(state, channel, at)).collect();
-    let rotation = declared.rotation.filter(|name| owner.may_use(state, Kind::Rotation, name));
-    let on_call = rotation.and_then(|name| on_call::destination(state, &name, at));
+    let rotation =
+        declared.rotation.as_ref().filter(|name| owner.may_use(state, Kind::Rotation, name));
+    let on_call = rotation.and_then(|name| on_call::destination(state, name, at));
     // Skip the person on call if one of the receiver's channels reaches them anyway.
     let is_known = |it: &Destination| {
         destinations
@@ -67,7 +65,7 @@ pub(crate) fn channel_destinations(
         send_resolved,
         ..Destination::default()
     };
-    match resource.spec_as::<spec::Channel>() {
+    match resource.try_spec::<spec::Channel>() {
         Ok(declared) => {
             let (kind, send_resolved) = (declared.kind().as_str(), declared.common().send_resolved);
             let in_quiet_hours =
@@ -85,7 +83,7 @@ pub(crate) fn channel_destinations(
                     }
                     None => destination,
                 };
-            let recipients = recipients(state, &declared).into_iter();
+            let recipients = recipients(state, declared).into_iter();
             recipients.map(|to| with_quiet_hours(destination(kind, to, send_resolved))).collect()
         }
         // The attempt to send will report the error.
@@ -106,10 +104,7 @@ fn recipients(state: &DeclaredState, channel: &spec::Channel) -> BTreeSet<String
 
 /// Addresses as declared and those of contacts, each once.
 fn addresses(state: &DeclaredState, people: &spec::channel::People<'_>) -> BTreeSet<String> {
-    let of_contact = |name: &String| {
-        let contact: spec::Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
-        people.address_of(contact)
-    };
+    let of_contact = |name: &String| people.address_of(state.spec(name)?);
     people.to.iter().cloned().chain(people.contacts.iter().filter_map(of_contact)).collect()
 }
 
@@ -118,13 +113,12 @@ pub(crate) const FALLBACK_AFTER_MS: u64 = 5 * 60_000;
 
 /// The fallback channels of a receiver that exist and that it may use, in order.
 pub(crate) fn fallbacks(state: &DeclaredState, receiver: &str) -> Vec<String> {
-    let declared =
-        state.get(Kind::Receiver, receiver).and_then(|it| it.spec_as::<spec::Receiver>().ok());
+    let declared = state.spec::<spec::Receiver>(receiver);
     let owner = Owner::of_declared(state, Kind::Receiver, receiver).unwrap_or(Owner::Shared);
     let is_usable = |name: &String| {
         state.get(Kind::Channel, name).is_some() && owner.may_use(state, Kind::Channel, name)
     };
-    declared.map(|it| it.fallback).unwrap_or_default().into_iter().filter(is_usable).collect()
+    declared.into_iter().flat_map(|it| it.fallback.clone()).filter(is_usable).collect()
 }
 
 /// If the receiver has fallback channels, limits how long its regular destinations are tried.

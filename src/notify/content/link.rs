@@ -21,7 +21,7 @@ use watchkeep_channel::{
     alert::{Fingerprint, Status},
     message::{Item, Message},
 };
-use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::Settings, wall_clock};
+use watchkeep_model::{NodeId, cluster::DeclaredState, spec::Settings, wall_clock};
 use watchkeep_store::command::Space;
 
 /// What the signing key is derived for.
@@ -87,10 +87,9 @@ impl Signer {
 /// The portal's URL for messages sent by `node`, without a trailing slash.
 #[must_use]
 pub fn portal(state: &DeclaredState, node: NodeId) -> Option<String> {
-    let settings = state.get(Kind::Settings, "default");
-    let settings: Settings = settings.and_then(|it| it.spec_as().ok()).unwrap_or_default();
-    let declared = settings.public_url.or_else(|| settings.sign_in.oidc?.public_url);
-    let own = || Some(state.members.get(&node)?.url.clone());
+    let Settings { public_url, sign_in, .. } = state.settings();
+    let declared = public_url.as_ref().or_else(|| sign_in.oidc.as_ref()?.public_url.as_ref());
+    let own = || Some(&state.members.get(&node)?.url);
     let address = declared.or_else(own)?.trim_end_matches('/').to_owned();
     (!address.is_empty()).then_some(address)
 }
@@ -98,9 +97,8 @@ pub fn portal(state: &DeclaredState, node: NodeId) -> Option<String> {
 /// The site's time zone, where it has one.
 #[must_use]
 pub fn zone(state: &DeclaredState) -> Option<TimeZone> {
-    let settings: Settings = state.get(Kind::Settings, "default")?.spec_as().ok()?;
-    let name = Some(settings.time_zone).filter(|name| !name.is_empty())?;
-    wall_clock::zone(&name).ok()
+    let name = Some(&state.settings().time_zone).filter(|name| !name.is_empty())?;
+    wall_clock::zone(name).ok()
 }
 
 /// Adds to each alert its links, its holder and the site's time zone.
@@ -151,6 +149,7 @@ mod tests {
     };
     use serde_json::json;
     use watchkeep_channel::{message::AlertView, testing::messages};
+    use watchkeep_model::Kind;
     use watchkeep_model::{UnixMs, fixture::Declared};
 
     fn signer(key: &str) -> Signer {

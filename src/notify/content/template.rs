@@ -33,8 +33,7 @@ const MAX_ALERTS: usize = 50;
 /// Renders the template for each alert, and returns the first failure. An alert that fails keeps its usual text.
 pub(crate) fn apply(message: &mut Message, state: &DeclaredState) -> Option<TemplateFailure> {
     let name = message.data.receiver.clone();
-    let declared: Receiver = state.get(Kind::Receiver, &name)?.spec_as().ok()?;
-    let template = declared.template?;
+    let template = state.spec::<Receiver>(&name)?.template.clone()?;
     // A template knows only two states, and would call every end a recovery.
     let alerts = message
         .data

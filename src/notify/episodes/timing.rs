@@ -2,12 +2,12 @@
 
 use super::external::Limits;
 use watchkeep_model::{
-    Kind, UnixMs,
+    UnixMs,
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
     maintenance::OpenWindows,
-    spec::{Policy, Route, Settings},
+    spec::{Policy, Route},
 };
 use watchkeep_render::routing::{self, Matching, Timing};
 
@@ -21,7 +21,7 @@ const EARLY_MS: u64 = 30_000;
 
 /// How late a webhook may be, and after which silence an episode is over.
 pub(crate) fn limits(state: &DeclaredState) -> Limits {
-    let settings = settings(state).alertmanager;
+    let settings = &state.settings().alertmanager;
     let routes = branches(state);
     let longest = |root: &str, of: fn(&Branch) -> Option<u64>, default| {
         let declared = routes.iter().filter_map(of).chain(duration_ms(root));
@@ -70,14 +70,14 @@ pub fn is_repeat_due(
     let routes = routes_to(matching, receiver, labels);
     let shortest =
         routes.iter().filter_map(|(_, it)| duration_ms(it.repeat_interval.as_ref()?)).min();
-    let root = || duration_ms(&settings(state).alertmanager.repeat_interval);
+    let root = || duration_ms(&state.settings().alertmanager.repeat_interval);
     since_ms >= almost(shortest.or_else(root).unwrap_or(DEFAULT_REPEAT_INTERVAL_MS))
 }
 
 /// The shortest repeat interval of all routes.
 #[must_use]
 pub fn earliest_repeat_ms(state: &DeclaredState) -> u64 {
-    let root = duration_ms(&settings(state).alertmanager.repeat_interval);
+    let root = duration_ms(&state.settings().alertmanager.repeat_interval);
     let all = branches(state).into_iter().filter_map(|branch| branch.repeat_ms).chain(root);
     almost(all.min().unwrap_or(DEFAULT_REPEAT_INTERVAL_MS))
 }
@@ -85,11 +85,6 @@ pub fn earliest_repeat_ms(state: &DeclaredState) -> u64 {
 /// Alertmanager's clock ticks in group intervals: a moment early is better than a tick late.
 fn almost(repeat_ms: u64) -> u64 {
     repeat_ms - (repeat_ms / 10).min(EARLY_MS)
-}
-
-fn settings(state: &DeclaredState) -> Settings {
-    let declared = state.get(Kind::Settings, "default");
-    declared.and_then(|resource| resource.spec_as().ok()).unwrap_or_default()
 }
 
 /// What a route, a policy or a line of one says of its timing, in milliseconds.
@@ -108,13 +103,13 @@ impl Branch {
 /// Lines have what they do not say from their policy.
 fn branches(state: &DeclaredState) -> Vec<Branch> {
     let mut branches = Vec::new();
-    for route in state.of(Kind::Route).filter_map(|it| it.spec_as::<Route>().ok()) {
+    for route in state.specs::<Route>() {
         let (group, repeat) = (route.group_interval.as_ref(), route.repeat_interval.as_ref());
         branches.push(Branch::new(group, repeat));
     }
-    for policy in state.of(Kind::Policy).filter_map(|it| it.spec_as::<Policy>().ok()) {
+    for policy in state.specs::<Policy>() {
         let (group, repeat) = (policy.group_interval.as_ref(), policy.repeat_interval.as_ref());
-        for line in policy.lines {
+        for line in &policy.lines {
             let group = line.group_interval.as_ref().or(group);
             let repeat = line.repeat_interval.as_ref().or(repeat);
             branches.push(Branch::new(group, repeat));
@@ -128,6 +123,7 @@ fn branches(state: &DeclaredState) -> Vec<Branch> {
 mod tests {
     use super::*;
     use serde_json::json;
+    use watchkeep_model::Kind;
     use watchkeep_model::fixture::Declared;
 
     fn due_after(declared: &Declared, receiver: &str, severity: &str) -> u64 {

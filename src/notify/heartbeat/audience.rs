@@ -43,7 +43,7 @@ fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
 fn concerned(state: &DeclaredState, is_broken: &dyn Fn(&str) -> bool, now: UnixMs) -> Vec<Chain> {
     let broken = |destination: &Destination| is_broken(&destination.channel);
     let receivers = state.of(Kind::Receiver).filter(|receiver| {
-        let fallback = receiver.spec_as::<Receiver>().map(|it| it.fallback).unwrap_or_default();
+        let fallback = receiver.spec::<Receiver>().map_or(&[][..], |it| &it.fallback);
         fallback.iter().any(|name| is_broken(name))
             || recipients::destinations(state, receiver.name.as_str(), now).iter().any(broken)
     });
@@ -71,20 +71,18 @@ pub(super) fn channels_in_use(state: &DeclaredState, now: UnixMs) -> BTreeSet<St
         .collect()
 }
 
-fn receivers(state: &DeclaredState) -> impl Iterator<Item = Receiver> {
-    state.of(Kind::Receiver).filter_map(|it| it.spec_as().ok())
-}
-
 fn receivers_channels(state: &DeclaredState) -> BTreeSet<String> {
-    let named = receivers(state).flat_map(|it| [it.channels, it.fallback].concat());
+    let named =
+        state.specs::<Receiver>().flat_map(|it| it.channels.iter().chain(&it.fallback)).cloned();
     named.filter(|name| state.get(Kind::Channel, name).is_some()).collect()
 }
 
 /// Those that a receiver or a step of a policy names.
 fn rotations(state: &DeclaredState) -> BTreeSet<String> {
-    let policies = state.of(Kind::Policy).filter_map(|it| it.spec_as::<Policy>().ok());
-    let steps = policies.flat_map(|policy| policy.lines).flat_map(|line| line.steps);
-    receivers(state).map(|it| it.rotation).chain(steps.map(|it| it.rotation)).flatten().collect()
+    let steps =
+        state.specs::<Policy>().flat_map(|policy| &policy.lines).flat_map(|line| &line.steps);
+    let of_receivers = state.specs::<Receiver>().map(|it| &it.rotation);
+    of_receivers.chain(steps.map(|it| &it.rotation)).flatten().cloned().collect()
 }
 
 #[cfg(test)]

@@ -56,7 +56,7 @@ fn declared(state: &DeclaredState) -> Option<HeartbeatSettings> {
     let settings = state.get(Kind::Settings, "default")?;
     let misused = owner::misused(Kind::Settings, "default", &settings.spec, state);
     let is_misused = misused.iter().any(|reference| reference.path.starts_with("heartbeat/"));
-    settings.spec_as::<Settings>().ok()?.heartbeat.filter(|_| !is_misused)
+    settings.spec::<Settings>()?.heartbeat.clone().filter(|_| !is_misused)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use std::{
 };
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, spec::Channel};
 
 /// An endpoint is reported once it has been unreachable for this long.
 const GRACE: Duration = Duration::from_secs(55);
@@ -38,8 +38,7 @@ pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
 
 /// What people call a channel.
 pub(super) fn title(state: &DeclaredState, name: &str) -> String {
-    let declared = state.get(Kind::Channel, name).and_then(|it| it.spec_as::<Channel>().ok());
-    let title = declared.map(|channel| channel.common().title.to_owned());
+    let title = state.spec::<Channel>(name).map(|channel| channel.common().title.to_owned());
     title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.to_owned())
 }
 
@@ -133,6 +132,7 @@ mod tests {
     use serde_json::json;
     use std::sync::Arc;
     use watchkeep_base::redact::Secret;
+    use watchkeep_model::Kind;
     use watchkeep_model::fixture::Declared;
 
     fn results(reaches: &[(&str, Reach)]) -> ProbeResult {

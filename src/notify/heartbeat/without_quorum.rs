@@ -14,7 +14,7 @@ use futures_util::future::join_all;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_base::{clock::now_unix_ms, timings::Timings};
 use watchkeep_model::{
-    Kind, NodeId, UnixMs,
+    NodeId, UnixMs,
     cluster::DeclaredState,
     rpc::CallError,
     spec::{Rule, RuleGroup},
@@ -106,7 +106,7 @@ fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
     let Ok(tree) = routing::tree(state) else { return false };
     let Ok(matching) = routing::Matching::of(&tree) else { return false };
     let now = UnixMs(now_unix_ms());
-    let mut groups = state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok());
+    let mut groups = state.specs::<RuleGroup>();
     let leads_to_somebody = |group: &RuleGroup, rule: &Rule| {
         let mut labels = group.labels.clone();
         labels.extend(state.project_labels(&group.project));
@@ -118,7 +118,7 @@ fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
     };
     groups.any(|group| {
         let is_it = |rule: &&Rule| rule.alert.as_deref() == Some(RULE) && !rule.disabled;
-        group.rules.iter().filter(is_it).any(|rule| leads_to_somebody(&group, rule))
+        group.rules.iter().filter(is_it).any(|rule| leads_to_somebody(group, rule))
     })
 }
 
@@ -126,6 +126,7 @@ fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
 mod tests {
     use super::*;
     use serde_json::json;
+    use watchkeep_model::Kind;
     use watchkeep_model::fixture::Declared;
 
     #[test]

@@ -14,7 +14,6 @@ use std::{
 use tokio::{net::TcpStream, time::timeout};
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{
-    Kind,
     cluster::DeclaredState,
     rpc::CallError,
     spec::{Channel, channel::Endpoint},
@@ -47,14 +46,12 @@ pub(crate) async fn is_open(
     secrets: &SecretValue,
     channel: &str,
 ) -> bool {
-    let declared: Option<Channel> =
-        state.get(Kind::Channel, channel).and_then(|it| it.spec_as().ok());
-    if matches!(declared.as_ref().map(Channel::end), Some(Endpoint::Silent(..))) {
+    let declared = state.spec::<Channel>(channel);
+    if matches!(declared.map(Channel::end), Some(Endpoint::Silent(..))) {
         return false;
     }
     let guard = Guard::of(state);
-    let Some((host, port)) = declared.as_ref().and_then(|it| endpoint_of(it, secrets, &guard))
-    else {
+    let Some((host, port)) = declared.and_then(|it| endpoint_of(it, secrets, &guard)) else {
         return true;
     };
     reach(&guard, lookup, &host, port).await == Reach::Open
@@ -104,8 +101,7 @@ pub(crate) fn end(
     secrets: &SecretValue,
     channel: &str,
 ) -> Option<(String, u16)> {
-    let declared: Channel = state.get(Kind::Channel, channel)?.spec_as().ok()?;
-    endpoint_of(&declared, secrets, &Guard::of(state))
+    endpoint_of(state.spec(channel)?, secrets, &Guard::of(state))
 }
 
 fn endpoint_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Option<(String, u16)> {

@@ -74,7 +74,7 @@ impl SharedHosts {
             return None;
         }
         // The rules wait equally long, so their alerts are at most one scrape and one evaluation apart.
-        let prometheus = watchkeep_render::settings(state).ok()?.prometheus;
+        let prometheus = &state.settings().prometheus;
         let apart_ms = duration_ms(&prometheus.scrape_interval)?
             + duration_ms(&prometheus.evaluation_interval)?;
         Some(LONGEST_WAIT_MS.min(apart_ms + MARGIN_MS))

@@ -23,7 +23,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     language::Language,
     observed,
-    spec::{Project, Settings, Team},
+    spec::{Project, Team},
     wording::Fault,
 };
 use watchkeep_store::{
@@ -247,11 +247,8 @@ fn owner(
     now: UnixMs,
 ) -> Option<(String, Vec<Destination>)> {
     let by = state.get(failed.kind, &failed.name)?.by.clone();
-    let project = project(state, failed).and_then(|name| state.get(Kind::Project, name));
-    let project = project.and_then(|it| it.spec_as::<Project>().ok()).unwrap_or_default();
-    let team = project.team.and_then(|name| state.get(Kind::Team, &name)?.spec_as::<Team>().ok());
-    let settings = state.get(Kind::Settings, "default");
-    let settings = settings.and_then(|it| it.spec_as::<Settings>().ok()).unwrap_or_default();
+    let project = project(state, failed).and_then(|name| state.spec::<Project>(name));
+    let team = project.and_then(|project| state.spec::<Team>(project.team.as_ref()?));
 
     let avoids_failed_channel = |destination: &Destination| {
         failed.kind != Kind::Channel || destination.channel != failed.name
@@ -267,9 +264,10 @@ fn owner(
         destinations.retain(avoids_failed_channel);
         (!destinations.is_empty()).then_some((name, destinations))
     };
-    let people = [Some(by), project.owner].into_iter().flatten();
-    let default = settings.alertmanager.default_receiver;
-    let receivers = [team.and_then(|team| team.receiver), default, Some(receiver.to_owned())];
+    let people = [Some(by), project.and_then(|it| it.owner.clone())].into_iter().flatten();
+    let default = state.settings().alertmanager.default_receiver.clone();
+    let receivers =
+        [team.and_then(|team| team.receiver.clone()), default, Some(receiver.to_owned())];
     people.filter_map(person).chain(receivers.into_iter().flatten().filter_map(readers)).next()
 }
 

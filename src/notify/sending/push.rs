@@ -197,15 +197,14 @@ impl Pushes {
 
 /// What is kept of a message.
 pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episode {
-    let receiver = state.get(Kind::Receiver, &push.receiver);
-    let receiver = receiver.and_then(|it| it.spec_as::<spec::Receiver>().ok());
+    let receiver = state.spec::<spec::Receiver>(&push.receiver);
     let mut labels = Labels::from([
         ("alertname".to_owned(), push.title.clone()),
         ("severity".to_owned(), push.severity.to_owned()),
         ("sender".to_owned(), push.sender.clone()),
     ]);
     // So that the project's members can see its receipt.
-    let project = receiver.and_then(|receiver| receiver.project);
+    let project = receiver.and_then(|receiver| receiver.project.clone());
     labels.extend(project.map(|project| ("project".to_owned(), project)));
     let mut text = push.text.clone();
     cut(&mut text, TEXT_BYTES);

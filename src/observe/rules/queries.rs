@@ -61,7 +61,7 @@ impl<'a> RoundQueries<'a> {
     /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
     async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
         let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
-        let settings = watchkeep_render::settings(self.state).unwrap_or_default();
+        let settings = self.state.settings();
         let lag_ms = duration_ms(&settings.prometheus.evaluation_interval).unwrap_or(0) + 1_000;
         let request = orphans::unscraped(started, now(), lag_ms);
         let vector = self.query::<Vector>(replica, &request).await.ok()?;

@@ -91,8 +91,7 @@ pub(super) fn request(
     let monitors = packs.iter().map(|pack| &pack.monitor).filter(|it| it.program_label.is_none());
     let signals: BTreeSet<&str> = monitors.filter_map(|it| it.up.as_deref()).collect();
     let signals = Matcher::any_of("__name__", &signals.into_iter().collect::<Vec<_>>());
-    let settings = watchkeep_render::settings(state).unwrap_or_default();
-    let before = duration_ms(&settings.prometheus.scrape_interval).unwrap_or(0).max(1);
+    let before = duration_ms(&state.settings().prometheus.scrape_interval).unwrap_or(0).max(1);
     // A response of the rules API may have the alerts of one evaluation, and the time of the one before.
     let after = evaluation.interval_ms.max(1);
     let up = format!("up{{{selector}}}");

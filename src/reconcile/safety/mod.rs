@@ -33,12 +33,7 @@ use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_admission::{Admission, kept_fault};
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
-use watchkeep_model::{
-    Kind, NodeId, UnixMs,
-    observed::NodeStatus,
-    shard::Shard,
-    spec::{SafetySettings, Settings},
-};
+use watchkeep_model::{NodeId, UnixMs, observed::NodeStatus, shard::Shard, spec::SafetySettings};
 use watchkeep_store::{Store, command::Command};
 
 /// A node's status that is older than this is ignored.
@@ -102,10 +97,7 @@ impl Safety {
     }
 
     fn settings(&self) -> SafetySettings {
-        let state = self.store.state();
-        let settings = state.get(Kind::Settings, "default");
-        let settings = settings.and_then(|resource| resource.spec_as::<Settings>().ok());
-        settings.unwrap_or_default().safety
+        self.store.state().settings().safety.clone()
     }
 
     /// Removes kept faults whose object was changed since.

@@ -75,7 +75,7 @@ impl Scope {
 
     fn target(&mut self, before: Option<&Resource>, after: Option<&Resource>) {
         let pairs = |side: Option<&Resource>| -> BTreeSet<(String, String)> {
-            let target = side.and_then(|resource| resource.spec_as::<Target>().ok());
+            let target = side.and_then(|resource| resource.parse_spec::<Target>().ok());
             let pairs = target.map(|it| it.targets.into_iter().map(move |a| (it.job.clone(), a)));
             pairs.into_iter().flatten().collect()
         };
@@ -90,7 +90,7 @@ impl Scope {
     /// A project's labels go on its targets, where relabelling can see them.
     fn project(&mut self, before: &DeclaredState, project: &str) {
         for resource in before.of(Kind::Target).filter(|it| it.spec["project"] == project) {
-            if let Ok(target) = resource.spec_as::<Target>() {
+            if let Ok(target) = resource.parse_spec::<Target>() {
                 self.only(&target.job, target.targets);
             }
         }
@@ -99,7 +99,7 @@ impl Scope {
 
 /// `(job, address)` of every target that is declared.
 pub fn declared(state: &DeclaredState) -> impl Iterator<Item = (String, String)> {
-    let targets = state.of(Kind::Target).filter_map(|target| target.spec_as::<Target>().ok());
+    let targets = state.of(Kind::Target).filter_map(|target| target.parse_spec::<Target>().ok());
     targets.flat_map(|it| it.targets.into_iter().map(move |address| (it.job.clone(), address)))
 }
 
@@ -109,7 +109,9 @@ fn labels(project: Option<&Resource>) -> Option<Labels> {
 
 fn scrapes_otherwise(before: Option<&Resource>, after: Option<&Resource>) -> bool {
     let settings = |side: Option<&Resource>| {
-        side.and_then(|resource| resource.spec_as::<Settings>().ok()).unwrap_or_default().prometheus
+        side.and_then(Resource::spec::<Settings>)
+            .map(|it| it.prometheus.clone())
+            .unwrap_or_default()
     };
     let (before, after) = (settings(before), settings(after));
     before.scrape_interval != after.scrape_interval || before.scrape_timeout != after.scrape_timeout

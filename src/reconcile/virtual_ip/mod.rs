@@ -25,7 +25,6 @@ use std::{
 use tokio::{net::TcpStream, sync::watch, time::timeout};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{NodeId, cluster::DeclaredState, spec::VirtualIp};
-use watchkeep_render as render;
 use watchkeep_store::Store;
 
 /// The name of its lease, as for a component that runs on one node at a time.
@@ -58,7 +57,7 @@ struct Place {
 /// The declared one.
 #[must_use]
 pub fn declared(state: &DeclaredState) -> Option<VirtualIp> {
-    render::settings(state).ok()?.virtual_ip
+    state.settings().virtual_ip.clone()
 }
 
 /// The same without its network.

@@ -128,9 +128,9 @@ fn repeat_interval(timing: &Timing) -> Option<String> {
 
 fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError> {
     let rules = context.state.of(Kind::Inhibition).map(|resource| {
-        let declared: Inhibition = spec(resource)?;
-        let equal = routing::equal(&declared);
-        let Inhibition { mut source_matchers, mut target_matchers, .. } = declared;
+        let declared: &Inhibition = spec(resource)?;
+        let equal = routing::equal(declared);
+        let Inhibition { mut source_matchers, mut target_matchers, .. } = declared.clone();
         source_matchers.push(heartbeat::exclusion_matcher());
         target_matchers.push(heartbeat::exclusion_matcher());
         Ok(InhibitRule { source_matchers, target_matchers, equal })
@@ -145,11 +145,11 @@ fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError>
 
 fn time_intervals(context: &Context<'_>) -> Result<Vec<Value>, RenderError> {
     let intervals = context.state.of(Kind::TimeInterval).map(|resource| {
-        let declared: TimeInterval = spec(resource)?;
+        let declared: &TimeInterval = spec(resource)?;
         let intervals: Vec<Value> = declared
             .time_intervals
-            .into_iter()
-            .map(|it| yaml::sorted(&Value::Object(it)))
+            .iter()
+            .map(|it| yaml::sorted(&Value::Object(it.clone())))
             .collect();
         Ok(json!({"name": resource.name, "time_intervals": intervals}))
     });

@@ -98,10 +98,10 @@ struct Usage {
 impl Usage {
     fn of(resource: &Resource) -> Self {
         let mut usage = Self::default();
-        let rules = resource.spec_as::<RuleGroup>().map(|group| group.rules).unwrap_or_default();
-        for rule in rules.into_iter().filter(|rule| !rule.disabled) {
-            usage.writes.extend(rule.record.map(|metric| (metric, String::new())));
-            if let Some(alert) = rule.alert {
+        let rules = resource.spec::<RuleGroup>().into_iter().flat_map(|group| &group.rules);
+        for rule in rules.filter(|rule| !rule.disabled) {
+            usage.writes.extend(rule.record.clone().map(|metric| (metric, String::new())));
+            if let Some(alert) = &rule.alert {
                 usage.writes.extend(ALERT_METRICS.map(|metric| (metric.to_owned(), alert.clone())));
             }
             let Ok(tree) = promql::read(&rule.expr) else { continue };

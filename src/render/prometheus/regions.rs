@@ -13,7 +13,7 @@ pub(super) fn jobs(context: &Context<'_>, shard: Shard) -> Result<Vec<Value>, Re
         return Ok(Vec::new());
     }
     let regions = context.state.of(Kind::Region);
-    regions.map(|it| Ok(job(context, it.name.as_str(), &spec(it)?))).collect()
+    regions.map(|it| Ok(job(context, it.name.as_str(), spec(it)?))).collect()
 }
 
 fn job(context: &Context<'_>, name: &str, region: &Region) -> Value {

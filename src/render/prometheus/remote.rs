@@ -20,10 +20,10 @@ pub(super) struct Remote {
 pub(super) fn remote(context: &Context<'_>) -> Result<Remote, RenderError> {
     let mut remote = Remote::default();
     for resource in context.state.of(Kind::RemoteStorage) {
-        let storage: RemoteStorage = spec(resource)?;
+        let storage: &RemoteStorage = spec(resource)?;
         let name = resource.name.as_str();
-        remote.write.push(write(context, name, &storage));
-        remote.read.extend(read(context, name, &storage));
+        remote.write.push(write(context, name, storage));
+        remote.read.extend(read(context, name, storage));
     }
     Ok(remote)
 }

@@ -67,7 +67,7 @@ pub(crate) fn declared(
     let prober = socket(own.loopback, own.ports.blackbox_exporter);
     let claims = Claims::of(context.state);
     for resource in context.state.of(Kind::ScrapeJob) {
-        let ScrapeJob(mut declared) = spec(resource)?;
+        let ScrapeJob(mut declared) = spec(resource).cloned()?;
         let name = resource.name.as_str();
         secrets::use_secret_files(&mut declared, &context.facts.secrets_dir);
         web_config::point_at_prober(&mut declared, &prober);

@@ -16,7 +16,7 @@ use watchkeep_scope::Owner;
 /// # Errors
 /// [`RenderError::Spec`]: a stored object does not have the shape of its kind.
 pub fn tree(state: &DeclaredState) -> Result<Branch, RenderError> {
-    let settings = settings(state)?.alertmanager;
+    let settings = settings(state)?.alertmanager.clone();
     let is_usable = |name: &String| may_notify(state, &Owner::Shared, name);
     let builder = Builder { state, default: settings.default_receiver.filter(is_usable) };
     let mut children = builder.routes_and_policies()?;
@@ -49,7 +49,7 @@ impl Builder<'_> {
     fn routes_and_policies(&self) -> Result<Vec<Branch>, RenderError> {
         let mut branches = Vec::new();
         for resource in self.state.of(Kind::Route) {
-            let route: Route = spec(resource)?;
+            let route: Route = spec(resource).cloned()?;
             let owner = self.owner(resource);
             if may_notify(self.state, &owner, &route.receiver) {
                 let place = (route.order, resource.name.clone(), resource.kind);
@@ -57,7 +57,7 @@ impl Builder<'_> {
             }
         }
         for resource in self.state.of(Kind::Policy) {
-            let policy: Policy = spec(resource)?;
+            let policy: Policy = spec(resource).cloned()?;
             let place = (policy.order, resource.name.clone(), resource.kind);
             branches.push((place, self.policy(resource, &self.owner(resource), policy)));
         }
@@ -178,10 +178,10 @@ impl Builder<'_> {
     fn teams(&self) -> Result<Vec<Branch>, RenderError> {
         let mut branches = Vec::new();
         for resource in self.state.of(Kind::Project).filter(|it| it.spec["team"].is_string()) {
-            let project: Project = spec(resource)?;
-            let team = project.team.and_then(|name| self.state.get(Kind::Team, &name));
+            let project: &Project = spec(resource)?;
+            let team = project.team.as_ref().and_then(|name| self.state.get(Kind::Team, name));
             let Some(team) = team else { continue };
-            let Team { title, receiver, .. } = spec(team)?;
+            let Team { title, receiver, .. } = spec(team).cloned()?;
             let is_usable = |name: &String| may_notify(self.state, &Owner::Shared, name);
             let Some(receiver) = receiver.filter(is_usable) else { continue };
             let (name, project) = (team.name.clone(), resource.name.clone());

@@ -158,16 +158,14 @@ pub fn is_silenced(state: &DeclaredState, labels: &Labels, at: UnixMs) -> bool {
 
 /// Whether `at` lies in any interval of the `time-interval` with this name.
 fn holds(state: &DeclaredState, name: &str, at: UnixMs) -> bool {
-    let declared = state.get(Kind::TimeInterval, name);
-    let declared = declared.and_then(|resource| resource.spec_as::<TimeInterval>().ok());
-    let intervals = declared.and_then(|declared| time_interval::read(&declared).ok());
+    let intervals = state.spec::<TimeInterval>(name).and_then(|it| time_interval::read(it).ok());
     intervals.into_iter().flatten().any(|interval| interval.holds(at))
 }
 
 fn inhibitions(state: &DeclaredState, labels: &Labels) -> Result<Vec<HeldBack>, MatcherError> {
     let mut found = Vec::new();
     for resource in state.of(Kind::Inhibition) {
-        let Ok(inhibition) = resource.spec_as::<Inhibition>() else { continue };
+        let Some(inhibition) = resource.spec::<Inhibition>() else { continue };
         let test = |text: &String| Ok(Matcher::parse(text)?.test()?);
         let tests: Vec<_> =
             inhibition.target_matchers.iter().map(test).collect::<Result<_, MatcherError>>()?;
@@ -178,20 +176,20 @@ fn inhibitions(state: &DeclaredState, labels: &Labels) -> Result<Vec<HeldBack>, 
     Ok(found)
 }
 
-fn held_back(resource: &Resource, inhibition: Inhibition) -> HeldBack {
+fn held_back(resource: &Resource, inhibition: &Inhibition) -> HeldBack {
     let source = matchers_in_words(&inhibition.source_matchers);
     let mut words = format!("suppressed while an alert fires where {source}");
-    let equal = equal(&inhibition);
+    let equal = equal(inhibition);
     if !equal.is_empty() {
         words.push_str(&format!("; with the same {}", equal.join(", ")));
     }
-    HeldBack { name: resource.name.clone(), title: inhibition.title, words }
+    HeldBack { name: resource.name.clone(), title: inhibition.title.clone(), words }
 }
 
 fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Name>, MatcherError> {
     let mut found = Vec::new();
     for resource in state.of(Kind::Silence) {
-        let Ok(silence) = resource.spec_as::<Silence>() else { continue };
+        let Some(silence) = resource.spec::<Silence>() else { continue };
         let time = |text: &str| UnixMs::parse(text).ok();
         let now = time(&silence.starts_at).is_some_and(|start| start <= at)
             && time(&silence.ends_at).is_some_and(|end| at < end);

@@ -6,7 +6,7 @@ use crate::{
     blackbox_exporter::{BLACKBOX_EXPORTER, ENCODED_ADDRESS, encoded_address},
     claims::Claims,
     parts::Parts,
-    share, spec, website_checks,
+    share, website_checks,
 };
 use std::collections::BTreeMap;
 use watchkeep_model::{Kind, Resource, label::Labels, spec::Target};
@@ -68,7 +68,9 @@ fn of_target(
     checked: &Checked,
     projects: &mut Projects<'_>,
 ) -> Result<Lines, RenderError> {
-    let Target { job, project, mut targets, mut labels, shard, check, .. } = spec(resource)?;
+    let Target { job, project, mut targets, mut labels, shard, check, .. } = resource
+        .parse_spec()
+        .map_err(|source| RenderError::Spec { key: resource.key(), source })?;
     if let Some(check) = &check {
         labels.extend(website_checks::labels(context, resource.name.as_str(), &job, check));
     } else {

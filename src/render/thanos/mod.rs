@@ -30,7 +30,7 @@ pub(super) use labels::{
     alert_relabeling, empty_labels, external_labels, has_own_labels, sent_relabeling, with_cluster,
 };
 
-use super::{Context, Placement, cross_target, known::ControlRequest, settings};
+use super::{Context, Placement, cross_target, known::ControlRequest};
 use std::net::SocketAddr;
 use watchkeep_model::{
     cluster::{DeclaredState, Member},
@@ -101,7 +101,7 @@ pub fn store_of(member: &Member) -> SocketAddr {
 /// Whether an object store is declared.
 #[must_use]
 pub fn has_storage(state: &DeclaredState) -> bool {
-    settings(state).is_ok_and(|settings| settings.storage.is_some())
+    state.settings().storage.is_some()
 }
 
 /// The shorter retention of a Prometheus whose blocks are all uploaded. `None` = the usual retention applies.

@@ -181,7 +181,7 @@ impl Thresholds {
     fn read(state: &DeclaredState, is_needed: impl Fn(&Threshold) -> bool) -> Self {
         let mut by_alert: BTreeMap<String, Vec<Override>> = BTreeMap::new();
         for object in state.of(Kind::Threshold) {
-            let Some(spec) = object.spec_as().ok().filter(&is_needed) else { continue };
+            let Some(spec) = object.spec().filter(|it| is_needed(it)).cloned() else { continue };
             let all =
                 if spec.monitors.is_empty() { Default::default() } else { monitor::all(state) };
             if let Some(it) = Override::new(object.name.as_str(), spec, &all) {

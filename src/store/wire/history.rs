@@ -4,12 +4,12 @@ use super::{CodecError, KeyWire, decode, encode};
 use crate::HistoryEntry;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use watchkeep_model::{Resource, Revision, UnixMs, label::Labels, resource::Key};
+use watchkeep_model::{Resource, Revision, UnixMs, label::Labels, resource::Key, spec::StoredSpec};
 
 #[derive(Serialize, Deserialize)]
 struct ResourceWire {
     labels: Labels,
-    spec: Arc<serde_json::Value>,
+    spec: StoredSpec,
     revision: u64,
     created: u64,
     updated: u64,

@@ -63,7 +63,7 @@ fn declared(address: &str) -> DeclaredState {
             kind,
             name: name.parse().unwrap(),
             labels: BTreeMap::new(),
-            spec: Arc::new(spec),
+            spec: spec.into(),
             revision: Revision(1),
             created: UnixMs(1),
             updated: UnixMs(1),

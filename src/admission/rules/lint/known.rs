@@ -28,8 +28,10 @@ pub(crate) struct Recorded(Vec<String>);
 
 pub(crate) fn recorded(state: &DeclaredState) -> Arc<PerObject<Recorded>> {
     state.per_object(Kind::RuleGroup, |group| {
-        let rules = group.spec_as::<RuleGroup>().into_iter().flat_map(|group| group.rules);
-        Recorded(rules.filter(|rule| !rule.disabled).filter_map(|rule| rule.record).collect())
+        let rules = group.spec::<RuleGroup>().into_iter().flat_map(|group| &group.rules);
+        Recorded(
+            rules.filter(|rule| !rule.disabled).filter_map(|rule| rule.record.clone()).collect(),
+        )
     })
 }
 

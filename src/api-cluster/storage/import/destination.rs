@@ -6,14 +6,13 @@ use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_health::replica;
 use watchkeep_model::{
-    Kind, NodeId,
+    NodeId,
     duration::duration_ms,
     label::Labels,
     shard::Shard,
     spec::{RuleGroup, StorageRetention},
 };
 use watchkeep_observe::exposition::sample;
-use watchkeep_render as render;
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_tsdb::{owners::Owners, plan::Destination};
 use watchkeep_web::deps::Deps;
@@ -22,8 +21,7 @@ pub(super) async fn read(deps: &Deps, sink: &Sink) -> Result<Destination, String
     let limits = if let Sink::Replicas(nodes) = sink {
         of_replicas(deps, nodes).await?
     } else {
-        let storage =
-            render::settings(&deps.unconfined_state()).map_err(|error| error.to_string())?.storage;
+        let storage = deps.unconfined_state().settings().storage.clone();
         of_long_term(&storage.map(|storage| storage.retention).unwrap_or_default(), now())
     };
     Ok(Destination { owners: owners(deps).await?, ..limits })
@@ -112,7 +110,7 @@ async fn owners(deps: &Deps) -> Result<Owners, String> {
         owners.add_target(&job, &instance, &labels);
     }
     // The results of a group that reads all projects keep the labels of their targets.
-    let groups = state.of(Kind::RuleGroup).filter_map(|group| group.spec_as::<RuleGroup>().ok());
+    let groups = state.specs::<RuleGroup>();
     for group in groups.filter(|group| !group.read_all_projects && !group.project.is_empty()) {
         let labels = state.project_labels(&group.project);
         for rule in &group.rules {

@@ -214,7 +214,7 @@ async fn a_link_ends_when_it_expires_or_the_token_that_created_it_is_revoked() {
     let (name, token) = (text("name"), text("token"));
     assert_eq!(projects(&site, &token).await, Some(1));
     let stored = site.state.deps().unwrap().unconfined_state();
-    let spec: Token = stored.get(Kind::Token, &name).unwrap().spec_as().unwrap();
+    let spec: &Token = stored.spec(&name).unwrap();
     for (expires, expected) in [("2001-01-01T00:00:00Z", None), (LATER, Some(1))] {
         let spec = Token { expires: Some(expires.into()), ..spec.clone() };
         site.put(Kind::Token, &name, serde_json::to_value(spec).unwrap()).await;

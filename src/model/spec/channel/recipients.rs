@@ -29,10 +29,10 @@ enum AddressKind {
 impl People<'_> {
     /// A contact's address for this channel; `None` if it has none.
     #[must_use]
-    pub fn address_of(&self, contact: Contact) -> Option<String> {
+    pub fn address_of(&self, contact: &Contact) -> Option<String> {
         match self.by {
-            AddressKind::Mail => contact.mail,
-            AddressKind::Phone => contact.phone,
+            AddressKind::Mail => contact.mail.clone(),
+            AddressKind::Phone => contact.phone.clone(),
             AddressKind::ServiceId => None,
         }
     }
@@ -61,7 +61,7 @@ impl Channel {
                 Err("it is for several people".to_owned())
             }
             Some(people) => people
-                .address_of(contact.clone())
+                .address_of(contact)
                 .ok_or_else(|| format!("the contact has no {}", people.wanted())),
         }
     }
