@@ -165,7 +165,8 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
       await page.goto("/rules?q=HostDiskAlmostFull");
       await page.getByRole("link", { name: "HostDiskAlmostFull" }).click();
       await expect(page.getByRole("region", { name: "Exceptions" })).toContainText(/Front desk.*< 100/);
-      await expect(page.getByText(/^1(firing|pending) now$/)).toBeVisible();
+      // On a disk that is really over 90% full, the series from before the move to the project counts too, until it is stale.
+      await expect(page.getByText(/^[12](firing|pending) now$/).first()).toBeVisible();
       await picture(page, "empty-rule");
     });
   } finally {
