@@ -35,36 +35,66 @@ pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
 /// A Prometheus that starts has its targets within this time.
 const DISCOVERY_MS: u64 = 10_000;
 
-/// The query for the targets that were current at the start, have not been up since, and are not being scraped. Scrapes of
-/// the last `lag_ms` do not count, since the rules may not have seen them. Pushed series have no target.
-pub(super) fn unscraped(started: UnixMs, now: UnixMs, lag_ms: u64) -> QueryRequest {
-    let (up, at) = ("up{sender=\"\"}", UnixSeconds(started));
-    let since = now.since(started).saturating_sub(lag_ms).max(1);
-    let query = format!(
-        "timestamp({up} @ {at}) unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1 \
-         unless (timestamp({up}) > {at} and timestamp({up} offset {lag_ms}ms) > {at})"
-    );
-    QueryRequest::post(
-        "/api/v1/query",
-        &[("query", &query), ("time", &UnixSeconds(now).to_string())],
-    )
+/// When a scrape is overdue. It begins within one interval, and may take as long.
+const fn patience_ms(interval_ms: u64) -> u64 {
+    DISCOVERY_MS + 2 * interval_ms
+}
+
+/// The time frame of one search for orphans.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Search {
+    /// When the replica started.
+    pub(super) started: UnixMs,
+    pub(super) now: UnixMs,
+    /// Scrapes more recent than this do not count, since the rules may not have seen them.
+    pub(super) lag_ms: u64,
+    /// The scrape interval of the settings.
+    pub(super) interval_ms: u64,
+}
+
+impl Search {
+    fn evaluated_until(self) -> UnixMs {
+        UnixMs(self.now.0.saturating_sub(self.lag_ms))
+    }
+
+    /// The query for the targets that were current at the start, have not been up since, and were not scraped lately, each
+    /// with the time of its last scrape. A failed scrape, too, can be the last one without a stale marker. Pushed series
+    /// have no target.
+    pub(super) fn request(self) -> QueryRequest {
+        let Self { started, now, lag_ms, interval_ms } = self;
+        let (up, at) = ("up{sender=\"\"}", UnixSeconds(started));
+        let since = now.since(started).saturating_sub(lag_ms).max(1);
+        let recent = UnixMs(self.evaluated_until().0.saturating_sub(patience_ms(interval_ms)));
+        let recent = UnixSeconds(recent.max(started));
+        let scraped = format!("timestamp({up} offset {lag_ms}ms)");
+        let query = format!(
+            "({scraped} or timestamp({up} @ {at})) and {up} @ {at} \
+             unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1 \
+             unless (timestamp({up}) > {recent} and {scraped} > {recent})"
+        );
+        QueryRequest::post(
+            "/api/v1/query",
+            &[("query", &query), ("time", &UnixSeconds(now).to_string())],
+        )
+    }
 }
 
 impl Orphans {
-    /// A listed target may be unscraped only because its interval is long, compared with the `uptime_ms` of the replica.
+    /// `unscraped` is the result of [`Search::request`]. A listed target may be in it only because its interval is long.
     /// Otherwise it was removed and added again.
-    pub(super) fn new(unscraped: Vec<Labels>, list: TargetList, uptime_ms: u64) -> Self {
+    pub(super) fn new(search: Search, unscraped: Vec<(Labels, UnixMs)>, list: TargetList) -> Self {
         let instance = |labels: &Labels| labels.get("instance").cloned().unwrap_or_default();
         let mut all: HashMap<String, Vec<(Labels, bool)>> = HashMap::new();
-        for labels in unscraped {
-            all.entry(instance(&labels)).or_default().push((labels, true));
+        for (labels, _) in &unscraped {
+            all.entry(instance(labels)).or_default().push((labels.clone(), true));
         }
+        let last_scrapes: HashMap<Labels, UnixMs> = unscraped.into_iter().collect();
         for Target { labels, scrape_interval } in list.active_targets {
             let Some(targets) = all.get_mut(&instance(&labels)) else { continue };
-            // The first scrape begins within one interval, and may take as long.
-            let is_overdue =
-                duration_ms(&scrape_interval).is_some_and(|it| uptime_ms > DISCOVERY_MS + 2 * it);
-            if !is_overdue || targets.iter().all(|(other, _)| *other != labels) {
+            let idle_ms = |at: &UnixMs| search.evaluated_until().since(search.started.max(*at));
+            let is_overdue = (last_scrapes.get(&labels).zip(duration_ms(&scrape_interval)))
+                .is_some_and(|(at, interval_ms)| idle_ms(at) > patience_ms(interval_ms));
+            if !is_overdue {
                 targets.push((labels, false));
             }
         }
@@ -106,28 +136,38 @@ mod tests {
 
     #[test]
     fn an_alert_is_an_orphans_only_if_no_listed_target_fits_as_well() {
+        let search =
+            Search { started: UnixMs(1_000), now: UnixMs(121_000), lag_ms: 0, interval_ms: 15_000 };
         let unscraped = [
-            labels("removed", &["job"]),
-            labels("slow", &[]),
-            labels("restored", &[]),
-            labels("more", &[]),
-            labels("fewer", &["rack"]),
+            (labels("removed", &["job"]), 0),
+            (labels("slow", &[]), 0),
+            (labels("restored", &[]), 0),
+            (labels("more", &[]), 0),
+            (labels("fewer", &["rack"]), 0),
+            (labels("failed, then removed", &[]), 10_000),
+            (labels("failed, then restored", &[]), 10_000),
+            (labels("failing slowly", &[]), 70_000),
         ];
+        let unscraped = unscraped.map(|(labels, at)| (labels, UnixMs(at)));
         let listed = [
             (labels("slow", &[]), "5m"),
             (labels("restored", &[]), "15s"),
             (labels("more", &["rack"]), "15s"),
             (labels("fewer", &[]), "15s"),
+            (labels("failed, then restored", &[]), "15s"),
+            (labels("failing slowly", &[]), "30s"),
         ];
         let target = |(labels, it): (Labels, &str)| Target { labels, scrape_interval: it.into() };
         let list = TargetList { active_targets: listed.map(target).into() };
-        let orphans = Orphans::new(unscraped.into(), list, 60_000);
+        let orphans = Orphans::new(search, unscraped.into(), list);
         let owns = |instance, more: &[&str]| {
             orphans.owns(&labels(instance, &[more, &["alertname"]].concat()))
         };
         assert!(owns("removed", &["job"]) && owns("more", &[]) && owns("fewer", &["rack"]));
         assert!(!owns("slow", &[]) && !owns("more", &["rack"]) && !owns("fewer", &[]));
         assert!(owns("restored", &[]), "its samples are from before it was removed");
+        assert!(owns("failed, then removed", &[]) && owns("failed, then restored", &[]));
+        assert!(!owns("failing slowly", &[]));
         let state = |instance| orphans.state(&labels(instance, &[]), TargetState::Up);
         assert_eq!(
             ["restored", "slow", "scraped"].map(state),

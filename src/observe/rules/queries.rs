@@ -22,7 +22,7 @@ use std::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::{
-    NodeId,
+    NodeId, UnixMs,
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
@@ -61,17 +61,23 @@ impl<'a> RoundQueries<'a> {
     /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
     async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
         let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
-        let settings = self.state.settings();
-        let lag_ms = duration_ms(&settings.prometheus.evaluation_interval).unwrap_or(0) + 1_000;
-        let request = orphans::unscraped(started, now(), lag_ms);
-        let vector = self.query::<Vector>(replica, &request).await.ok()?;
+        let settings = &self.state.settings().prometheus;
+        let search = orphans::Search {
+            started,
+            now: now(),
+            lag_ms: duration_ms(&settings.evaluation_interval).unwrap_or(0) + 1_000,
+            interval_ms: duration_ms(&settings.scrape_interval).unwrap_or(0),
+        };
+        let vector = self.query::<Vector>(replica, &search.request()).await.ok()?;
         if vector.result.is_empty() {
             return None;
         }
         let request = QueryRequest::get("/api/v1/targets?state=active");
         let list = self.query(replica, &request).await.ok()?;
-        let unscraped = vector.result.into_iter().map(|it| it.metric).collect();
-        Some(Orphans::new(unscraped, list, now().since(started).saturating_sub(lag_ms)))
+        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a timestamp")]
+        let time = |seconds: f64| UnixMs((seconds * 1_000.0) as u64);
+        let unscraped = vector.result.into_iter().map(|it| (it.metric, time(it.value.value)));
+        Some(Orphans::new(search, unscraped.collect(), list))
     }
 
     fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {
