@@ -20,6 +20,7 @@ mod harness;
 mod hosts;
 mod keys;
 mod notify;
+mod outage;
 mod outbound;
 mod overview;
 mod programs;
@@ -85,10 +86,10 @@ async fn is_done(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine: they run only when named.
-const STAGES: [&str; 22] = [
-    "start", "nodes", "alerts", "firings", "demo", "reads", "programs", "graphs", "scale",
-    "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound", "push", "cmdb",
-    "sign-in", "growth", "shards",
+const STAGES: [&str; 23] = [
+    "start", "nodes", "alerts", "firings", "outage", "demo", "reads", "programs", "graphs",
+    "scale", "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound",
+    "push", "cmdb", "sign-in", "growth", "shards",
 ];
 
 async fn run(stage: &str) {
@@ -97,6 +98,7 @@ async fn run(stage: &str) {
         "nodes" => three_nodes().await,
         "alerts" => alerts::alerts().await,
         "firings" => firings::firings().await,
+        "outage" => outage::outage().await,
         "demo" => demo().await,
         "scale" => scale::scale(1_000).await,
         "scale10" => scale::scale(10_000).await,
