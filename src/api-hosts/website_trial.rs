@@ -83,7 +83,7 @@ async fn try_website(
     let put = Put::new(Declared { kind: Kind::Target, name, labels: Labels::new(), spec });
     deps.authorizer(&identity).authorize(&mut Request { puts: vec![put], ..Request::default() })?;
     let tls = (!trial.ca.trim().is_empty()).then(|| http_client::config_for(&trial.ca));
-    let tls = tls.transpose().map_err(|message| invalid("ca", message))?;
+    let tls = tls.transpose().map_err(|error| invalid("ca", error.to_string()))?;
     let guard = Guard::of(&deps.unconfined_state());
     if let Err(blocked) = guard.check_literal_address(&url) {
         return Ok(axum::Json(found("blocked", &blocked.0)));

@@ -6,8 +6,11 @@
 
 use super::own_certificate::DeclaredRoots;
 use reqwest::{Certificate, Client, ClientBuilder};
-use rustls::{ClientConfig, RootCertStore, crypto::ring};
-use rustls_pki_types::{CertificateDer, pem::PemObject as _};
+use rustls::{ClientConfig, RootCertStore, client::VerifierBuilderError, crypto::ring};
+use rustls_pki_types::{
+    CertificateDer,
+    pem::{self, PemObject as _},
+};
 use std::sync::Arc;
 
 /// A client configured by `configure`. It trusts the machine's CAs, or the public ones if it has none.
@@ -67,19 +70,32 @@ pub fn public_roots() -> RootCertStore {
     RootCertStore::from_iter(webpki_roots::TLS_SERVER_ROOTS.iter().cloned())
 }
 
+/// Why the certificates in a PEM text cannot be trusted.
+#[derive(Debug, thiserror::Error)]
+pub enum CaError {
+    #[error(transparent)]
+    Pem(#[from] pem::Error),
+    #[error(transparent)]
+    Certificate(#[from] rustls::Error),
+    #[error("there is no certificate in it")]
+    Empty,
+    #[error(transparent)]
+    Verifier(#[from] VerifierBuilderError),
+}
+
 /// Like [`config`], trusting the certificates in `pem`: CAs, or a server's own certificate.
 ///
 /// # Errors
-/// A message, if `pem` holds an invalid certificate or none.
-pub fn config_for(pem: &str) -> Result<ClientConfig, String> {
+/// `pem` holds an invalid certificate or none.
+pub fn config_for(pem: &str) -> Result<ClientConfig, CaError> {
     let (mut roots, mut certificates) = (RootCertStore::empty(), Vec::new());
     for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {
-        let certificate = certificate.map_err(|error| error.to_string())?;
-        roots.add(certificate.clone()).map_err(|error| error.to_string())?;
+        let certificate = certificate?;
+        roots.add(certificate.clone())?;
         certificates.push(certificate);
     }
     if roots.is_empty() {
-        return Err("there is no certificate in it".to_owned());
+        return Err(CaError::Empty);
     }
     let provider = Arc::new(ring::default_provider());
     let declared = DeclaredRoots::new(certificates, roots.clone(), provider)?;

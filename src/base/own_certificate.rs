@@ -6,7 +6,7 @@
 use rustls::{
     CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
     client::{
-        WebPkiServerVerifier,
+        VerifierBuilderError, WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
         verify_server_name,
     },
@@ -29,9 +29,10 @@ impl DeclaredRoots {
         certificates: Vec<CertificateDer<'static>>,
         roots: RootCertStore,
         provider: Arc<CryptoProvider>,
-    ) -> Result<Self, String> {
-        let signed = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build();
-        Ok(Self { certificates, signed: signed.map_err(|error| error.to_string())? })
+    ) -> Result<Self, VerifierBuilderError> {
+        let signed =
+            WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build()?;
+        Ok(Self { certificates, signed })
     }
 }
 

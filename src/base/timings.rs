@@ -3,7 +3,11 @@
 //! `WATCHKEEP_TEST_TIMINGS=alerts_resent=5,heartbeat_check=2` sets some of them, in seconds. That is for tests
 //! alone: nodes of one cluster that disagree about a timer break each other's assumptions.
 
-use std::{sync::LazyLock, time::Duration};
+use std::{
+    num::{NonZeroU16, ParseIntError},
+    sync::LazyLock,
+    time::Duration,
+};
 
 /// The environment variable that overrides timers.
 pub const VARIABLE: &str = "WATCHKEEP_TEST_TIMINGS";
@@ -29,6 +33,15 @@ pub struct Timings {
     pub replica_moves: Duration,
     /// By then every host that runs has fetched the CAs that the nodes trust.
     pub hosts_renew: Duration,
+}
+
+/// An invalid entry in [`VARIABLE`].
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum OverrideError {
+    #[error("there is no timer `{0}`")]
+    UnknownTimer(String),
+    #[error("seconds of `{name}`")]
+    Seconds { name: String, source: ParseIntError },
 }
 
 impl Timings {
@@ -59,7 +72,7 @@ impl Timings {
     ///
     /// # Errors
     /// An unknown name, or seconds that are not between 1 and 65535.
-    pub fn parse(overrides: &str) -> Result<Self, String> {
+    pub fn parse(overrides: &str) -> Result<Self, OverrideError> {
         let mut timings = Self::REAL;
         for pair in overrides.split_terminator(',') {
             let (name, seconds) = pair.split_once('=').unwrap_or((pair, ""));
@@ -73,10 +86,11 @@ impl Timings {
                 "alerts_resent" => &mut timings.alerts_resent,
                 "replica_moves" => &mut timings.replica_moves,
                 "hosts_renew" => &mut timings.hosts_renew,
-                _ => return Err(format!("there is no timer `{name}`")),
+                _ => return Err(OverrideError::UnknownTimer(name.to_owned())),
             };
-            let seconds: std::num::NonZeroU16 =
-                seconds.parse().map_err(|error| format!("seconds of `{name}`: {error}"))?;
+            let seconds: NonZeroU16 = seconds
+                .parse()
+                .map_err(|source| OverrideError::Seconds { name: name.to_owned(), source })?;
             *timer = Duration::from_secs(seconds.get().into());
         }
         Ok(timings)

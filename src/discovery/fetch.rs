@@ -59,7 +59,8 @@ impl Server {
         let url = url.map_err(|error| format!("its address cannot be used: {error}"))?;
         let guard = Guard::of(&puller.store.state());
         guard.check_literal_address(&url).map_err(|error| error.to_string())?;
-        let tls = source.ca.as_deref().map(http_client::config_for).transpose()?;
+        let tls = source.ca.as_deref().map(http_client::config_for).transpose();
+        let tls = tls.map_err(|error| error.to_string())?;
         let set = |builder: ClientBuilder| builder.connect_timeout(CONNECT_TIMEOUT);
         let client = guard.client(&url, &puller.lookup, tls, set);
         let client = client.map_err(|error| error.to_string())?;

@@ -2,6 +2,7 @@
 
 use reqwest::StatusCode;
 use std::error::Error;
+use watchkeep_base::http_client::CaError;
 use watchkeep_egress::outgoing::BlockedAddress;
 
 #[derive(Debug, thiserror::Error)]
@@ -12,8 +13,8 @@ pub enum S3Error {
     #[error(transparent)]
     Blocked(#[from] BlockedAddress),
     /// The declared CA cannot be used.
-    #[error("{0}")]
-    Ca(String),
+    #[error(transparent)]
+    Ca(CaError),
     /// The HTTP client could not be built.
     #[error(transparent)]
     Client(reqwest::Error),

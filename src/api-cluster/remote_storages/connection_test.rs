@@ -95,7 +95,8 @@ fn request(
         url.set_host(Some(&name)).map_err(|error| refused(error.to_string()))?;
         lookup = resolve_as(host, lookup);
     }
-    let ca = tls.ca.as_deref().map(http_client::config_for).transpose().map_err(refused)?;
+    let ca = tls.ca.as_deref().map(http_client::config_for).transpose();
+    let ca = ca.map_err(|error| refused(error.to_string()))?;
     let set = |builder: ClientBuilder| builder.http1_only().timeout(TIMEOUT);
     let client = guard.client(&url, &lookup, ca, set);
     let client = client.map_err(|error| refused(error.to_string()))?;

@@ -227,7 +227,7 @@ fn tls_connector(
     guard: &Guard,
 ) -> Result<(TlsConnector, ServerName<'static>), String> {
     let config = match ca {
-        Some(pem) => http_client::config_for(pem)?,
+        Some(pem) => http_client::config_for(pem).map_err(|error| error.to_string())?,
         None => {
             let mut roots = http_client::public_roots();
             roots.add_parsable_certificates(guard.proxy_settings.authorities().iter().cloned());
