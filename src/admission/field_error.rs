@@ -83,10 +83,10 @@ impl Findings {
         &mut self,
         path: impl fmt::Display,
         code: Code,
-        outcome: Result<(), String>,
+        outcome: Result<(), impl fmt::Display>,
     ) {
-        if let Err(message) = outcome {
-            self.spec(path, code, message);
+        if let Err(error) = outcome {
+            self.spec(path, code, error.to_string());
         }
     }
 

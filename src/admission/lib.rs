@@ -56,6 +56,6 @@ pub use code::Code;
 pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
 pub use project_hint::project_hint;
-pub use validate::{check_promql, check_storage, steers_scrape, template_may_query};
+pub use validate::{check_storage, steers_scrape, template_may_query};
 
 pub use request::{Delete, Expect, Put, Request};

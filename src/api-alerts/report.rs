@@ -45,8 +45,9 @@ async fn test_report(
     ScopedDeps(deps): ScopedDeps,
     Json(ReportDraft { report }): Json<ReportDraft>,
 ) -> Result<(StatusCode, axum::Json<PushedMessage>), Problem> {
-    wall_clock::zone(&report.location)
-        .map_err(|it| Problem::invalid(vec![ProblemItem::new("report/location", "WK-1005", it)]))?;
+    wall_clock::zone(&report.location).map_err(|it| {
+        Problem::invalid(vec![ProblemItem::new("report/location", "WK-1005", it.to_string())])
+    })?;
     let (end, days) = (now(), if report.schedule == ReportSchedule::Weekly { 7 } else { 30 });
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();

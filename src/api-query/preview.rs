@@ -3,13 +3,13 @@
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use watchkeep_access::Policy;
-use watchkeep_admission::{self as admission, Code};
+use watchkeep_admission::Code;
 use watchkeep_base::clock::now;
 use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
     label::Labels,
     monitor,
-    promql::may_be_newer,
+    promql::{check as check_promql, may_be_newer},
     spec::{RoleName, RuleGroup, Threshold},
 };
 use watchkeep_observe::{
@@ -196,7 +196,7 @@ async fn preview_rule(
 /// The expression as Prometheus runs it, with the thresholds that the client may see.
 fn with_exceptions(deps: &Deps, request: &PreviewRequest) -> Option<String> {
     let (alert, state) = (request.alert.as_ref()?, deps.state());
-    admission::check_promql(&request.expr).ok()?;
+    check_promql(&request.expr).ok()?;
     let labels: Labels =
         request.severity.iter().map(|it| ("severity".to_owned(), it.clone())).collect();
     let rule = json!({"alert": alert, "expr": request.expr, "labels": labels});
@@ -223,14 +223,14 @@ fn parse(request: PreviewRequest, check_syntax: bool) -> Result<preview::Preview
     let mut note = |path: &str, code: Code, message: String| {
         errors.push(ProblemItem::new(path, code.as_str(), message));
     };
-    if check_syntax && let Err(message) = admission::check_promql(&request.expr) {
-        note("expr", Code::PromQl, message);
+    if check_syntax && let Err(fault) = check_promql(&request.expr) {
+        note("expr", Code::PromQl, fault.to_string());
     }
     let mut seconds = |path: &str, text: Option<&str>| match text.filter(|text| !text.is_empty()) {
         None => 0.0,
         Some(text) => parse_duration(text).map_or_else(
-            |message| {
-                note(path, Code::Duration, message);
+            |error| {
+                note(path, Code::Duration, error.to_string());
                 0.0
             },
             |duration| duration.as_secs_f64(),

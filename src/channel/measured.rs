@@ -26,7 +26,7 @@ pub(super) fn measured(alert: &AlertView, language: Language) -> Option<String> 
 fn threshold_from_url(generator_url: &str) -> Option<String> {
     let expression = expression(generator_url)?;
     // Check that the expression is small enough to parse: alerts are untrusted input.
-    promql::find(&expression).ok()?;
+    promql::check(&expression).ok()?;
     let Threshold { op, value } = split(&expression).threshold?;
     Some(format!("{} {value}", op.as_str()))
 }

@@ -128,6 +128,6 @@ fn reports_probe(packs: &Packs, alert: &str) -> bool {
 fn check(packs: &Packs, alert: &str, link: &str, language: Language) -> Option<String> {
     let text = packs.iter().find_map(|pack| pack.checks.get(alert))?;
     let expression =
-        expression(link).filter(|it| text.text.en.contains("{}") && promql::find(it).is_ok())?;
+        expression(link).filter(|it| text.text.en.contains("{}") && promql::check(it).is_ok())?;
     Some(text.sentence(split(&expression).threshold?.value, language))
 }

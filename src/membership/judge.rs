@@ -43,7 +43,7 @@ pub(super) enum Verdict {
 pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
     let token = match JoinToken::shown(facts.token, facts.shown, NODE_ROLE) {
         Ok(token) => token,
-        Err(reason) => return Verdict::Refuse(reason),
+        Err(error) => return Verdict::Refuse(error.to_string()),
     };
     check_id(facts)
         .or_else(|| check_eligibility(facts, token))
@@ -76,8 +76,8 @@ fn check_id(facts: &Facts<'_>) -> Option<Verdict> {
 /// A refusal if the token or the binary's level does not allow joining now.
 fn check_eligibility(facts: &Facts<'_>, token: &JoinToken) -> Option<Verdict> {
     let address = facts.request.member.address;
-    if let Err(reason) = token.admits(facts.shown.0, facts.now, address, facts.from) {
-        return Some(Verdict::Refuse(reason));
+    if let Err(error) = token.admits(facts.shown.0, facts.now, address, facts.from) {
+        return Some(Verdict::Refuse(error.to_string()));
     }
     if facts.request.level < facts.meta.feature_level {
         return Some(Verdict::Refuse(format!(

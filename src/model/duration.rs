@@ -16,15 +16,17 @@ const UNITS: [(&str, u64); 7] = [
 /// Go keeps durations as 63 bits of nanoseconds.
 const LONGEST_MS: u64 = 9_223_372_036_854;
 
+/// A text that is not a duration, or too long a one for Prometheus. Holds the start of the text.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("`{0}` is not a duration; write it like 30s, 5m or 1h30m")]
+pub struct InvalidDuration(String);
+
 /// Parses a duration that Prometheus accepts.
-///
-/// # Errors
-/// A message for the user, if it is no duration or too long for Prometheus.
-pub fn parse_duration(text: &str) -> Result<Duration, String> {
-    duration_ms(text).filter(|ms| *ms <= LONGEST_MS).map(Duration::from_millis).ok_or_else(|| {
-        let shown: String = text.chars().take(40).collect();
-        format!("`{shown}` is not a duration; write it like 30s, 5m or 1h30m")
-    })
+pub fn parse_duration(text: &str) -> Result<Duration, InvalidDuration> {
+    duration_ms(text)
+        .filter(|ms| *ms <= LONGEST_MS)
+        .map(Duration::from_millis)
+        .ok_or_else(|| InvalidDuration(text.chars().take(40).collect()))
 }
 
 /// Parses a duration of any length into milliseconds.

@@ -129,7 +129,7 @@ impl Schedule {
         spec.push.as_ref().map(PushLimits::parse).transpose()?;
         let grace_ms = duration(spec.grace.as_deref().unwrap_or(DEFAULT_GRACE))
             .ok_or_else(|| ("grace", "write it like 1h or 10m; 1s to 366d".to_owned()))?;
-        let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message))?;
+        let zone = wall_clock::zone(&spec.zone).map_err(|error| ("zone", error.to_string()))?;
         let text = spec.schedule.trim();
         let recurrence = match duration(text) {
             Some(ms) => Recurrence::Period(ms),

@@ -63,7 +63,7 @@ impl Schedule {
         let duration = duration_ms(&spec.duration)
             .filter(|ms| (1..=MAX_DURATION_MS).contains(ms))
             .ok_or_else(|| ("duration", "write it like 2h or 1h30m; at most 366d".to_owned()));
-        let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message));
+        let zone = wall_clock::zone(&spec.zone).map_err(|error| ("zone", error.to_string()));
         let last_day = spec.repeat.as_ref().map(last_day).transpose();
         let ended_early: Result<Vec<_>, _> =
             spec.ended_early.iter().map(|text| UnixMs::parse(text)).collect();

@@ -14,7 +14,7 @@ pub fn faults(quiet: &QuietHours) -> Vec<(&'static str, String)> {
     if from.is_some() && from == to {
         faults.push(("to", "must be another time than `from`".to_owned()));
     }
-    faults.extend(wall_clock::zone(&quiet.zone).err().map(|message| ("zone", message)));
+    faults.extend(wall_clock::zone(&quiet.zone).err().map(|error| ("zone", error.to_string())));
     faults
 }
 

@@ -58,44 +58,40 @@ pub struct JoinToken {
     pub uses_left: Option<u32>,
 }
 
+/// A join token that cannot be used. The message is for the machine that presented it.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("the token {id} {reason}: create a new one with `watchkeep token new --role {role}`")]
+pub struct TokenRefused {
+    id: String,
+    reason: String,
+    /// The role that the machine needs.
+    role: String,
+}
+
 impl JoinToken {
     /// Verifies a presented token, given as id and hash of its secret, against the record `known` under that id.
-    ///
-    /// # Errors
-    /// A message for the client if the token is not valid for `role`.
     pub fn shown<'t>(
         known: Option<&'t Self>,
         (id, hash): (&str, &str),
         role: &str,
-    ) -> Result<&'t Self, String> {
+    ) -> Result<&'t Self, TokenRefused> {
         let matches = |token: &&Self| bool::from(token.hash.as_bytes().ct_eq(hash.as_bytes()));
-        let Some(token) = known.filter(matches) else {
-            return Err(format!(
-                "the token {id} is unknown or revoked, or its secret is wrong: {}",
-                new_token_hint(role)
-            ));
+        let reason = match known.filter(matches) {
+            Some(token) if token.role == role => return Ok(token),
+            Some(token) => format!("is for role {}", token.role),
+            None => "is unknown or revoked, or its secret is wrong".to_owned(),
         };
-        if token.role != role {
-            return Err(format!(
-                "the token {id} is for role {}: {}",
-                token.role,
-                new_token_hint(role)
-            ));
-        }
-        Ok(token)
+        Err(TokenRefused { id: id.to_owned(), reason, role: role.to_owned() })
     }
 
     /// Checks that it admits one more machine, which advertises `address` and connects from `from`.
-    ///
-    /// # Errors
-    /// A message for the client.
     pub fn admits(
         &self,
         id: &str,
         now: UnixMs,
         address: IpAddr,
         from: IpAddr,
-    ) -> Result<(), String> {
+    ) -> Result<(), TokenRefused> {
         let reason = if self.expires <= now {
             format!("has expired at {}", self.expires)
         } else if self.uses_left == Some(0) {
@@ -105,7 +101,7 @@ impl JoinToken {
         } else {
             return Ok(());
         };
-        Err(format!("the token {id} {reason}: {}", new_token_hint(&self.role)))
+        Err(TokenRefused { id: id.to_owned(), reason, role: self.role.clone() })
     }
 
     /// Why the token is not valid for these addresses; `None` if it is.
@@ -127,10 +123,6 @@ impl JoinToken {
             None
         }
     }
-}
-
-fn new_token_hint(role: &str) -> String {
-    format!("create a new one with `watchkeep token new --role {role}`")
 }
 
 /// Membership state of a node. A node without a row is a settled member, or unknown.

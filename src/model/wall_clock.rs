@@ -26,21 +26,25 @@ pub fn time(text: &str) -> Option<Time> {
     Time::new(two(hours)?, two(minutes)?, 0, 0).ok()
 }
 
+/// A name that cannot be used as a time zone.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidZone {
+    #[error("nodes may be in different zones: name one")]
+    Local,
+    /// Holds the start of the name.
+    #[error("`{0}` is not a time zone; write it like Asia/Shanghai")]
+    Unknown(String),
+}
+
 /// `Asia/Shanghai`. Zones are named exactly, as on the file systems that Alertmanager reads them from;
 /// an empty name is UTC.
-///
-/// # Errors
-/// A message for the user.
-pub fn zone(name: &str) -> Result<TimeZone, String> {
+pub fn zone(name: &str) -> Result<TimeZone, InvalidZone> {
     match name {
         "" => Ok(TimeZone::UTC),
-        "Local" => Err("nodes may be in different zones: name one".to_owned()),
+        "Local" => Err(InvalidZone::Local),
         name => {
             let found = TimeZone::get(name).ok().filter(|zone| zone.iana_name() == Some(name));
-            found.ok_or_else(|| {
-                let shown: String = name.chars().take(40).collect();
-                format!("`{shown}` is not a time zone; write it like Asia/Shanghai")
-            })
+            found.ok_or_else(|| InvalidZone::Unknown(name.chars().take(40).collect()))
         }
     }
 }

@@ -44,7 +44,7 @@ pub fn check(
     lint::rule("", &rule, &known, &mut warnings);
     let mut errors = findings.into_errors();
     errors.iter_mut().filter(|error| error.code == Code::PromQl).for_each(|error| {
-        if let Err(Fault { place: Some((line, column)), reason }) = promql::find(&rule.expr) {
+        if let Err(Fault { place: Some((line, column)), reason }) = promql::check(&rule.expr) {
             let narrow = |number: usize| Some(u32::try_from(number).unwrap_or(u32::MAX));
             (error.line, error.column) = (narrow(line), narrow(column));
             error.message = reason;

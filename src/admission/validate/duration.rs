@@ -19,8 +19,8 @@ pub(super) fn check(
             None
         }
         Ok(duration) => Some(duration),
-        Err(message) => {
-            findings.spec(path, Code::Duration, message);
+        Err(error) => {
+            findings.spec(path, Code::Duration, error.to_string());
             None
         }
     }

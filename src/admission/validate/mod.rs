@@ -45,7 +45,6 @@ use super::{Code, FieldError, field_error::Findings};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    promql,
     resource::{Declared, Key},
     spec,
 };
@@ -119,14 +118,6 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::Token => with(value, found, alerting::token),
     }
     findings.into_errors()
-}
-
-/// Whether an expression parses and is of bounded size; else line, column and reason.
-///
-/// # Errors
-/// A message for the user.
-pub fn check_promql(expression: &str) -> Result<(), String> {
-    promql::check(expression)
 }
 
 /// For kinds that need no checks beyond deserialization.

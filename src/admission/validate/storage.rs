@@ -85,7 +85,7 @@ fn at_least(
     let message = match parse_duration(text?) {
         Ok(time) if time >= min => return Some(time),
         Ok(_) => format!("must be at least {shown}"),
-        Err(message) => message,
+        Err(error) => error.to_string(),
     };
     findings.spec(format_args!("storage/{field}"), Code::Duration, message);
     None

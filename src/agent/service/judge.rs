@@ -34,7 +34,7 @@ pub(super) enum Verdict {
 pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
     let token = match JoinToken::shown(facts.token, facts.shown, HOST_ROLE) {
         Ok(token) => token,
-        Err(reason) => return Verdict::Refuse(reason),
+        Err(error) => return Verdict::Refuse(error.to_string()),
     };
     let own = facts.host.to_string();
     let known = facts.state.specs::<Host>().find(|host| host.agent == own);
@@ -43,8 +43,8 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
         return Verdict::AlreadyEnrolled(address);
     }
     let address = facts.request.address.unwrap_or(facts.from);
-    if let Err(reason) = token.admits(facts.shown.0, facts.now, address, facts.from) {
-        return Verdict::Refuse(reason);
+    if let Err(error) = token.admits(facts.shown.0, facts.now, address, facts.from) {
+        return Verdict::Refuse(error.to_string());
     }
     let Ok(name) = facts.request.name.parse::<Name>() else {
         return Verdict::Refuse(

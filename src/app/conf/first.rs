@@ -62,7 +62,7 @@ impl PasswordHash {
 impl FirstConf {
     /// Returns the invalid key and the reason.
     pub(super) fn check(&self) -> Result<(), (&'static str, String)> {
-        wall_clock::zone(&self.time_zone).map_err(|reason| ("time_zone", reason))?;
+        wall_clock::zone(&self.time_zone).map_err(|error| ("time_zone", error.to_string()))?;
         if self.password_hash.is_some() && self.password_hash_file.is_some() {
             return Err(("password_hash_file", "give the hash or a file with it, not both".into()));
         }

@@ -159,7 +159,7 @@ impl Scope {
 
 impl AddArgs {
     fn spec(&self) -> Result<Maintenance, Stop> {
-        let zone = wall_clock::zone(&self.zone).map_err(Stop::Usage)?;
+        let zone = wall_clock::zone(&self.zone).map_err(|error| Stop::Usage(error.to_string()))?;
         let starts = match wall_clock::time(&self.at) {
             Some(_) => format!("{}T{}", wall_clock::shown(&zone, now()).0, self.at),
             None => self.at.clone(),

@@ -115,6 +115,7 @@ pub async fn message(
 /// The report's own, or else the site's.
 pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZone, String> {
     wall_clock::zone(if spec.location.is_empty() { &settings.time_zone } else { &spec.location })
+        .map_err(|error| error.to_string())
 }
 
 async fn measure(

@@ -144,8 +144,8 @@ impl Reader {
         let text = self.text(path, value)?;
         match parse_duration(&text) {
             Ok(_) => Some(text),
-            Err(message) => {
-                self.error(path, Code::Duration, message);
+            Err(error) => {
+                self.error(path, Code::Duration, error.to_string());
                 None
             }
         }

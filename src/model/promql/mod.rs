@@ -13,7 +13,7 @@ mod spelling;
 #[cfg(test)]
 mod tests;
 
-pub use print::{print, print_matcher, print_with};
+pub use print::{Unprintable, print, print_matcher, print_with};
 pub use reach::{memory, reach};
 pub use selectors::{all_have, selectors};
 
@@ -46,19 +46,13 @@ impl fmt::Display for Fault {
     }
 }
 
-/// Checks an expression.
-///
-/// # Errors
-/// Line, column (in characters, from 1) and reason.
-pub fn check(expression: &str) -> Result<(), String> {
-    find(expression).map_err(|fault| fault.to_string())
-}
+impl std::error::Error for Fault {}
 
 /// Checks an expression.
 ///
 /// # Errors
 /// The first fault.
-pub fn find(expression: &str) -> Result<(), Fault> {
+pub fn check(expression: &str) -> Result<(), Fault> {
     read(expression).map(drop)
 }
 

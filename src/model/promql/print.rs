@@ -18,22 +18,24 @@ use std::{
     time::{Duration, SystemTime},
 };
 
+/// A part of an expression that cannot be printed so that both parsers read it alike.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{part} cannot be printed")]
+pub struct Unprintable {
+    /// Names it for the user.
+    pub part: String,
+}
+
 /// The text of `tree`; read again it is the same tree.
-///
-/// # Errors
-/// The part that cannot be written so that both read it alike.
-pub fn print(tree: &Expr) -> Result<String, String> {
+pub fn print(tree: &Expr) -> Result<String, Unprintable> {
     print_with(tree, &|matchers| matchers.iter().map(print_matcher).collect())
 }
 
 /// Like [`print`], with `matchers` printing the matchers of each selector.
-///
-/// # Errors
-/// As [`print`].
 pub fn print_with(
     tree: &Expr,
     matchers: &dyn Fn(&[Matcher]) -> Vec<String>,
-) -> Result<String, String> {
+) -> Result<String, Unprintable> {
     let mut printer = Printer { out: String::new(), matchers };
     printer.expression(tree)?;
     Ok(printer.out)
@@ -57,7 +59,7 @@ struct Printer<'a> {
     matchers: &'a dyn Fn(&[Matcher]) -> Vec<String>,
 }
 
-type PrintResult = Result<(), String>;
+type PrintResult = Result<(), Unprintable>;
 
 impl Printer<'_> {
     fn put(&mut self, text: &str) {
@@ -91,7 +93,7 @@ impl Printer<'_> {
             Expr::MatrixSelector(MatrixSelector { vs, range }) => self.selector(vs, Some(range)),
             Expr::Call(Call { func, args }) => {
                 if func.experimental {
-                    return Err(format!("`{}`", func.name));
+                    return Err(Unprintable { part: format!("`{}`", func.name) });
                 }
                 self.put(func.name);
                 self.put("(");
@@ -99,7 +101,7 @@ impl Printer<'_> {
                 self.put(")");
                 Ok(())
             }
-            Expr::Extension(_) => Err("this".to_owned()),
+            Expr::Extension(_) => Err(Unprintable { part: "this".to_owned() }),
         }
     }
 
@@ -156,7 +158,7 @@ impl Printer<'_> {
         let VectorSelector { name, matchers: Matchers { matchers, or_matchers }, offset, at } =
             selector;
         if !or_matchers.is_empty() {
-            return Err("`or` between matchers".to_owned());
+            return Err(Unprintable { part: "`or` between matchers".to_owned() });
         }
         self.put(name.as_deref().unwrap_or_default());
         let written = (self.matchers)(matchers);
@@ -185,10 +187,10 @@ impl Printer<'_> {
     }
 }
 
-fn matching(modifier: &BinModifier) -> Result<String, String> {
+fn matching(modifier: &BinModifier) -> Result<String, Unprintable> {
     let BinModifier { card, matching, return_bool, fill_values } = modifier;
     let VectorMatchFillValues { rhs: None, lhs: None } = fill_values else {
-        return Err("`fill`".to_owned());
+        return Err(Unprintable { part: "`fill`".to_owned() });
     };
     let mut text = String::new();
     if *return_bool {

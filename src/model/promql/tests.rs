@@ -41,15 +41,15 @@ fn errors_have_a_line_and_column() {
         ("sum(limitk(3, a))", "line 1, column 5: `limitk` is experimental and not switched on"),
     ];
     for (bad, message) in cases {
-        assert_eq!(check(bad).unwrap_err(), message, "{bad}");
+        assert_eq!(check(bad).unwrap_err().to_string(), message, "{bad}");
     }
 }
 
 #[test]
 fn a_semantic_error_points_at_the_token_that_causes_it() {
-    let message = check("sum(up) + rate(foo)").unwrap_err();
+    let message = check("sum(up) + rate(foo)").unwrap_err().to_string();
     assert!(message.starts_with("line 1, column 16: "), "{message}");
-    let message = check("nosuchfunction(foo)").unwrap_err();
+    let message = check("nosuchfunction(foo)").unwrap_err().to_string();
     assert!(message.starts_with("line 1, column 1"), "{message}");
 }
 

@@ -105,8 +105,8 @@ pub fn read(declared: &spec::Rotation) -> Result<Rotation, Vec<(String, String)>
         report("handover", "write it like 09:00");
     }
     let zone = wall_clock::zone(&declared.zone);
-    if let Err(message) = &zone {
-        report("zone", message);
+    if let Err(error) = &zone {
+        report("zone", &error.to_string());
     }
     let length = declared.length.unwrap_or(1);
     if !(1..=365).contains(&length) {

@@ -1,6 +1,9 @@
 //! Settings of the daily summary.
 
-use crate::{language::Language, wall_clock};
+use crate::{
+    language::Language,
+    wall_clock::{self, InvalidZone},
+};
 use jiff::{civil::Time, tz::TimeZone};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,14 +33,19 @@ pub(super) fn morning() -> String {
     "08:00".to_owned()
 }
 
+/// A text that is not a time of day.
+#[derive(Debug, thiserror::Error)]
+#[error("write it like 08:00")]
+pub struct InvalidTime;
+
 impl DailySummary {
-    /// Parses `time`. The error is a hint for the user.
-    pub fn clock(&self) -> Result<Time, String> {
-        Time::strptime("%H:%M", &self.time).map_err(|_| "write it like 08:00".to_owned())
+    /// Parses `time`.
+    pub fn clock(&self) -> Result<Time, InvalidTime> {
+        Time::strptime("%H:%M", &self.time).map_err(|_| InvalidTime)
     }
 
-    /// Parses `location`. The error is a hint for the user.
-    pub fn zone(&self) -> Result<TimeZone, String> {
+    /// Parses `location`.
+    pub fn zone(&self) -> Result<TimeZone, InvalidZone> {
         wall_clock::zone(&self.location)
     }
 }

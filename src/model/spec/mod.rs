@@ -30,7 +30,7 @@ mod tuning;
 pub use accounts::{Grant, NoWallPage, Role, RoleName, RoleRef, Token, User, Wall, WallPage};
 pub use backups::BackupSettings;
 pub use channel::{Channel, ChannelKind, MailTls};
-pub use daily_summary::DailySummary;
+pub use daily_summary::{DailySummary, InvalidTime};
 pub use dashboard::Dashboard;
 pub use exporter::{AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, RemoteTargets};
 pub use http_check::{HttpCheck, JsonCondition};

@@ -193,7 +193,7 @@ fn cut(text: &str) -> String {
 fn zone(value: Option<&Value>) -> Result<TimeZone, String> {
     match value {
         None | Some(Value::Null) => Ok(TimeZone::UTC),
-        Some(Value::String(name)) => wall_clock::zone(name),
+        Some(Value::String(name)) => wall_clock::zone(name).map_err(|error| error.to_string()),
         Some(_) => Err("must be the name of a time zone: Asia/Shanghai".to_owned()),
     }
 }

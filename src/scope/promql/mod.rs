@@ -20,7 +20,7 @@ use promql_parser::{
 };
 use watchkeep_model::{
     matcher::{Matcher, Op},
-    promql::{self, Fault},
+    promql::{self, Fault, Unprintable},
 };
 
 /// The longest expression that is passed on, in bytes.
@@ -77,9 +77,9 @@ fn print(
         let scope = (!given.iter().any(is_confining)).then(|| scope.clone());
         scope.into_iter().chain(given.iter().map(promql::print_matcher)).collect()
     };
-    promql::print_with(tree, &matchers).map_err(|what| Fault {
+    promql::print_with(tree, &matchers).map_err(|Unprintable { part }| Fault {
         place: None,
-        reason: format!("{what} cannot be confined to a scope"),
+        reason: format!("{part} cannot be confined to a scope"),
     })
 }
 

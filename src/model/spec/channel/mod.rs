@@ -46,7 +46,7 @@ pub use gotify::Gotify;
 pub use mail::{Mail, MailTls};
 pub use ntfy::Ntfy;
 pub use pagerduty::Pagerduty;
-pub use recipients::{People, TemplateWord};
+pub use recipients::{ContactUnreachable, People, TemplateWord};
 pub use slack::Slack;
 pub use syslog::{Syslog, SyslogFacility, SyslogTransport};
 pub use teams::Teams;

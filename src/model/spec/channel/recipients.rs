@@ -47,22 +47,28 @@ impl People<'_> {
     }
 }
 
+/// Why a channel cannot reach just one contact.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ContactUnreachable {
+    #[error("it is for several people")]
+    SharedChannel,
+    #[error("the contact has no {0}")]
+    NoAddress(&'static str),
+}
+
 impl Channel {
     /// The address at which it reaches just this contact. Empty for a channel without separate recipients, which is
     /// taken to be the contact's own.
-    ///
-    /// # Errors
-    /// Why it cannot, for the user.
-    pub fn in_person(&self, contact: &Contact) -> Result<String, String> {
+    pub fn in_person(&self, contact: &Contact) -> Result<String, ContactUnreachable> {
         match self.people() {
             None => Ok(String::new()),
             Some(People { by: AddressKind::ServiceId, to: [only], .. }) => Ok(only.clone()),
             Some(People { by: AddressKind::ServiceId, .. }) => {
-                Err("it is for several people".to_owned())
+                Err(ContactUnreachable::SharedChannel)
             }
-            Some(people) => people
-                .address_of(contact)
-                .ok_or_else(|| format!("the contact has no {}", people.wanted())),
+            Some(people) => {
+                people.address_of(contact).ok_or(ContactUnreachable::NoAddress(people.wanted()))
+            }
         }
     }
 

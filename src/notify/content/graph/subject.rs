@@ -53,7 +53,7 @@ pub(super) fn of(data: &Notification, state: &DeclaredState) -> Option<(usize, S
     let (at, _, whole) = worst;
     let alerts = || watches.iter().filter(|(.., other)| other == whole).map(|(_, alert, _)| *alert);
     // Check that its size is safe to parse, because anyone may send alerts.
-    promql::find(whole).ok()?;
+    promql::check(whole).ok()?;
     let seen = alerts().map(seen_by).reduce(|ours, theirs| ours.union(&theirs))?;
     let seen = seen.intersection(&seen_with(&data.receiver, state));
     let split = split(&confine(whole, &seen).ok()?);
