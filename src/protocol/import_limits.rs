@@ -1,7 +1,8 @@
 //! Size limits of an import. Clients check them before they read a file, the server before it reads a body.
 
 /// All files together.
-pub const MAX_BYTES: u64 = 16 << 20;
+pub const MAX_BYTES: u64 = MAX_MIB << 20;
+const MAX_MIB: u64 = 16;
 /// Files in one import.
 pub const MAX_FILES: usize = 1_000;
 /// Objects in one import, and hosts in its lists. Planning holds several copies of each.
@@ -14,24 +15,34 @@ pub struct UploadSize {
     bytes: u64,
 }
 
+/// The limit that an import exceeds, with the name of the file that takes it over.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum LimitExceeded {
+    #[error("{0} is too large: one import takes at most {MAX_MIB} MiB")]
+    FileSize(String),
+    #[error(
+        "with {0} the files are too large: one import takes at most {MAX_MIB} MiB; \
+         import fewer at a time"
+    )]
+    TotalSize(String),
+    #[error(
+        "with {0} there are too many files: one import takes at most {MAX_FILES}; \
+         import fewer at a time"
+    )]
+    FileCount(String),
+}
+
 impl UploadSize {
-    /// Counts a file. The error names the file and the limit that it exceeds.
-    pub fn add(&mut self, name: &str, bytes: u64) -> Result<(), String> {
+    /// Counts a file.
+    pub fn add(&mut self, name: &str, bytes: u64) -> Result<(), LimitExceeded> {
         self.files += 1;
         self.bytes = self.bytes.saturating_add(bytes);
-        let limit = MAX_BYTES >> 20;
         if bytes > MAX_BYTES {
-            Err(format!("{name} is too large: one import takes at most {limit} MiB"))
+            Err(LimitExceeded::FileSize(name.to_owned()))
         } else if self.bytes > MAX_BYTES {
-            Err(format!(
-                "with {name} the files are too large: one import takes at most {limit} MiB; \
-                 import fewer at a time"
-            ))
+            Err(LimitExceeded::TotalSize(name.to_owned()))
         } else if self.files > MAX_FILES {
-            Err(format!(
-                "with {name} there are too many files: one import takes at most {MAX_FILES}; \
-                 import fewer at a time"
-            ))
+            Err(LimitExceeded::FileCount(name.to_owned()))
         } else {
             Ok(())
         }

@@ -1,6 +1,7 @@
 //! Refuses an import that is too large. Each check comes before the step that would be costly.
 
 use axum::http::{HeaderMap, StatusCode, header::CONTENT_LENGTH};
+use std::fmt::Display;
 use watchkeep_import::{FileRead, Source};
 use watchkeep_protocol::import_limits::{MAX_OBJECTS, UploadSize};
 use watchkeep_web::error::Problem;
@@ -39,6 +40,6 @@ pub(super) fn check_objects(files: &[FileRead]) -> Result<(), Problem> {
     )))
 }
 
-fn too_large(detail: String) -> Problem {
-    Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "WK-2004", detail)
+fn too_large(detail: impl Display) -> Problem {
+    Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "WK-2004", detail.to_string())
 }

@@ -1,7 +1,7 @@
 //! Reads the files of an import. All sizes are checked before the first file is opened.
 
 use crate::exit::Stop;
-use anyhow::{Context as _, anyhow};
+use anyhow::Context as _;
 use base64::Engine as _;
 use serde_json::{Value, json};
 use std::{
@@ -31,7 +31,7 @@ pub(super) fn read_all(paths: &[PathBuf]) -> Result<Vec<Value>, Stop> {
         let name = path.display().to_string();
         let bytes = read(path, size.remaining_bytes() + 1);
         let bytes = bytes.with_context(|| format!("reading {name}"))?;
-        size.add(&name, bytes.len() as u64).map_err(|limit| anyhow!(limit))?;
+        size.add(&name, bytes.len() as u64)?;
         let content = base64::engine::general_purpose::STANDARD.encode(bytes);
         files.push(json!({ "file": name, "content": content }));
     }
@@ -73,7 +73,7 @@ impl Listing {
             }
         } else if metadata.is_file() || depth == 0 {
             let name = path.display().to_string();
-            self.size.add(&name, metadata.len()).map_err(|limit| anyhow!(limit))?;
+            self.size.add(&name, metadata.len())?;
             self.paths.push(path.to_owned());
         }
         Ok(())
