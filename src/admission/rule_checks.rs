@@ -9,7 +9,7 @@ use super::{
     plan::{Action, Plan},
     rules::{
         confinement, lint, project_label,
-        unit_test::{self, TestOutcome},
+        unit_test::{self, TestNotRun, TestOutcome},
     },
     settings,
 };
@@ -58,8 +58,8 @@ impl Admission {
         &self,
         state: &DeclaredState,
         test: &RuleTest,
-    ) -> Result<Result<TestOutcome, String>, SubmitError> {
-        let not_run = |reason: &str| Ok(Err(format!("the test was not run: {reason}")));
+    ) -> Result<Result<TestOutcome, TestNotRun>, SubmitError> {
+        let not_run = |reason| Ok(Err(TestNotRun::NotInstalled(reason)));
         let checker = self.checker();
         let Some((node, facts)) = checker.node_facts() else {
             return not_run("no component is installed yet");
@@ -71,7 +71,7 @@ impl Admission {
             Err(CheckFailure::Refused { words, .. }) => {
                 Ok(Ok(TestOutcome { passed: false, output: words }))
             }
-            Err(failure @ CheckFailure::NotRun { .. }) => Ok(Err(failure.to_string())),
+            Err(failure @ CheckFailure::NotRun { .. }) => Ok(Err(TestNotRun::Checker(failure))),
         }
     }
 }

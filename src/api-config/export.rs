@@ -55,7 +55,7 @@ async fn export(
     let parts: Vec<_> = parts.collect();
     let objects = parts.iter().flat_map(|(kind, part)| part.of(*kind));
     let selected = objects.filter(|object| selector.holds(&object.labels));
-    let text = document::to_yaml(selected).map_err(Problem::internal)?;
+    let text = document::to_yaml(selected).map_err(|error| Problem::internal(error.to_string()))?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];
     Ok((headers, [(INDEX, state.index.to_string())], text).into_response())
 }

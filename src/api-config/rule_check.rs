@@ -149,7 +149,7 @@ async fn test_rules(
     }
     let outcome =
         deps.admission.test_rules(&declared, &test).await.map_err(change::submit_problem)?;
-    let outcome = outcome.map_err(Problem::no_replica)?;
+    let outcome = outcome.map_err(|error| Problem::no_replica(error.to_string()))?;
     Ok(axum::Json(Tested { passed: outcome.passed, output: outcome.output }))
 }
 

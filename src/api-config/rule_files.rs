@@ -111,10 +111,10 @@ async fn export_rules(
         None => rules::export::rule_file(&state, query.project.as_deref(), query.group.as_deref()),
         Some(stored) => stored
             .try_spec::<RuleTest>()
-            .map_err(|error| error.to_string())
+            .map_err(rules::export::ExportError::from)
             .and_then(rules::export::test_file),
     };
-    let text = text.map_err(Problem::internal)?;
+    let text = text.map_err(|error| Problem::internal(error.to_string()))?;
     let headers = [(header::CONTENT_TYPE, "application/yaml; charset=utf-8".to_owned())];
     Ok((headers, [(INDEX, state.index.to_string())], text).into_response())
 }

@@ -4,21 +4,24 @@
 use super::RenderError;
 use serde::Serialize;
 use serde_json::Value;
+use serde_saphyr::SerializeError;
 
 /// First line of every rendered YAML file.
 const HEADER: &str = "# Made by Watchkeep from what is declared; changes here are overwritten.\n";
 
 /// Writes `document` as the YAML file `file` (its name is for errors only).
 pub(super) fn file<T: Serialize>(file: &str, document: &T) -> Result<Vec<u8>, RenderError> {
-    let text =
-        text(document).map_err(|reason| RenderError::Encode { file: file.to_owned(), reason })?;
+    let text = text(document).map_err(|error| RenderError::Encode {
+        file: file.to_owned(),
+        reason: error.to_string(),
+    })?;
     Ok(format!("{HEADER}{text}").into_bytes())
 }
 
 /// `document` as YAML text.
-pub fn text<T: Serialize>(document: &T) -> Result<String, String> {
+pub fn text<T: Serialize>(document: &T) -> Result<String, SerializeError> {
     let options = serde_saphyr::ser_options! { prefer_block_scalars: false };
-    serde_saphyr::to_string_with_options(document, options).map_err(|error| error.to_string())
+    serde_saphyr::to_string_with_options(document, options)
 }
 
 /// The same value with the keys of all its objects sorted.

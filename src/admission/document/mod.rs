@@ -99,7 +99,9 @@ pub fn parse_value(value: serde_json::Value) -> Result<Declared, Vec<FieldError>
 ///
 /// # Errors
 /// A value that YAML cannot represent, which admitted objects never have.
-pub fn to_yaml<'a>(resources: impl IntoIterator<Item = &'a Resource>) -> Result<String, String> {
+pub fn to_yaml<'a>(
+    resources: impl IntoIterator<Item = &'a Resource>,
+) -> Result<String, serde_saphyr::SerializeError> {
     let mut text = String::new();
     for resource in resources {
         text.push_str("---\n");

@@ -38,23 +38,30 @@ struct TestFile<'a> {
     tests: &'a [Map<String, Value>],
 }
 
+/// Why rules could not be exported.
+#[derive(Debug, thiserror::Error)]
+pub enum ExportError {
+    /// A stored spec cannot be parsed.
+    #[error(transparent)]
+    Spec(#[from] serde_json::Error),
+    #[error(transparent)]
+    Yaml(#[from] serde_saphyr::SerializeError),
+}
+
 /// The groups of `project` (none = of all), or only `group`, as [`super::import`] reads them.
 /// Without the labels that projects put on them, which importing adds again, and without disabled
 /// rules, which a rule file cannot express.
-///
-/// # Errors
-/// A stored group cannot be read, or cannot be written as YAML.
 pub fn rule_file(
     state: &DeclaredState,
     project: Option<&str>,
     group: Option<&str>,
-) -> Result<String, String> {
+) -> Result<String, ExportError> {
     let names: BTreeSet<&str> =
         state.of(Kind::RuleGroup).map(|resource| resource.name.as_str()).collect();
     let mut titles = BTreeSet::new();
     let mut groups = Vec::new();
     for resource in state.of(Kind::RuleGroup) {
-        let read: RuleGroup = resource.try_spec().cloned().map_err(|error| error.to_string())?;
+        let read: RuleGroup = resource.try_spec().cloned()?;
         let name = resource.name.as_str();
         if project.is_some_and(|project| project != read.project)
             || group.is_some_and(|group| group != name)
@@ -75,17 +82,17 @@ pub fn rule_file(
             rules: read.rules.into_iter().filter(|rule| !rule.disabled).collect(),
         });
     }
-    yaml::text(&RuleFile { groups })
+    Ok(yaml::text(&RuleFile { groups })?)
 }
 
 /// A test as promtool's test file. It refers to the groups' files by their names, as
-/// [`rule_file`] gives them one by one. Fails if it cannot be written as YAML.
-pub fn test_file(test: &RuleTest) -> Result<String, String> {
-    yaml::text(&TestFile {
+/// [`rule_file`] gives them one by one.
+pub fn test_file(test: &RuleTest) -> Result<String, ExportError> {
+    Ok(yaml::text(&TestFile {
         rule_files: test.rule_groups.iter().map(|group| format!("{group}.yml")).collect(),
         evaluation_interval: &test.evaluation_interval,
         tests: &test.tests,
-    })
+    })?)
 }
 
 #[cfg(test)]

@@ -23,6 +23,16 @@ pub struct TestOutcome {
     pub output: String,
 }
 
+/// Why a test could not run.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum TestNotRun {
+    /// Names the program that is missing.
+    #[error("the test was not run: {0}")]
+    NotInstalled(&'static str),
+    #[error(transparent)]
+    Checker(crate::CheckFailure),
+}
+
 /// One test that a change has to pass.
 pub(crate) struct DueTest {
     pub(crate) key: Key,

@@ -186,18 +186,29 @@ fn check_address(text: &str) -> Result<(), String> {
         .map_err(|error| format!("not an email address ({error}); write it like ops@example.org"))
 }
 
-pub fn check_url(text: &str) -> Result<(), String> {
-    let url: http::Uri = text
-        .parse()
-        .map_err(|error| format!("not a URL ({error}); write it like https://host/path"))?;
+/// Why a text cannot be used as the URL of a service.
+#[derive(Debug, thiserror::Error)]
+pub enum InvalidUrl {
+    #[error("not a URL ({0}); write it like https://host/path")]
+    Syntax(http::uri::InvalidUri),
+    #[error("must begin with http:// or https://")]
+    Scheme,
+    #[error("has no host")]
+    NoHost,
+    #[error("must not contain a user or password")]
+    Credentials,
+}
+
+pub fn check_url(text: &str) -> Result<(), InvalidUrl> {
+    let url: http::Uri = text.parse().map_err(InvalidUrl::Syntax)?;
     if !matches!(url.scheme_str(), Some("http" | "https")) {
-        return Err("must begin with http:// or https://".to_owned());
+        return Err(InvalidUrl::Scheme);
     }
     let Some(authority) = url.authority().filter(|authority| !authority.host().is_empty()) else {
-        return Err("has no host".to_owned());
+        return Err(InvalidUrl::NoHost);
     };
     if authority.as_str().contains('@') {
-        return Err("must not contain a user or password".to_owned());
+        return Err(InvalidUrl::Credentials);
     }
     Ok(())
 }

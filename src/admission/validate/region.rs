@@ -35,7 +35,7 @@ pub(super) fn check(it: &Region, findings: &mut Findings) {
 }
 
 fn address(text: &str) -> Result<(), String> {
-    check_url(text)?;
+    check_url(text).map_err(|error| error.to_string())?;
     match text.split_once(['?', '#']) {
         Some((address, _)) => Err(format!("write {address}: nothing may follow it")),
         None => Ok(()),

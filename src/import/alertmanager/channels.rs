@@ -241,12 +241,12 @@ pub(super) fn webhook(
     let url = url?;
     match notification::check_url(&url) {
         Ok(()) => {}
-        Err(message) if url.contains('@') => {
-            reader.left_out(path, message);
+        Err(error) if url.contains('@') => {
+            reader.left_out(path, error.to_string());
             return None;
         }
-        Err(message) => {
-            reader.error(&child_path(path, "url"), Code::Url, message);
+        Err(error) => {
+            reader.error(&child_path(path, "url"), Code::Url, error.to_string());
             return None;
         }
     }
