@@ -78,12 +78,20 @@ fn is_mostly_name(name: &str, lower: &str) -> bool {
         || (contains_name && is_short(&password.replace(&bare, "")))
 }
 
-/// Hashes a password into a PHC string. Blocks for tens of milliseconds. Fails only when the system is out of memory or
-/// randomness.
-pub fn hash(password: &Secret<String>) -> Result<String, String> {
-    let hash = Argon2::default()
-        .hash_password(password.expose().as_bytes())
-        .map_err(|error| error.to_string())?;
+/// Why a password was not hashed.
+#[derive(Debug, thiserror::Error)]
+pub enum HashError {
+    /// The system is out of memory or randomness.
+    #[error(transparent)]
+    Argon2(#[from] argon2::password_hash::Error),
+    /// The thread panicked, or the runtime is shutting down.
+    #[error(transparent)]
+    Thread(#[from] tokio::task::JoinError),
+}
+
+/// Hashes a password into a PHC string. Blocks for tens of milliseconds.
+pub fn hash(password: &Secret<String>) -> Result<String, HashError> {
+    let hash = Argon2::default().hash_password(password.expose().as_bytes())?;
     Ok(hash.to_string())
 }
 
@@ -113,9 +121,10 @@ pub fn check_hash(text: &str) -> Result<(), InvalidHash> {
 }
 
 /// [`hash`] on a thread for blocking work, a few at a time.
-pub async fn hash_off_thread(password: Secret<String>) -> Result<String, String> {
-    let _permit = HASHING_SLOTS.acquire().await.map_err(|error| error.to_string())?;
-    tokio::task::spawn_blocking(move || hash(&password)).await.map_err(|error| error.to_string())?
+pub async fn hash_off_thread(password: Secret<String>) -> Result<String, HashError> {
+    // This cannot fail, since the semaphore is never closed.
+    let _permit = HASHING_SLOTS.acquire().await;
+    tokio::task::spawn_blocking(move || hash(&password)).await?
 }
 
 /// Whether the password matches the stored hash. Takes as long when there is no hash.

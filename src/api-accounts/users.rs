@@ -143,7 +143,7 @@ async fn checked_hash(user: &str, password: Secret<String>) -> Result<String, Pr
         let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "WK-2025", weak.to_string());
         Problem { errors: vec![item], ..problem }
     })?;
-    password::hash_off_thread(password).await.map_err(Problem::internal)
+    password::hash_off_thread(password).await.map_err(|error| Problem::internal(error.to_string()))
 }
 
 /// Opens a new session for a user who has just changed their own password.

@@ -115,7 +115,9 @@ async fn generate_password(path: &Path) -> Result<String, BootError> {
     let password = random_password()?;
     atomic_file::write(path, format!("{}\n", password.expose()).as_bytes(), 0o600)
         .map_err(BootError::PasswordFile)?;
-    password::hash_off_thread(password).await.map_err(BootError::Password)
+    password::hash_off_thread(password)
+        .await
+        .map_err(|error| BootError::Password(error.to_string()))
 }
 
 fn is_new(store: &Store) -> bool {

@@ -271,7 +271,7 @@ fn hash_password() -> Outcome {
     let password = ask_password("Password: ")?;
     // The account's name is not known here.
     password::check_strength("", &password)?;
-    output::line(&password::hash(&password).map_err(|error| anyhow!(error))?)?;
+    output::line(&password::hash(&password).map_err(anyhow::Error::from)?)?;
     Ok(Exit::Done)
 }
 
