@@ -297,7 +297,7 @@ async fn receipts(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let (mut filter, before) = query.read()?;
     filter.projects = deps.visible.names();
-    let page = deps.notify.receipts(&filter, before, limit).map_err(Problem::internal)?;
+    let page = deps.notify.receipts(&filter, before, limit)?;
     let items = page.receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();
     Ok(axum::Json(Receipts { items, next: page.next.map(|id| id.to_string()) }))
 }

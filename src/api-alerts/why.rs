@@ -136,7 +136,7 @@ fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Wh
     });
     let fingerprint = Fingerprint::of(&labels);
     let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
-    let episodes = deps.notify.episodes(fingerprint).map_err(Problem::internal)?;
+    let episodes = deps.notify.episodes(fingerprint)?;
     let later = Filter {
         from: Some(UnixMs(at.0.saturating_add(1))),
         fingerprint: Some(fingerprint),
@@ -150,7 +150,7 @@ fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Wh
     let ended = ends.min().or_else(|| of_episodes().filter(|_| !is_known));
     let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
     let receipts = deps.notify.receipts(&filter, before, MAX_RECEIPTS);
-    let receipts = receipts.map_err(Problem::internal)?.receipts;
+    let receipts = receipts?.receipts;
     let actions = handling::read(&deps.store, fingerprint)?.map(|(_, handling)| handling.done);
     let evidence = Evidence {
         labels: &labels,

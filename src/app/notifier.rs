@@ -9,7 +9,7 @@ use std::{path::PathBuf, sync::Arc, time::Duration};
 use watchkeep_base::{error_chain::ErrorChain, redact::Secret};
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::{
-    outgoing::{Lookup, NO_SUCH_NAME, Outside},
+    outgoing::{Lookup, LookupError, Outside},
     program::{ProgramOutput, Programs, Run},
 };
 use watchkeep_model::{UnixMs, heartbeat::RECEIVER, process::RunOnce, resource::Declared};
@@ -21,7 +21,7 @@ use watchkeep_notify::{
         {self},
     },
     record::{delivery::DeliveryId, episode::Episode},
-    secret::{Seal, SecretError},
+    secret::{Seal, SealError, SecretError},
     sending::{
         push::{Push, PushError, Pushed},
         test_send::{TestAttempt, TestError, TestResult},
@@ -33,7 +33,10 @@ use watchkeep_peer::{
     local_port::{Incoming, NotifyHandler},
     resolve::{self, ResolveError},
 };
-use watchkeep_store::command::{Change, Precondition};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition},
+};
 use watchkeep_supervise::{Runner, SuperviseError};
 use watchkeep_web::deps;
 
@@ -46,8 +49,8 @@ pub fn lookup() -> Lookup {
     Arc::new(|name| {
         Box::pin(async move {
             resolve::lookup(&name).await.map_err(|error| match error {
-                ResolveError::Unknown { .. } => NO_SUCH_NAME.to_owned(),
-                error => error.to_string(),
+                ResolveError::Unknown { .. } => LookupError::NoSuchName,
+                error => LookupError::Failed(Arc::new(error)),
             })
         })
     })
@@ -84,12 +87,12 @@ pub fn seal(formed: &FormedNode) -> Arc<dyn Seal> {
 struct Sealing(DataKey);
 
 impl Seal for Sealing {
-    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, String> {
-        self.0.seal(purpose, plain).map_err(|error| error.to_string())
+    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, SealError> {
+        self.0.seal(purpose, plain).map_err(SealError::new)
     }
 
-    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, String> {
-        self.0.unseal_stored(purpose, sealed).map_err(|error| error.to_string())
+    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, SealError> {
+        self.0.unseal_stored(purpose, sealed).map_err(SealError::new)
     }
 
     fn derive(&self, purpose: &str) -> Secret<Vec<u8>> {
@@ -137,20 +140,20 @@ impl deps::Notify for SharedNotifier {
         filter: &Filter,
         before: Option<DeliveryId>,
         limit: usize,
-    ) -> Result<receipt::Page, String> {
-        self.0.receipts.page(filter, before, limit).map_err(|error| error.to_string())
+    ) -> Result<receipt::Page, StoreError> {
+        self.0.receipts.page(filter, before, limit)
     }
 
-    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, String> {
-        self.0.receipts.one(id).map_err(|error| error.to_string())
+    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, StoreError> {
+        self.0.receipts.one(id)
     }
 
-    fn tally(&self, since: UnixMs) -> Result<Tally, String> {
-        self.0.receipts.tally(since).map_err(|error| error.to_string())
+    fn tally(&self, since: UnixMs) -> Result<Tally, StoreError> {
+        self.0.receipts.tally(since)
     }
 
-    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, String> {
-        self.0.receipts.episodes_of(fingerprint).map_err(|error| error.to_string())
+    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, StoreError> {
+        self.0.receipts.episodes_of(fingerprint)
     }
 
     fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>> {

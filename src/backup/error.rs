@@ -4,6 +4,7 @@ use crate::file::SHORTEST_PASSPHRASE;
 use std::io;
 use tokio::task::JoinError;
 use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::secret::ReadSecretError;
 use watchkeep_s3::S3Error;
 use watchkeep_store::{StoreError, WriteError};
 
@@ -15,8 +16,8 @@ pub enum BackupError {
     #[error("{reason}")]
     Failed { reason: String, source: Box<Self> },
     /// The passphrase or the bucket's secret key cannot be read.
-    #[error("{0}")]
-    Secret(String),
+    #[error(transparent)]
+    Secret(ReadSecretError),
     #[error("secret `{secret}` must have at least {} characters", SHORTEST_PASSPHRASE)]
     ShortPassphrase { secret: String },
     #[error("the object differs when it is read back")]

@@ -19,7 +19,9 @@ use sha2::Sha256;
 use std::sync::Arc;
 use subtle::ConstantTimeEq as _;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::{UnixMs, cluster::DeclaredState, language::Language, spec};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, language::Language, secret::ReadSecretError, spec,
+};
 
 /// Timeout of [`send_response`]. Short, because a user is waiting on the button they pressed.
 const RESPONSE_TIMEOUT_SECONDS: u32 = 2;
@@ -139,7 +141,7 @@ impl ReplyRoute {
 
 /// Posts the result of a callback to the service's response URL. Returns whether the service accepted it.
 pub async fn send_response(state: &DeclaredState, lookup: &Lookup, url: &str, body: Value) -> bool {
-    let secrets: SecretValue = Arc::new(|name| Err(format!("secret `{name}` is not for this")));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     let deps = ChannelDeps { guard: &Guard::of(state), lookup, secrets: &secrets };
     let Ok(url) = http::read_url(url) else { return false };
     let result =

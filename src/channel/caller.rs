@@ -18,7 +18,7 @@ use std::{
 };
 use watchkeep_base::redact::{Secret, scrub};
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::PRODUCT;
+use watchkeep_model::{PRODUCT, secret::ReadSecretError};
 
 /// Timeout of a whole [`call`].
 const CALL_SECONDS: u32 = 20;
@@ -162,7 +162,8 @@ impl OpenSecrets {
     /// Reads the current values. The error is for people.
     pub(super) fn of_secrets(secrets: &SecretValue, names: &[&str]) -> Result<Self, String> {
         let open = |&name: &&str| Ok((name.to_owned(), secrets(name)?));
-        names.iter().map(open).collect::<Result<_, String>>().map(Self)
+        let values: Result<_, ReadSecretError> = names.iter().map(open).collect();
+        values.map(Self).map_err(|error| error.to_string())
     }
 
     /// The value, trimmed of whitespace from copy and paste; empty if that secret was not opened.

@@ -110,7 +110,7 @@ pub(super) fn unreachable_host(error: &ConnectError) -> Outcome {
 
 fn no_name(unresolved: &ResolveError) -> Outcome {
     let failure = outcome(Class::Retry, unresolved.to_string());
-    failure.because(Cause::NoName, unresolved.0.as_str())
+    failure.because(Cause::NoName, unresolved.0.to_string())
 }
 
 /// The outcome when the egress guard blocks the address.

@@ -9,18 +9,33 @@ use super::{program::Programs, proxy::ProxySettings};
 use futures_util::future::BoxFuture;
 use std::{
     collections::BTreeSet,
+    error::Error,
     net::{IpAddr, Ipv6Addr, SocketAddr},
     sync::Arc,
 };
 use watchkeep_base::redact::Secret;
-use watchkeep_model::cluster::DeclaredState;
+use watchkeep_model::{cluster::DeclaredState, secret::ReadSecretError};
 
-/// Resolves a host name. The error is for people.
+/// Resolves a host name.
 pub type Lookup =
-    Arc<dyn Fn(String) -> BoxFuture<'static, Result<Vec<IpAddr>, String>> + Send + Sync>;
+    Arc<dyn Fn(String) -> BoxFuture<'static, Result<Vec<IpAddr>, LookupError>> + Send + Sync>;
 
-/// The error of a [`Lookup`] for a name that does not exist, as opposed to a failure of the resolver.
+/// The text of [`LookupError::NoSuchName`], by which it is recognised in stored outcomes.
 pub const NO_SUCH_NAME: &str = "there is no such name";
+
+/// Why a [`Lookup`] gave no address.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum LookupError {
+    /// The name does not exist.
+    #[error("{NO_SUCH_NAME}")]
+    NoSuchName,
+    /// The name exists, but has no address record.
+    #[error("it has no address")]
+    NoAddress,
+    /// The resolver failed or timed out.
+    #[error(transparent)]
+    Failed(Arc<dyn Error + Send + Sync>),
+}
 
 /// What the notifier needs to reach the outside world. One made from a [`Lookup`] alone runs no programs.
 #[derive(Clone)]
@@ -58,12 +73,12 @@ pub struct Guard {
 pub struct BlockedAddress(pub SocketAddr);
 
 /// A name that did not resolve.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, thiserror::Error)]
 #[error("the name cannot be resolved: {0}")]
-pub struct ResolveError(pub String);
+pub struct ResolveError(pub LookupError);
 
 /// Why a host cannot be connected to.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, thiserror::Error)]
 pub enum ConnectError {
     #[error(transparent)]
     Refused(#[from] BlockedAddress),
@@ -114,7 +129,7 @@ impl Guard {
             Err(_) => lookup(host.to_owned()).await.map_err(ResolveError)?,
         };
         if found.is_empty() {
-            return Err(ResolveError("it has no address".to_owned()).into());
+            return Err(ResolveError(LookupError::NoAddress).into());
         }
         let found: Vec<_> = found.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();
         found.iter().try_for_each(|address| self.check(*address))?;
@@ -169,15 +184,15 @@ impl reqwest::dns::Resolve for GuardedResolver {
                 guard.check(*address)?;
             }
             if found.is_empty() {
-                return Err(ResolveError("it has no address".to_owned()).into());
+                return Err(ResolveError(LookupError::NoAddress).into());
             }
             Ok(Box::new(found.into_iter()) as reqwest::dns::Addrs)
         })
     }
 }
 
-/// Reads the value of a secret by its name. The error is for people.
-pub type SecretValue = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
+/// Reads the value of a secret by its name.
+pub type SecretValue = Arc<dyn Fn(&str) -> Result<Secret<String>, ReadSecretError> + Send + Sync>;
 
 #[cfg(test)]
 mod tests {

@@ -4,7 +4,7 @@ use crate::{Directory, LdapError, run_isolated, session::LdapSession};
 use std::net::SocketAddr;
 use watchkeep_access::external::settings;
 use watchkeep_base::redact::Secret;
-use watchkeep_model::spec::LdapSettings;
+use watchkeep_model::{secret::ReadSecretError, spec::LdapSettings};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
@@ -26,8 +26,8 @@ pub enum Outcome {
 /// Why a stage failed.
 #[derive(Debug, thiserror::Error)]
 pub enum TestError {
-    #[error("{0}")]
-    Secret(String),
+    #[error(transparent)]
+    Secret(ReadSecretError),
     #[error(transparent)]
     Directory(#[from] LdapError),
     #[error("nobody with `{attribute}` is found below {base}")]

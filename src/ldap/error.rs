@@ -4,15 +4,19 @@
 use std::error::Error;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_egress::outgoing::BlockedAddress;
+use watchkeep_model::secret::ReadSecretError;
 
 /// `invalidCredentials`; a directory also hides "no such object" behind it.
 pub(crate) const INVALID_CREDENTIALS: u32 = 49;
 
 #[derive(Debug, thiserror::Error)]
 pub enum LdapError {
-    /// The URL, the CA or the secret cannot be used.
+    /// The URL or the CA cannot be used.
     #[error("settings.sign_in.ldap: {0}")]
     Settings(String),
+    /// The password of `bind_dn` cannot be read.
+    #[error("settings.sign_in.ldap: {0}")]
+    Secret(ReadSecretError),
     #[error("settings.sign_in.ldap: {0}")]
     Blocked(#[from] BlockedAddress),
     #[error("the directory {url} does not answer: {reason}")]

@@ -94,7 +94,7 @@ impl Directory {
             return Ok(None);
         }
         let bind = settings.bind_password.as_deref().map(|name| (self.secret_value)(name));
-        let bind = bind.transpose().map_err(LdapError::Settings)?;
+        let bind = bind.transpose().map_err(LdapError::Secret)?;
         let to = self.address(&settings).await?;
         let url = settings.url.clone();
         let (user, password) = (user.to_owned(), password.clone());
@@ -120,7 +120,9 @@ impl Directory {
             |reason: String| LdapError::Unresolved { url: settings.url.clone(), reason };
         let found = match host.parse::<IpAddr>() {
             Ok(ip) => vec![ip],
-            Err(_) => (self.lookup)(host.to_owned()).await.map_err(unresolved)?,
+            Err(_) => (self.lookup)(host.to_owned())
+                .await
+                .map_err(|error| unresolved(error.to_string()))?,
         };
         let first = found.first().ok_or_else(|| unresolved("the name has no address".into()))?;
         let to = SocketAddr::new(*first, port);

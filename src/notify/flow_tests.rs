@@ -19,7 +19,7 @@ use watchkeep_channel::{
     testing::faulty::{FakeResponse, Faulty},
 };
 use watchkeep_demo::inbox::{Inbox, Mode};
-use watchkeep_egress::outgoing::Lookup;
+use watchkeep_egress::outgoing::{Lookup, LookupError};
 use watchkeep_model::{Kind, NodeId, fixture::Declared};
 use watchkeep_store::{WriteError, command::Space};
 use watchkeep_task::{Runner, TaskHealth};
@@ -68,7 +68,7 @@ impl Node {
     pub(super) async fn start_with(shared: &Arc<Shared>, number: u64, tuning: Tuning) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let shutdown = Shutdown::new();
-        let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
+        let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }));
         let cluster = Memory::node(shared, number);
         let notify = Notify::start_with(
             cluster,

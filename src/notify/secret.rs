@@ -8,41 +8,46 @@ use crate::cluster::{Cluster, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::sync::Arc;
+use std::{error::Error, sync::Arc};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::SecretValue;
 use watchkeep_model::{
     Kind, Name, UnixMs,
     cluster::DeclaredState,
     resource::{Declared, Key},
-    secret::Giver,
+    secret::{Giver, ReadSecretError},
 };
 use watchkeep_store::command::{Change, Precondition, Space};
 
 /// Longest value, in bytes.
 pub const MAX_BYTES: usize = 16 << 10;
 
-/// Seals and opens bytes for a purpose; supplied by whoever holds the data key. Errors are for
-/// people and never hold the value.
+/// Encrypts and decrypts bytes, bound to a purpose. Implemented by the holder of the data key.
 pub trait Seal: Send + Sync + 'static {
-    /// Text that only [`Self::open`] with the same purpose opens.
-    ///
-    /// # Errors
-    /// In words.
-    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, String>;
+    /// Encrypts `plain` into a text that only [`Self::open`] with the same purpose decrypts.
+    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, SealError>;
 
-    /// What [`Self::seal`] was given.
-    ///
-    /// # Errors
-    /// In words.
-    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, String>;
+    /// Decrypts a text from [`Self::seal`].
+    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, SealError>;
 
     /// A key for this purpose alone, the same on every node.
     fn derive(&self, purpose: &str) -> Secret<Vec<u8>>;
 }
 
-/// Why a value was not sealed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+/// Why a [`Seal`] failed. The text never holds the value.
+#[derive(Debug, thiserror::Error)]
+#[error(transparent)]
+pub struct SealError(Box<dyn Error + Send + Sync>);
+
+impl SealError {
+    /// Wraps the error of the key.
+    pub fn new(error: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self(error.into())
+    }
+}
+
+/// Why the value of a secret was not set.
+#[derive(Debug, thiserror::Error)]
 pub enum SecretError {
     /// There is no such object.
     #[error("there is no secret `{0}`; create it first")]
@@ -52,7 +57,7 @@ pub enum SecretError {
     Length,
     /// Sealing failed.
     #[error("the value cannot be sealed: {0}")]
-    Seal(String),
+    Seal(SealError),
 }
 
 /// Row of [`Space::Secret`].
@@ -134,25 +139,27 @@ impl Secrets {
         Ok(Change::PutRow(Space::Secret, name.to_string().into(), row(created, sealed, giver)))
     }
 
-    /// Opens values as they are when asked.
+    /// A function that reads the current value of a secret.
     #[must_use]
     pub fn source(&self) -> SecretValue {
         let own = self.clone();
         Arc::new(move |name| own.value(name))
     }
 
-    fn value(&self, name: &str) -> Result<Secret<String>, String> {
+    fn value(&self, name: &str) -> Result<Secret<String>, ReadSecretError> {
         let state = self.cluster.state();
         let object = state.get(Kind::Secret, name);
-        let object = object.ok_or_else(|| format!("there is no secret `{name}`"))?;
-        let row = self.cluster.row(Space::Secret, name.as_bytes()).map_err(|e| e.to_string())?;
+        let object = object.ok_or_else(|| ReadSecretError::Missing(name.to_owned()))?;
+        let row = self.cluster.row(Space::Secret, name.as_bytes());
         let row = row
+            .map_err(|error| ReadSecretError::Unreadable(error.into()))?
             .and_then(|(_, bytes)| decode::<Row>(&bytes, "secret"))
             .filter(|row| row.created == object.created)
-            .ok_or_else(|| format!("secret `{name}` has no value yet"))?;
-        let plain = self.seal.open(&purpose(name), &row.sealed)?;
+            .ok_or_else(|| ReadSecretError::NoValue(name.to_owned()))?;
+        let plain = self.seal.open(&purpose(name), &row.sealed);
+        let plain = plain.map_err(|error| ReadSecretError::Unreadable(error.into()))?;
         let text = String::from_utf8(plain.expose().clone());
-        text.map(Secret::new).map_err(|_| format!("the value of secret `{name}` is not text"))
+        text.map(Secret::new).map_err(|_| ReadSecretError::NotText(name.to_owned()))
     }
 }
 

@@ -19,7 +19,7 @@ use watchkeep_channel::{
     testing::faulty::{FakeResponse, Faulty},
 };
 use watchkeep_demo::inbox::{Inbox, Mode};
-use watchkeep_egress::outgoing::Lookup;
+use watchkeep_egress::outgoing::{Lookup, LookupError};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     label::Labels,
@@ -98,7 +98,7 @@ async fn notifier(
 ) -> Notify {
     let tuning = tuning(hold);
     let cluster = OverStore::new(store.clone(), network.transport(node), node);
-    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }));
     let seal = Arc::new(crate::testing::PlainSeal);
     let runner = Runner::new(TaskHealth::default(), shutdown.clone());
     Notify::start_with(cluster, prometheus, lookup, seal, dir, tuning, &runner).await.unwrap()

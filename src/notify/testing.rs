@@ -8,7 +8,7 @@ mod replicas;
 pub(super) use memory::{Memory, Shared};
 pub(super) use replicas::Replicas;
 
-use crate::secret::Seal;
+use crate::secret::{Seal, SealError};
 use serde_json::Value;
 use watchkeep_base::{clock::now_unix_ms, redact::Secret};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
@@ -21,13 +21,13 @@ use watchkeep_observe::rules::{
 pub(super) struct PlainSeal;
 
 impl Seal for PlainSeal {
-    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, String> {
+    fn seal(&self, purpose: &str, plain: &[u8]) -> Result<String, SealError> {
         Ok(format!("{purpose}={}", String::from_utf8_lossy(plain)))
     }
 
-    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, String> {
+    fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, SealError> {
         let plain = sealed.strip_prefix(purpose).and_then(|rest| rest.strip_prefix('='));
-        plain.map(|plain| Secret::new(plain.into())).ok_or_else(|| "other purpose".to_owned())
+        plain.map(|plain| Secret::new(plain.into())).ok_or_else(|| SealError::new("other purpose"))
     }
 
     fn derive(&self, purpose: &str) -> Secret<Vec<u8>> {

@@ -5,15 +5,19 @@ use reqwest::{StatusCode, Url};
 use std::str::FromStr;
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_egress::outgoing::BlockedAddress;
+use watchkeep_model::secret::ReadSecretError;
 
 /// Why a user was not signed in.
 #[derive(Debug, thiserror::Error)]
 pub enum OidcError {
     #[error("no OpenID provider is declared in settings.sign_in.oidc")]
     NotConfigured,
-    /// The CA or the client secret cannot be used.
+    /// The CA cannot be used.
     #[error("settings.sign_in.oidc: {0}")]
     Settings(String),
+    /// The client secret cannot be read.
+    #[error("settings.sign_in.oidc: {0}")]
+    Secret(ReadSecretError),
     /// No HTTP client can be built with these settings.
     #[error("settings.sign_in.oidc: {0}")]
     Client(#[source] reqwest::Error),

@@ -162,7 +162,7 @@ impl Oidc {
             ("code_verifier", pending.verifier()),
         ];
         let secret = self.settings.client_secret.as_deref().map(|name| (self.secret_value)(name));
-        let secret = secret.transpose().map_err(OidcError::Settings)?;
+        let secret = secret.transpose().map_err(OidcError::Secret)?;
         let mut request = self.http.client(&url)?.post(url);
         match &secret {
             Some(secret) if self.metadata.document.takes_basic() => {

@@ -10,12 +10,12 @@ use std::{
     sync::Arc,
 };
 use watchkeep_base::{clock::now_unix_ms, private_file, redact::Secret};
-use watchkeep_model::{Kind, UnixMs, observed::Fault};
+use watchkeep_model::{Kind, UnixMs, observed::Fault, secret::ReadSecretError};
 use watchkeep_render::{Component, SecretWrapper, known};
 use watchkeep_store::Store;
 
-/// Opens the value of a secret; errors are for people and never hold it.
-pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
+/// Reads the value of a secret by its name.
+pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, ReadSecretError> + Send + Sync>;
 
 /// Fills the files. Cheap to clone.
 #[derive(Clone)]
@@ -68,7 +68,7 @@ impl SecretFiles {
                 "secret `{name}` belongs to a project, and what needs it does not"
             ));
         }
-        (self.open)(name)
+        (self.open)(name).map_err(|error| error.to_string())
     }
 }
 
@@ -158,7 +158,7 @@ mod tests {
         let values = BTreeMap::from([("db", "hush"), ("api", "token")]);
         let open = move |name: &str| match values.get(name) {
             Some(value) => Ok(Secret::new((*value).to_owned())),
-            None => Err(format!("secret `{name}` has no value yet")),
+            None => Err(ReadSecretError::NoValue(name.to_owned())),
         };
         let files = SecretFiles::new(store.clone(), Arc::new(open));
         let dir = home.path().join("secrets");

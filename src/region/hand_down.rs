@@ -291,16 +291,20 @@ fn key(region: &str) -> Bytes {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use watchkeep_egress::outgoing::Lookup;
-    use watchkeep_model::fixture;
+    use watchkeep_egress::outgoing::{Lookup, LookupError};
+    use watchkeep_model::{fixture, secret::ReadSecretError};
     use watchkeep_store::testing;
 
     #[tokio::test]
     async fn the_row_of_a_deleted_region_is_removed() {
         let dir = tempfile::tempdir().unwrap();
-        let lookup: Lookup = Arc::new(|name| Box::pin(async move { Err(name) }));
+        let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoSuchName) }));
         let store = testing::single(dir.path()).await;
-        let regions = Regions::new(store, Arc::new(|_| Err(String::new())), lookup);
+        let regions = Regions::new(
+            store,
+            Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned()))),
+            lookup,
+        );
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Region, "eu", json!({}));
         for name in ["eu", "gone"] {

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{net::TcpListener, time::timeout};
 use watchkeep_base::redact::Secret;
-use watchkeep_egress::outgoing::{Guard, Lookup};
+use watchkeep_egress::outgoing::{Guard, Lookup, LookupError};
 use watchkeep_model::{Kind, fixture, spec::Region};
 
 const TOKEN: &str = "wka1.cahash.centre.secret";
@@ -44,7 +44,7 @@ fn client(servers: &[SocketAddr], token: &str, allow: &[SocketAddr]) -> RegionCl
     let region = json!({"servers": servers, "token_secret": "eu"});
     let region: Region = serde_json::from_value(region).unwrap();
     let token = Secret::new(token.to_owned());
-    let lookup: Lookup = Arc::new(|name| Box::pin(async move { Err(name) }));
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoSuchName) }));
     RegionClient::new(ClientSettings::of(&region, &token, Guard::of(&state)), &token, &lookup)
         .unwrap()
 }

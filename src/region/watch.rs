@@ -105,7 +105,8 @@ impl Regions {
         let region =
             region.ok_or_else(|| RegionError::new(ErrorKind::Broken, "it is not declared"))?;
         let token = (self.secret)(&region.token_secret);
-        let token = token.map_err(|why| RegionError::new(ErrorKind::Secret, why))?;
+        let token =
+            token.map_err(|error| RegionError::new(ErrorKind::Secret, error.to_string()))?;
         let settings = ClientSettings::of(&region, &token, Guard::of(state));
         let mut clients = lock(&self.clients);
         if let Some(client) = clients.get(name).filter(|client| client.settings == settings) {

@@ -31,7 +31,7 @@ use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
 use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::{
-    Store, WriteError,
+    Store, StoreError, WriteError,
     command::{Change, Precondition, Written},
 };
 use watchkeep_task::TaskHealth;
@@ -41,17 +41,17 @@ use watchkeep_upgrade::Intake;
 pub use watchkeep_access::WRITE_DEADLINE;
 pub use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
 
-/// Answer of the alert intake.
+/// The response of the alert intake.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IntakeResponse {
-    /// 200 once durable, 400 for what is no webhook, 413 and 415 for a body that is not taken,
-    /// 503 when it could be kept nowhere.
+    /// 200 once durable, 400 for a body that is not a webhook, 413 and 415 for its size or encoding,
+    /// 503 when it could not be stored anywhere.
     pub status: u16,
     /// For the sender's log.
     pub text: String,
 }
 
-/// The notifier, as the routes use it. Errors of type `String` are meant for the log.
+/// The notifier, as the routes use it.
 pub trait Notify: Send + Sync + 'static {
     /// Accepts a webhook of Alertmanager, reading the body only up to its limit.
     fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse>;
@@ -62,16 +62,16 @@ pub trait Notify: Send + Sync + 'static {
         filter: &Filter,
         before: Option<DeliveryId>,
         limit: usize,
-    ) -> Result<receipt::Page, String>;
+    ) -> Result<receipt::Page, StoreError>;
 
     /// One receipt, also of a message that is still queued.
-    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, String>;
+    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, StoreError>;
 
     /// Counts the outcomes of the notifications queued at `since` or later. Blocking.
-    fn tally(&self, since: UnixMs) -> Result<Tally, String>;
+    fn tally(&self, since: UnixMs) -> Result<Tally, StoreError>;
 
     /// The latest episodes of an alert, latest first.
-    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, String>;
+    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, StoreError>;
 
     /// Queues a program's message durably.
     fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>>;

@@ -59,7 +59,8 @@ impl Scheme {
 
 impl Proxies {
     /// Parses networks as they are written in the conf file.
-    pub fn parse(networks: &[&str]) -> Result<Self, String> {
+    #[cfg(any(test, feature = "test-util"))]
+    pub(crate) fn parse(networks: &[&str]) -> Result<Self, String> {
         let networks = networks.iter().map(|text| Network::try_from((*text).to_owned()));
         networks.collect::<Result<Vec<_>, _>>().map(Self::from)
     }

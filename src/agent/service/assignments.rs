@@ -6,12 +6,13 @@ use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
+    secret::ReadSecretError,
     spec::{Exporter, ExporterSecret},
 };
 use watchkeep_scope::Owner;
 
-/// Decrypts a secret. Errors are for users and never contain the value.
-pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
+/// Reads the value of a secret by its name.
+pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, ReadSecretError> + Send + Sync>;
 
 /// The same for every host; the build is chosen later, per machine.
 pub(super) fn assignment(
@@ -32,7 +33,7 @@ pub(super) fn assignment(
     for ExporterSecret { secret, parameter, variable } in &spec.secrets {
         // Admission refuses this, but two separately validated writes may have combined to allow it.
         let value = match owner.may_use(state, Kind::Secret, secret) {
-            true => open(secret),
+            true => open(secret).map_err(|error| error.to_string()),
             false => Err(format!("secret `{secret}` cannot be used by this exporter")),
         };
         match value {
@@ -65,7 +66,7 @@ mod tests {
         }
         fixture::put(&mut state, Kind::Secret, "new", json!({"project": "shop"}));
         let open: OpenSecret = Arc::new(|name| match name {
-            "new" => Err("secret `new` has no value yet".into()),
+            "new" => Err(ReadSecretError::NoValue(name.to_owned())),
             name => Ok(Secret::new(format!("value of {name}"))),
         });
         let mut of = |secret: &str| {

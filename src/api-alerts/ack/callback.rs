@@ -111,7 +111,7 @@ fn callback_channel(
     let channel: spec::Channel = state.spec(name).cloned().ok_or_else(missing)?;
     let secret = callback::secret(&channel).ok_or_else(missing)?;
     let value = (deps.secret_value)(secret).map_err(|why| {
-        tracing::warn!(channel = name, why, "a service that calls back cannot be known");
+        tracing::warn!(channel = name, %why, "a service that calls back cannot be known");
         missing()
     })?;
     Ok((channel, value))
@@ -179,8 +179,9 @@ async fn acknowledge(
     {
         Ok(held_by) => held_by,
         // Somebody else acknowledged it first.
-        Err(problem) if problem.code == "WK-5001" => holder(&deps.store, fingerprint, began)
-            .map_err(|error| read_error(error.to_string()))?,
+        Err(problem) if problem.code == "WK-5001" => {
+            holder(&deps.store, fingerprint, began).map_err(read_error)?
+        }
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken in a chat");

@@ -135,8 +135,8 @@ async fn acknowledge(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(
     }
 }
 
-fn read_error(error: String) -> NoAlert {
-    tracing::error!(error, "the alert of a link cannot be read");
+fn read_error(error: impl std::fmt::Display) -> NoAlert {
+    tracing::error!(%error, "the alert of a link cannot be read");
     NoAlert::Unavailable
 }
 
@@ -155,7 +155,7 @@ fn linked_alert(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAler
     let is_current = |episode: &Episode| episode.item() == item && is_open(episode);
     let episode = episodes.into_iter().next().filter(is_current).ok_or(NoAlert::Resolved)?;
     let holder = holder(&deps.store, fingerprint, began(&episode.span));
-    let holder = holder.map_err(|error| read_error(error.to_string()))?;
+    let holder = holder.map_err(read_error)?;
     Ok(LinkedAlert { recipient: recipient(&deps.unconfined_state(), receipt), episode, holder })
 }
 

@@ -143,7 +143,7 @@ fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, NoAlert> {
         kind: Kind::Silence,
         name: name.parse().map_err(|_| read_error(format!("`{name}` is not a valid name")))?,
         labels: Labels::new(),
-        spec: serde_json::to_value(silence).map_err(|error| read_error(error.to_string()))?,
+        spec: serde_json::to_value(silence).map_err(read_error)?,
     };
     Ok(Put { expect: Expect::Absent, ..Put::new(declared) })
 }

@@ -118,7 +118,8 @@ fn request(
     }
     // Prometheus trims secrets too.
     let secret = |name: &str| {
-        let value = (deps.secret_value)(name).map_err(|why| (Meaning::Login, why))?;
+        let value =
+            (deps.secret_value)(name).map_err(|error| (Meaning::Login, error.to_string()))?;
         Ok::<_, (Meaning, String)>(value.expose().trim().to_owned())
     };
     if let Some(login) = &storage.basic_auth {

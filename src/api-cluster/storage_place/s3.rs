@@ -12,7 +12,7 @@ use watchkeep_s3::{Access, Bucket};
 use watchkeep_web::deps::Deps;
 
 pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, String> {
-    let secret = (deps.secret_value)(&place.secret_key)?;
+    let secret = (deps.secret_value)(&place.secret_key).map_err(|error| error.to_string())?;
     Ok(Access { place: place.clone(), secret, guard: Guard::of(&deps.unconfined_state()) })
 }
 

@@ -293,7 +293,7 @@ fn count_all(
 /// Whether anybody was notified of the alert's current firing.
 fn was_notified(notify: &dyn Notify, alert: Fingerprint) -> bool {
     let episodes = notify.episodes(alert).unwrap_or_else(|error| {
-        tracing::warn!(error, "episodes of an alert could not be read");
+        tracing::warn!(%error, "episodes of an alert could not be read");
         Vec::new()
     });
     episodes
@@ -306,7 +306,7 @@ async fn past(deps: &Deps) -> Result<History, Problem> {
     let read = move || -> Result<History, Problem> {
         let now = now();
         let tally = notify.tally(UnixMs(now.0.saturating_sub(NOTIFIED_PERIOD_MS)));
-        Ok(History { tally: tally.map_err(Problem::internal)?, daily: log.fired_daily(now, DAYS)? })
+        Ok(History { tally: tally?, daily: log.fired_daily(now, DAYS)? })
     };
     let read = tokio::task::spawn_blocking(read).await;
     read.map_err(|error| Problem::internal(error.to_string()))?

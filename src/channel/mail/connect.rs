@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_base::{error_chain::ErrorChain, http_client};
-use watchkeep_egress::outgoing::{Guard, Lookup, ResolveError};
+use watchkeep_egress::outgoing::{Guard, Lookup, LookupError, ResolveError};
 use watchkeep_model::spec::MailTls;
 
 /// Longest wait for one address.
@@ -73,7 +73,7 @@ impl Server {
 
     /// Connects, greets, and sets up TLS.
     pub(super) async fn connect(&self) -> Result<AsyncSmtpConnection, Failure> {
-        let mut last = Failure::Unreachable(ResolveError("it has no address".to_owned()).into());
+        let mut last = Failure::Unreachable(ResolveError(LookupError::NoAddress).into());
         let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
         for address in addresses.map_err(Failure::Unreachable)? {
             match self.connect_to(address).await {

@@ -10,6 +10,7 @@ use lettre::transport::smtp::{Error as SmtpError, response::Response};
 use std::{error::Error as _, str::Utf8Error};
 use watchkeep_base::error_chain::find;
 use watchkeep_egress::outgoing::ConnectError;
+use watchkeep_model::secret::ReadSecretError;
 
 /// How providers say that mail comes too fast, in lower case.
 const RATE_LIMITS: &[&str] = &[
@@ -44,7 +45,7 @@ pub(super) enum Failure {
     /// A password would cross the network in the clear.
     PasswordWithoutTls,
     /// The password's secret cannot be read.
-    Secret(String),
+    Secret(ReadSecretError),
     /// No OAuth token could be obtained, or the server rejected it.
     Token(Outcome),
     /// The server lacks what this mail needs.
@@ -83,7 +84,7 @@ pub(super) fn classify(failure: &Failure, content_sent: bool) -> Outcome {
         }
         Failure::Secret(why) => {
             outcome(Class::Retry, format!("the password cannot be used: {why}"))
-                .because(Cause::Settings, why.as_str())
+                .because(Cause::Settings, why.to_string())
         }
         Failure::Token(failed) => failed.clone(),
         Failure::Unsupported(what) => {

@@ -22,8 +22,10 @@ use watchkeep_base::{
     eventually::{let_pass, out_of_time},
     redact::Secret,
 };
-use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec::ChannelKind, wall_clock};
+use watchkeep_egress::outgoing::{Lookup, LookupError, SecretValue};
+use watchkeep_model::{
+    Kind, UnixMs, fixture::Declared, secret::ReadSecretError, spec::ChannelKind, wall_clock,
+};
 
 /// Opens the channel of `spec`, allowed to connect to `addr`, with these values of secrets.
 pub(super) fn open_channel(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> OpenChannel {
@@ -32,12 +34,12 @@ pub(super) fn open_channel(spec: Value, addr: SocketAddr, values: &[(&str, &str)
     declared.put(Kind::Settings, "default", allow);
     values.iter().for_each(|(name, _)| declared.put(Kind::Secret, name, json!({})));
     declared.put(Kind::Channel, "chat", spec);
-    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }));
     let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
     let values: BTreeMap<String, String> = values.iter().map(own).collect();
     let secrets: SecretValue = Arc::new(move |name| {
         let value = values.get(name).cloned().map(Secret::new);
-        value.ok_or_else(|| format!("secret `{name}` has no value yet"))
+        value.ok_or_else(|| ReadSecretError::NoValue(name.to_owned()))
     });
     // These tests check what is sent, so a busy machine must not cost a picture.
     let channels = Channels::new(lookup, secrets).with_picture_timeout(Duration::from_secs(60));
@@ -263,10 +265,10 @@ fn hook(url: &str, outgoing: Value) -> OpenChannel {
     let lookup: Lookup = Arc::new(|name| {
         let inside = name == "inside.example";
         let found =
-            if inside { Ok(vec![[127, 0, 0, 1].into()]) } else { Err("unknown".to_owned()) };
+            if inside { Ok(vec![[127, 0, 0, 1].into()]) } else { Err(LookupError::NoAddress) };
         Box::pin(async move { found })
     });
-    let secrets: SecretValue = Arc::new(|name| Err(format!("no secret {name}")));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     Channels::new(lookup, secrets).find(&declared.state(), "chat").unwrap()
 }
 
@@ -441,7 +443,7 @@ async fn a_response_is_waited_for_as_long_as_timeout_seconds_says() {
 #[tokio::test]
 async fn mail_and_syslog_trust_the_sites_authority() {
     let lookup: Lookup = Arc::new(|_| Box::pin(async { Ok(Vec::new()) }));
-    let secrets: SecretValue = Arc::new(|name| Err(format!("no secret {name}")));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     let mut message = message(vec![alert("DiskFull", "critical")]);
     message.data.to = "ops@example.org".to_owned();
     let (address, ca) = https_server(named("127.0.0.1")).await;

@@ -14,8 +14,8 @@ use crate::{
 use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_base::eventually::out_of_time;
-use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::{UnixMs, spec::ChannelKind};
+use watchkeep_egress::outgoing::{Guard, Lookup, LookupError, SecretValue};
+use watchkeep_model::{UnixMs, secret::ReadSecretError, spec::ChannelKind};
 
 /// The timeout of requests that get a response.
 const PATIENCE_S: u32 = 120;
@@ -68,7 +68,7 @@ fn hook(
 ) -> Result<Webhook, WebhookError> {
     let settings = json!({"url": url, "headers": headers, "timeout_seconds": seconds});
     let settings: channel::Webhook = serde_json::from_value(settings).unwrap();
-    let secrets: SecretValue = Arc::new(|_| Err("there are no secrets".to_owned()));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     Webhook::new(&settings, ChannelDeps { guard, lookup, secrets: &secrets })
 }
 
@@ -162,7 +162,7 @@ async fn address_that_is_not_listed_is_never_connected_to_whether_named_or_writt
 
 #[tokio::test]
 async fn name_that_does_not_resolve_is_tried_again() {
-    let failing: Lookup = Arc::new(|_| Box::pin(async { Err("no such name".to_owned()) }));
+    let failing: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoSuchName) }));
     let hook =
         hook("http://gone.example/", json!({}), PATIENCE_S, &Guard::default(), &failing).unwrap();
     let outcome = hook.send(&message()).await;
@@ -188,7 +188,7 @@ fn bad_settings_are_refused_without_repeating_them() {
 async fn the_alertmanager_format_can_be_selected() {
     let server = Faulty::start(vec![FakeResponse::status(200, "")]).await;
     let settings = json!({"url": format!("http://{}/", server.addr), "format": "alertmanager"});
-    let secrets: SecretValue = Arc::new(|_| Err("there are no secrets".to_owned()));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     let (guard, lookup) = (guard_for(server.addr), lookup(&[]));
     let deps = ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets };
     let hook = Webhook::new(&serde_json::from_value(settings).unwrap(), deps).unwrap();

@@ -8,15 +8,16 @@ use crate::{
 };
 use serde_json::{Value, json};
 use watchkeep_demo::inbox::Inbox;
-use watchkeep_model::{Kind, UnixMs, heartbeat::ALERT};
+use watchkeep_egress::outgoing::LookupError;
+use watchkeep_model::{Kind, UnixMs, heartbeat::ALERT, secret::ReadSecretError};
 use watchkeep_store::command::Space;
 
 fn no_names() -> Lookup {
-    Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }))
+    Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }))
 }
 
 fn no_secrets() -> SecretValue {
-    Arc::new(|name| Err(format!("no secret {name}")))
+    Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())))
 }
 
 async fn inbox() -> Inbox {
@@ -135,7 +136,7 @@ async fn a_node_without_a_way_out_has_another_one_send_and_no_channel_of_a_proje
     declared.members(2);
     let shared = Shared::new(declared);
     let here = std::net::IpAddr::from([127, 0, 0, 1]);
-    let names: Lookup = Arc::new(move |_| Box::pin(async move { Ok::<_, String>(vec![here]) }));
+    let names: Lookup = Arc::new(move |_| Box::pin(async move { Ok(vec![here]) }));
     let other = Arc::new(heartbeat(&shared, 2, names));
     shared.services.lock().unwrap().insert(NodeId(2), other);
 

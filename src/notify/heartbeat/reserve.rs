@@ -50,11 +50,11 @@ mod tests {
     use super::*;
     use serde_json::json;
     use std::sync::Arc;
-    use watchkeep_model::fixture::Declared;
+    use watchkeep_model::{fixture::Declared, secret::ReadSecretError};
 
     #[test]
     fn two_services_of_which_one_needs_no_name_are_enough() {
-        let secrets: SecretValue = Arc::new(|_| Err("none".to_owned()));
+        let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
         let mut declared = Declared::new();
         let mut now = |name: &str, spec: serde_json::Value, used: &[&str]| {
             declared.put(Kind::Channel, name, spec);

@@ -25,12 +25,12 @@ async fn a_value_is_read_by_its_name_and_replaced_by_the_next() {
     declared.put(Kind::Secret, "smtp", json!({}));
     let shared = Shared::new(declared);
     let source = secrets(&shared).source();
-    assert_eq!(source("smtp").unwrap_err(), "secret `smtp` has no value yet");
+    assert_eq!(source("smtp").unwrap_err().to_string(), "secret `smtp` has no value yet");
     set(&shared, "smtp", "one").await;
     assert_eq!(source("smtp").unwrap().expose(), "one");
     set(&shared, "smtp", "two").await;
     assert_eq!(source("smtp").unwrap().expose(), "two");
-    assert_eq!(source("other").unwrap_err(), "there is no secret `other`");
+    assert_eq!(source("other").unwrap_err().to_string(), "there is no secret `other`");
 }
 
 #[tokio::test]
@@ -49,7 +49,10 @@ async fn a_secret_made_again_under_its_name_has_no_value() {
         declared.put_created(Kind::Secret, "smtp", json!({}), UnixMs(77));
         assert!(is_orphan(&declared.state(), &key, &row));
     }
-    assert_eq!(secrets(&shared).value("smtp").unwrap_err(), "secret `smtp` has no value yet");
+    assert_eq!(
+        secrets(&shared).value("smtp").unwrap_err().to_string(),
+        "secret `smtp` has no value yet"
+    );
 }
 
 #[test]
@@ -59,10 +62,12 @@ fn what_is_empty_too_long_or_unknown_is_refused() {
     let secrets = secrets(&Shared::new(declared));
     let put =
         |name: &str, value: String| secrets.put(name, &Secret::new(value), "ann").unwrap_err();
-    assert_eq!(put("smtp", String::new()), SecretError::Length);
-    assert_eq!(put("smtp", "x".repeat(MAX_BYTES + 1)), SecretError::Length);
-    assert_eq!(put("none", "x".into()), SecretError::Missing("none".into()));
-    assert_eq!(put("NOT A NAME", "x".into()), SecretError::Missing("NOT A NAME".into()));
+    assert!(matches!(put("smtp", String::new()), SecretError::Length));
+    assert!(matches!(put("smtp", "x".repeat(MAX_BYTES + 1)), SecretError::Length));
+    assert!(matches!(put("none", "x".into()), SecretError::Missing(name) if name == "none"));
+    assert!(
+        matches!(put("NOT A NAME", "x".into()), SecretError::Missing(name) if name == "NOT A NAME")
+    );
 }
 
 #[tokio::test]
@@ -78,7 +83,7 @@ async fn a_secret_may_come_with_its_value() {
     let first = |value: &str| {
         secrets(&shared).first(&secret, UnixMs(7), &Secret::new(value.to_owned()), "ann")
     };
-    assert_eq!(first("").unwrap_err(), SecretError::Length);
+    assert!(matches!(first("").unwrap_err(), SecretError::Length));
     let change = first("one").unwrap();
     let Change::PutRow(_, _, row) = &change else { panic!("{change:?}") };
     let shop = Giver { actor: "ann".to_owned(), project: Some("shop".to_owned()) };

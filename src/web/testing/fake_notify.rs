@@ -26,7 +26,10 @@ use watchkeep_notify::{
         test_send::{TestAttempt, TestError, TestResult},
     },
 };
-use watchkeep_store::command::{Change, Precondition, Space};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 pub(super) struct FakeNotify;
 
@@ -55,7 +58,7 @@ impl Notify for FakeNotify {
         filter: &Filter,
         _: Option<DeliveryId>,
         _: usize,
-    ) -> Result<receipt::Page, String> {
+    ) -> Result<receipt::Page, StoreError> {
         let fingerprint = filter.fingerprint.map(|fingerprint| fingerprint.to_string());
         let receipt = a_receipt(&fingerprint.unwrap_or_default());
         let is_any = filter.projects.is_none() && filter.labels.is_empty();
@@ -66,11 +69,11 @@ impl Notify for FakeNotify {
         })
     }
 
-    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, String> {
+    fn receipt(&self, id: DeliveryId) -> Result<Option<receipt::Receipt>, StoreError> {
         Ok((id.0 == 7).then(|| a_receipt("")))
     }
 
-    fn tally(&self, since: UnixMs) -> Result<Tally, String> {
+    fn tally(&self, since: UnixMs) -> Result<Tally, StoreError> {
         let notified: Fingerprint = "00000000000000f1".parse().unwrap();
         let sums = |delivered, failed| Sums { delivered, failed, pending: 0 };
         Ok(Tally {
@@ -80,7 +83,7 @@ impl Notify for FakeNotify {
         })
     }
 
-    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, String> {
+    fn episodes(&self, fingerprint: Fingerprint) -> Result<Vec<Episode>, StoreError> {
         Ok(match fingerprint.0 {
             0xf9 => vec![an_episode()],
             0xfa => vec![an_open_episode()],

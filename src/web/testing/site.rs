@@ -3,11 +3,11 @@
 use super::{fake_cluster::FakeCluster, fake_notify::FakeNotify, *};
 use crate::deps::{Deps, Installer, Program};
 use futures_util::{FutureExt as _, future::BoxFuture};
-use std::sync::Arc;
+use std::{io, sync::Arc};
 use watchkeep_admission::{Admission, CheckFailure, Checker};
 use watchkeep_base::redact::Secret;
-use watchkeep_egress::outgoing::Lookup;
-use watchkeep_model::{Kind, NodeId, label::Labels, spec::RoleName};
+use watchkeep_egress::outgoing::{Lookup, LookupError};
+use watchkeep_model::{Kind, NodeId, label::Labels, secret::ReadSecretError, spec::RoleName};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
 use watchkeep_scope::{Projects, ScopeCache};
@@ -65,7 +65,10 @@ impl Installer for FakeInstaller {
 }
 
 fn lookup() -> Lookup {
-    Arc::new(|name| Box::pin(async move { Err(format!("{name} is not looked up")) }))
+    Arc::new(|name| {
+        let error = io::Error::other(format!("{name} is not looked up"));
+        Box::pin(async move { Err(LookupError::Failed(Arc::new(error))) })
+    })
 }
 
 pub struct Site {
@@ -96,7 +99,7 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
             "oidc" => Ok(Secret::new("client secret".to_owned())),
             _ => {
                 let row = rows.row(Space::Secret, name.as_bytes()).unwrap();
-                let (_, row) = row.ok_or_else(|| format!("there is no secret `{name}`"))?;
+                let (_, row) = row.ok_or_else(|| ReadSecretError::Missing(name.to_owned()))?;
                 let row: Value = serde_json::from_slice(&row).unwrap_or_default();
                 let sealed = row["sealed"].as_str().unwrap_or("sealed");
                 Ok(Secret::new(sealed.chars().rev().collect()))
@@ -115,7 +118,11 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
             transport: testing::MemoryNetwork::default().transport(NodeId(1)),
         },
         lookup: lookup(),
-        regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
+        regions: Arc::new(Regions::new(
+            store.clone(),
+            Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned()))),
+            lookup(),
+        )),
         tasks: watchkeep_task::TaskHealth::default(),
         visible: Projects::All,
         scope_cache: ScopeCache::default(),

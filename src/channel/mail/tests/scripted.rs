@@ -19,8 +19,8 @@ use tokio::{
     net::{TcpListener, TcpStream},
 };
 use watchkeep_base::eventually::eventually;
-use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec};
+use watchkeep_egress::outgoing::{Guard, Lookup, LookupError, SecretValue};
+use watchkeep_model::{Kind, UnixMs, fixture::Declared, secret::ReadSecretError, spec};
 
 pub(super) fn message(to: &str) -> Message {
     let labels = [("alertname", "DiskFull"), ("severity", "critical"), ("project", "shop")];
@@ -80,12 +80,12 @@ pub(super) fn channel_that_reaches(
     let ip = address.ip();
     let lookup: Lookup = Arc::new(move |name| {
         Box::pin(async move {
-            if name == "localhost" { Ok(vec![ip]) } else { Err("no such name".to_owned()) }
+            if name == "localhost" { Ok(vec![ip]) } else { Err(LookupError::NoSuchName) }
         })
     });
     let secrets: SecretValue = Arc::new(|name| match name {
         "smtp" => Ok(watchkeep_base::redact::Secret::new("hunter2".to_owned())),
-        _ => Err("it has no value yet".to_owned()),
+        _ => Err(ReadSecretError::NoValue(name.to_owned())),
     });
     let mut spec = json!({
         "type": "mail", "host": host, "port": address.port(), "tls": "none",

@@ -11,13 +11,13 @@ use bytes::Bytes;
 use std::sync::Arc;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::{Channels, alert::Severity};
-use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_model::NodeId;
+use watchkeep_egress::outgoing::{Lookup, LookupError, SecretValue};
+use watchkeep_model::{NodeId, secret::ReadSecretError};
 
 /// What node 1 has while it leads.
 fn sending(cluster: Arc<dyn Cluster>) -> SendingTerm {
-    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
-    let secrets: SecretValue = Arc::new(|_| Err("no secrets".to_owned()));
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }));
+    let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
     let sender = Sender {
         cluster,
         channels: Arc::new(Channels::new(lookup, secrets)),
