@@ -43,7 +43,7 @@ pub(super) async fn enrol(
     let mut backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(15));
     loop {
         for node in nodes {
-            let reason = match client.ask(node, &request).await {
+            let reason = match client.enrol(node, &request).await {
                 Ok(Enrolled::Welcome(certificates)) => {
                     tracing::info!(%node, name = request.name, "this host has enrolled");
                     stored.certificates = Some(certificates.clone());
@@ -51,7 +51,8 @@ pub(super) async fn enrol(
                     return Ok(certificates);
                 }
                 Ok(Enrolled::Refused { reason }) => bail!("{node} refuses this host: {reason}"),
-                Ok(Enrolled::Wait { reason }) | Err(reason) => reason,
+                Ok(Enrolled::Wait { reason }) => reason,
+                Err(error) => error.to_string(),
             };
             tracing::warn!(%node, reason, "not enrolled yet, trying again");
         }

@@ -32,7 +32,7 @@ async fn send(
     let mut request = Request::new(body);
     *request.method_mut() = method;
     *request.uri_mut() = path.parse()?;
-    let response = nodes.send(request).await.map_err(anyhow::Error::msg)?;
+    let response = nodes.send(request).await?;
     match response.status() {
         status if status.is_success() => Ok(response),
         status => Err(anyhow!("a node answers {status} to {path}")),

@@ -102,7 +102,7 @@ async fn dial(target: Target) -> Result<SendRequest<Body>, String> {
 }
 
 /// Starts an HTTP/2 client on `stream`, with a keep-alive ping every `ping`.
-pub(super) async fn start_http2<S>(stream: S, ping: Duration) -> Result<SendRequest<Body>, String>
+pub(super) async fn start_http2<S>(stream: S, ping: Duration) -> hyper::Result<SendRequest<Body>>
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
@@ -114,8 +114,7 @@ where
         .initial_stream_window_size(1 << 20)
         .initial_connection_window_size(4 << 20)
         .handshake(TokioIo::new(stream))
-        .await
-        .map_err(|error| error.to_string())?;
+        .await?;
     tokio::spawn(async move {
         if let Err(error) = connection.await {
             debug!(%error, "connection to a peer ended");
@@ -134,5 +133,5 @@ async fn connect(target: Target) -> Result<SendRequest<Body>, String> {
         .connect(name, tcp)
         .await
         .map_err(|error| tls::explain(&error))?;
-    start_http2(stream, PING_EVERY).await
+    start_http2(stream, PING_EVERY).await.map_err(|error| error.to_string())
 }

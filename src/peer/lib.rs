@@ -13,6 +13,7 @@ pub mod check;
 pub mod client;
 pub mod cluster;
 mod connection;
+mod connection_error;
 pub mod data_key;
 pub mod formation;
 pub mod forward;
@@ -42,6 +43,8 @@ pub mod tls;
 pub mod token;
 
 pub use address_book::UnreachablePeer;
+pub use connection_error::{ConnectionError, ProxyError};
+pub use formation::channel::ChannelError;
 
 /// Names the cluster a call is meant for.
 pub const CLUSTER_HEADER: &str = "x-wk-cluster";

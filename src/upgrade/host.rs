@@ -199,7 +199,7 @@ impl Follower {
 async fn get(nodes: &HostClient, path: &str) -> anyhow::Result<Response<Incoming>> {
     let mut request = Request::new(Body::empty());
     *request.uri_mut() = path.parse()?;
-    nodes.send(request).await.map_err(anyhow::Error::msg)
+    Ok(nodes.send(request).await?)
 }
 
 #[cfg(test)]

@@ -173,7 +173,7 @@ async fn enrolled(token: &NodeToken, n: usize, outbound: bool) -> HostClient {
     let ask = Enrol { name, address: None, port: 8422, key: key.public(), outbound };
     let client = EnrolClient::new(token.clone()).unwrap();
     let papers = eventually("a host to be let in", PATIENCE, || async {
-        match client.ask(&node, &ask).await? {
+        match client.enrol(&node, &ask).await.map_err(|error| error.to_string())? {
             Enrolled::Welcome(papers) => Ok(papers),
             Enrolled::Wait { reason } | Enrolled::Refused { reason } => Err(reason),
         }
@@ -190,7 +190,8 @@ async fn plan(host: &HostClient, known: &str) -> Result<Option<String>, String> 
     if !known.is_empty() {
         request = request.header(header::IF_NONE_MATCH, known);
     }
-    let answer = host.send(request.body(Body::empty()).unwrap()).await?;
+    let answer =
+        host.send(request.body(Body::empty()).unwrap()).await.map_err(|error| error.to_string())?;
     match answer.status() {
         StatusCode::NOT_MODIFIED => return Ok(None),
         StatusCode::OK => {}
@@ -214,7 +215,10 @@ async fn report(host: &HostClient, n: usize) -> Result<(), String> {
         ..Report::default()
     };
     let body = Body::from(serde_json::to_vec(&report).unwrap());
-    let answer = host.send(Request::post("/host/v1/report").body(body).unwrap()).await?;
+    let answer = host
+        .send(Request::post("/host/v1/report").body(body).unwrap())
+        .await
+        .map_err(|error| error.to_string())?;
     if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }
 }
 

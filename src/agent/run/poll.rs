@@ -64,7 +64,7 @@ impl Agent {
         if !known.is_empty() {
             request.headers_mut().insert(header::IF_NONE_MATCH, known.parse()?);
         }
-        let response = nodes.send(request).await.map_err(anyhow::Error::msg)?;
+        let response = nodes.send(request).await?;
         let differs =
             |name, own: &str| response.headers().get(name).is_some_and(|theirs| theirs != own);
         if own.is_some_and(|own| {

@@ -43,7 +43,8 @@ impl Tunnels {
             let (client, port) = (self.client.borrow().clone(), self.port.borrow().clone());
             let Some((client, port)) = client.zip(port) else { return };
             let began = Instant::now();
-            let error = client.serve_tunnel(node, port.router(), &self.shutdown).await.err();
+            let served = client.serve_tunnel(node, port.router(), &self.shutdown).await;
+            let error = served.err().map(|error| error.to_string());
             if let Some(error) = error.as_ref().filter(|_| error != last_error) {
                 tracing::warn!(%node, error, "this node cannot scrape the host, trying again");
             }

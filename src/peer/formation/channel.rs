@@ -3,6 +3,7 @@
 //! man in the middle cannot relay it.
 
 use crate::{
+    ConnectionError,
     ca::{self, CaError},
     host::Proxy,
     resolve::Endpoint,
@@ -31,7 +32,6 @@ use tokio::{
     time::timeout,
 };
 use tokio_rustls::{TlsConnector, TlsStream};
-use watchkeep_base::error_chain::ErrorChain;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const MAX_FRAME: u32 = 1 << 20;
@@ -41,7 +41,7 @@ const EXPORTER: &[u8] = b"EXPORTER-watchkeep-formation";
 
 /// Why the channel failed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum ChannelError {
+pub enum ChannelError {
     #[error("{0}")]
     Io(#[from] io::Error),
     #[error("wrong token: it was started with another formation token")]
@@ -170,37 +170,38 @@ impl Binding {
     }
 }
 
-/// Opens a TLS connection to the first address of `entry` that responds. The error is for people, and starts with
-/// `refused` if the handshake fails.
+/// Opens a TLS connection to the first address of `entry` that responds. The error starts with `refused`
+/// if the handshake fails.
 pub(crate) async fn connect(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
     proxy: Option<&Proxy>,
-    refused: &str,
-) -> Result<tokio_rustls::client::TlsStream<TcpStream>, String> {
+    refused: &'static str,
+) -> Result<tokio_rustls::client::TlsStream<TcpStream>, ConnectionError> {
     let tcp = match proxy {
         Some(proxy) => proxy.connect(entry).await?,
         None => dial(entry).await?,
     };
     // No verifier of these ports looks at the name.
-    let address = tcp.peer_addr().map_err(|error| explain(&error))?;
+    let address = tcp.peer_addr().map_err(ConnectionError::Io)?;
     let connected = TlsConnector::from(Arc::clone(tls)).connect(address.ip().into(), tcp).await;
-    connected.map_err(|error| format!("{refused} ({})", explain(&error)))
+    connected.map_err(|cause| ConnectionError::Handshake { refused, cause })
 }
 
 /// Connects to the first of its addresses that responds.
-pub(crate) async fn dial(entry: &Endpoint) -> Result<TcpStream, String> {
+pub(crate) async fn dial(entry: &Endpoint) -> Result<TcpStream, ConnectionError> {
     // Resolved each time, since names may change while machines are being set up.
-    let addresses = entry.resolve().await.map_err(|error| ErrorChain(&error).to_string())?;
-    let mut last = String::new();
+    let addresses = entry.resolve().await.map_err(ConnectionError::Resolve)?;
+    let timed_out = || ConnectionError::Timeout("no answer to the connection attempt");
+    let mut last = timed_out();
     for address in addresses {
         match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
             Ok(Ok(tcp)) => {
                 let _ = tcp.set_nodelay(true);
                 return Ok(tcp);
             }
-            Ok(Err(error)) => last = explain(&error),
-            Err(_) => "no answer to the connection attempt".clone_into(&mut last),
+            Ok(Err(error)) => last = ConnectionError::Io(error),
+            Err(_) => last = timed_out(),
         }
     }
     Err(last)

@@ -10,7 +10,10 @@ use super::{
     record::Record,
     status::{LoggedStatus, Waiting},
 };
-use crate::{data_key::DataKey, identity::IdentityError, join::JoinResponse, resolve::Endpoint};
+use crate::{
+    ConnectionError, data_key::DataKey, identity::IdentityError, join::JoinResponse,
+    resolve::Endpoint,
+};
 use futures_util::future::join_all;
 use std::{
     collections::BTreeMap,
@@ -271,10 +274,11 @@ async fn exchange(
             channel::send(&mut stream, request).await?;
             channel::receive(&mut stream).await
         };
-        reply.await.map_err(|error: ChannelError| match &error {
-            ChannelError::Io(io) => channel::explain(io),
-            _ => error.to_string(),
+        reply.await.map_err(|error: ChannelError| match error {
+            ChannelError::Io(io) => ConnectionError::Io(io),
+            error => ConnectionError::Channel(error),
         })
     };
-    timeout(EXCHANGE_TIMEOUT, attempt).await.unwrap_or_else(|_| Err("no answer".to_owned()))
+    let reply = timeout(EXCHANGE_TIMEOUT, attempt).await;
+    reply.unwrap_or(Err(ConnectionError::Timeout("no answer"))).map_err(|error| error.to_string())
 }

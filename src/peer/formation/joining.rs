@@ -35,7 +35,7 @@ pub(super) async fn to_member(
                     Err(NegotiationError::Refused(reason)) => reason,
                     Err(NegotiationError::Failed(error)) => return Err(error),
                 },
-                Err(reason) => reason,
+                Err(error) => error.to_string(),
             };
             problems.push((entry.to_string(), problem));
         }

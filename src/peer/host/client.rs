@@ -2,6 +2,7 @@
 
 use super::{ENROL_ALPN, Enrol, Enrolled, HOST_ALPN, Proxy, TUNNEL_ALPN};
 use crate::{
+    ConnectionError,
     connection::serve_http,
     formation::channel,
     join::{self, ClusterVerifier, NodeToken, TokenRequest},
@@ -43,8 +44,12 @@ impl EnrolClient {
         Self { proxy, ..self }
     }
 
-    /// One attempt at one node. The error is for people.
-    pub async fn ask(&self, node: &Endpoint, request: &Enrol) -> Result<Enrolled, String> {
+    /// One attempt at one node.
+    pub async fn enrol(
+        &self,
+        node: &Endpoint,
+        request: &Enrol,
+    ) -> Result<Enrolled, ConnectionError> {
         let request = TokenRequest::new(&self.token, request);
         join::exchange(&self.tls, node, self.proxy.as_ref(), "it lets no host enrol", &request)
             .await
@@ -84,25 +89,30 @@ impl HostClient {
         Self { proxy, ..self }
     }
 
-    /// Connects to `node` and serves `routes` on that connection until it ends. The error is for people.
+    /// Connects to `node` and serves `routes` on that connection until it ends.
     pub async fn serve_tunnel(
         &self,
         node: &Endpoint,
         routes: Router,
         shutdown: &Shutdown,
-    ) -> Result<(), String> {
+    ) -> Result<(), ConnectionError> {
         let dial = channel::connect(&self.tunnel_tls, node, self.proxy.as_ref(), REFUSED);
-        let stream = timeout(DIAL_TIMEOUT, dial).await.map_err(|_| "no response")??;
+        let stream = timeout(DIAL_TIMEOUT, dial)
+            .await
+            .map_err(|_| ConnectionError::Timeout("no response"))??;
         serve_http(stream, routes, shutdown).await;
         Ok(())
     }
 
-    /// Sends a request, connecting first if necessary. Only the path and query of its URI are used. The error is for
-    /// people; after one, the next call starts with another node.
-    pub async fn send(&self, mut request: Request<Body>) -> Result<Response<Incoming>, String> {
+    /// Sends a request, connecting first if necessary. Only the path and query of its URI are used. After an error,
+    /// the next call starts with another node.
+    pub async fn send(
+        &self,
+        mut request: Request<Body>,
+    ) -> Result<Response<Incoming>, ConnectionError> {
         let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
         let uri = Uri::builder().scheme("https").authority("node").path_and_query(path).build();
-        *request.uri_mut() = uri.map_err(|error| error.to_string())?;
+        *request.uri_mut() = uri.map_err(ConnectionError::Uri)?;
         let (generation, mut sender) = self.sender().await?;
         match sender.send_request(request).await {
             Ok(response) => Ok(response),
@@ -111,13 +121,13 @@ impl HostClient {
                 if current.generation == generation {
                     *current = Current { generation: generation + 1, open: None };
                 }
-                Err(error.to_string())
+                Err(ConnectionError::Http(error))
             }
         }
     }
 
     /// A connection and its generation.
-    async fn sender(&self) -> Result<(usize, SendRequest<Body>), String> {
+    async fn sender(&self) -> Result<(usize, SendRequest<Body>), ConnectionError> {
         let mut current = self.current.lock().await;
         if let Some(open) = current.open.as_ref().filter(|open| !open.is_closed()) {
             return Ok((current.generation, open.clone()));
@@ -130,18 +140,18 @@ impl HostClient {
                     current.open = Some(sender.clone());
                     return Ok((current.generation, sender));
                 }
-                Err(reason) => failed.push(format!("{node}: {reason}")),
+                Err(error) => failed.push((node.clone(), error)),
             }
             current.generation += 1;
         }
-        Err(failed.join("; "))
+        Err(ConnectionError::AllNodes(failed))
     }
 
-    async fn dial(&self, node: &Endpoint) -> Result<SendRequest<Body>, String> {
+    async fn dial(&self, node: &Endpoint) -> Result<SendRequest<Body>, ConnectionError> {
         let dial = async {
             let stream = channel::connect(&self.tls, node, self.proxy.as_ref(), REFUSED).await?;
-            lane::start_http2(stream, PING_EVERY).await
+            lane::start_http2(stream, PING_EVERY).await.map_err(ConnectionError::Http)
         };
-        timeout(DIAL_TIMEOUT, dial).await.unwrap_or_else(|_| Err("no answer".to_owned()))
+        timeout(DIAL_TIMEOUT, dial).await.unwrap_or(Err(ConnectionError::Timeout("no answer")))
     }
 }

@@ -1,6 +1,6 @@
 //! An HTTP proxy between a host and the nodes. It cannot intercept the TLS, since both sides present certificates.
 
-use crate::{formation::channel, resolve::Endpoint};
+use crate::{ConnectionError, ProxyError, formation::channel, resolve::Endpoint};
 use data_encoding::BASE64;
 use tokio::{
     io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _},
@@ -34,37 +34,39 @@ impl Proxy {
     }
 
     /// The proxy resolves the node's name.
-    pub(crate) async fn connect(&self, node: &Endpoint) -> Result<TcpStream, String> {
-        let failed = |reason: String| format!("proxy {}: {reason}", self.address);
-        let mut tcp = channel::dial(&self.address).await.map_err(failed)?;
+    pub(crate) async fn connect(&self, node: &Endpoint) -> Result<TcpStream, ConnectionError> {
+        self.open_tunnel(node).await.map_err(|cause| ConnectionError::Proxy {
+            address: self.address.clone(),
+            cause: Box::new(cause),
+        })
+    }
+
+    async fn open_tunnel(&self, node: &Endpoint) -> Result<TcpStream, ProxyError> {
+        let mut tcp = channel::dial(&self.address).await?;
         let authorization = self.login.as_ref().map(|login| {
             format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(login.expose().as_bytes()))
         });
         let authorization = authorization.unwrap_or_default();
         let request = format!("CONNECT {node} HTTP/1.1\r\nHost: {node}\r\n{authorization}\r\n");
-        tcp.write_all(request.as_bytes())
-            .await
-            .map_err(|error| failed(channel::explain(&error)))?;
-        match status(&mut tcp).await.map_err(failed)? {
+        tcp.write_all(request.as_bytes()).await.map_err(ConnectionError::Io)?;
+        match status(&mut tcp).await? {
             200..300 => Ok(tcp),
-            code @ (401 | 407) => Err(failed(format!(
-                "status {code}: it needs the right login in --proxy-login-file"
-            ))),
-            403 => Err(failed(format!("status 403: it must allow CONNECT to port {}", node.port))),
-            code => Err(failed(format!("status {code}: it cannot reach the node"))),
+            code @ (401 | 407) => Err(ProxyError::Login(code)),
+            403 => Err(ProxyError::Forbidden { port: node.port }),
+            code => Err(ProxyError::Status(code)),
         }
     }
 }
 
 /// Byte by byte, since whatever follows the head belongs to TLS.
-async fn status(stream: &mut (impl AsyncRead + Unpin)) -> Result<u16, String> {
+async fn status(stream: &mut (impl AsyncRead + Unpin)) -> Result<u16, ProxyError> {
     let mut head = Vec::new();
     while !(head.ends_with(b"\n\r\n") || head.ends_with(b"\n\n")) && head.len() < MAX_HEAD_BYTES {
-        head.push(stream.read_u8().await.map_err(|error| channel::explain(&error))?);
+        head.push(stream.read_u8().await.map_err(ConnectionError::Io)?);
     }
     let line = head.strip_prefix(b"HTTP/1.").filter(|_| head.len() < MAX_HEAD_BYTES);
     let code = line.and_then(|line| str::from_utf8(line.get(2..5)?).ok()?.parse().ok());
-    code.ok_or_else(|| "it is not an HTTP proxy".to_owned())
+    code.ok_or(ProxyError::NotHttp)
 }
 
 #[cfg(test)]
@@ -83,7 +85,7 @@ mod tests {
     #[tokio::test]
     async fn only_the_head_of_a_response_is_read() {
         let mut stream = &b"HTTP/1.0 200 Connection established\r\nVia: x\r\n\r\ntls"[..];
-        assert_eq!((status(&mut stream).await, stream), (Ok(200), &b"tls"[..]));
+        assert_eq!((status(&mut stream).await.unwrap(), stream), (200, &b"tls"[..]));
         let endless = [b"HTTP/1.1 200 OK\r\n".as_slice(), &[b'x'; 20_000]].concat();
         for bad in [&b"SSH-2.0-OpenSSH\r\n\r\n"[..], b"HTTP/1.1 200", b"HTTP/1.\n\n", &endless] {
             assert!(status(&mut &*bad).await.is_err());

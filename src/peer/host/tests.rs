@@ -26,14 +26,14 @@ async fn a_host_fails_over_to_another_node() {
     let ca_hash = cert::ca_hash(authority.der()).unwrap();
     let host = HostClient::new(&own, &ca_hash, nodes).unwrap();
     let ask = async || {
-        let response = host.send(Request::get("/who").body(Body::empty()).unwrap()).await?;
+        let response = host.send(Request::get("/who").body(Body::empty()).unwrap()).await.ok()?;
         let body = to_bytes(Body::new(response.into_body()), 9).await;
-        body.map(|body| body.to_vec()).map_err(|error| error.to_string())
+        body.ok().map(|body| body.to_vec())
     };
     assert_eq!(ask().await.unwrap(), b"1");
     ends[0].cancel();
     // A request in flight may be lost with its node.
-    let other = async { while !ask().await.is_ok_and(|who| who == b"2") {} };
+    let other = async { while ask().await.is_none_or(|node| node != b"2") {} };
     tokio::time::timeout(PATIENCE, other).await.expect("the other node");
     ends[1].cancel();
 }

@@ -47,7 +47,7 @@ pub type OtherNodes = Arc<dyn Fn() -> Vec<NodeId> + Send + Sync>;
 
 impl Tunnels {
     /// A newer connection replaces the older one, which the NAT may have forgotten.
-    pub(crate) async fn accept<S>(&self, host: HostId, stream: S) -> Result<(), String>
+    pub(crate) async fn accept<S>(&self, host: HostId, stream: S) -> hyper::Result<()>
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {

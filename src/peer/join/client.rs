@@ -2,8 +2,8 @@
 
 use super::{JOIN_ALPN, JoinRequest, JoinResponse, NodeToken, TokenRequest};
 use crate::{
-    cert,
-    formation::channel::{self, ChannelError},
+    ConnectionError, cert,
+    formation::channel,
     resolve::Endpoint,
     tls::{self, TlsError},
 };
@@ -45,24 +45,24 @@ pub(crate) fn anonymous_tls(
     Ok(Arc::new(config))
 }
 
-/// Sends one request to one node and reads the response. The error is for people, and starts with `refused` if the
+/// Sends one request to one node and reads the response. The error starts with `refused` if the
 /// handshake fails.
 pub(crate) async fn exchange<Q: Serialize, A: DeserializeOwned>(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
     proxy: Option<&crate::host::Proxy>,
-    refused: &str,
+    refused: &'static str,
     request: &Q,
-) -> Result<A, String> {
+) -> Result<A, ConnectionError> {
     let attempt = async {
         let mut stream = channel::connect(tls, entry, proxy, refused).await.map_err(explain)?;
         let response = async {
             channel::send(&mut stream, request).await?;
             channel::receive(&mut stream).await
         };
-        response.await.map_err(|error: ChannelError| error.to_string())
+        response.await.map_err(ConnectionError::Channel)
     };
-    timeout(EXCHANGE_TIMEOUT, attempt).await.unwrap_or_else(|_| Err("no answer".to_owned()))
+    timeout(EXCHANGE_TIMEOUT, attempt).await.unwrap_or(Err(ConnectionError::Timeout("no answer")))
 }
 
 impl JoinClient {
@@ -71,28 +71,27 @@ impl JoinClient {
         Ok(Self { token, tls })
     }
 
-    /// One attempt at one member. The error is for people.
+    /// One attempt at one member.
     pub(crate) async fn request(
         &self,
         entry: &Endpoint,
         request: JoinRequest,
-    ) -> Result<JoinResponse, String> {
+    ) -> Result<JoinResponse, ConnectionError> {
         let with_token = TokenRequest::new(&self.token, request);
         exchange(&self.tls, entry, None, "it does not let machines join", &with_token).await
     }
 }
 
 /// Adds advice to the errors that an operator can fix.
-fn explain(reason: String) -> String {
-    if reason.contains("UnknownIssuer") {
-        return "it is of another cluster than the token (its CA has another hash): take a token \
-                of that cluster, or correct --cluster"
-            .to_owned();
+fn explain(error: ConnectionError) -> ConnectionError {
+    let text = error.to_string();
+    if text.contains("UnknownIssuer") {
+        return ConnectionError::OtherCluster;
     }
-    if reason.contains("Expired") || reason.contains("NotValidYet") {
-        return format!("{reason} (do the clocks of both machines agree?)");
+    if text.contains("Expired") || text.contains("NotValidYet") {
+        return ConnectionError::Clock(Box::new(error));
     }
-    reason
+    error
 }
 
 /// Accepts any node of the cluster whose CA has this hash. The server sends the CA in the handshake.
