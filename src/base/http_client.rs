@@ -11,7 +11,18 @@ use rustls_pki_types::{
     CertificateDer,
     pem::{self, PemObject as _},
 };
-use std::sync::Arc;
+use std::{error::Error, sync::Arc};
+
+/// Why a request failed. For traits whose implementations each have their own transport; it displays as its cause.
+#[derive(Debug, thiserror::Error)]
+#[error(transparent)]
+pub struct RequestError(Box<dyn Error + Send + Sync>);
+
+impl RequestError {
+    pub fn new(cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self(cause.into())
+    }
+}
 
 /// A client configured by `configure`. It trusts the machine's CAs, or the public ones if it has none.
 pub fn build(configure: impl Fn(ClientBuilder) -> ClientBuilder) -> Result<Client, reqwest::Error> {

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{HeaderValue, Method, header};
 use std::sync::Arc;
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{
     NodeId,
     observed::{NodeStatus, ProcessState},
@@ -74,7 +75,7 @@ impl Prometheus for Replicas {
         &self,
         replica: Replica,
         query: &QueryRequest,
-    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         let mut request = replica::get(&query.path);
         if let Some(form) = &query.form {
             *request.method_mut() = Method::POST;
@@ -84,7 +85,7 @@ impl Prometheus for Replicas {
         }
         Box::pin(async move {
             let response = self.cluster.forward(replica.node, replica.component, request).await;
-            let response = response.map_err(|error| error.to_string())?;
+            let response = response.map_err(RequestError::new)?;
             Ok((response.status().as_u16(), response.into_body()))
         })
     }

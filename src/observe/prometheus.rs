@@ -7,6 +7,7 @@ use futures_util::future::{BoxFuture, join_all};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, de::DeserializeOwned};
 use std::time::Duration;
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{NodeId, UnixMs};
 
 /// Prometheus's error messages are cut to this many characters.
@@ -73,7 +74,7 @@ pub trait Prometheus: Send + Sync {
         &self,
         replica: Replica,
         request: &QueryRequest,
-    ) -> BoxFuture<'_, Result<(u16, Bytes), String>>;
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>>;
 }
 
 /// Why a query failed.
@@ -168,7 +169,7 @@ async fn one<T: DeserializeOwned>(
     let node = replica.node;
     let outcome = tokio::time::timeout(time_limit, prometheus.ask(replica, request)).await;
     let (status, body) = match outcome {
-        Ok(response) => response.map_err(QueryError::NoReplica)?,
+        Ok(response) => response.map_err(|error| QueryError::NoReplica(error.to_string()))?,
         Err(_) => {
             return Err(QueryError::NoReplica(format!("{node}: nothing within {time_limit:?}")));
         }
@@ -225,9 +226,9 @@ pub mod testing {
             &self,
             replica: Replica,
             request: &QueryRequest,
-        ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+        ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
             self.asked.lock().unwrap().push((replica.node.0, request.clone()));
-            let response = (self.says)(replica.node.0, request);
+            let response = (self.says)(replica.node.0, request).map_err(RequestError::new);
             async move { response.map(|(status, body)| (status, body.into())) }.boxed()
         }
     }

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use http::{Method, Request, Response, header};
 use std::{sync::Arc, time::Duration};
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{clock::now_unix_ms, http_client::RequestError};
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
@@ -27,12 +27,12 @@ pub trait Alertmanagers: Send + Sync + 'static {
     /// Nodes that run one, the preferred node first.
     fn nodes(&self) -> Vec<NodeId>;
 
-    /// Calls a node's Alertmanager API. The error is for users.
+    /// Calls a node's Alertmanager API.
     fn ask(
         &self,
         node: NodeId,
         request: Request<Bytes>,
-    ) -> BoxFuture<'_, Result<Response<Bytes>, String>>;
+    ) -> BoxFuture<'_, Result<Response<Bytes>, RequestError>>;
 }
 
 /// Keeps the silences of all Alertmanagers as declared, while this node leads.
@@ -110,7 +110,7 @@ impl Syncer {
                     String::from_utf8_lossy(response.body()).chars().take(300).collect();
                 tracing::warn!(%node, what, status = %response.status(), said = excerpt, "alertmanager refuses");
             }
-            Ok(Err(error)) => tracing::warn!(%node, what, error, "alertmanager not reached"),
+            Ok(Err(error)) => tracing::warn!(%node, what, %error, "alertmanager not reached"),
             Err(_) => tracing::warn!(%node, what, "alertmanager does not answer"),
         }
     }

@@ -5,6 +5,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, StatusCode};
 use tokio::sync::watch;
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{NodeId, shard::Shard};
 use watchkeep_reconcile::safety::{Fleet, NodeObservation};
 use watchkeep_web::deps::Cluster as _;
@@ -24,14 +25,14 @@ impl Fleet for ClusterView {
         node: NodeId,
         shard: Shard,
         path: String,
-    ) -> BoxFuture<'_, Result<Bytes, String>> {
+    ) -> BoxFuture<'_, Result<Bytes, RequestError>> {
         Box::pin(async move {
-            let request = Request::get(&path).body(Bytes::new()).map_err(|e| e.to_string())?;
+            let request = Request::get(&path).body(Bytes::new()).map_err(RequestError::new)?;
             let response = self.forward(node, shard.prometheus(), request).await;
-            let response = response.map_err(|error| error.to_string())?;
+            let response = response.map_err(RequestError::new)?;
             match response.status() {
                 StatusCode::OK => Ok(response.into_body()),
-                status => Err(format!("{path} answered {status}")),
+                status => Err(RequestError::new(format!("{path} answered {status}"))),
             }
         })
     }

@@ -8,6 +8,7 @@ use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt as _, Limited};
 use std::{io, path::PathBuf};
 use tokio::sync::watch;
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{NodeId, observed::ProcessState};
 use watchkeep_peer::{
     client::PeerClient,
@@ -133,10 +134,9 @@ impl Alertmanagers for ClusterView {
         &self,
         node: NodeId,
         request: Request<Bytes>,
-    ) -> BoxFuture<'_, Result<Response<Bytes>, String>> {
+    ) -> BoxFuture<'_, Result<Response<Bytes>, RequestError>> {
         Box::pin(async move {
-            let response = self.forward(node, "alertmanager", request).await;
-            response.map_err(|error| error.to_string())
+            self.forward(node, "alertmanager", request).await.map_err(RequestError::new)
         })
     }
 }

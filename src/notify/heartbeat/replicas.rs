@@ -13,7 +13,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::OnceCell;
-use watchkeep_base::{basic_auth, redact::Secret};
+use watchkeep_base::{basic_auth, http_client::RequestError, redact::Secret};
 use watchkeep_model::{
     NodeId, UnixMs,
     firing::CatchUp,
@@ -137,17 +137,17 @@ impl Prometheus for Replicas {
         &self,
         replica: Replica,
         _: &QueryRequest,
-    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         let node = replica.node;
         Box::pin(async move {
             let response = if node == self.cluster.node() {
-                self.own().await?
+                self.own().await.map_err(RequestError::new)?
             } else {
                 let called = self.cluster.call(node, METHOD, Bytes::new(), TIMEOUT).await;
                 if let Err(CallError::Unreachable { .. } | CallError::Timeout { .. }) = &called {
                     self.unreached().insert(node, Instant::now());
                 }
-                called.map_err(|error| error.to_string())?
+                called.map_err(RequestError::new)?
             };
             Ok((200, response))
         })

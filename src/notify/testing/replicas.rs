@@ -4,6 +4,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Mutex};
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{NodeId, UnixMs};
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 
@@ -33,7 +34,7 @@ impl Prometheus for Replicas {
         &self,
         replica: Replica,
         _: &QueryRequest,
-    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         let alert = |name: &String| {
             json!({"labels": {"alertname": name, "severity": "critical"}, "state": "firing",
                    "activeAt": "1970-01-01T00:00:00Z", "value": "1"})

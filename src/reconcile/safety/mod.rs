@@ -23,7 +23,7 @@ pub mod failed_targets;
 pub mod previous_state;
 pub mod refused;
 pub mod scope;
-pub mod target_query;
+mod target_query;
 pub mod undo;
 
 use crate::checker::Checkers;
@@ -32,7 +32,7 @@ use futures_util::future::BoxFuture;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_admission::{Admission, kept_fault};
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::{clock::now_unix_ms, http_client::RequestError, shutdown::Shutdown};
 use watchkeep_model::{NodeId, UnixMs, observed::NodeStatus, shard::Shard, spec::SafetySettings};
 use watchkeep_store::{Store, command::Command};
 
@@ -59,8 +59,12 @@ pub trait Fleet: Send + Sync + 'static {
     fn changed(&self) -> watch::Receiver<u64>;
 
     /// `GET path` of the Prometheus of `shard` on `node` → body of a 200; else why not.
-    fn ask(&self, node: NodeId, shard: Shard, path: String)
-    -> BoxFuture<'_, Result<Bytes, String>>;
+    fn ask(
+        &self,
+        node: NodeId,
+        shard: Shard,
+        path: String,
+    ) -> BoxFuture<'_, Result<Bytes, RequestError>>;
 }
 
 /// Watches over changes while this node leads. Cheap to clone.

@@ -15,13 +15,13 @@ const PATIENCE: Duration = Duration::from_secs(5);
 const SINGLE_JOBS: usize = 20;
 
 /// One Prometheus.
-pub struct Prometheus<'a> {
+pub(super) struct Prometheus<'a> {
     /// The way to it.
-    pub fleet: &'a dyn Fleet,
+    pub(super) fleet: &'a dyn Fleet,
     /// Where it runs.
-    pub node: NodeId,
+    pub(super) node: NodeId,
     /// Whose targets it scrapes.
-    pub shard: Shard,
+    pub(super) shard: Shard,
 }
 
 #[derive(Deserialize)]
@@ -66,20 +66,14 @@ struct Target {
 
 impl Prometheus<'_> {
     /// Its own clock, in seconds.
-    ///
-    /// # Errors
-    /// It does not answer.
-    pub async fn time(&self) -> Result<f64, String> {
+    pub(super) async fn time(&self) -> Result<f64, String> {
         let answer: QueryResponse<Scalar> = self.query("time()").await?;
         answer.data.result.1.parse().map_err(|_| "no time".to_owned())
     }
 
     /// The targets of `jobs` as they were at `at`, in seconds of its clock. It knows the past, so
     /// this can be asked after the fact and again.
-    ///
-    /// # Errors
-    /// It does not answer.
-    pub async fn baseline(&self, jobs: &[&str], at: f64) -> Result<Baseline, String> {
+    pub(super) async fn baseline(&self, jobs: &[&str], at: f64) -> Result<Baseline, String> {
         let query = format!("up{{job=~\"{}\"}} @ {at:.3}", alternatives(jobs));
         let answer: QueryResponse<Vector> = self.query(&query).await?;
         let mut baseline = Baseline::default();
@@ -94,10 +88,7 @@ impl Prometheus<'_> {
     }
 
     /// The targets of `jobs` in its target list.
-    ///
-    /// # Errors
-    /// It does not answer.
-    pub async fn now(&self, jobs: &[&str]) -> Result<Now, String> {
+    pub(super) async fn now(&self, jobs: &[&str]) -> Result<Now, String> {
         let mut now = Now::new();
         let single = jobs.len() <= SINGLE_JOBS;
         let pools: Vec<String> = match single {
@@ -120,10 +111,7 @@ impl Prometheus<'_> {
     }
 
     /// How many targets of all other jobs were up at `at`, and how many of those are not now.
-    ///
-    /// # Errors
-    /// It does not answer.
-    pub async fn others(&self, jobs: &[&str], at: f64) -> Result<(usize, usize), String> {
+    pub(super) async fn others(&self, jobs: &[&str], at: f64) -> Result<(usize, usize), String> {
         let others = format!("up{{job!~\"{}\"}}", alternatives(jobs));
         let before = format!("({others} @ {at:.3} == 1)");
         let lost = format!("{before} unless on (job, instance) ({others} == 1)");
@@ -144,7 +132,8 @@ impl Prometheus<'_> {
     async fn get<T: serde::de::DeserializeOwned>(&self, path: String) -> Result<T, String> {
         let asked = self.fleet.ask(self.node, self.shard, path);
         let answer = tokio::time::timeout(PATIENCE, asked).await;
-        let body = answer.map_err(|_| "no answer in time".to_owned())??;
+        let body = answer.map_err(|_| "no answer in time".to_owned())?;
+        let body = body.map_err(|error| error.to_string())?;
         serde_json::from_slice(&body).map_err(|error| error.to_string())
     }
 }
@@ -170,6 +159,7 @@ mod tests {
     use futures_util::future::BoxFuture;
     use std::sync::Mutex;
     use tokio::sync::watch;
+    use watchkeep_base::http_client::RequestError;
 
     /// Answers each question that contains a text.
     struct Scripted {
@@ -191,10 +181,11 @@ mod tests {
             _: NodeId,
             _: Shard,
             path: String,
-        ) -> BoxFuture<'_, Result<bytes::Bytes, String>> {
+        ) -> BoxFuture<'_, Result<bytes::Bytes, RequestError>> {
             let found = self.says.iter().find(|(part, _)| path.contains(part));
             self.asked.lock().unwrap().push(path.clone());
-            let answer = found.map(|(_, body)| (*body).into()).ok_or(path);
+            let answer =
+                found.map(|(_, body)| (*body).into()).ok_or_else(|| RequestError::new(path));
             Box::pin(async move { answer })
         }
     }

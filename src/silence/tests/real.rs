@@ -18,7 +18,9 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use watchkeep_base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::{
+    atomic_file, clock::now_unix_ms, http_client::RequestError, shutdown::Shutdown,
+};
 use watchkeep_model::{Kind, NodeId, UnixMs, label::Labels, resource::Key, wall_clock};
 use watchkeep_peer::testing::own_loopback;
 use watchkeep_store::{
@@ -156,15 +158,15 @@ impl Alertmanagers for Handle {
         &self,
         node: NodeId,
         request: Request<Bytes>,
-    ) -> BoxFuture<'_, Result<Response<Bytes>, String>> {
+    ) -> BoxFuture<'_, Result<Response<Bytes>, RequestError>> {
         let (parts, body) = request.into_parts();
         let address = self.web[usize::try_from(node.0).unwrap() - 1];
         let url = format!("http://{address}{}", parts.uri);
         Box::pin(async move {
             let sent = self.client.request(parts.method, url).headers(parts.headers).body(body);
-            let response = sent.send().await.map_err(|error| error.to_string())?;
+            let response = sent.send().await.map_err(RequestError::new)?;
             let status = response.status();
-            let body = response.bytes().await.map_err(|error| error.to_string())?;
+            let body = response.bytes().await.map_err(RequestError::new)?;
             Ok(Response::builder().status(status).body(body).unwrap())
         })
     }

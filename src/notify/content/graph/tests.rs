@@ -4,6 +4,7 @@ use super::*;
 use futures_util::future::{BoxFuture, join_all};
 use serde_json::json;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use watchkeep_base::http_client::RequestError;
 use watchkeep_channel::testing::messages::{alert, message};
 use watchkeep_model::fixture::Declared;
 use watchkeep_observe::prometheus::{QueryRequest, Replica, testing::Scripted};
@@ -85,7 +86,11 @@ impl Prometheus for Hangs {
         (1..=3).map(replica).collect()
     }
 
-    fn ask(&self, _: Replica, _: &QueryRequest) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    fn ask(
+        &self,
+        _: Replica,
+        _: &QueryRequest,
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         self.0.fetch_add(1, Ordering::SeqCst);
         Box::pin(std::future::pending())
     }

@@ -12,7 +12,7 @@ use std::sync::{
     Mutex,
     atomic::{AtomicBool, Ordering},
 };
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{clock::now_unix_ms, http_client::RequestError};
 use watchkeep_model::label::Labels;
 use watchkeep_store::{command::Change, testing};
 
@@ -51,9 +51,9 @@ impl Prometheus for Says {
         &self,
         _: Replica,
         question: &QueryRequest,
-    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         if self.is_down.load(Ordering::Relaxed) {
-            return async { Err("connection refused".to_owned()) }.boxed();
+            return async { Err(RequestError::new("connection refused")) }.boxed();
         }
         self.asked.lock().unwrap().push(question.path.clone());
         let alerts = self.alerts.lock().unwrap().clone();

@@ -8,6 +8,7 @@ use futures_util::future::BoxFuture;
 use serde_json::{Value, json};
 use tokio::{sync::watch, time::timeout};
 use watchkeep_admission::{Admission, CheckFailure, Checker};
+use watchkeep_base::http_client::RequestError;
 use watchkeep_model::{
     Kind, UnixMs,
     label::Labels,
@@ -36,8 +37,8 @@ impl Fleet for Stuck {
         watch::channel(0).1
     }
 
-    fn ask(&self, _: NodeId, _: Shard, path: String) -> BoxFuture<'_, Result<Bytes, String>> {
-        Box::pin(async move { Err(path) })
+    fn ask(&self, _: NodeId, _: Shard, path: String) -> BoxFuture<'_, Result<Bytes, RequestError>> {
+        Box::pin(async move { Err(RequestError::new(path)) })
     }
 }
 
