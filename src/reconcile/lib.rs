@@ -6,7 +6,7 @@
 //!
 //! ```text
 //! check candidate ─► swap `config` link ─► reload or restart ─► verify
-//!        │ refused           ▲                                    │ not taken up
+//!        │ refused           ▲                                    │ not loaded
 //!        ▼                   └────── put the previous one back ◄──┘
 //!   fault, previous stays live
 //! ```

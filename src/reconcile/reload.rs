@@ -1,6 +1,6 @@
-//! Makes a running program take up changed files, and proves that it did: Prometheus' reload is
-//! not atomic and its success flag was 1 before the request too, so the flag must be 1 **and**
-//! its timestamp must have moved.
+//! Makes a running program reload its configuration, and verifies that it did. Prometheus's reload is not atomic,
+//! and its success metric was already 1 before the request. So that metric must be 1 **and** the timestamp of the
+//! last reload must have advanced.
 
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -10,47 +10,47 @@ use watchkeep_observe::{
 };
 use watchkeep_render::Reload;
 
-/// How long the metrics may lag behind the answer to the reload request.
-const SETTLE: Duration = Duration::from_secs(10);
+/// How long the metrics may lag behind the response to the reload request.
+const METRICS_LAG: Duration = Duration::from_secs(10);
 
-/// For the answer to the request: when a remote storage that does not answer is changed or taken out,
-/// Prometheus first tries for a minute to deliver what waits for it.
-const PATIENCE: Duration = Duration::from_secs(90);
+/// Timeout of the reload request. When an unreachable remote storage is changed or removed, Prometheus first
+/// spends a minute trying to flush its queue.
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// Why changed files are not in force.
+/// Why the changed configuration is not active.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReloadFailure {
-    /// The program looked at them and said no; its words.
+    /// The program rejected it, with this message.
     Refused(String),
-    /// It did not answer, or it is not clear what it did: no proof against the files.
-    Unsure(String),
+    /// The program did not respond, or the outcome is unclear. The configuration may well be valid.
+    Inconclusive(String),
 }
 
 /// Reloads and verifies.
 ///
 /// # Errors
-/// The program refused, did not answer, or did not take the files up.
+/// The program rejected the configuration, did not respond, or did not load it.
 pub async fn reload(http: &LocalHttp, reload: &Reload) -> Result<(), ReloadFailure> {
-    reload_within(http, reload, SETTLE).await
+    reload_within(http, reload, METRICS_LAG).await
 }
 
 async fn reload_within(
     http: &LocalHttp,
     reload: &Reload,
-    settle: Duration,
+    metrics_lag: Duration,
 ) -> Result<(), ReloadFailure> {
-    use ReloadFailure::{Refused, Unsure};
-    let before = stamp(http, reload).await.map_err(Unsure)?.timestamp;
-    http.post_within(&reload.url, PATIENCE).await.map_err(|error| match error {
-        // 502 to 504: it cannot work now, whatever it was given.
+    use ReloadFailure::{Inconclusive, Refused};
+    let before = last_reload(http, reload).await.map_err(Inconclusive)?.timestamp;
+    http.post_within(&reload.url, RELOAD_TIMEOUT).await.map_err(|error| match error {
+        // 502 to 504: the program is unavailable, whatever its configuration is.
         LocalError::Status { status, .. } if !(502..=504).contains(&status) => {
             Refused(chain(&error))
         }
-        _ => Unsure(chain(&error)),
+        _ => Inconclusive(chain(&error)),
     })?;
-    let deadline = Instant::now() + settle;
+    let deadline = Instant::now() + metrics_lag;
     loop {
-        let now = stamp(http, reload).await.map_err(Unsure)?;
+        let now = last_reload(http, reload).await.map_err(Inconclusive)?;
         if !now.success {
             return Err(Refused("the program reports that its last reload failed".into()));
         }
@@ -58,7 +58,7 @@ async fn reload_within(
             return Ok(());
         }
         if Instant::now() >= deadline {
-            return Err(Unsure(format!(
+            return Err(Inconclusive(format!(
                 "the program answered the reload but {} did not move",
                 reload.timestamp_metric
             )));
@@ -67,17 +67,17 @@ async fn reload_within(
     }
 }
 
-struct Stamp {
+struct LastReload {
     success: bool,
     timestamp: f64,
 }
 
-async fn stamp(http: &LocalHttp, reload: &Reload) -> Result<Stamp, String> {
+async fn last_reload(http: &LocalHttp, reload: &Reload) -> Result<LastReload, String> {
     let text = http.get(&reload.metrics_url).await.map_err(|error| chain(&error))?;
     let get = |name: &str| {
         sample(&text, name).ok_or_else(|| format!("{} has no {name}", reload.metrics_url))
     };
-    Ok(Stamp {
+    Ok(LastReload {
         success: get(&reload.success_metric)? >= 1.0,
         timestamp: get(&reload.timestamp_metric)?,
     })
@@ -96,22 +96,22 @@ mod tests {
         atomic::{AtomicU32, Ordering},
     };
 
-    /// A program whose answer to the reload, flag and timestamp step are given.
-    async fn program(answer: StatusCode, success: u32, step: u32) -> Reload {
-        let stamp = Arc::new(AtomicU32::new(100));
-        let moved = Arc::clone(&stamp);
+    /// A fake program that responds to a reload with `status`, and advances its timestamp by `step`.
+    async fn program(status: StatusCode, success: u32, step: u32) -> Reload {
+        let timestamp = Arc::new(AtomicU32::new(100));
+        let counter = Arc::clone(&timestamp);
         let app = Router::new()
             .route(
                 "/-/reload",
                 post(move || async move {
-                    moved.fetch_add(step, Ordering::SeqCst);
-                    (answer, "line 3: field bogus not found")
+                    counter.fetch_add(step, Ordering::SeqCst);
+                    (status, "line 3: field bogus not found")
                 }),
             )
             .route(
                 "/metrics",
                 get(move || async move {
-                    format!("ok {success}\nat {}\n", stamp.load(Ordering::SeqCst))
+                    format!("ok {success}\nat {}\n", timestamp.load(Ordering::SeqCst))
                 }),
             );
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_refusal_carries_the_programs_words() {
+    async fn a_refusal_has_the_programs_message() {
         let refusing = program(StatusCode::INTERNAL_SERVER_ERROR, 0, 0).await;
         let failure = reload(&http(), &refusing).await.unwrap_err();
         let ReloadFailure::Refused(reason) = failure else { panic!("{failure:?}") };
@@ -147,23 +147,23 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_program_that_cannot_work_now_has_not_refused() {
+    async fn an_unavailable_program_has_not_refused() {
         let starting = program(StatusCode::SERVICE_UNAVAILABLE, 1, 0).await;
         let gone = Reload {
             url: "http://127.0.0.1:1/-/reload".into(),
             ..program(StatusCode::OK, 1, 1).await
         };
-        for unwell in [starting, gone] {
-            let failure = reload(&http(), &unwell).await.unwrap_err();
-            assert!(matches!(failure, ReloadFailure::Unsure(_)), "{failure:?}");
+        for unavailable in [starting, gone] {
+            let failure = reload(&http(), &unavailable).await.unwrap_err();
+            assert!(matches!(failure, ReloadFailure::Inconclusive(_)), "{failure:?}");
         }
     }
 
     #[tokio::test]
-    async fn an_answer_without_effect_is_no_success() {
-        let deaf = program(StatusCode::OK, 1, 0).await;
-        let failure = reload_within(&http(), &deaf, Duration::ZERO).await.unwrap_err();
-        let ReloadFailure::Unsure(reason) = failure else { panic!("{failure:?}") };
+    async fn a_reload_without_effect_is_no_success() {
+        let ineffective = program(StatusCode::OK, 1, 0).await;
+        let failure = reload_within(&http(), &ineffective, Duration::ZERO).await.unwrap_err();
+        let ReloadFailure::Inconclusive(reason) = failure else { panic!("{failure:?}") };
         assert!(reason.contains("did not move"), "{reason}");
     }
 }

@@ -1,6 +1,6 @@
-//! Values of secrets where a program reads them: files in memory, for its user alone, filled anew
-//! whenever a value changes. They outlive the control plane, as the program does, and are emptied when
-//! it does not need them any more.
+//! Writes the values of secrets to the files that programs read them from. The files are on a file system in
+//! memory, only the program's user can read them, and they are rewritten whenever a value changes. Like the
+//! program, they outlive the control plane. They are emptied once the program no longer needs them.
 
 use std::{
     collections::BTreeSet,
@@ -14,10 +14,10 @@ use watchkeep_model::{Kind, UnixMs, observed::Fault, secret::ReadSecretError};
 use watchkeep_render::{Component, SecretWrapper, known};
 use watchkeep_store::Store;
 
-/// Reads the value of a secret by its name.
+/// Decrypts a secret by its name. Errors are shown to users, and never contain the value.
 pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, ReadSecretError> + Send + Sync>;
 
-/// Fills the files. Cheap to clone.
+/// Writes the files. Cheap to clone.
 #[derive(Clone)]
 pub struct SecretFiles {
     store: Store,
@@ -25,14 +25,13 @@ pub struct SecretFiles {
 }
 
 impl SecretFiles {
-    /// Files with what `open` opens.
     #[must_use]
     pub fn new(store: Store, open: OpenSecret) -> Self {
         Self { store, open }
     }
 
-    /// Gives every secret that `component` needs its file as it is now, and says which cannot be had.
-    /// Those said `before` keep their time. Blocking.
+    /// Writes the current value of every secret that `component` needs, and returns a fault for each that is not
+    /// available. A fault that is already in `before` keeps its start time. Blocking.
     #[must_use]
     pub fn fill(&self, component: &Component, before: &[Fault]) -> Vec<Fault> {
         let Some(dir) = &component.secrets_dir else { return Vec::new() };
@@ -57,8 +56,8 @@ impl SecretFiles {
         faults
     }
 
-    /// A project's password is used for that project alone, also where two writes that were judged apart
-    /// have met.
+    /// A project's secret is only used for that project. Admission checks this too, but two concurrent writes can
+    /// each pass its check.
     fn value(&self, name: &str, project: Option<&String>) -> Result<Secret<String>, String> {
         let state = self.store.state();
         let object = state.get(Kind::Secret, name);
@@ -75,7 +74,7 @@ impl SecretFiles {
 fn fault(component: &Component, secret: &str, reason: &str, before: &[Fault]) -> Fault {
     let object = format!("secret/{secret}");
     let since = before.iter().find(|fault| fault.object == object).map(|fault| fault.since);
-    let follows = match component.around.contains_key(secret) {
+    let consequence = match component.around.contains_key(secret) {
         true => format!("{} is refused where it shows it", component.name),
         false if component.secret_projects.contains_key(secret) => {
             "website checks that need it cannot log in".to_owned()
@@ -85,16 +84,15 @@ fn fault(component: &Component, secret: &str, reason: &str, before: &[Fault]) ->
     Fault {
         code: "WK-3022".into(),
         object,
-        message: format!("{reason}: {follows}"),
+        message: format!("{reason}: {consequence}"),
         since: since.unwrap_or_else(|| UnixMs(now_unix_ms())),
     }
 }
 
-/// Makes the files that are not there yet, empty: a checker wants to see them before anything is
-/// decided. Blocking.
+/// Creates the missing files, empty: a checker needs them to exist before the change is accepted. Blocking.
 ///
 /// # Errors
-/// The folder is somebody else's, or cannot be written.
+/// The folder belongs to another user, or cannot be written.
 pub fn ensure(component: &Component) -> io::Result<()> {
     let Some(dir) = &component.secrets_dir else { return Ok(()) };
     let paths = component.secrets.iter().map(|name| dir.join(name));
@@ -102,18 +100,20 @@ pub fn ensure(component: &Component) -> io::Result<()> {
     missing.try_for_each(|path| private_file::ensure(&path, reader(component)))
 }
 
-/// Empties the files of all secrets but these. Blocking; what cannot be emptied is left for the next
-/// time. Their names stay: a checker may just look for one.
+/// Empties the files of all secrets that are not `needed`. They are not deleted, since a checker may be about to
+/// look for one. Failures are left for the next call. Blocking.
 pub fn sweep(dir: &Path, needed: &BTreeSet<String>) {
     for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let is_needed = entry.file_name().to_str().is_some_and(|name| needed.contains(name));
-        if !is_needed && entry.metadata().is_ok_and(|there| there.is_file() && there.len() > 0) {
+        if !is_needed
+            && entry.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() > 0)
+        {
             let _ = fs::File::create(entry.path());
         }
     }
 }
 
-/// Removes all of them, for when no program is left. Blocking.
+/// Removes the files of all components, once no program is running. Blocking.
 pub fn remove(dir: &Path) {
     let names = known::ALL.iter().flat_map(|known| known.names);
     for dir in names.map(|name| dir.with_extension(name)).chain([dir.to_owned()]) {
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn files_hold_what_is_set_now_and_nothing_that_is_not_needed() {
+    async fn files_have_the_current_values_and_unused_ones_are_emptied() {
         let home = tempfile::tempdir().unwrap();
         let store = testing::single(&home.path().join("store")).await;
         let values = BTreeMap::from([("db", "hush"), ("api", "token")]);
@@ -164,14 +164,14 @@ mod tests {
         let dir = home.path().join("secrets");
         let read = |name: &str| fs::read_to_string(dir.join(name)).unwrap();
 
-        let wanted = prometheus(&dir, &["db", "api", "unset"]);
-        ensure(&wanted).unwrap();
+        let component = prometheus(&dir, &["db", "api", "unset"]);
+        ensure(&component).unwrap();
         assert_eq!(read("db"), "");
-        let faults = files.fill(&wanted, &[]);
+        let faults = files.fill(&component, &[]);
         assert_eq!([read("db"), read("api"), read("unset")], ["hush", "token", ""]);
         assert_eq!((faults.len(), faults[0].object.as_str()), (1, "secret/unset"));
         assert_eq!(fs::metadata(dir.join("db")).unwrap().mode() & 0o777, 0o600);
-        assert_eq!(files.fill(&wanted, &faults), faults, "the same fault keeps its time");
+        assert_eq!(files.fill(&component, &faults), faults, "the same fault keeps its time");
 
         sweep(&dir, &prometheus(&dir, &["api"]).secrets);
         assert_eq!([read("db"), read("api")], ["", "token"]);
@@ -199,31 +199,31 @@ mod tests {
             SecretFiles::new(store.clone(), Arc::new(|_: &str| Ok(Secret::new("hush".to_owned()))));
         let dir = home.path().join("secrets");
         for (project, expected) in [(None, ""), (Some("shop"), "hush"), (Some("bank"), "")] {
-            let mut wanted = prometheus(&dir, &["db"]);
-            wanted.secret_projects.extend(project.map(|it| ("db".to_owned(), it.to_owned())));
-            assert_eq!(files.fill(&wanted, &[]).is_empty(), !expected.is_empty());
+            let mut component = prometheus(&dir, &["db"]);
+            component.secret_projects.extend(project.map(|it| ("db".to_owned(), it.to_owned())));
+            assert_eq!(files.fill(&component, &[]).is_empty(), !expected.is_empty());
             assert_eq!(fs::read_to_string(dir.join("db")).unwrap(), expected);
         }
         store.close().await.unwrap();
     }
 
     #[tokio::test]
-    async fn a_value_stands_among_what_its_program_wants_around_it() {
+    async fn a_value_is_written_inside_its_wrapper() {
         let home = tempfile::tempdir().unwrap();
         let store = testing::single(&home.path().join("store")).await;
         let open = |_: &str| Ok(Secret::new("hush\n".to_owned()));
         let files = SecretFiles::new(store.clone(), Arc::new(open));
         let dir = home.path().join("secrets");
-        let mut wanted = prometheus(&dir, &["db"]);
-        let around = SecretWrapper { before: "key = `".to_owned(), after: "`\n".to_owned() };
-        wanted.around.insert("db".to_owned(), around);
-        assert_eq!(files.fill(&wanted, &[]), []);
+        let mut component = prometheus(&dir, &["db"]);
+        let wrapper = SecretWrapper { before: "key = `".to_owned(), after: "`\n".to_owned() };
+        component.around.insert("db".to_owned(), wrapper);
+        assert_eq!(files.fill(&component, &[]), []);
         assert_eq!(fs::read_to_string(dir.join("db")).unwrap(), "key = `hush`\n");
         store.close().await.unwrap();
     }
 
     #[test]
-    fn a_folder_that_others_can_write_to_gets_nothing() {
+    fn a_world_writable_folder_or_a_link_is_refused() {
         let home = tempfile::tempdir().unwrap();
         let dir = home.path().join("secrets");
         fs::create_dir(&dir).unwrap();

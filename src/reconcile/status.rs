@@ -1,4 +1,5 @@
-//! What the component tasks publish.
+//! The state of each component's configuration on this node. The component tasks publish it, and the node's status
+//! and metrics read it.
 
 use std::{
     collections::BTreeMap,
@@ -17,7 +18,7 @@ pub(super) const NO_BUILD: &str = "WK-3014";
 /// State of one component's configuration on this node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ComponentReport {
-    /// What is rendered, what is live, why not.
+    /// Which version is rendered, which is live, and why they differ.
     pub config: ConfigStatus,
     /// What an operator should look at.
     pub faults: Vec<Fault>,
@@ -32,7 +33,7 @@ pub struct Reports {
     /// How many configurations each component has refused since start.
     refusals: Arc<Mutex<BTreeMap<String, u64>>>,
     changed: watch::Sender<u64>,
-    /// How long rendering took.
+    /// How long rendering takes.
     pub timing: Arc<Timing>,
 }
 
@@ -45,15 +46,14 @@ pub struct Timing {
 }
 
 impl Timing {
-    /// One more.
-    pub(super) fn took(&self, time: Duration) {
-        let us = u64::try_from(time.as_micros()).unwrap_or(u64::MAX);
+    pub(super) fn record(&self, duration: Duration) {
+        let us = u64::try_from(duration.as_micros()).unwrap_or(u64::MAX);
         self.count.fetch_add(1, Ordering::Relaxed);
         self.total_us.fetch_add(us, Ordering::Relaxed);
         self.last_us.store(us, Ordering::Relaxed);
     }
 
-    /// How many there were, what they took together and the last of them, in microseconds.
+    /// The number of renderings, their total duration and the duration of the last one, in microseconds.
     #[must_use]
     pub fn read(&self) -> (u64, u64, u64) {
         let load = |value: &AtomicU64| value.load(Ordering::Relaxed);
@@ -91,7 +91,7 @@ impl Reports {
         self.changed.send_modify(|count| *count += 1);
     }
 
-    /// Forgets a component that no longer belongs here.
+    /// Removes the report of a component that no longer runs on this node.
     pub fn forget(&self, component: &str) {
         let gone = self
             .by_component
@@ -104,13 +104,12 @@ impl Reports {
         }
     }
 
-    /// All reports as of now.
     #[must_use]
     pub fn all(&self) -> BTreeMap<String, ComponentReport> {
         self.by_component.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The configurations of the components that have a build. The others can neither take nor refuse one.
+    /// The configurations of the components that have a build. The others can neither load nor refuse one.
     #[must_use]
     pub fn configs(&self) -> Vec<ConfigStatus> {
         let has_build =
@@ -118,8 +117,7 @@ impl Reports {
         self.all().into_values().filter(has_build).map(|report| report.config).collect()
     }
 
-    /// How many configurations each component has refused since start; those that refused none
-    /// are there, too.
+    /// How many configurations each component has refused since start, including components that refused none.
     #[must_use]
     pub fn refusals(&self) -> BTreeMap<String, u64> {
         self.refusals.lock().unwrap_or_else(PoisonError::into_inner).clone()

@@ -1,9 +1,9 @@
-//! The files of one component on disk.
+//! Writes the configuration files of one component to disk, and switches between their versions atomically.
 //!
 //! ```text
 //! NAME/
-//!   config -> generations/3f2a…      renamed over: a crash leaves the old or the new tree
-//!   generations/HASH/…               each a whole tree, named by its content
+//!   config -> generations/3f2a…      a link, replaced by a rename: a crash leaves the old or the new tree
+//!   generations/HASH/…               each is a complete tree, named by the hash of its content
 //!   targets/…                        live files, replaced one by one, watched by the program
 //! ```
 
@@ -18,22 +18,20 @@ use std::{
 use watchkeep_base::atomic_file;
 use watchkeep_render::File;
 
-/// Why files could not be put where they belong.
+/// A file or folder could not be written.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot write {path}")]
 pub struct TreeError {
-    /// Which file or folder.
     path: PathBuf,
-    /// Why: for example because of a full disk or missing permissions.
     source: io::Error,
 }
 
-fn at(path: &Path) -> impl FnOnce(io::Error) -> TreeError {
+fn failed_at(path: &Path) -> impl FnOnce(io::Error) -> TreeError {
     let path = path.to_owned();
     move |source| TreeError { path, source }
 }
 
-/// How many old generations are kept for a look and for going back.
+/// How many old generations are kept, for inspection and for rolling back.
 const KEPT_GENERATIONS: usize = 3;
 
 /// SHA-256 (hex, cut to 32 digits) over relative paths, modes and contents.
@@ -51,12 +49,12 @@ pub fn hash(files: &BTreeMap<String, File>) -> String {
     text
 }
 
-/// Writes `files` as the generation `hash` beside `config_dir` and returns its folder. Does
-/// nothing when it is complete already: the folder gets its final name only when it is. What the
-/// live generation has unchanged is the same file: nothing of ours writes into one in place.
+/// Writes `files` as the generation `hash` beside `config_dir`, and returns its folder. Does nothing if that folder
+/// exists: it only gets its final name once it is complete. Unchanged files are hard links to those of the live
+/// generation, which is safe because we never modify a file in place.
 ///
 /// # Errors
-/// [`TreeError`]; nothing that is in use was touched.
+/// A write failed. The live generation is untouched.
 pub fn stage(
     config_dir: &Path,
     hash: &str,
@@ -69,7 +67,7 @@ pub fn stage(
     }
     let unfinished = generations.join(format!(".{hash}.tmp"));
     if unfinished.exists() {
-        fs::remove_dir_all(&unfinished).map_err(at(&unfinished))?;
+        fs::remove_dir_all(&unfinished).map_err(failed_at(&unfinished))?;
     }
     make_dir(&unfinished)?;
     let mut folders = BTreeSet::from([unfinished.clone()]);
@@ -80,23 +78,20 @@ pub fn stage(
         {
             make_dir(parent)?;
         }
-        if !(holds(&old, file) && fs::hard_link(&old, &new).is_ok()) {
-            write_new(&new, file, Durable::Yes).map_err(at(&new))?;
+        if !(is_identical(&old, file) && fs::hard_link(&old, &new).is_ok()) {
+            write_new(&new, file, Durable::Yes).map_err(failed_at(&new))?;
         }
     }
     for folder in &folders {
-        atomic_file::sync_dir(folder).map_err(at(folder))?;
+        atomic_file::sync_dir(folder).map_err(failed_at(folder))?;
     }
-    fs::rename(&unfinished, &staged).map_err(at(&staged))?;
-    atomic_file::sync_dir(&generations).map_err(at(&generations))?;
+    fs::rename(&unfinished, &staged).map_err(failed_at(&staged))?;
+    atomic_file::sync_dir(&generations).map_err(failed_at(&generations))?;
     Ok(staged)
 }
 
-/// Writes `files` to the new folder `dir`, for a look only: a crash may leave any of it.
-///
-/// # Errors
-/// [`TreeError`].
-pub fn write_trial(dir: &Path, files: &BTreeMap<String, File>) -> Result<PathBuf, TreeError> {
+/// Writes `files` to the new folder `dir` for a check, without syncing: a crash may leave them incomplete.
+pub fn write_scratch(dir: &Path, files: &BTreeMap<String, File>) -> Result<PathBuf, TreeError> {
     make_dir(dir)?;
     let mut folders = BTreeSet::new();
     for (path, file) in files {
@@ -106,7 +101,7 @@ pub fn write_trial(dir: &Path, files: &BTreeMap<String, File>) -> Result<PathBuf
         {
             make_dir(parent)?;
         }
-        write_new(&path, file, Durable::No).map_err(at(&path))?;
+        write_new(&path, file, Durable::No).map_err(failed_at(&path))?;
     }
     Ok(dir.to_owned())
 }
@@ -117,7 +112,7 @@ enum Durable {
     No,
 }
 
-/// A file in a folder that nobody reads before it is complete: no other name is needed meanwhile.
+/// Creates a file under its final name. That is safe, since its folder is not read before it is complete.
 fn write_new(path: &Path, file: &File, durable: Durable) -> io::Result<()> {
     let mut options = fs::OpenOptions::new();
     let mut out = options.write(true).create_new(true).mode(file.mode).open(path)?;
@@ -125,8 +120,8 @@ fn write_new(path: &Path, file: &File, durable: Durable) -> io::Result<()> {
     if durable == Durable::Yes { out.sync_all() } else { Ok(()) }
 }
 
-/// Whether `path` is a file of just this mode and content.
-fn holds(path: &Path, file: &File) -> bool {
+/// Whether `path` is a regular file with exactly this mode and content.
+fn is_identical(path: &Path, file: &File) -> bool {
     let same = |meta: fs::Metadata| {
         meta.is_file()
             && meta.len() == file.bytes.len() as u64
@@ -136,37 +131,39 @@ fn holds(path: &Path, file: &File) -> bool {
         && fs::read(path).is_ok_and(|bytes| *bytes == *file.bytes)
 }
 
-/// Makes `config_dir` the generation `hash`, atomically; the older ones beyond the last few go.
+/// Points `config_dir` at the generation `hash`, atomically, and removes all but the latest old generations.
 ///
 /// # Errors
-/// [`TreeError`]; `config_dir` is then still the old one.
+/// A write failed. `config_dir` is then still the old generation.
 pub fn swap(config_dir: &Path, hash: &str) -> Result<(), TreeError> {
     let previous = live_hash(config_dir);
     let link = config_dir.with_extension("new");
     match fs::remove_file(&link) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(at(&link)(error)),
+        Err(error) if error.kind() != io::ErrorKind::NotFound => {
+            return Err(failed_at(&link)(error));
+        }
         _ => {}
     }
-    symlink(Path::new("generations").join(hash), &link).map_err(at(&link))?;
-    fs::rename(&link, config_dir).map_err(at(config_dir))?;
+    symlink(Path::new("generations").join(hash), &link).map_err(failed_at(&link))?;
+    fs::rename(&link, config_dir).map_err(failed_at(config_dir))?;
     let home = config_dir.parent().unwrap_or(Path::new("/"));
-    atomic_file::sync_dir(home).map_err(at(home))?;
+    atomic_file::sync_dir(home).map_err(failed_at(home))?;
     sweep(config_dir, &[Some(hash), previous.as_deref()]);
     Ok(())
 }
 
-/// Hash of the generation in place; `None` before the first.
+/// Hash of the live generation; `None` before the first.
 #[must_use]
 pub fn live_hash(config_dir: &Path) -> Option<String> {
     let target = fs::read_link(config_dir).ok()?;
     Some(target.file_name()?.to_str()?.to_owned())
 }
 
-/// Makes `dir` hold exactly the live files; unchanged ones are not written. Says whether
-/// anything changed.
+/// Makes `dir` contain exactly these live files, without rewriting unchanged ones. Returns whether anything
+/// changed.
 ///
 /// # Errors
-/// [`TreeError`]; files already replaced stay, each whole.
+/// A write failed. Files that were already replaced stay, and none is half written.
 pub fn write_live(dir: &Path, files: &BTreeMap<String, File>) -> Result<bool, TreeError> {
     make_dir(dir)?;
     let mut changed = false;
@@ -178,47 +175,40 @@ pub fn write_live(dir: &Path, files: &BTreeMap<String, File>) -> Result<bool, Tr
             wanted.insert(folder.to_owned());
         }
         path.parent().map_or(Ok(()), make_dir)?;
-        changed |=
-            atomic_file::write_if_changed(&path, &file.bytes, file.mode).map_err(at(&path))?;
+        changed |= atomic_file::write_if_changed(&path, &file.bytes, file.mode)
+            .map_err(failed_at(&path))?;
         wanted.insert(path);
     }
     Ok(remove_others(dir, &wanted)? || changed)
 }
 
-/// Removes what is not `wanted` in a folder and in those that are. Says whether there was anything.
+/// Recursively removes all that is not `wanted`. Returns whether it removed anything.
 fn remove_others(dir: &Path, wanted: &BTreeSet<PathBuf>) -> Result<bool, TreeError> {
     let mut removed = false;
-    for entry in fs::read_dir(dir).map_err(at(dir))?.flatten() {
+    for entry in fs::read_dir(dir).map_err(failed_at(dir))?.flatten() {
         let path = entry.path();
         let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
         removed |= match (wanted.contains(&path), is_folder) {
             (true, false) => false,
             (true, true) => remove_others(&path, wanted)?,
-            (false, false) => fs::remove_file(&path).map(|()| true).map_err(at(&path))?,
-            (false, true) => fs::remove_dir_all(&path).map(|()| true).map_err(at(&path))?,
+            (false, false) => fs::remove_file(&path).map(|()| true).map_err(failed_at(&path))?,
+            (false, true) => fs::remove_dir_all(&path).map(|()| true).map_err(failed_at(&path))?,
         };
     }
     Ok(removed)
 }
 
-/// Makes a folder that the components' user can enter, with its parents.
-///
-/// # Errors
-/// [`TreeError`].
+/// Creates a folder that the components' user can enter, with its parents.
 pub fn make_dir(dir: &Path) -> Result<(), TreeError> {
     if dir.is_dir() {
         return Ok(());
     }
-    fs::create_dir_all(dir).map_err(at(dir))?;
-    fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).map_err(at(dir))
+    fs::create_dir_all(dir).map_err(failed_at(dir))?;
+    fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).map_err(failed_at(dir))
 }
 
-/// Makes `dir` belong to a user.
-///
-/// # Errors
-/// [`TreeError`].
-pub fn give_to(dir: &Path, uid: u32, gid: u32) -> Result<(), TreeError> {
-    std::os::unix::fs::chown(dir, Some(uid), Some(gid)).map_err(at(dir))
+pub fn set_owner(dir: &Path, uid: u32, gid: u32) -> Result<(), TreeError> {
+    std::os::unix::fs::chown(dir, Some(uid), Some(gid)).map_err(failed_at(dir))
 }
 
 fn generations_of(config_dir: &Path) -> PathBuf {
@@ -255,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn swap_shows_the_whole_new_tree_and_back_again() {
+    fn a_swap_replaces_the_whole_tree_and_can_be_reversed() {
         let home = tempfile::tempdir().unwrap();
         let config = home.path().join("config");
         let old = files(&[("a.yml", "1"), ("rules/x.yml", "r")]);
@@ -282,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn what_did_not_change_is_the_same_file_and_outlives_its_first_generation() {
+    fn an_unchanged_file_is_linked_and_outlives_its_first_generation() {
         use std::os::unix::fs::MetadataExt as _;
         let home = tempfile::tempdir().unwrap();
         let config = home.path().join("config");

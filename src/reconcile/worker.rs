@@ -189,7 +189,7 @@ impl Reconciler {
         let rendering = move || {
             let begun = Instant::now();
             let rendered = render::render(&state, node, &facts);
-            reports.timing.took(begun.elapsed());
+            reports.timing.record(begun.elapsed());
             rendered
         };
         tokio::task::spawn_blocking(rendering)

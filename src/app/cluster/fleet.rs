@@ -20,7 +20,7 @@ impl Fleet for ClusterView {
         self.board.watch()
     }
 
-    fn ask(
+    fn get(
         &self,
         node: NodeId,
         shard: Shard,

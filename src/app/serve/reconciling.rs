@@ -123,7 +123,7 @@ async fn unpacked(
             let LocalPrograms { library, sources, builds } = programs;
             let leases = Leases::new(store.clone(), me);
             let leads = singleton::led(&leases);
-            let uploaded = uploads::seen(&store.state(), &facts.components_dir);
+            let uploaded = uploads::fully_uploaded(&store.state(), &facts.components_dir);
             let mut facts = NodeFacts { leads, uploaded, ..facts };
             facts.take(builds);
             sender.send_replace(Some(Arc::new(facts)));

@@ -188,7 +188,7 @@ impl ComponentTask {
         let Err(failure) = reload::reload(&self.parts.http, how).await else { return Ok(()) };
         let (by, mut words) = match failure {
             ReloadFailure::Refused(words) => (Some(RefusedBy::Program), words),
-            ReloadFailure::Unsure(words) => (None, words),
+            ReloadFailure::Inconclusive(words) => (None, words),
         };
         // Prometheus's response only says that the reload failed; the cause is in its log.
         let log = self.parts.supervisor.log_path(&component.process.name);

@@ -48,7 +48,7 @@ pub(super) fn make_data_dir(dir: &Path, run_as: Option<RunAs>) -> Result<(), Tre
         return Ok(());
     }
     tree::make_dir(dir)?;
-    run_as.map_or(Ok(()), |user| tree::give_to(dir, user.uid, user.gid))
+    run_as.map_or(Ok(()), |user| tree::set_owner(dir, user.uid, user.gid))
 }
 
 /// Hashes what a running process cannot change. Fields that only the next start reads cause no restart.

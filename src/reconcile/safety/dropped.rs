@@ -61,7 +61,7 @@ pub(super) async fn watch(safety: &Safety) {
             watches.check(safety, &settings).await;
         }
         tokio::select! {
-            moved = changes.changed() => if moved.is_err() { return },
+            changed = changes.changed() => if changed.is_err() { return },
             () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
@@ -70,16 +70,16 @@ pub(super) async fn watch(safety: &Safety) {
 #[derive(Default)]
 struct Watches {
     /// Newest revision known; `None` right after this node began to lead.
-    seen: Option<Revision>,
+    known: Option<Revision>,
     /// When that was: what is newer was written after it.
-    seen_at: Option<Instant>,
+    known_at: Option<Instant>,
     /// The state as of then.
-    seen_state: Option<Arc<DeclaredState>>,
+    known_state: Option<Arc<DeclaredState>>,
     /// Newest first.
     all: Vec<Watch>,
     /// Targets that some revision removed explicitly, and since when that is known. They do not count
     /// as lost for any revision.
-    taken_out: Vec<(Instant, Id)>,
+    removed_targets: Vec<(Instant, Id)>,
     next_check: Option<Instant>,
 }
 
@@ -89,7 +89,7 @@ struct CheckContext {
     /// Addresses of members without a fresh status.
     dead: BTreeSet<IpAddr>,
     /// Removed explicitly of late, and not declared again.
-    taken_out: BTreeSet<Id>,
+    removed_targets: BTreeSet<Id>,
 }
 
 /// One revision that is watched.
@@ -100,7 +100,7 @@ struct Watch {
     written: Instant,
     until: Instant,
     /// Not judged before this time, because a newer revision was undone.
-    held: Option<Instant>,
+    paused_until: Option<Instant>,
     /// By replica: the moment just before by its clock, and what was up then.
     before: BTreeMap<Replica, (f64, Baseline)>,
     /// Since when its targets are seen to have fallen.
@@ -118,35 +118,36 @@ impl Watches {
     fn add_new_revisions(&mut self, safety: &Safety, settings: &SafetySettings) {
         let state = safety.store.state();
         let window = Duration::from_secs(settings.watch_seconds.into());
-        let since = self.seen.unwrap_or_else(|| first_to_watch(safety, state.index, window));
-        let seen_at = self.seen_at.replace(Instant::now());
+        let since = self.known.unwrap_or_else(|| first_to_watch(safety, state.index, window));
+        let known_at = self.known_at.replace(Instant::now());
         // Most writes touch no target; their history is not read.
-        let untouched = self.seen_state.as_ref().is_some_and(|before| surely_same(before, &state));
+        let untouched = self.known_state.as_ref().is_some_and(|before| surely_same(before, &state));
         if untouched || since.0 >= state.index {
-            self.seen = Some(since.max(Revision(state.index)));
-            self.seen_state = Some(state);
+            self.known = Some(since.max(Revision(state.index)));
+            self.known_state = Some(state);
             return;
         }
         let Ok(mut entries) = safety.store.history_since(since) else { return };
         entries.retain(|entry| entry.revision.0 <= state.index);
         // What goes to another shard has not fallen.
         let spread = Spread::of(&state);
-        if self.seen_state.as_ref().is_some_and(|before| Spread::of(before) != spread) {
+        if self.known_state.as_ref().is_some_and(|before| Spread::of(before) != spread) {
             self.all.clear();
         }
-        let is_as_now = |change: &Change| Shard::wanted(&change.before) == spread.wanted;
-        self.all.retain(|watch| is_as_now(&watch.change));
+        let has_same_shards = |change: &Change| Shard::wanted(&change.before) == spread.wanted;
+        self.all.retain(|watch| has_same_shards(&watch.change));
         let mut new = Vec::new();
-        for change in previous_state::changes(&state, entries).into_iter().filter(is_as_now) {
+        for change in previous_state::changes(&state, entries).into_iter().filter(has_same_shards) {
             let scope = Scope::of(&change);
             let removed = scope.removed.iter().cloned();
-            self.taken_out.extend(removed.map(|target| (Instant::now(), target)));
+            self.removed_targets.extend(removed.map(|target| (Instant::now(), target)));
             if scope.jobs.is_empty() || change.actor == UNDO_ACTOR {
                 continue;
             }
             // Rather a little too early than too late: it must be before what the change did.
-            let age = seen_at
-                .map_or(Duration::from_millis(now().since(change.at)), |seen_at| seen_at.elapsed());
+            let age = known_at.map_or(Duration::from_millis(now().since(change.at)), |known_at| {
+                known_at.elapsed()
+            });
             let written = Instant::now().checked_sub(age.min(window)).unwrap_or_else(Instant::now);
             tracing::debug!(revision = %change.revision, jobs = scope.jobs.len(), "watching targets");
             new.push(Watch {
@@ -154,22 +155,22 @@ impl Watches {
                 scope,
                 written,
                 until: written + window,
-                held: None,
+                paused_until: None,
                 before: BTreeMap::new(),
                 fallen_since: None,
             });
         }
         new.append(&mut self.all);
         self.all = new;
-        self.seen = Some(Revision(state.index));
-        self.seen_state = Some(state);
+        self.known = Some(Revision(state.index));
+        self.known_state = Some(state);
     }
 
     async fn check(&mut self, safety: &Safety, settings: &SafetySettings) {
         let now = Instant::now();
         self.all.retain(|watch| watch.until > now);
         let window = Duration::from_secs(settings.watch_seconds.into()) + RECOVERY;
-        self.taken_out.retain(|(since, _)| since.elapsed() < window);
+        self.removed_targets.retain(|(since, _)| since.elapsed() < window);
         if self.all.is_empty() || self.next_check.is_some_and(|at| at > now) {
             return;
         }
@@ -177,14 +178,14 @@ impl Watches {
         let context = CheckContext {
             replicas: replicas(&nodes),
             dead: dead_hosts(safety, &nodes),
-            taken_out: self.taken_out(safety),
+            removed_targets: self.removed_targets(safety),
         };
         let mut n_targets = 0;
         let mut undone = None;
         for (position, watch) in self.all.iter_mut().enumerate() {
             watch.read_baselines(safety, &context.replicas).await;
             n_targets += watch.before.values().map(|(_, it)| it.known.len()).max().unwrap_or(0);
-            if watch.held.is_some_and(|until| until > now) {
+            if watch.paused_until.is_some_and(|until| until > now) {
                 continue;
             }
             if let Some(reason) = watch.verdict(safety, settings, &context).await
@@ -200,15 +201,15 @@ impl Watches {
         self.next_check = Some(now + CHECK_INTERVAL.max(Duration::from_millis(n_targets as u64)));
     }
 
-    fn taken_out(&self, safety: &Safety) -> BTreeSet<Id> {
-        let mut taken_out: BTreeSet<Id> =
-            self.taken_out.iter().map(|(_, target)| target.clone()).collect();
-        if !taken_out.is_empty() {
+    fn removed_targets(&self, safety: &Safety) -> BTreeSet<Id> {
+        let mut removed_targets: BTreeSet<Id> =
+            self.removed_targets.iter().map(|(_, target)| target.clone()).collect();
+        if !removed_targets.is_empty() {
             for declared in scope::declared(&safety.store.state()) {
-                taken_out.remove(&declared);
+                removed_targets.remove(&declared);
             }
         }
-        taken_out
+        removed_targets
     }
 
     /// After an undo, pauses the older watches on the same jobs until its effect can be seen.
@@ -216,7 +217,7 @@ impl Watches {
         let undone = self.all.remove(undone);
         let until = Instant::now() + RECOVERY;
         for watch in self.all.iter_mut().filter(|watch| watch.scope.overlaps(&undone.scope)) {
-            watch.held = Some(until);
+            watch.paused_until = Some(until);
             watch.until += RECOVERY;
             watch.fallen_since = None;
         }
@@ -260,10 +261,10 @@ impl Watch {
             return None;
         };
         let first = *self.fallen_since.get_or_insert_with(Instant::now);
-        let lasts = first.elapsed();
+        let duration = first.elapsed();
         // Seen twice at least; longer where the replicas disagree.
         let enough = if observed.unanimous { CHECK_INTERVAL / 2 } else { CONFIRM_AFTER };
-        (lasts >= enough).then(|| self.reason(&observed.fallen))
+        (duration >= enough).then(|| self.reason(&observed.fallen))
     }
 
     /// The worst drop among the replicas, ignoring those whose unrelated targets are down too.
@@ -279,7 +280,8 @@ impl Watch {
             let (node, shard) = *replica;
             let prometheus = Prometheus { fleet: &*safety.fleet, node, shard };
             let Ok(now) = prometheus.now(&self.jobs()).await else { continue };
-            let fallen = Fallen::of(baseline, &now, &self.scope, &context.taken_out, &context.dead);
+            let fallen =
+                Fallen::of(baseline, &now, &self.scope, &context.removed_targets, &context.dead);
             if !fallen.is_a_drop(settings) {
                 unaffected.insert(shard);
                 continue;
@@ -302,17 +304,17 @@ impl Watch {
 
     fn reason(&self, fallen: &Fallen) -> String {
         let jobs = self.jobs().into_iter().take(3).collect::<Vec<_>>().join(", ");
-        let some = fallen.lost.iter().take(5).map(|(_, instance)| instance.as_str());
-        let mut some: Vec<&str> = some.collect();
-        if fallen.lost.len() > some.len() {
-            some.push("…");
+        let examples = fallen.lost.iter().take(5).map(|(_, instance)| instance.as_str());
+        let mut examples: Vec<&str> = examples.collect();
+        if fallen.lost.len() > examples.len() {
+            examples.push("…");
         }
         format!(
             "{} of {} healthy targets of {jobs} fell within {} s: {}",
             fallen.n_lost(),
             fallen.n_healthy,
             self.written.elapsed().as_secs(),
-            some.join(", ")
+            examples.join(", ")
         )
     }
 

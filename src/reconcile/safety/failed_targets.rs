@@ -1,6 +1,6 @@
 //! Counts the targets of a revision that went down, and decides whether it is the cause. Pure.
 
-use super::scope::{Own, Scope};
+use super::scope::{Affected, Scope};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
@@ -57,8 +57,8 @@ impl Fallen {
         dead: &BTreeSet<IpAddr>,
     ) -> Self {
         let own = |id: &&Id| match scope.jobs.get(&id.0) {
-            Some(Own::All) => true,
-            Some(Own::Only(addresses)) => addresses.contains(&id.1),
+            Some(Affected::All) => true,
+            Some(Affected::Only(addresses)) => addresses.contains(&id.1),
             None => false,
         };
         let on_purpose = |id: &Id| scope.removed.contains(id) || taken_out.contains(id);
@@ -131,7 +131,7 @@ mod tests {
     }
 
     fn scope(job: &str) -> Scope {
-        Scope { jobs: [(job.to_owned(), Own::All)].into(), ..Scope::default() }
+        Scope { jobs: [(job.to_owned(), Affected::All)].into(), ..Scope::default() }
     }
 
     fn falls(baseline: &Baseline, now: &Now, scope: &Scope) -> bool {
@@ -200,7 +200,8 @@ mod tests {
     #[test]
     fn only_the_changed_targets_of_a_job_are_watched() {
         let own = ids("web", 0, 4).into_iter().map(|id| id.1).collect();
-        let scope = Scope { jobs: [("web".into(), Own::Only(own))].into(), ..Scope::default() };
+        let scope =
+            Scope { jobs: [("web".into(), Affected::Only(own))].into(), ..Scope::default() };
         let before = baseline(ids("web", 0, 10));
         assert!(!falls(&before, &all(ids("web", 0, 4), Health::Up), &scope));
         assert!(falls(&before, &all(ids("web", 4, 10), Health::Up), &scope));

@@ -7,8 +7,8 @@
 //! - healthy **targets go down** after it that it did not remove explicitly ([`dropped`]).
 //!
 //! ```text
-//! statuses of all nodes ─► refused ─► culprit (pure) ──┐
-//! history ─► scope (pure) ─► dropped ─► fallen (pure) ─┴─► undo ─► admission ─► store
+//! statuses of all nodes ─► refused ─► culprit (pure) ──────────┐
+//! history ─► scope (pure) ─► dropped ─► failed_targets (pure) ─┴─► undo ─► admission ─► store
 //! ```
 //!
 //! Invariants: nothing is undone because a node is dead, is restarting or was refusing before. An
@@ -52,14 +52,14 @@ pub struct NodeObservation {
 
 /// The other nodes, as the leader sees them.
 pub trait Fleet: Send + Sync + 'static {
-    /// Newest status of every member that was ever heard of, this node's own included.
+    /// The latest status of every member that has ever reported one, this node's own included.
     fn nodes(&self) -> Vec<NodeObservation>;
 
     /// Notifies when [`Fleet::nodes`] has changed.
     fn changed(&self) -> watch::Receiver<u64>;
 
-    /// `GET path` of the Prometheus of `shard` on `node` → body of a 200; else why not.
-    fn ask(
+    /// Sends `GET path` to the Prometheus of `shard` on `node`, and returns the body. Any status but 200 is an error.
+    fn get(
         &self,
         node: NodeId,
         shard: Shard,

@@ -1,7 +1,7 @@
-//! Which targets are a revision's own: those whose scraping it changed. Pure.
+//! Works out which targets a revision affects, that is, whose scraping it changed. Pure.
 //!
-//! A target that the revision takes out of a target object by name is no longer scraped on
-//! purpose: it is in the diff that its author saw. Everything else that falls, fell.
+//! A target that the revision removes from a target object is dropped on purpose: it is in the diff that its author
+//! saw. Any other affected target that goes down or disappears counts against the revision.
 
 use super::previous_state::Change;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,42 +12,40 @@ use watchkeep_model::{
     spec::{Settings, Target},
 };
 
-/// The own targets of a revision.
+/// The targets that a revision affects.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Scope {
-    /// Scrape jobs it has to do with; none = nothing to watch.
-    pub jobs: BTreeMap<String, Own>,
-    /// `(job, address)` that it takes out by name.
+    /// By scrape job. If it is empty, there is nothing to watch.
+    pub jobs: BTreeMap<String, Affected>,
+    /// `(job, address)` of the targets that it removes explicitly.
     pub removed: BTreeSet<(String, String)>,
-    /// `(job, address)` that it brings.
+    /// `(job, address)` of the targets that it adds.
     pub added: BTreeSet<(String, String)>,
 }
 
-/// Which targets of a job.
+/// The affected targets of one job.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Own {
-    /// All.
+pub enum Affected {
     All,
     /// Those with these addresses.
     Only(BTreeSet<String>),
 }
 
 impl Scope {
-    /// What `change` has to do with scraping.
     #[must_use]
     pub fn of(change: &Change) -> Self {
         let mut scope = Self::default();
         for entry in &change.entries {
             let (before, after) = (entry.before.as_deref(), entry.after.as_deref());
             match entry.key.kind {
-                Kind::ScrapeJob if before.is_some() => scope.all(entry.key.name.as_str()),
+                Kind::ScrapeJob if before.is_some() => scope.add_job(entry.key.name.as_str()),
                 Kind::Target => scope.target(before, after),
                 Kind::Project if labels(before) != labels(after) => {
                     scope.project(&change.before, entry.key.name.as_str())
                 }
-                Kind::Settings if scrapes_otherwise(before, after) => {
+                Kind::Settings if scrape_timing_differs(before, after) => {
                     for job in change.before.of(Kind::ScrapeJob) {
-                        scope.all(job.name.as_str());
+                        scope.add_job(job.name.as_str());
                     }
                 }
                 _ => {}
@@ -56,20 +54,21 @@ impl Scope {
         scope
     }
 
-    /// Whether both have to do with the same job.
+    /// Whether both affect a common job.
     #[must_use]
     pub fn overlaps(&self, other: &Self) -> bool {
         self.jobs.keys().any(|job| other.jobs.contains_key(job))
     }
 
-    fn all(&mut self, job: &str) {
-        self.jobs.insert(job.to_owned(), Own::All);
+    fn add_job(&mut self, job: &str) {
+        self.jobs.insert(job.to_owned(), Affected::All);
     }
 
-    fn only(&mut self, job: &str, addresses: impl IntoIterator<Item = String>) {
-        let own = self.jobs.entry(job.to_owned()).or_insert_with(|| Own::Only(BTreeSet::new()));
-        if let Own::Only(own) = own {
-            own.extend(addresses);
+    fn add_targets(&mut self, job: &str, addresses: impl IntoIterator<Item = String>) {
+        let affected =
+            self.jobs.entry(job.to_owned()).or_insert_with(|| Affected::Only(BTreeSet::new()));
+        if let Affected::Only(affected) = affected {
+            affected.extend(addresses);
         }
     }
 
@@ -81,17 +80,17 @@ impl Scope {
         };
         let (before, after) = (pairs(before), pairs(after));
         for (job, address) in before.intersection(&after) {
-            self.only(job, [address.clone()]);
+            self.add_targets(job, [address.clone()]);
         }
         self.removed.extend(before.difference(&after).cloned());
         self.added.extend(after.difference(&before).cloned());
     }
 
-    /// A project's labels go on its targets, where relabelling can see them.
+    /// A project's labels are put on its targets, where relabelling can depend on them.
     fn project(&mut self, before: &DeclaredState, project: &str) {
         for resource in before.of(Kind::Target).filter(|it| it.spec["project"] == project) {
             if let Ok(target) = resource.parse_spec::<Target>() {
-                self.only(&target.job, target.targets);
+                self.add_targets(&target.job, target.targets);
             }
         }
     }
@@ -107,7 +106,7 @@ fn labels(project: Option<&Resource>) -> Option<Labels> {
     project.map(|it| dimension_labels(it.name.as_str(), &it.spec))
 }
 
-fn scrapes_otherwise(before: Option<&Resource>, after: Option<&Resource>) -> bool {
+fn scrape_timing_differs(before: Option<&Resource>, after: Option<&Resource>) -> bool {
     let settings = |side: Option<&Resource>| {
         side.and_then(Resource::spec::<Settings>)
             .map(|it| it.prometheus.clone())
@@ -130,8 +129,8 @@ mod tests {
         Scope::of(&previous_state::changes(&state, vec![entry]).remove(0))
     }
 
-    fn only(addresses: &[&str]) -> Own {
-        Own::Only(addresses.iter().map(|it| (*it).to_owned()).collect())
+    fn only(addresses: &[&str]) -> Affected {
+        Affected::Only(addresses.iter().map(|it| (*it).to_owned()).collect())
     }
 
     fn pairs(of: &BTreeSet<(String, String)>) -> Vec<(&str, &str)> {
@@ -139,14 +138,14 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_job_owns_all_its_targets_and_a_new_one_none() {
+    fn a_changed_job_affects_all_its_targets_and_a_new_one_none() {
         let changed = scope(Kind::ScrapeJob, "web", json!({"scheme": "https"}));
-        assert_eq!(changed.jobs, [("web".to_owned(), Own::All)].into());
+        assert_eq!(changed.jobs, [("web".to_owned(), Affected::All)].into());
         assert!(scope(Kind::ScrapeJob, "new", json!({})).jobs.is_empty());
     }
 
     #[test]
-    fn what_is_taken_out_by_name_is_intent_and_what_stays_is_watched() {
+    fn removed_targets_are_intended_and_remaining_ones_are_watched() {
         let spec = json!({"job": "node", "project": "infra", "targets": ["10.0.1.1:9100", "new:1"],
             "labels": {"rack": "7"}});
         let changed = scope(Kind::Target, "hosts", spec);
@@ -161,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_project_owns_its_targets_and_global_intervals_own_everything() {
+    fn a_project_affects_its_targets_and_global_intervals_affect_all() {
         let project = scope(Kind::Project, "infra", json!({"environment": "test"}));
         let hosts = only(&["10.0.1.1:9100", "[fd00::1]:9100"]);
         assert_eq!(project.jobs, [("node".to_owned(), hosts)].into());

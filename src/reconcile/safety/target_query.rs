@@ -1,4 +1,4 @@
-//! What a Prometheus knows of its targets, now and a moment ago.
+//! Queries one Prometheus for the health of its targets, now and just before a revision.
 
 use super::{
     Fleet,
@@ -9,18 +9,17 @@ use serde::Deserialize;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{NodeId, shard::Shard};
 
-/// One question.
-const PATIENCE: Duration = Duration::from_secs(5);
-/// With more jobs than this all targets are read at once.
-const SINGLE_JOBS: usize = 20;
+/// For one request.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// With more jobs than this, all targets are read in one request instead of one for each job.
+const MAX_SEPARATE_JOBS: usize = 20;
 
 /// One Prometheus.
 pub(super) struct Prometheus<'a> {
-    /// The way to it.
     pub(super) fleet: &'a dyn Fleet,
     /// Where it runs.
     pub(super) node: NodeId,
-    /// Whose targets it scrapes.
+    /// The shard that it scrapes.
     pub(super) shard: Shard,
 }
 
@@ -67,17 +66,17 @@ struct Target {
 impl Prometheus<'_> {
     /// Its own clock, in seconds.
     pub(super) async fn time(&self) -> Result<f64, String> {
-        let answer: QueryResponse<Scalar> = self.query("time()").await?;
-        answer.data.result.1.parse().map_err(|_| "no time".to_owned())
+        let response: QueryResponse<Scalar> = self.query("time()").await?;
+        response.data.result.1.parse().map_err(|_| "no time".to_owned())
     }
 
-    /// The targets of `jobs` as they were at `at`, in seconds of its clock. It knows the past, so
-    /// this can be asked after the fact and again.
+    /// The targets of `jobs` as they were at `at`, in seconds of its clock. This reads stored samples, so
+    /// it works after the revision, and can be repeated.
     pub(super) async fn baseline(&self, jobs: &[&str], at: f64) -> Result<Baseline, String> {
         let query = format!("up{{job=~\"{}\"}} @ {at:.3}", alternatives(jobs));
-        let answer: QueryResponse<Vector> = self.query(&query).await?;
+        let response: QueryResponse<Vector> = self.query(&query).await?;
         let mut baseline = Baseline::default();
-        for sample in answer.data.result {
+        for sample in response.data.result {
             let id = (sample.metric.job, sample.metric.instance);
             if sample.value.1 == "1" {
                 baseline.healthy.insert(id.clone());
@@ -87,25 +86,25 @@ impl Prometheus<'_> {
         Ok(baseline)
     }
 
-    /// The targets of `jobs` in its target list.
+    /// The current health of the targets of `jobs`, from its target list.
     pub(super) async fn now(&self, jobs: &[&str]) -> Result<Now, String> {
         let mut now = Now::new();
-        let single = jobs.len() <= SINGLE_JOBS;
-        let pools: Vec<String> = match single {
+        let is_separate = jobs.len() <= MAX_SEPARATE_JOBS;
+        let pools: Vec<String> = match is_separate {
             true => jobs.iter().map(|job| format!("&scrapePool={job}")).collect(),
             false => vec![String::new()],
         };
         for pool in pools {
-            let answer: QueryResponse<Targets> =
+            let response: QueryResponse<Targets> =
                 self.get(format!("/api/v1/targets?state=active{pool}")).await?;
-            if single && answer.data.active_targets.is_empty() {
-                // Its targets may be in pools of their own, one a project.
-                let answer: QueryResponse<Targets> =
+            if is_separate && response.data.active_targets.is_empty() {
+                // Its targets may be in separate pools, one for each project.
+                let response: QueryResponse<Targets> =
                     self.get("/api/v1/targets?state=active".to_owned()).await?;
-                now.extend(answer.data.active_targets.into_iter().map(named));
+                now.extend(response.data.active_targets.into_iter().map(id_and_health));
                 break;
             }
-            now.extend(answer.data.active_targets.into_iter().map(named));
+            now.extend(response.data.active_targets.into_iter().map(id_and_health));
         }
         Ok(now)
     }
@@ -118,9 +117,9 @@ impl Prometheus<'_> {
         Ok((self.count(&before).await?, self.count(&lost).await?))
     }
 
-    async fn count(&self, of: &str) -> Result<usize, String> {
-        let answer: QueryResponse<Vector> = self.query(&format!("count({of})")).await?;
-        let count = answer.data.result.first().map(|sample| sample.value.1.parse());
+    async fn count(&self, expression: &str) -> Result<usize, String> {
+        let response: QueryResponse<Vector> = self.query(&format!("count({expression})")).await?;
+        let count = response.data.result.first().map(|sample| sample.value.1.parse());
         count.unwrap_or(Ok(0)).map_err(|_| "no count".to_owned())
     }
 
@@ -130,15 +129,15 @@ impl Prometheus<'_> {
     }
 
     async fn get<T: serde::de::DeserializeOwned>(&self, path: String) -> Result<T, String> {
-        let asked = self.fleet.ask(self.node, self.shard, path);
-        let answer = tokio::time::timeout(PATIENCE, asked).await;
-        let body = answer.map_err(|_| "no answer in time".to_owned())?;
+        let request = self.fleet.get(self.node, self.shard, path);
+        let response = tokio::time::timeout(TIMEOUT, request).await;
+        let body = response.map_err(|_| "no answer in time".to_owned())?;
         let body = body.map_err(|error| error.to_string())?;
         serde_json::from_slice(&body).map_err(|error| error.to_string())
     }
 }
 
-fn named(target: Target) -> (Id, Health) {
+fn id_and_health(target: Target) -> (Id, Health) {
     let health = match target.health.as_str() {
         "up" => Health::Up,
         "down" => Health::Down,
@@ -147,7 +146,7 @@ fn named(target: Target) -> (Id, Health) {
     ((target.labels.job, target.labels.instance), health)
 }
 
-/// A pattern that matches exactly these names; a name has no other special character than a dot.
+/// A pattern that matches exactly these names; the only special character in a name is the dot.
 fn alternatives(jobs: &[&str]) -> String {
     let names: BTreeSet<String> = jobs.iter().map(|job| job.replace('.', "\\\\.")).collect();
     names.into_iter().collect::<Vec<_>>().join("|")
@@ -161,10 +160,10 @@ mod tests {
     use tokio::sync::watch;
     use watchkeep_base::http_client::RequestError;
 
-    /// Answers each question that contains a text.
+    /// Responds with the first body whose pattern is in the path.
     struct Scripted {
-        says: Vec<(&'static str, &'static str)>,
-        asked: Mutex<Vec<String>>,
+        responses: Vec<(&'static str, &'static str)>,
+        requests: Mutex<Vec<String>>,
     }
 
     impl Fleet for Scripted {
@@ -176,24 +175,24 @@ mod tests {
             watch::channel(0).1
         }
 
-        fn ask(
+        fn get(
             &self,
             _: NodeId,
             _: Shard,
             path: String,
         ) -> BoxFuture<'_, Result<bytes::Bytes, RequestError>> {
-            let found = self.says.iter().find(|(part, _)| path.contains(part));
-            self.asked.lock().unwrap().push(path.clone());
-            let answer =
+            let found = self.responses.iter().find(|(part, _)| path.contains(part));
+            self.requests.lock().unwrap().push(path.clone());
+            let response =
                 found.map(|(_, body)| (*body).into()).ok_or_else(|| RequestError::new(path));
-            Box::pin(async move { answer })
+            Box::pin(async move { response })
         }
     }
 
     #[tokio::test]
     async fn past_and_present_are_read_under_the_same_names() {
         let fleet = Scripted {
-            says: vec![
+            responses: vec![
                 (
                     "query=up",
                     r#"{"status":"success","data":{"resultType":"vector","result":[
@@ -212,7 +211,7 @@ mod tests {
                 ),
                 ("count", r#"{"status":"success","data":{"resultType":"vector","result":[]}}"#),
             ],
-            asked: Mutex::default(),
+            requests: Mutex::default(),
         };
         let prometheus = Prometheus { fleet: &fleet, node: NodeId(1), shard: Shard::FIRST };
         let id = |instance: &str| ("a.b".to_owned(), instance.to_owned());
@@ -222,7 +221,7 @@ mod tests {
         assert_eq!((now[&id("x:1")], now[&id("z:1")]), (Health::Down, Health::Unknown));
         assert_eq!(prometheus.time().await, Ok(7.5));
         assert_eq!(prometheus.others(&["a.b"], 1.0).await, Ok((0, 0)));
-        let first = fleet.asked.lock().unwrap()[0].clone();
+        let first = fleet.requests.lock().unwrap()[0].clone();
         let query = percent_encoding::percent_decode_str(&first).decode_utf8_lossy();
         assert!(query.ends_with(r#"query=up{job=~"a\\.b"} @ 12.500"#), "{query}");
     }
@@ -230,7 +229,7 @@ mod tests {
     #[tokio::test]
     async fn a_job_whose_targets_are_in_pools_of_their_own_is_found_among_all() {
         let fleet = Scripted {
-            says: vec![
+            responses: vec![
                 ("scrapePool=web", r#"{"status":"success","data":{"activeTargets":[]}}"#),
                 (
                     "targets",
@@ -238,7 +237,7 @@ mod tests {
                     {"labels":{"instance":"x:1","job":"web"},"health":"up","scrapePool":"web@shop"}]}}"#,
                 ),
             ],
-            asked: Mutex::default(),
+            requests: Mutex::default(),
         };
         let prometheus = Prometheus { fleet: &fleet, node: NodeId(1), shard: Shard::FIRST };
         let now = prometheus.now(&["web"]).await.unwrap();

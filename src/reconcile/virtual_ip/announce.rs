@@ -1,6 +1,6 @@
-//! Tells the neighbours that an address is here now: gratuitous ARP (RFC 5227, section 3) and unsolicited
-//! neighbour advertisements (RFC 4861, section 7.2.6). Who heard of it before would go on sending to the
-//! machine that had it.
+//! Announces to the local network that an address has moved to this machine, by gratuitous ARP (RFC 5227, section 3)
+//! or an unsolicited neighbour advertisement (RFC 4861, section 7.2.6). Otherwise neighbours that have cached it
+//! would keep sending to the previous machine.
 
 use super::netlink;
 use rustix::net::{
@@ -16,7 +16,7 @@ use std::{
 const ETHERNET_ARP: u16 = 0x0806;
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
 
-/// Says so once on an interface; where there is no Ethernet nobody needs to hear it.
+/// Sends one announcement. An interface that is not Ethernet needs none.
 pub(super) fn announce(address: IpAddr, interface: u32) -> io::Result<()> {
     let Some(hardware) = netlink::hardware_address(interface)? else { return Ok(()) };
     match address {
@@ -27,12 +27,12 @@ pub(super) fn announce(address: IpAddr, interface: u32) -> io::Result<()> {
 
 fn arp(address: Ipv4Addr, hardware: [u8; 6], interface: u32) -> io::Result<()> {
     let socket = socket_with(AddressFamily::PACKET, SocketType::DGRAM, SocketFlags::CLOEXEC, None)?;
-    let everybody = Everybody::on(interface);
-    sendto(&socket, &request(address, hardware), SendFlags::empty(), &everybody)?;
+    let broadcast = Broadcast::on(interface);
+    sendto(&socket, &request(address, hardware), SendFlags::empty(), &broadcast)?;
     Ok(())
 }
 
-/// A question for the address by its own holder.
+/// An ARP request for the sender's own address.
 fn request(address: Ipv4Addr, hardware: [u8; 6]) -> Vec<u8> {
     let address = address.octets();
     // Ethernet, IPv4, lengths of both addresses, request.
@@ -47,7 +47,7 @@ fn advertise(address: Ipv6Addr, hardware: [u8; 6], interface: u32) -> io::Result
         SocketFlags::CLOEXEC,
         Some(ipproto::ICMPV6),
     )?;
-    // Others are passed over: they could come from afar.
+    // Receivers discard any other hop limit, since such a packet may have been routed.
     sockopt::set_ipv6_multicast_hops(&socket, 255)?;
     bind(&socket, &SocketAddrV6::new(address, 0, 0, interface))?;
     let to = SocketAddrV6::new(ALL_NODES, 0, 0, interface);
@@ -55,17 +55,17 @@ fn advertise(address: Ipv6Addr, hardware: [u8; 6], interface: u32) -> io::Result
     Ok(())
 }
 
-/// The kernel fills in the sum.
+/// The kernel fills in the checksum.
 fn advertisement(address: Ipv6Addr, hardware: [u8; 6]) -> Vec<u8> {
-    // Neighbour advertisement that overrides what is known.
+    // Neighbour advertisement with the override flag.
     let head = [136, 0, 0, 0, 0x20, 0, 0, 0];
     [&head[..], &address.octets(), &[2, 1], &hardware].concat()
 }
 
-/// All machines on the wire of one interface.
-struct Everybody(libc::sockaddr_ll);
+/// The Ethernet broadcast address of one interface.
+struct Broadcast(libc::sockaddr_ll);
 
-impl Everybody {
+impl Broadcast {
     fn on(interface: u32) -> Self {
         Self(libc::sockaddr_ll {
             sll_family: AddressFamily::PACKET.as_raw(),
@@ -81,7 +81,7 @@ impl Everybody {
 
 #[expect(unsafe_code, reason = "rustix has no type for addresses of this family")]
 // SAFETY: the pointer is to a whole `sockaddr_ll`, which outlives the call.
-unsafe impl SocketAddrArg for Everybody {
+unsafe impl SocketAddrArg for Broadcast {
     unsafe fn with_sockaddr<R>(
         &self,
         f: impl FnOnce(*const SocketAddrOpaque, SocketAddrLen) -> R,
@@ -96,13 +96,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_name_the_address_and_where_it_is() {
+    fn both_packets_have_the_ip_and_the_hardware_address() {
         let hardware = [2, 0, 0, 0, 0, 7];
-        let asked = request(Ipv4Addr::new(10, 0, 0, 10), hardware);
-        assert_eq!(asked.len(), 28);
-        assert_eq!((&asked[8..14], &asked[14..18]), (&hardware[..], &[10, 0, 0, 10][..]));
-        assert_eq!(asked[24..], [10, 0, 0, 10]);
-        let told = advertisement("fd00::10".parse().unwrap(), hardware);
-        assert_eq!((told.len(), &told[26..]), (32, &hardware[..]));
+        let arp = request(Ipv4Addr::new(10, 0, 0, 10), hardware);
+        assert_eq!(arp.len(), 28);
+        assert_eq!((&arp[8..14], &arp[14..18]), (&hardware[..], &[10, 0, 0, 10][..]));
+        assert_eq!(arp[24..], [10, 0, 0, 10]);
+        let packet = advertisement("fd00::10".parse().unwrap(), hardware);
+        assert_eq!((packet.len(), &packet[26..]), (32, &hardware[..]));
     }
 }

@@ -1,4 +1,4 @@
-//! The network interface that an address belongs to.
+//! Finds the network interface to put the virtual address on.
 
 use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use rustix::net::{AddressFamily, SocketType, netdevice::name_to_index, socket};
@@ -8,10 +8,7 @@ use std::{
     net::{Ipv4Addr, Ipv6Addr},
 };
 
-/// Its number: of the one that is named, else of the one in the same network.
-///
-/// # Errors
-/// There is none, in words for an operator.
+/// The index of the interface `named`, or else of the one that is in `network`. The error is for the operator.
 pub(super) fn find(network: IpNet, named: Option<&str>) -> Result<u32, String> {
     let read = |file: &str| fs::read_to_string(file).unwrap_or_default();
     let found = || match network {
@@ -33,8 +30,8 @@ pub(super) fn find(network: IpNet, named: Option<&str>) -> Result<u32, String> {
     })
 }
 
-/// The interface that reaches this network without a router: of several the one that the kernel would take.
-/// Numbers are in the byte order of the machine.
+/// The interface with a direct route to this network; of several, the one that the kernel would choose.
+/// `text` is `/proc/net/route`, whose numbers are in the machine's byte order.
 fn in_routes(text: &str, wanted: Ipv4Net) -> Option<String> {
     let route = |line: &str| {
         let fields: Vec<&str> = line.split_whitespace().collect();
@@ -45,8 +42,8 @@ fn in_routes(text: &str, wanted: Ipv4Net) -> Option<String> {
         };
         let network = Ipv4Net::with_netmask(address(1)?, address(7)?).ok()?;
         let is_direct = address(2)?.is_unspecified() && network.prefix_len() > 0;
-        let is_it = is_direct && network.contains(&wanted.addr());
-        is_it.then(|| (Reverse(network.prefix_len()), metric, (*fields[0]).to_owned()))
+        let matches = is_direct && network.contains(&wanted.addr());
+        matches.then(|| (Reverse(network.prefix_len()), metric, (*fields[0]).to_owned()))
     };
     text.lines().skip(1).filter_map(route).min().map(|(_, _, name)| name)
 }

@@ -1,9 +1,9 @@
 //! A virtual address for users and agents, held by the leader (`settings.virtual_ip`).
 //!
 //! ```text
-//! leader ──takes the lease──► address on its interface, for as long as the lease is surely its own
-//!            │ renewed                │ renewed
-//!            └───────────────────────►┤ else the kernel takes it away in time
+//! leader ──takes the lease──► adds the address to its interface, for the remaining time of the lease
+//!            │ renewed                │ extended
+//!            └───────────────────────►┤ otherwise the kernel removes it when that time is up
 //! ```
 //! Invariant: the address expires with its node's lease, even if the node has died, hangs or is stopped and cannot
 //! remove it. It is never added permanently, so a crash leaves nothing to clean up. And an address in use is never
@@ -16,7 +16,7 @@ mod netlink;
 
 use super::lease::{Lease, Leases};
 use ipnet::IpNet;
-use netlink::AddOutcome;
+use netlink::AddedBy;
 use std::{
     io,
     net::{IpAddr, SocketAddr},
@@ -31,7 +31,7 @@ use watchkeep_store::Store;
 const NAME: &str = "virtual_ip";
 /// How long the next holder waits: longer than an election takes.
 const LAPSE: Duration = Duration::from_secs(10);
-const SOON: Duration = Duration::from_secs(2);
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Short, since any other holder of the address is in the same network.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -47,20 +47,20 @@ pub struct AddressHolder {
     report: ReportFault,
 }
 
-/// Where it is.
+/// An address on a network interface.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Place {
+struct Assignment {
     network: IpNet,
     interface: u32,
 }
 
-/// The declared one.
+/// The virtual address in the settings, if any.
 #[must_use]
 pub fn declared(state: &DeclaredState) -> Option<VirtualIp> {
     state.settings().virtual_ip.clone()
 }
 
-/// The same without its network.
+/// The declared address without its prefix length.
 #[must_use]
 pub fn address(state: &DeclaredState) -> Option<IpAddr> {
     let network: IpNet = declared(state)?.address.parse().ok()?;
@@ -68,7 +68,7 @@ pub fn address(state: &DeclaredState) -> Option<IpAddr> {
 }
 
 impl AddressHolder {
-    /// For this node. `held` says whether the address is here.
+    /// `held` is set to the address while this node has it.
     #[must_use]
     pub fn new(
         store: Store,
@@ -80,71 +80,72 @@ impl AddressHolder {
         Self { store, node, leases, held, report }
     }
 
-    /// Runs until shutdown, and lets the next one have it then.
+    /// Runs until shutdown, and then releases the address for the next leader.
     pub async fn run(&self, shutdown: Shutdown) {
         while !shutdown.is_cancelled() {
             let wanted = tokio::select! {
-                wanted = self.wanted() => wanted,
+                wanted = self.until_desired() => wanted,
                 () = shutdown.cancelled() => return,
             };
             let lease = tokio::select! {
                 lease = self.leases.lead(NAME) => lease,
-                () = self.until_not(&wanted) => continue,
+                () = self.until_changed(&wanted) => continue,
                 () = shutdown.cancelled() => return,
             };
             self.hold(lease, &wanted, &shutdown).await;
         }
     }
 
-    /// Has the address until the lease is lost, something else is declared or another node leads.
+    /// Holds the address until the lease is lost, the setting changes or another node leads.
     async fn hold(&self, mut lease: Lease, wanted: &VirtualIp, shutdown: &Shutdown) {
-        let mut place = None;
+        let mut assignment = None;
         loop {
-            let free = if place.is_none() { self.free(wanted).await } else { Ok(()) };
-            match free.and_then(|()| put(wanted, lease.left())) {
-                Ok(now) => {
-                    let is_new = place.replace(now) != Some(now);
+            let unused =
+                if assignment.is_none() { self.check_unused(wanted).await } else { Ok(()) };
+            match unused.and_then(|()| assign(wanted, lease.left())) {
+                Ok(current) => {
+                    let is_new = assignment.replace(current) != Some(current);
                     if is_new {
-                        tracing::info!(address = %now.network, "this node has the virtual address");
-                        self.held.send_replace(Some(now.network.addr()));
+                        tracing::info!(address = %current.network, "this node has the virtual address");
+                        self.held.send_replace(Some(current.network.addr()));
                     }
                     // Repeated, since an announcement may be lost or the previous holder may have sent one since.
-                    let announced = announce::announce(now.network.addr(), now.interface);
+                    let announced = announce::announce(current.network.addr(), current.interface);
                     (self.report)(announced.err().map(|error| announce_failure(wanted, &error)));
                 }
-                Err(why) => (self.report)(Some(why)),
+                Err(message) => (self.report)(Some(message)),
             }
-            let goes_on = tokio::select! {
+            let is_renewed = tokio::select! {
                 renewed = lease.renewed() => renewed,
-                () = self.until_not(wanted) => false,
+                () = self.until_changed(wanted) => false,
                 () = shutdown.cancelled() => false,
             };
-            if !goes_on {
+            if !is_renewed {
                 break;
             }
         }
         self.held.send_replace(None);
         (self.report)(None);
-        if let Some(Place { network, interface }) = place
-            && let Err(error) = netlink::take_away(network, interface)
+        if let Some(Assignment { network, interface }) = assignment
+            && let Err(error) = netlink::remove_address(network, interface)
         {
             tracing::warn!(address = %network, %error, "the virtual address stays until its time is over");
-            // Nobody else may have it before.
+            // Keep the lease: no other node may take the address before it has expired here.
             return;
         }
-        let _ = timeout(SOON, lease.give_back()).await;
+        let _ = timeout(RELEASE_TIMEOUT, lease.give_back()).await;
     }
 
-    /// Whether nobody else has it. What an earlier life of this node has left is ours.
-    async fn free(&self, wanted: &VirtualIp) -> Result<(), String> {
+    /// Checks that the address is not in use. One that an earlier run of this node left behind counts as free.
+    async fn check_unused(&self, wanted: &VirtualIp) -> Result<(), String> {
         let Ok(address) = wanted.address.parse::<IpNet>().map(|network| network.addr()) else {
             return Ok(());
         };
         let own = netlink::addresses()
             .map_err(|error| format!("the addresses of this node cannot be read: {error}"))?;
         match own.iter().find(|(own, _)| *own == address) {
-            Some((_, AddOutcome::ByUs)) => return Ok(()),
-            Some((_, AddOutcome::ByOthers)) => {
+            Some((_, AddedBy::Us)) => return Ok(()),
+            Some((_, AddedBy::Others)) => {
                 return Err(format!(
                     "{address} is an address of this machine already, which something else has given \
                      it: name a free one in settings.virtual_ip, or remove it from the machine"
@@ -153,7 +154,7 @@ impl AddressHolder {
             None => {}
         }
         let port = self.store.state().members.get(&self.node).map_or(0, |me| me.ports.public);
-        match answers(SocketAddr::new(address, port)).await {
+        match is_reachable(SocketAddr::new(address, port)).await {
             false => Ok(()),
             true => Err(format!(
                 "another machine answers at {address}, and keeps it: name a free one in \
@@ -163,18 +164,18 @@ impl AddressHolder {
         }
     }
 
-    /// What this node is to have now.
-    fn now(&self) -> Option<VirtualIp> {
+    /// The address that this node should hold: the declared one, while it leads.
+    fn desired(&self) -> Option<VirtualIp> {
         declared(&self.store.state()).filter(|_| self.store.raft().borrow().is_leader)
     }
 
-    /// Returns when there may be something new since this call; never again once the store closes.
-    fn moved(&self) -> impl Future<Output = ()> + use<> {
+    /// Completes when the store or Raft's state has changed since this call; never once the store is closed.
+    fn changed(&self) -> impl Future<Output = ()> + use<> {
         let (mut changes, mut raft) = (self.store.changes(), self.store.raft());
         async move {
             let is_open = tokio::select! {
-                moved = changes.changed() => moved.is_ok(),
-                moved = raft.changed() => moved.is_ok(),
+                changed = changes.changed() => changed.is_ok(),
+                changed = raft.changed() => changed.is_ok(),
             };
             if !is_open {
                 std::future::pending::<()>().await;
@@ -182,38 +183,38 @@ impl AddressHolder {
         }
     }
 
-    async fn wanted(&self) -> VirtualIp {
+    async fn until_desired(&self) -> VirtualIp {
         loop {
-            let moved = self.moved();
-            if let Some(wanted) = self.now() {
+            let changed = self.changed();
+            if let Some(wanted) = self.desired() {
                 return wanted;
             }
-            moved.await;
+            changed.await;
         }
     }
 
-    async fn until_not(&self, wanted: &VirtualIp) {
+    async fn until_changed(&self, wanted: &VirtualIp) {
         loop {
-            let moved = self.moved();
-            if self.now().as_ref() != Some(wanted) {
+            let changed = self.changed();
+            if self.desired().as_ref() != Some(wanted) {
                 return;
             }
-            moved.await;
+            changed.await;
         }
     }
 }
 
-/// Whether a machine is there; one that refuses is.
-async fn answers(there: SocketAddr) -> bool {
-    match timeout(PROBE_TIMEOUT, TcpStream::connect(there)).await {
+/// Whether a machine has this address. A refused connection proves that too.
+async fn is_reachable(address: SocketAddr) -> bool {
+    match timeout(PROBE_TIMEOUT, TcpStream::connect(address)).await {
         Ok(Ok(_)) => true,
         Ok(Err(error)) => error.kind() == io::ErrorKind::ConnectionRefused,
         Err(_) => false,
     }
 }
 
-/// Gives it to the interface for `left`, rounded down: the kernel counts in seconds.
-fn put(wanted: &VirtualIp, left: Duration) -> Result<Place, String> {
+/// Adds the address to its interface with the lifetime `left`, rounded down: the kernel counts in seconds.
+fn assign(wanted: &VirtualIp, left: Duration) -> Result<Assignment, String> {
     let VirtualIp { address, interface } = wanted;
     let network: IpNet = address.parse().map_err(|error| format!("{address}: {error}"))?;
     let interface = interface::find(network, interface.as_deref())?;
@@ -221,14 +222,14 @@ fn put(wanted: &VirtualIp, left: Duration) -> Result<Place, String> {
     if seconds == 0 {
         return Err(format!("{address} cannot be kept: the lease is renewed too slowly"));
     }
-    netlink::give(network, interface, seconds).map_err(|error| match error.kind() {
+    netlink::add_address(network, interface, seconds).map_err(|error| match error.kind() {
         io::ErrorKind::PermissionDenied => format!(
             "this node leads and may not take the address {address}: give the service the \
              capabilities CAP_NET_ADMIN and CAP_NET_RAW and restart it"
         ),
         _ => format!("this node leads and cannot take the address {address}: {error}"),
     })?;
-    Ok(Place { network, interface })
+    Ok(Assignment { network, interface })
 }
 
 fn announce_failure(wanted: &VirtualIp, error: &io::Error) -> String {
@@ -247,20 +248,20 @@ mod tests {
     use watchkeep_store::testing;
 
     #[tokio::test]
-    async fn it_is_taken_neither_from_this_machine_nor_from_another_one() {
+    async fn an_address_in_use_here_or_on_another_machine_is_not_taken() {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
         let held = watch::Sender::new(None);
         let holder = AddressHolder::new(store.clone(), NodeId(1), held, Box::new(|_| ()));
         let own = VirtualIp { address: "127.0.0.1/8".to_owned(), interface: None };
-        let refused = holder.free(&own).await.unwrap_err();
+        let refused = holder.check_unused(&own).await.unwrap_err();
         assert!(refused.contains("127.0.0.1 is an address of this machine already"), "{refused}");
         store.close().await.unwrap();
 
-        let there = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let address = there.local_addr().unwrap();
-        assert!(answers(address).await);
-        drop(there);
-        assert!(answers(address).await, "it refuses, and so is there");
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        assert!(is_reachable(address).await);
+        drop(listener);
+        assert!(is_reachable(address).await, "it refuses, and so is there");
     }
 }

@@ -16,18 +16,18 @@ use rustix::net::{
 };
 use std::{io, net::IpAddr};
 
-/// Whose doing it is that a machine has an address.
+/// Who added an address to this machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum AddOutcome {
-    /// It is as [`give`] makes them.
-    ByUs,
-    /// That of somebody else, who counts on it.
-    ByOthers,
+pub(super) enum AddedBy {
+    /// It has the flags that [`add_address`] sets.
+    Us,
+    /// Something else, which relies on it.
+    Others,
 }
 
-/// Gives `network`'s address to an interface for so many seconds, at least one; the kernel takes it away
-/// then by itself. One that it has gets the new time.
-pub(super) fn give(network: IpNet, interface: u32, seconds: u32) -> io::Result<()> {
+/// Adds `network`'s address to an interface for `seconds`, at least one, after which the kernel removes it. If the
+/// interface has it already, its lifetime starts again.
+pub(super) fn add_address(network: IpNet, interface: u32, seconds: u32) -> io::Result<()> {
     let mut message = address(network, interface);
     // The preferred lifetime stays 0, so that outgoing connections never use it as their source.
     let mut lifetimes = CacheInfo::default();
@@ -39,8 +39,8 @@ pub(super) fn give(network: IpNet, interface: u32, seconds: u32) -> io::Result<(
     request::<RouteNetlinkMessage>(message, NLM_F_ACK | NLM_F_REPLACE | NLM_F_CREATE).map(drop)
 }
 
-/// Takes it away; one that is not there is no error.
-pub(super) fn take_away(network: IpNet, interface: u32) -> io::Result<()> {
+/// Succeeds also if the interface does not have the address.
+pub(super) fn remove_address(network: IpNet, interface: u32) -> io::Result<()> {
     let message = RouteNetlinkMessage::DelAddress(address(network, interface));
     match request::<RouteNetlinkMessage>(message, NLM_F_ACK) {
         Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => Ok(()),
@@ -48,7 +48,7 @@ pub(super) fn take_away(network: IpNet, interface: u32) -> io::Result<()> {
     }
 }
 
-/// Its Ethernet address; `None` = it is of another kind.
+/// The interface's Ethernet address; `None` if it is not an Ethernet interface.
 pub(super) fn hardware_address(interface: u32) -> io::Result<Option<[u8; 6]>> {
     let mut link = LinkMessage::default();
     link.header.index = interface;
@@ -73,7 +73,7 @@ impl NetlinkDeserializable for HardwareAddress {
 }
 
 /// All addresses of this machine.
-pub(super) fn addresses() -> io::Result<Vec<(IpAddr, AddOutcome)>> {
+pub(super) fn addresses() -> io::Result<Vec<(IpAddr, AddedBy)>> {
     let messages = request(RouteNetlinkMessage::GetAddress(AddressMessage::default()), NLM_F_DUMP)?;
     let listed = messages.into_iter().filter_map(|message| match message {
         RouteNetlinkMessage::NewAddress(message) => local_address(&message),
@@ -82,7 +82,7 @@ pub(super) fn addresses() -> io::Result<Vec<(IpAddr, AddOutcome)>> {
     Ok(listed.collect())
 }
 
-fn local_address(message: &AddressMessage) -> Option<(IpAddr, AddOutcome)> {
+fn local_address(message: &AddressMessage) -> Option<(IpAddr, AddedBy)> {
     let mut found = None;
     for attribute in &message.attributes {
         match attribute {
@@ -95,7 +95,7 @@ fn local_address(message: &AddressMessage) -> Option<(IpAddr, AddOutcome)> {
     let flags = message.header.flags;
     let is_ours = flags.contains(AddressHeaderFlags::Deprecated)
         && !flags.contains(AddressHeaderFlags::Permanent);
-    Some((found?, if is_ours { AddOutcome::ByUs } else { AddOutcome::ByOthers }))
+    Some((found?, if is_ours { AddedBy::Us } else { AddedBy::Others }))
 }
 
 fn address(network: IpNet, interface: u32) -> AddressMessage {
@@ -151,22 +151,22 @@ mod tests {
     #[test]
     fn our_addresses_are_deprecated_and_not_permanent() {
         use AddressHeaderFlags as Flags;
-        for (network, flags, given) in [
-            ("10.0.0.1/24", Flags::Permanent, AddOutcome::ByOthers),
-            ("10.0.0.2/24", Flags::Permanent | Flags::Deprecated, AddOutcome::ByOthers),
-            ("10.0.0.3/24", Flags::empty(), AddOutcome::ByOthers),
-            ("fd00::10/64", Flags::Deprecated, AddOutcome::ByUs),
+        for (network, flags, added_by) in [
+            ("10.0.0.1/24", Flags::Permanent, AddedBy::Others),
+            ("10.0.0.2/24", Flags::Permanent | Flags::Deprecated, AddedBy::Others),
+            ("10.0.0.3/24", Flags::empty(), AddedBy::Others),
+            ("fd00::10/64", Flags::Deprecated, AddedBy::Us),
         ] {
             let network: IpNet = network.parse().unwrap();
             let mut message = address(network, 3);
             message.header.flags = flags;
-            assert_eq!(local_address(&message), Some((network.addr(), given)));
+            assert_eq!(local_address(&message), Some((network.addr(), added_by)));
         }
     }
 
     #[test]
     fn the_kernel_lists_loopback() {
-        assert!(addresses().unwrap().contains(&([127, 0, 0, 1].into(), AddOutcome::ByOthers)));
+        assert!(addresses().unwrap().contains(&([127, 0, 0, 1].into(), AddedBy::Others)));
         // Linux gives it number 1 in each network, and six zeros.
         assert_eq!(hardware_address(1).unwrap(), Some([0; 6]));
     }

@@ -1,5 +1,5 @@
-//! One undo, whoever leads: three stores over a network in memory, and nodes whose statuses stay
-//! as they were before the undo, which is the hardest case for whoever looks next.
+//! A refused change is undone exactly once, also if the leader changes meanwhile. Three stores run on an in-memory
+//! network. The nodes' statuses still show the refusal after the undo, which is the hardest case for the next leader.
 
 use super::*;
 use crate::{checker::Checkers, safety::Fleet};
@@ -25,10 +25,10 @@ use watchkeep_supervise::Runner;
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 
-/// Every node says the same, for ever.
-struct Stuck(Vec<NodeStatus>);
+/// Nodes whose statuses never change.
+struct FixedStatuses(Vec<NodeStatus>);
 
-impl Fleet for Stuck {
+impl Fleet for FixedStatuses {
     fn nodes(&self) -> Vec<NodeObservation> {
         self.0.iter().map(|status| NodeObservation { status: status.clone(), age_ms: 1 }).collect()
     }
@@ -37,16 +37,16 @@ impl Fleet for Stuck {
         watch::channel(0).1
     }
 
-    fn ask(&self, _: NodeId, _: Shard, path: String) -> BoxFuture<'_, Result<Bytes, RequestError>> {
+    fn get(&self, _: NodeId, _: Shard, path: String) -> BoxFuture<'_, Result<Bytes, RequestError>> {
         Box::pin(async move { Err(RequestError::new(path)) })
     }
 }
 
-/// Lets everything pass, once it is let go on.
+/// A checker that accepts everything, but blocks while `held` is set.
 struct Gate {
     node: NodeId,
     held: watch::Sender<bool>,
-    /// Somebody stands before it.
+    /// Set once a check has started.
     reached: watch::Sender<bool>,
 }
 
@@ -76,8 +76,8 @@ struct Node {
 }
 
 impl Node {
-    /// One look as [`watch`] takes it; says whether something was undone.
-    async fn look(&self) -> bool {
+    /// One round of [`watch`]. Returns whether something was undone.
+    async fn round(&self) -> bool {
         let mut settled = BTreeSet::new();
         for case in cases(self.safety.fleet.nodes()) {
             if case.judge(&self.safety, &mut settled).await {
@@ -111,7 +111,7 @@ fn put(kind: Kind, name: &str, spec: Value) -> Write {
     Write::Put { kind, name: name.parse().unwrap(), labels: Labels::new(), spec }
 }
 
-fn the_shop() -> Vec<Write> {
+fn shop_changes() -> Vec<Write> {
     let members = fixture::cluster(3).members;
     let members = members.values().map(|member| {
         let row = serde_json::to_vec(member).unwrap();
@@ -121,7 +121,7 @@ fn the_shop() -> Vec<Write> {
     members.chain(objects.into_iter().map(|(kind, name, spec)| put(kind, name, spec))).collect()
 }
 
-/// What a node says that runs the shop as of `good` and refuses what came with `bad`.
+/// The status of a node that runs revision `good` and refuses revision `bad`.
 fn refusing(node: NodeId, good: u64, bad: u64) -> NodeStatus {
     let config = ConfigStatus {
         component: "prometheus".into(),
@@ -163,11 +163,11 @@ impl Cluster {
         for initialized in futures_util::future::join_all(all).await {
             initialized.unwrap();
         }
-        let good = write(&stores[0], "ann", the_shop()).await;
+        let good = write(&stores[0], "ann", shop_changes()).await;
         let spec = json!({"tls_config": {"ca_file": "/etc/shop-ca.pem"}});
         let bad = write(&stores[0], "bob", vec![put(Kind::ScrapeJob, "web", spec)]).await;
-        let where_it_runs = Placement::of(&stores[0].state()).prometheus.into_values().next();
-        let fleet = Arc::new(Stuck(vec![refusing(where_it_runs.unwrap(), good, bad)]));
+        let prometheus_node = Placement::of(&stores[0].state()).prometheus.into_values().next();
+        let fleet = Arc::new(FixedStatuses(vec![refusing(prometheus_node.unwrap(), good, bad)]));
         let mut nodes = Vec::new();
         for (store, id) in stores.into_iter().zip(IDS) {
             assert!(store.wait_applied(bad, PATIENCE).await);
@@ -199,20 +199,20 @@ impl Cluster {
         timeout(PATIENCE, futures_util::future::select_all(leads)).await.expect("a leader").0
     }
 
-    /// Every node has the good object again, by one change of ours, and leaves it at that.
-    async fn undone_once(&self) {
+    /// Asserts that every node has the good object again, by exactly one undo, and undoes nothing more.
+    async fn assert_undone_once(&self) {
         for node in &self.nodes {
             let store = &node.safety.store;
             store.barrier(PATIENCE).await.unwrap();
-            assert!(!node.look().await, "undone again");
+            assert!(!node.round().await, "undone again");
         }
         for node in &self.nodes {
             let store = &node.safety.store;
             store.barrier(PATIENCE).await.unwrap();
             let history = store.history_since(Revision(0)).unwrap();
-            let ours: Vec<_> = history.iter().filter(|it| it.actor == UNDO_ACTOR).collect();
-            assert_eq!(ours.len(), 1, "{ours:?}");
-            assert!(ours[0].why.contains("by bob undone"), "{}", ours[0].why);
+            let undos: Vec<_> = history.iter().filter(|it| it.actor == UNDO_ACTOR).collect();
+            assert_eq!(undos.len(), 1, "{undos:?}");
+            assert!(undos[0].why.contains("by bob undone"), "{}", undos[0].why);
             let state = store.state();
             assert_eq!(*state.get(Kind::ScrapeJob, "web").unwrap().spec, self.good);
         }
@@ -225,29 +225,29 @@ impl Cluster {
     }
 }
 
-/// A leader that is about to write its undo; it goes on when its gate is opened.
-async fn in_the_middle(leader: &Arc<Node>) -> tokio::task::JoinHandle<bool> {
+/// Starts an undo on the leader, which blocks before its write until the gate is opened.
+async fn start_blocked_undo(leader: &Arc<Node>) -> tokio::task::JoinHandle<bool> {
     leader.gate.held.send_replace(true);
-    let looking = tokio::spawn({
+    let undoing = tokio::spawn({
         let leader = leader.clone();
-        async move { leader.look().await }
+        async move { leader.round().await }
     });
     let mut reached = leader.gate.reached.subscribe();
     timeout(PATIENCE, reached.wait_for(|reached| *reached)).await.expect("an undo").unwrap();
-    looking
+    undoing
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_is_replaced_in_the_middle_of_an_undo_finds_it_done() {
     let cluster = Cluster::refusing().await;
     let old = cluster.leader(None).await;
-    let looking = in_the_middle(&old).await;
+    let undoing = start_blocked_undo(&old).await;
     old.safety.store.hand_over(PATIENCE).await.unwrap();
     let new = cluster.leader(Some(old.gate.node)).await;
-    assert!(new.look().await, "the new leader comes to the same verdict");
+    assert!(new.round().await, "the new leader comes to the same verdict");
     old.gate.held.send_replace(false);
-    assert!(!looking.await.unwrap(), "the old one has nothing left to undo");
-    cluster.undone_once().await;
+    assert!(!undoing.await.unwrap(), "the old one has nothing left to undo");
+    cluster.assert_undone_once().await;
     cluster.close().await;
 }
 
@@ -255,24 +255,24 @@ async fn a_leader_that_is_replaced_in_the_middle_of_an_undo_finds_it_done() {
 async fn a_leader_that_is_cut_off_in_the_middle_of_an_undo_does_not_do_it_later() {
     let cluster = Cluster::refusing().await;
     let old = cluster.leader(None).await;
-    let looking = in_the_middle(&old).await;
+    let undoing = start_blocked_undo(&old).await;
     let others: Vec<NodeId> = IDS.into_iter().filter(|id| *id != old.gate.node).collect();
     cluster.network.isolate(old.gate.node, &others);
     let new = cluster.leader(Some(old.gate.node)).await;
-    assert!(new.look().await, "the new leader comes to the same verdict");
+    assert!(new.round().await, "the new leader comes to the same verdict");
     old.gate.held.send_replace(false);
     cluster.network.heal();
-    assert!(!looking.await.unwrap(), "the old one has nothing left to undo");
-    cluster.undone_once().await;
+    assert!(!undoing.await.unwrap(), "the old one has nothing left to undo");
+    cluster.assert_undone_once().await;
     cluster.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_that_all_believe_to_lead_undo_a_change_once() {
+async fn nodes_that_all_act_as_leader_undo_a_change_once() {
     let cluster = Cluster::refusing().await;
-    let looks = cluster.nodes.iter().map(|node| node.look());
-    let undone = futures_util::future::join_all(looks).await;
+    let rounds = cluster.nodes.iter().map(|node| node.round());
+    let undone = futures_util::future::join_all(rounds).await;
     assert_eq!(undone.into_iter().filter(|undone| *undone).count(), 1);
-    cluster.undone_once().await;
+    cluster.assert_undone_once().await;
     cluster.close().await;
 }
