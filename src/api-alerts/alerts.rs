@@ -279,7 +279,7 @@ async fn alert(
         receipts: &receipts,
         states: &states,
         silences: &silences,
-        done: &actions,
+        actions: &actions,
     };
     let timeline = timeline(&sources, now()).into_iter().map(TimelineEntry::from).collect();
     let receipts = receipts.iter().map(|it| Receipt::confined(it, &deps.visible)).collect();

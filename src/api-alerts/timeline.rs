@@ -55,10 +55,10 @@ impl From<Entry<'_>> for TimelineEntry {
             end: entry.end.map(str::to_owned),
             text: entry.text,
             cause: entry
-                .answer
+                .outcome
                 .and_then(|response| response.cause)
                 .map_or_else(String::new, Cause::as_text),
-            said: entry.answer.map_or_else(String::new, |response| response.detail.clone()),
+            said: entry.outcome.map_or_else(String::new, |response| response.detail.clone()),
         }
     }
 }

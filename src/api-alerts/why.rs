@@ -117,7 +117,7 @@ fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Wh
     history.extend(
         table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
     );
-    let matched = why::meant(&history, &given);
+    let matched = why::find_alert(&history, &given);
     // Without a time, the question is about its last firing.
     if let Some(end) = matched.filter(|it| at == now && it.to == State::Resolved) {
         return explain(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
@@ -165,9 +165,9 @@ fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Wh
         has_alertmanager: !replica::candidates(&deps.replicas(), "alertmanager").is_empty(),
         episodes: &episodes,
         receipts: &receipts,
-        done: &actions.unwrap_or_default(),
+        actions: &actions.unwrap_or_default(),
     };
-    let why = why::why(&evidence).map_err(|error| Problem::internal(error.to_string()))?;
+    let why = why::explain(&evidence).map_err(|error| Problem::internal(error.to_string()))?;
     let is_known = is_known || !episodes.is_empty();
     Ok(WhyAnswer {
         at: at.to_string(),
@@ -201,7 +201,7 @@ impl From<why::Step> for WhyStep {
             Verdict::Stopped => "stopped",
             Verdict::Unknown => "unknown",
         };
-        let (words, at) = (step.words(), step.at.map(|at| at.to_string()));
-        Self { what: step.what, verdict, at, name: step.name, more: step.more, words }
+        let (words, at) = (step.text(), step.at.map(|at| at.to_string()));
+        Self { what: step.what, verdict, at, name: step.name, more: step.detail, words }
     }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{self as admission, Put, Request};
-use watchkeep_health::remote::{self, LastError, Meaning, Sender, State};
+use watchkeep_health::remote::{self, Diagnosis, LastError, Sender, State};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -108,9 +108,9 @@ pub(crate) struct RemoteError {
 
 impl From<LastError> for RemoteError {
     fn from(error: LastError) -> Self {
-        let meaning = Meaning::of_words(&error.words);
-        let (meaning, text) = (meaning.as_str().to_owned(), meaning.words().to_owned());
-        Self { at: error.at, meaning, text, said: error.words }
+        let meaning = Diagnosis::of_message(&error.message);
+        let (meaning, text) = (meaning.as_str().to_owned(), meaning.explanation().to_owned());
+        Self { at: error.at, meaning, text, said: error.message }
     }
 }
 
@@ -139,7 +139,7 @@ async fn observed_remote_storages(
 ) -> Result<axum::Json<Vec<ObservedRemoteStorage>>, Problem> {
     let state = deps.unconfined_state();
     let reads_logs = identity.access.is_everywhere(RoleName::Operator);
-    let seen = remote::see(&deps.replicas(), &state, reads_logs).await;
+    let seen = remote::observe(&deps.replicas(), &state, reads_logs).await;
     let are_joined = has_thanos(&deps) || Shard::count(&state) > 1;
     let storages = seen.into_iter().map(|(name, senders)| {
         let senders = senders.into_iter().map(|sender| RemoteSender::new(sender, &state));
@@ -254,9 +254,9 @@ async fn test_remote_storage(
     let outcome = connection_test::attempt(&deps, &state, &storage).await;
     let node = state.members.get(&deps.node).map(|member| member.name.clone());
     Ok(axum::Json(RemoteStorageTest {
-        ok: outcome.meaning == Meaning::Good,
+        ok: outcome.meaning == Diagnosis::Accepted,
         meaning: outcome.meaning.as_str().to_owned(),
-        text: outcome.meaning.words().to_owned(),
+        text: outcome.meaning.explanation().to_owned(),
         said: outcome.message,
         node: node.unwrap_or_default(),
         took_ms: outcome.took_ms,

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 use watchkeep_access::Policy;
-use watchkeep_health::topology::{Needs, Topology, road};
+use watchkeep_health::topology::{Needs, Topology, stages};
 use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, spec::RoleName};
 use watchkeep_render::{ALERTMANAGER, PROMETHEUS, entry, grafana, thanos};
 use watchkeep_web::{
@@ -85,7 +85,7 @@ async fn topology(ScopedDeps(deps): ScopedDeps) -> axum::Json<TopologyState> {
 fn describe(deps: &Deps) -> TopologyState {
     let (state, nodes) = (deps.unconfined_state(), deps.cluster.nodes());
     let settings = state.get(Kind::Settings, "default");
-    let stages = road(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
+    let stages = stages(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
         let change = |spec| TopologyChange {
             kind: Kind::Settings,
             name: "default",

@@ -31,7 +31,7 @@ async fn prometheus_healthy(ScopedDeps(deps): ScopedDeps) -> Result<&'static str
 async fn run_a_query(deps: &Deps) -> Result<(), Problem> {
     let request = replica::get("/api/v1/query?query=vector(1)");
     let (_, response) =
-        replica::ask(&deps.replicas(), &deps.unconfined_state(), PROMETHEUS.name(), &request)
+        replica::send(&deps.replicas(), &deps.unconfined_state(), PROMETHEUS.name(), &request)
             .await?;
     match response.status() {
         status if status.is_success() => Ok(()),

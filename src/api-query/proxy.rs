@@ -157,7 +157,7 @@ pub(crate) async fn forward(
         let target = query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
         let request = unchanged_request(&target, method, &headers, body);
         let (node, response) =
-            replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
+            replica::send(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
         // Alertmanager's 404 has no body.
         if entry.filter == Some(ResponseFilter::Silence)
             && response.status() == StatusCode::NOT_FOUND

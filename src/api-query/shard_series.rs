@@ -41,13 +41,13 @@ async fn series(
     Path(number): Path<usize>,
     body: Bytes,
 ) -> Response {
-    match read::answer(&replicas, &store, number, &body).await {
+    match read::respond(&replicas, &store, number, &body).await {
         Ok(response) => response.map(Body::from),
         Err(why) => {
             let status = match why {
-                ReadError::Missing(_) => StatusCode::NOT_FOUND,
-                ReadError::Unreadable => StatusCode::BAD_REQUEST,
-                ReadError::Silent { .. } => StatusCode::BAD_GATEWAY,
+                ReadError::UnknownShard(_) => StatusCode::NOT_FOUND,
+                ReadError::InvalidRequest => StatusCode::BAD_REQUEST,
+                ReadError::Unavailable { .. } => StatusCode::BAD_GATEWAY,
             };
             (status, why.to_string()).into_response()
         }

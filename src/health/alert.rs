@@ -1,17 +1,17 @@
-//! An alert, whoever knows of it.
+//! An alert in one form for all its sources: Alertmanager, Prometheus, the notifier and the history.
 
 use std::collections::BTreeMap;
 use watchkeep_model::{firing::EndReason, label::Labels};
 
-/// One alert.
+/// One alert and its current state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct KnownAlert {
     /// Alertmanager's fingerprint of its labels.
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
-    /// `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
-    /// for one that is over, `inactive` where it was but pending.
+    /// `firing`, `silenced` or `inhibited`; `pending` if only Prometheus has it. After its end it is `resolved`, or
+    /// `inactive` if it never got beyond pending.
     pub state: String,
     /// The label `severity`; may be empty.
     pub severity: String,
@@ -19,19 +19,19 @@ pub struct KnownAlert {
     pub project: String,
     /// All labels.
     pub labels: Labels,
-    /// Texts.
+    /// Summary, description and other texts.
     pub annotations: BTreeMap<String, String>,
     /// RFC 3339.
     pub starts_at: String,
     /// RFC 3339.
     pub updated_at: String,
-    /// Where the rule can be looked at, as Prometheus wrote it.
+    /// Prometheus' link to the rule's expression.
     pub generator_url: String,
     /// Names of the receivers it is routed to.
     pub receivers: Vec<String>,
-    /// Ids of silences that hold it back.
+    /// Ids of the silences that suppress it.
     pub silenced_by: Vec<String>,
-    /// Fingerprints of alerts that hold it back.
+    /// Fingerprints of the alerts that inhibit it.
     pub inhibited_by: Vec<String>,
     /// It stays open because its target has no data.
     pub no_data: bool,
@@ -40,7 +40,7 @@ pub struct KnownAlert {
 }
 
 impl KnownAlert {
-    /// One with these labels, and what they say of it.
+    /// An alert with these labels. Its name, severity and project come from them.
     pub(super) fn with(fingerprint: String, labels: Labels) -> Self {
         let label = |name: &str| labels.get(name).cloned().unwrap_or_default();
         Self {

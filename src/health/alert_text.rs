@@ -1,4 +1,4 @@
-//! The texts of an alert for people: in their language, and with the title of its monitor in place of an address. Pure.
+//! Rewrites an alert's annotations in the reader's language, with the monitor's title in place of its address. Pure.
 
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_admission::built_in;
@@ -59,7 +59,7 @@ impl AlertTexts {
         is_stock
     }
 
-    /// What people call the values of some labels.
+    /// The titles that replace the values of `instance` and `exporter`.
     fn titles(&self, labels: &Labels) -> Labels {
         let titles = match self.monitor(labels) {
             // Its `instance` is the host that runs the exporter.

@@ -1,4 +1,4 @@
-//! What all reachable Alertmanagers hold, merged into one alert per fingerprint.
+//! Fetches the alerts of all reachable Alertmanagers, and merges them into one alert per fingerprint.
 
 use super::{
     alert::KnownAlert,
@@ -16,50 +16,51 @@ use watchkeep_model::{NodeId, heartbeat, label::Labels};
 use watchkeep_render::routing::NOBODY;
 use watchkeep_render::thresholds::link;
 
-/// So long the first answer may take: ten thousand alerts are megabytes.
-const PATIENCE: Duration = Duration::from_secs(15);
-/// So long the others may take from the start, and at least a little from the first answer on:
-/// an Alertmanager that takes longer is left out and named in `missing`.
-const OTHERS: Duration = Duration::from_secs(3);
-const A_LITTLE: Duration = Duration::from_millis(500);
+/// Generous, because ten thousand alerts are megabytes.
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Once one Alertmanager has responded, the others have until this long after the start, and at least `MIN_GRACE` more.
+/// Slower ones are left out and reported as missing.
+const OTHERS_TIMEOUT: Duration = Duration::from_secs(3);
+const MIN_GRACE: Duration = Duration::from_millis(500);
 
-/// Asks every Alertmanager at once; none answering is an error, some missing is not.
+/// Queries all Alertmanagers concurrently. Returns their alerts, and the nodes whose Alertmanager did not respond.
 ///
 /// # Errors
-/// None answers.
+/// None of them responds.
 pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>), QueryError> {
     let nodes = replica::candidates(replicas, "alertmanager");
-    let began = Instant::now();
-    let mut asked: FuturesUnordered<_> = nodes.iter().map(|node| ask(replicas, *node)).collect();
-    let mut deadline = began + PATIENCE;
-    let (mut missing, mut answers) = (nodes.clone(), Vec::new());
-    while let Ok(Some((node, answer))) = timeout_at(deadline, asked.next()).await {
-        let Some(answer) = answer else { continue };
+    let started = Instant::now();
+    let mut requests: FuturesUnordered<_> =
+        nodes.iter().map(|node| fetch_alerts(replicas, *node)).collect();
+    let mut deadline = started + FIRST_RESPONSE_TIMEOUT;
+    let (mut missing, mut responses) = (nodes.clone(), Vec::new());
+    while let Ok(Some((node, response))) = timeout_at(deadline, requests.next()).await {
+        let Some(response) = response else { continue };
         missing.retain(|other| *other != node);
-        answers.push(answer);
-        deadline = (began + OTHERS).max(Instant::now() + A_LITTLE).min(deadline);
+        responses.push(response);
+        deadline = (started + OTHERS_TIMEOUT).max(Instant::now() + MIN_GRACE).min(deadline);
     }
-    if answers.is_empty() {
-        return Err(QueryError::Silent("no Alertmanager is responding".to_owned()));
+    if responses.is_empty() {
+        return Err(QueryError::Unavailable("no Alertmanager is responding".to_owned()));
     }
-    let alerts = answers.into_iter().flatten().filter(|alert| !heartbeat::is_beat(&alert.labels));
+    let alerts = responses.into_iter().flatten().filter(|alert| !heartbeat::is_beat(&alert.labels));
     Ok((merge(alerts), missing))
 }
 
-async fn ask(replicas: &Replicas, node: NodeId) -> (NodeId, Option<Vec<Gettable>>) {
+async fn fetch_alerts(replicas: &Replicas, node: NodeId) -> (NodeId, Option<Vec<Gettable>>) {
     let request = replica::get("/api/v2/alerts");
-    let answer = match replicas.cluster.forward(node, "alertmanager", request).await {
-        Ok(answer) if answer.status().is_success() => {
-            serde_json::from_slice::<Vec<Gettable>>(answer.body())
+    let response = match replicas.cluster.forward(node, "alertmanager", request).await {
+        Ok(response) if response.status().is_success() => {
+            serde_json::from_slice::<Vec<Gettable>>(response.body())
                 .inspect_err(|error| tracing::warn!(%node, %error, "alerts could not be read"))
                 .ok()
         }
         _ => None,
     };
-    (node, answer)
+    (node, response)
 }
 
-/// One alert per fingerprint: the newest word on it, with the earliest start.
+/// One alert per fingerprint: its most recently updated version, with the earliest start.
 fn merge(gettables: impl Iterator<Item = Gettable>) -> Vec<KnownAlert> {
     let mut merged: HashMap<String, KnownAlert> = HashMap::new();
     for alert in gettables.map(KnownAlert::from) {

@@ -16,15 +16,15 @@ use watchkeep_observe::rules::SeenRules;
 const GRACE_MS: u64 = 120_000;
 /// A silence that ends within this time counts as ending soon.
 const ENDING_SOON_MS: u64 = 3_600_000;
-/// Days of which firings are counted.
+/// The number of days for which firings are counted.
 pub const DAYS: usize = 7;
 
-/// What was seen.
+/// The inputs of [`count`].
 #[derive(Clone, Copy)]
 pub struct Observations<'s> {
     pub monitors: &'s [Status<'s>],
     pub rules: &'s SeenRules,
-    /// Of all Alertmanagers that answered; empty also when none did.
+    /// From all Alertmanagers that responded; empty if none did.
     pub alerts: &'s [KnownAlert],
     pub tally: &'s Tally,
     /// Firings by project and day, today last.
@@ -32,14 +32,14 @@ pub struct Observations<'s> {
     pub now: UnixMs,
 }
 
-/// What is seen of one project; in the order of [`DeclaredProjects::projects`].
+/// The counts of one project. Lists of them are in the order of [`DeclaredProjects::projects`].
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Counts {
     pub targets: TargetCounts,
     pub alerts: AlertCounts,
     pub critical_since: Option<String>,
     /// The oldest first.
-    pub untold: Vec<UnnotifiedAlert>,
+    pub unnotified: Vec<UnnotifiedAlert>,
     pub silences: SilenceCounts,
     pub own_silences: SilenceCounts,
     pub rules: RuleCounts,
@@ -51,39 +51,41 @@ pub struct Counts {
 /// has been firing since before notifications were counted was notified.
 pub fn count(
     declared: &DeclaredProjects,
-    seen: Observations<'_>,
+    observed: Observations<'_>,
     notified_before: &dyn Fn(Fingerprint) -> bool,
 ) -> (Vec<Counts>, AlertCounts) {
     let of = |project: &Project| {
-        let notifications = seen.tally.by_project.get(&project.name);
+        let notifications = observed.tally.by_project.get(&project.name);
         Counts {
-            silences: silences(project, seen.now, false),
-            own_silences: silences(project, seen.now, true),
-            rules: rules(project, seen.rules),
+            silences: silences(project, observed.now, false),
+            own_silences: silences(project, observed.now, true),
+            rules: rules(project, observed.rules),
             notifications: notifications.copied().unwrap_or_default(),
-            fired: seen.daily.get(&project.name).cloned().unwrap_or_else(|| vec![0; DAYS]),
+            fired: observed.daily.get(&project.name).cloned().unwrap_or_else(|| vec![0; DAYS]),
             ..Counts::default()
         }
     };
     let mut counts: Vec<Counts> = declared.projects.iter().map(of).collect();
-    let places: HashMap<&str, usize> =
-        declared.projects.iter().enumerate().map(|(at, it)| (&*it.name, at)).collect();
-    for status in seen.monitors {
-        if let Some(at) = places.get(status.entry.monitor.project()) {
-            counts[*at].targets.add(status.state());
+    let positions: HashMap<&str, usize> =
+        declared.projects.iter().enumerate().map(|(position, it)| (&*it.name, position)).collect();
+    for status in observed.monitors {
+        if let Some(position) = positions.get(status.entry.monitor.project()) {
+            counts[*position].targets.add(status.state());
         }
     }
-    let mut elsewhere = AlertCounts::default();
-    for alert in seen.alerts {
-        match places.get(&*alert.project) {
-            Some(at) => add(&mut counts[*at], alert, seen, notified_before),
-            None => elsewhere += AlertCounts::of(alert),
+    let mut without_project = AlertCounts::default();
+    for alert in observed.alerts {
+        match positions.get(&*alert.project) {
+            Some(position) => add(&mut counts[*position], alert, observed, notified_before),
+            None => without_project += AlertCounts::of(alert),
         }
     }
     for project in &mut counts {
-        project.untold.sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
+        project
+            .unnotified
+            .sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
     }
-    (counts, elsewhere)
+    (counts, without_project)
 }
 
 impl TargetCounts {
@@ -108,10 +110,10 @@ fn silences(project: &Project, now: UnixMs, own: bool) -> SilenceCounts {
     SilenceCounts { active: active.count(), ending }
 }
 
-fn rules(project: &Project, seen: &SeenRules) -> RuleCounts {
-    let mut counts = RuleCounts { untold: project.unrouted_rules.len(), ..RuleCounts::default() };
+fn rules(project: &Project, observed: &SeenRules) -> RuleCounts {
+    let mut counts = RuleCounts { unrouted: project.unrouted_rules.len(), ..RuleCounts::default() };
     for group in &project.groups {
-        // Prometheus knows and counts only those that run.
+        // Prometheus only has the enabled rules, so a rule's position there skips the disabled ones.
         let mut running = 0;
         for (name, runs) in &group.rules {
             counts.total += 1;
@@ -119,7 +121,7 @@ fn rules(project: &Project, seen: &SeenRules) -> RuleCounts {
                 counts.disabled += 1;
                 continue;
             }
-            let rule = seen.rule(&group.name, running, name);
+            let rule = observed.rule(&group.name, running, name);
             counts.failing += usize::from(rule.is_some_and(|rule| rule.health == "err"));
             running += 1;
         }
@@ -130,28 +132,28 @@ fn rules(project: &Project, seen: &SeenRules) -> RuleCounts {
 fn add(
     counts: &mut Counts,
     alert: &KnownAlert,
-    seen: Observations<'_>,
+    observed: Observations<'_>,
     notified_before: &dyn Fn(Fingerprint) -> bool,
 ) {
-    let of_alert = AlertCounts::of(alert);
-    counts.alerts += of_alert;
-    if of_alert.critical == 0 {
+    let own = AlertCounts::of(alert);
+    counts.alerts += own;
+    if own.critical == 0 {
         return;
     }
     let earlier = counts.critical_since.take().filter(|since| *since < alert.starts_at);
     counts.critical_since = Some(earlier.unwrap_or_else(|| alert.starts_at.clone()));
-    counts.untold.extend(untold(alert, seen, notified_before));
+    counts.unnotified.extend(unnotified(alert, observed, notified_before));
 }
 
 /// A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnnotifiedAlert {
-    /// Alertmanager's.
+    /// Alertmanager's fingerprint.
     pub fingerprint: String,
     /// The label `alertname`.
     pub name: String,
     pub project: String,
-    /// RFC 3339: since when it fires.
+    /// When it began to fire, in RFC 3339.
     pub since: String,
     /// `failed`: the delivery failed; `nobody`: there is no notification about it.
     pub how: &'static str,
@@ -169,7 +171,7 @@ impl std::ops::AddAssign for AlertCounts {
 }
 
 impl AlertCounts {
-    /// Of one alert.
+    /// Counts one alert.
     fn of(alert: &KnownAlert) -> Self {
         let mut counts = Self::default();
         let field = match alert.state.as_str() {
@@ -187,29 +189,29 @@ impl AlertCounts {
     }
 }
 
-/// What a label `severity` means; the same words as in the portal.
+/// Maps a value of the label `severity` to `critical`, `warning` or `info`. The portal has the same table.
 pub(crate) fn severity(value: &str) -> Option<&'static str> {
-    const WORDS: [(&str, &[&str]); 3] = [
+    const SYNONYMS: [(&str, &[&str]); 3] = [
         ("critical", &["critical", "error", "page", "fatal", "emergency", "p1", "s1"]),
         ("warning", &["warning", "warn", "p2", "s2"]),
         ("info", &["info", "information", "notice", "none", "p3", "s3"]),
     ];
     let value = value.to_lowercase();
-    WORDS.iter().find(|(_, words)| words.contains(&&*value)).map(|(severity, _)| *severity)
+    SYNONYMS.iter().find(|(_, synonyms)| synonyms.contains(&&*value)).map(|(severity, _)| *severity)
 }
 
-fn untold(
+fn unnotified(
     alert: &KnownAlert,
-    seen: Observations<'_>,
+    observed: Observations<'_>,
     notified_before: &dyn Fn(Fingerprint) -> bool,
 ) -> Option<UnnotifiedAlert> {
     let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
     let since = UnixMs::parse(&alert.starts_at).ok()?;
-    let how = match seen.tally.fates.get(&fingerprint) {
+    let how = match observed.tally.fates.get(&fingerprint) {
         Some(Fate::Notified | Fate::Waiting) => return None,
         Some(Fate::Failed) => "failed",
-        None if seen.now.since(since) < GRACE_MS => return None,
-        None if since < seen.tally.since && notified_before(fingerprint) => return None,
+        None if observed.now.since(since) < GRACE_MS => return None,
+        None if since < observed.tally.since && notified_before(fingerprint) => return None,
         None => "nobody",
     };
     Some(UnnotifiedAlert {

@@ -1,14 +1,14 @@
-//! How many there are of what.
+//! Counters of a project's monitors, alerts, silences and rules.
 
-/// Monitors.
+/// Monitors by state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct TargetCounts {
     pub up: usize,
-    /// Of those that are up, the ones with an alert.
+    /// The part of `up` that has an alert.
     pub degraded: usize,
     pub maintenance: usize,
     pub down: usize,
-    /// Not scraped yet, or nobody says.
+    /// Not scraped yet, or no Prometheus responds.
     pub unknown: usize,
 }
 
@@ -18,17 +18,16 @@ impl TargetCounts {
     }
 }
 
-/// Alerts: firing ones by severity, and those that notify nobody.
+/// Firing alerts by severity, and those that are pending or suppressed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct AlertCounts {
     pub critical: usize,
     pub warning: usize,
     pub info: usize,
-    /// Of a severity that nobody agreed on, or of none.
+    /// With an unknown severity, or none.
     pub other: usize,
-    /// Not for long enough yet.
     pub pending: usize,
-    /// Held back by a silence or an inhibition.
+    /// Suppressed by a silence or an inhibition.
     pub silenced: usize,
 }
 
@@ -36,7 +35,7 @@ pub struct AlertCounts {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct SilenceCounts {
     pub active: usize,
-    /// Of those, that end within the hour.
+    /// The part of `active` that ends within an hour.
     pub ending: usize,
 }
 
@@ -46,8 +45,7 @@ pub struct RuleCounts {
     pub total: usize,
     /// Their last evaluation failed.
     pub failing: usize,
-    /// Kept, but not run.
     pub disabled: usize,
-    /// Alerting rules of whose alerts, by the labels they set, nobody is notified.
-    pub untold: usize,
+    /// Alerting rules whose own labels lead to no receiver.
+    pub unrouted: usize,
 }

@@ -1,5 +1,5 @@
-//! What is declared of every project, read once for each state: who it belongs to, its rules,
-//! and which silences name it. Pure.
+//! The declared facts of every project, cached for each state: its department, owner and team, its rules, and the
+//! silences that apply to it. Pure.
 
 use super::receivers::AlertingRule;
 use std::collections::{BTreeMap, HashMap};
@@ -16,11 +16,11 @@ use watchkeep_silence::{
     declared::{all_hold, prepare},
 };
 
-/// Something with a title.
+/// The name and title of a declared object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TitledName {
     pub name: String,
-    /// For people; may be empty.
+    /// May be empty.
     pub title: String,
 }
 
@@ -37,7 +37,7 @@ pub struct Project {
     pub(crate) groups: Vec<Group>,
     /// Silences that name it or one of its dimensions.
     pub silences: Vec<Silence>,
-    /// Alerting rules whose own labels lead to no receiver. Those of their series still may.
+    /// Alerting rules whose own labels lead to no receiver. The labels of their series still may.
     pub unrouted_rules: Vec<AlertingRule>,
 }
 
@@ -45,16 +45,16 @@ pub struct Project {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Group {
     pub(crate) name: String,
-    /// Name of the alert or series, and whether it is run; in order.
+    /// For each rule in order: the name of its alert or series, and whether it is enabled.
     pub(crate) rules: Vec<(String, bool)>,
 }
 
-/// When a silence holds.
+/// The period of a silence.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Silence {
     pub starts: UnixMs,
     pub ends: UnixMs,
-    /// It is the project's alone: also who may see nothing else sees it.
+    /// It applies to this project alone, so users who are confined to the project may see it.
     pub own: bool,
 }
 
@@ -68,11 +68,11 @@ pub struct DeclaredProjects {
 }
 
 impl DeclaredProjects {
-    /// Reads a state. What cannot be read is left out: admission lets none in.
+    /// Objects that cannot be parsed are left out; admission refuses them anyway.
     pub fn of(state: &DeclaredState) -> Self {
         let mut all = Self::clone(&state.cached(Kind::ALL, |_| Self::read(state)));
         for project in &mut all.projects {
-            project.title = named(state, Kind::Project, project.name.clone()).title;
+            project.title = titled(state, Kind::Project, project.name.clone()).title;
         }
         all
     }
@@ -84,13 +84,16 @@ impl DeclaredProjects {
                 Some(project(state, object.name.as_str(), object.spec().cloned()?))
             })
             .collect();
-        let places: HashMap<String, usize> =
-            projects.iter().enumerate().map(|(at, project)| (project.name.clone(), at)).collect();
-        rules(state, &places, &mut projects);
+        let positions: HashMap<String, usize> = projects
+            .iter()
+            .enumerate()
+            .map(|(position, project)| (project.name.clone(), position))
+            .collect();
+        rules(state, &positions, &mut projects);
         silences(state, &mut projects);
         let heads = state.of(Kind::Department).filter_map(|object| {
             let owner = object.spec::<spec::Department>()?.owner.clone()?;
-            Some((object.name.to_string(), named(state, Kind::Contact, owner)))
+            Some((object.name.to_string(), titled(state, Kind::Contact, owner)))
         });
         Self { projects, heads: heads.collect() }
     }
@@ -100,21 +103,21 @@ fn project(state: &DeclaredState, name: &str, spec: spec::Project) -> Project {
     Project {
         name: name.to_owned(),
         title: spec.title,
-        department: spec.department.map(|name| named(state, Kind::Department, name)),
-        owner: spec.owner.map(|name| named(state, Kind::Contact, name)),
-        team: spec.team.map(|name| named(state, Kind::Team, name)),
+        department: spec.department.map(|name| titled(state, Kind::Department, name)),
+        owner: spec.owner.map(|name| titled(state, Kind::Contact, name)),
+        team: spec.team.map(|name| titled(state, Kind::Team, name)),
         labels: state.project_labels(name),
         ..Project::default()
     }
 }
 
-fn named(state: &DeclaredState, kind: Kind, name: String) -> TitledName {
+fn titled(state: &DeclaredState, kind: Kind, name: String) -> TitledName {
     let object = state.get(kind, &name);
     let title = object.and_then(|object| object.spec.get("title")?.as_str()).unwrap_or_default();
     TitledName { title: title.to_owned(), name }
 }
 
-fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut [Project]) {
+fn rules(state: &DeclaredState, positions: &HashMap<String, usize>, projects: &mut [Project]) {
     let tree = routing::tree(state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     let reaches_nobody = |rule: &AlertingRule| {
@@ -123,19 +126,19 @@ fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut 
     };
     for object in state.of(Kind::RuleGroup) {
         let Some(group) = object.spec::<spec::RuleGroup>() else { continue };
-        let Some(at) = places.get(&group.project) else { continue };
+        let Some(position) = positions.get(&group.project) else { continue };
         let name = object.name.to_string();
         let enabled = group.rules.iter().filter(|rule| !rule.disabled);
         let alerting = enabled.filter_map(|rule| AlertingRule::of(group, rule));
-        projects[*at].unrouted_rules.extend(alerting.filter(reaches_nobody));
+        projects[*position].unrouted_rules.extend(alerting.filter(reaches_nobody));
         let rules = group.rules.iter().map(|it| {
             (it.alert.as_ref().or(it.record.as_ref()).cloned().unwrap_or_default(), !it.disabled)
         });
-        projects[*at].groups.push(Group { name, rules: rules.collect() });
+        projects[*position].groups.push(Group { name, rules: rules.collect() });
     }
 }
 
-/// A silence is a project's when it says so: by a matcher on a dimension that the project has.
+/// A silence belongs to a project if it has matchers on dimension labels, and all of them match the project's labels.
 fn silences(state: &DeclaredState, projects: &mut [Project]) {
     for object in state.of(Kind::Silence) {
         let Some(DeclaredSilence { mut matchers, starts, ends, .. }) = DeclaredSilence::of(object)

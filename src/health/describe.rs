@@ -1,4 +1,4 @@
-//! Gives the alerts of a message their monitor, its threshold, and the reason for which it is down now.
+//! Adds details to the alerts of an outgoing message: the monitor, its threshold, and the current reason for its failure.
 
 use crate::{
     Replicas,

@@ -38,7 +38,7 @@ struct Failure {
     since: UnixMs,
 }
 
-/// What the store knows of the health of rule groups.
+/// The stored health of rule groups.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FailingRules {
     /// By group.
@@ -80,12 +80,12 @@ impl FailingRules {
         with_labels.collect()
     }
 
-    /// After a reading. A group has to be in `failed_before` to count, since a Prometheus that stops fails its rules once.
-    /// Returns the groups that failed in this reading.
+    /// Applies one reading of the rules' health, and returns the groups that failed in it. A group counts as failing only
+    /// if it is also in `failed_before`, since a Prometheus that stops fails its rules once.
     fn update(
         &mut self,
         state: &DeclaredState,
-        seen: &SeenRules,
+        observed_rules: &SeenRules,
         failed_before: &BTreeSet<String>,
         now: UnixMs,
     ) -> BTreeSet<String> {
@@ -93,13 +93,13 @@ impl FailingRules {
         self.failing.retain(|name, _| is_declared(name));
         self.unproven.retain(is_declared);
         let mut failed = BTreeSet::new();
-        for (name, group) in seen.groups.iter().filter(|(name, _)| is_declared(name)) {
+        for (name, group) in observed_rules.groups.iter().filter(|(name, _)| is_declared(name)) {
             if let Some(rule) = group.rules.iter().find(|rule| rule.health == "err") {
                 failed.insert(name.clone());
                 // The text of an error may change with every evaluation, which is not worth a write.
-                let known = self.failing.get(name);
-                if failed_before.contains(name) && known.is_none_or(|it| it.rule != rule.name) {
-                    let since = known.map_or(now, |it| it.since);
+                let stored = self.failing.get(name);
+                if failed_before.contains(name) && stored.is_none_or(|it| it.rule != rule.name) {
+                    let since = stored.map_or(now, |it| it.since);
                     let error = rule.last_error.chars().take(MAX_ERROR_CHARS).collect();
                     self.failing
                         .insert(name.clone(), Failure { rule: rule.name.clone(), error, since });
@@ -145,14 +145,14 @@ impl Task for RuleHealthCheck {
         }
         let began = Instant::now();
         let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
-        let seen = observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
-        if seen.answered.is_empty() {
+        let rules = observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
+        if rules.answered.is_empty() {
             return Ok(());
         }
         last.took = began.elapsed();
         let stored = FailingRules::read(&self.store);
         let mut next = stored.clone();
-        last.failed = next.update(&self.store.state(), &seen, &last.failed, now());
+        last.failed = next.update(&self.store.state(), &rules, &last.failed, now());
         if next != stored {
             self.write(&next).await?;
         }
@@ -197,7 +197,7 @@ mod tests {
                 json!({"project": "shop", "rules": []}),
             );
         }
-        let mut known =
+        let mut health_state =
             FailingRules { unproven: ["old".to_owned()].into(), ..FailingRules::default() };
         let mut failed = BTreeSet::new();
         for (health, n_faults, alerting) in [
@@ -214,11 +214,15 @@ mod tests {
             let group =
                 SeenGroup { interval_ms: 1, rules: ["ok", health, health].map(rule).into() };
             let groups = ["old", "new", "_heartbeat"].map(|name| (name.to_owned(), group.clone()));
-            let seen = SeenRules { groups: groups.into(), ..SeenRules::default() };
-            failed = known.update(&state, &seen, &failed, UnixMs(1));
-            let names: Vec<&str> = known.alerting(&state).iter().map(|it| it.0).collect();
-            assert_eq!((known.faults(&state).len(), &*names), (n_faults, alerting), "{health}");
+            let rules = SeenRules { groups: groups.into(), ..SeenRules::default() };
+            failed = health_state.update(&state, &rules, &failed, UnixMs(1));
+            let names: Vec<&str> = health_state.alerting(&state).iter().map(|it| it.0).collect();
+            assert_eq!(
+                (health_state.faults(&state).len(), &*names),
+                (n_faults, alerting),
+                "{health}"
+            );
         }
-        assert_eq!(known.alerting(&state)[0].1["environment"], "test");
+        assert_eq!(health_state.alerting(&state)[0].1["environment"], "test");
     }
 }

@@ -58,7 +58,7 @@ pub fn correct(
         table.into_iter().filter(|(id, it)| it.state == State::Firing && !held.contains(id))
     {
         let episode = latest_episode(store, id)?.filter(is_open);
-        // Alertmanager is about to get any other.
+        // Any other firing is new, and Alertmanager is about to receive it.
         if episode.is_none() && !firing.no_data {
             continue;
         }

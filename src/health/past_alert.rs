@@ -1,5 +1,5 @@
-//! An alert that neither an Alertmanager nor a Prometheus holds any more, from what was kept of
-//! it: by the notifier where somebody was told, else by the history of alert states.
+//! Reconstructs an alert that neither Alertmanager nor Prometheus still has: from the notifier's episodes if it was
+//! notified, otherwise from the history of alert states.
 
 use super::alert::KnownAlert;
 use watchkeep_model::fingerprint::Fingerprint;
@@ -7,8 +7,8 @@ use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
 use watchkeep_store::StoreError;
 
-/// Changes of state of a single alert.
-const STATES: usize = 100;
+/// The most state changes that are read for one alert.
+const MAX_TRANSITIONS: usize = 100;
 
 /// The newest changes of an alert's state, oldest first. Blocking.
 ///
@@ -16,22 +16,22 @@ const STATES: usize = 100;
 /// The store cannot be read.
 pub fn states(log: &AlertLog, fingerprint: Fingerprint) -> Result<Vec<Transition>, StoreError> {
     let filter = Filter { fingerprint: Some(fingerprint), ..Filter::default() };
-    let (entries, _) = log.page(&filter, None, STATES)?;
+    let (entries, _) = log.page(&filter, None, MAX_TRANSITIONS)?;
     Ok(entries.into_iter().rev().map(|entry| entry.transition).collect())
 }
 
-/// The alert as last heard of; `states` is oldest first.
+/// The alert in its last known state. `states` is oldest first.
 pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> {
     let Some(episode) = episodes.first() else { return states.last().map(of_transition) };
-    let (told, heard) =
+    let (notified, last_update) =
         (of_episode(episode), episode.span.ends_at.unwrap_or(episode.span.starts_at));
-    Some(match states.last().filter(|last| last.at >= heard) {
-        None => told,
+    Some(match states.last().filter(|last| last.at >= last_update) {
+        None => notified,
         Some(last) => KnownAlert {
             state: state(last),
             updated_at: last.at.to_string(),
             end_reason: last.reason,
-            ..told
+            ..notified
         },
     })
 }
@@ -42,9 +42,9 @@ fn state(last: &Transition) -> String {
 
 pub(super) fn of_episode(episode: &Episode) -> KnownAlert {
     let alert = &episode.alert;
-    let over = episode.span.ends_at.is_some() || episode.is_message();
+    let has_ended = episode.span.ends_at.is_some() || episode.is_message();
     KnownAlert {
-        state: if over { State::Resolved } else { State::Firing }.as_str().to_owned(),
+        state: if has_ended { State::Resolved } else { State::Firing }.as_str().to_owned(),
         annotations: alert.annotations.clone(),
         starts_at: episode.span.starts_at.to_string(),
         updated_at: episode.span.ends_at.unwrap_or(episode.span.seen_at).to_string(),

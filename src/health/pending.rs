@@ -1,4 +1,4 @@
-//! Alerts whose condition holds, not for long enough yet: only Prometheus knows of them.
+//! Pending alerts, whose condition has not held for long enough yet. Only Prometheus has them.
 
 use super::{alert::KnownAlert, replicas::Replicas};
 use std::{collections::HashSet, time::Duration};
@@ -10,13 +10,13 @@ use watchkeep_observe::rules::{
 };
 
 /// A Prometheus that takes longer is left out.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// All pending alerts; none when no Prometheus answers.
+/// All pending alerts; empty if no Prometheus responds.
 pub async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<KnownAlert> {
     let external = ExternalLabels::of(state);
-    let (seen, _) = observed::alerts(replicas, &external, PATIENCE).await;
-    let pending = seen.into_iter().filter(|(_, alert)| alert.state == State::Pending);
+    let (alerts, _) = observed::alerts(replicas, &external, TIMEOUT).await;
+    let pending = alerts.into_iter().filter(|(_, alert)| alert.state == State::Pending);
     let as_of = now().to_string();
     pending
         .map(|(fingerprint, alert)| KnownAlert {
@@ -29,7 +29,7 @@ pub async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<KnownAle
         .collect()
 }
 
-/// Adds those that Alertmanager does not know: one it still holds as firing is not yet resolved.
+/// Adds the pending alerts that are not in `alerts`. One that Alertmanager still has as firing stays so until it is resolved.
 pub fn add(alerts: &mut Vec<KnownAlert>, pending: Vec<KnownAlert>) {
     let known: HashSet<String> = alerts.iter().map(|alert| alert.fingerprint.clone()).collect();
     alerts.extend(pending.into_iter().filter(|alert| !known.contains(&alert.fingerprint)));

@@ -1,19 +1,19 @@
-//! The state of a project, and why. Pure.
+//! Decides the state of a project, and the reasons for it. Pure.
 //!
-//! Only what is true now counts: a critical alert that fires or a project of which nothing answers
-//! is critical, a lesser alert, a target that is down or a rule that fails is a warning. Where what
-//! would say so does not answer, or has not looked yet, the state is unknown, never well.
+//! Only the present counts. A project is critical if a critical alert fires or all its targets are down. It has a warning
+//! if a lesser alert fires, a target is down or a rule fails. If Prometheus or Alertmanager does not respond, or a target
+//! has not been scraped yet, the state is unknown and never ok.
 
 use super::counts::{AlertCounts, RuleCounts, TargetCounts};
 use serde::Serialize;
 
-/// From well to worst.
+/// Ordered from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
-    /// Everything answers and nothing fires.
+    /// All targets are up and nothing fires.
     Ok,
-    /// Nobody can say: no data, or nothing is watched.
+    /// There is no data, or nothing is monitored.
     Unknown,
     /// Something is wrong.
     Warning,
@@ -22,7 +22,7 @@ pub enum State {
 }
 
 impl State {
-    /// From worst on.
+    /// The worst first.
     pub const ALL: [Self; 4] = [Self::Critical, Self::Warning, Self::Unknown, Self::Ok];
 
     /// As in JSON.
@@ -47,13 +47,13 @@ pub enum Reason {
     WarningFiring,
     /// Some targets are down.
     TargetsDown,
-    /// Monitors have alerts, all of which are held back.
+    /// Monitors have alerts, all of which are suppressed.
     MonitorsDegraded,
     /// Rules cannot be evaluated.
     RulesFailing,
-    /// No Prometheus says how targets and rules are.
+    /// No Prometheus responds, so targets and rules are unknown.
     NoPrometheus,
-    /// No Alertmanager says what fires.
+    /// No Alertmanager responds, so alerts are unknown.
     NoAlertmanager,
     /// Targets have not been scraped yet.
     TargetsUnknown,
@@ -69,49 +69,49 @@ pub struct Finding {
     pub count: usize,
 }
 
-/// What is known of a project.
+/// The inputs of [`decide`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ProjectFacts {
     pub targets: TargetCounts,
     pub alerts: AlertCounts,
     pub rules: RuleCounts,
-    /// Some Prometheus answered.
+    /// A Prometheus responded.
     pub prometheus: bool,
-    /// Some Alertmanager answered.
+    /// An Alertmanager responded.
     pub alertmanager: bool,
 }
 
-/// The state and the reasons for it, the worst first; none when all is well.
-pub fn judge(known: ProjectFacts) -> (State, Vec<Finding>) {
-    let ProjectFacts { targets, alerts, rules, prometheus, alertmanager } = known;
+/// The state and the reasons for it, the worst first. A project that is ok has no reasons.
+pub fn decide(facts: ProjectFacts) -> (State, Vec<Finding>) {
+    let ProjectFacts { targets, alerts, rules, prometheus, alertmanager } = facts;
     let watched = targets.total() + rules.total > 0;
     let all_down = targets.down > 0 && targets.down == targets.total();
     let down = if all_down { Reason::AllDown } else { Reason::TargetsDown };
     let firing = alerts.critical + alerts.warning + alerts.other;
-    let once = |is: bool| usize::from(is);
+    let flag = |is: bool| usize::from(is);
     let reasons = [
         (State::Critical, Reason::CriticalFiring, alerts.critical),
         (if all_down { State::Critical } else { State::Warning }, down, targets.down),
         (State::Warning, Reason::WarningFiring, alerts.warning + alerts.other),
         (State::Warning, Reason::MonitorsDegraded, if firing == 0 { targets.degraded } else { 0 }),
         (State::Warning, Reason::RulesFailing, rules.failing),
-        (State::Unknown, Reason::NoPrometheus, once(watched && !prometheus)),
-        (State::Unknown, Reason::NoAlertmanager, once(!alertmanager)),
+        (State::Unknown, Reason::NoPrometheus, flag(watched && !prometheus)),
+        (State::Unknown, Reason::NoAlertmanager, flag(!alertmanager)),
         (State::Unknown, Reason::TargetsUnknown, if prometheus { targets.unknown } else { 0 }),
-        (State::Unknown, Reason::NothingWatched, once(!watched)),
+        (State::Unknown, Reason::NothingWatched, flag(!watched)),
     ];
-    let holding = reasons.into_iter().filter(|(.., count)| *count > 0);
-    let state = holding.clone().map(|(state, ..)| state).max().unwrap_or(State::Ok);
+    let applicable = reasons.into_iter().filter(|(.., count)| *count > 0);
+    let state = applicable.clone().map(|(state, ..)| state).max().unwrap_or(State::Ok);
     let counted = |reason| {
         !matches!(reason, Reason::NoPrometheus | Reason::NoAlertmanager | Reason::NothingWatched)
     };
-    let why = holding
+    let findings = applicable
         .map(|(_, reason, count)| Finding {
             reason,
             count: if counted(reason) { count } else { 0 },
         })
         .collect();
-    (state, why)
+    (state, findings)
 }
 
 #[cfg(test)]
@@ -126,12 +126,12 @@ mod tests {
     fn a_silence_does_not_make_a_project_healthy() {
         let targets = TargetCounts { degraded: 1, ..counts(2, 0, 0) };
         let alerts = AlertCounts { silenced: 1, ..AlertCounts::default() };
-        let silenced = ProjectFacts { targets, alerts, ..well() };
+        let silenced = ProjectFacts { targets, alerts, ..healthy() };
         assert_eq!(reasons(silenced), (State::Warning, vec![(Reason::MonitorsDegraded, 1)]));
     }
 
-    /// Two targets up, one rule, everybody answers.
-    fn well() -> ProjectFacts {
+    /// Two targets are up, there is one rule, and all programs respond.
+    fn healthy() -> ProjectFacts {
         ProjectFacts {
             targets: counts(2, 0, 0),
             alerts: AlertCounts::default(),
@@ -141,16 +141,16 @@ mod tests {
         }
     }
 
-    fn reasons(known: ProjectFacts) -> (State, Vec<(Reason, usize)>) {
-        let (state, findings) = judge(known);
+    fn reasons(facts: ProjectFacts) -> (State, Vec<(Reason, usize)>) {
+        let (state, findings) = decide(facts);
         (state, findings.into_iter().map(|it| (it.reason, it.count)).collect())
     }
 
     #[test]
-    fn nothing_wrong_and_everybody_answering_is_well() {
-        assert_eq!(reasons(well()), (State::Ok, vec![]));
+    fn a_project_without_problems_is_ok() {
+        assert_eq!(reasons(healthy()), (State::Ok, vec![]));
         let quiet = AlertCounts { info: 3, pending: 2, silenced: 4, ..AlertCounts::default() };
-        assert_eq!(reasons(ProjectFacts { alerts: quiet, ..well() }), (State::Ok, vec![]));
+        assert_eq!(reasons(ProjectFacts { alerts: quiet, ..healthy() }), (State::Ok, vec![]));
     }
 
     #[test]
@@ -158,7 +158,7 @@ mod tests {
         let targets = counts(12, 2, 0);
         let alerts = AlertCounts { critical: 1, warning: 2, other: 1, ..AlertCounts::default() };
         assert_eq!(
-            reasons(ProjectFacts { targets, alerts, ..well() }),
+            reasons(ProjectFacts { targets, alerts, ..healthy() }),
             (
                 State::Critical,
                 vec![
@@ -169,40 +169,41 @@ mod tests {
             )
         );
         let failing = RuleCounts { total: 4, failing: 1, ..RuleCounts::default() };
-        let known = ProjectFacts { rules: failing, ..well() };
-        assert_eq!(reasons(known), (State::Warning, vec![(Reason::RulesFailing, 1)]));
+        let facts = ProjectFacts { rules: failing, ..healthy() };
+        assert_eq!(reasons(facts), (State::Warning, vec![(Reason::RulesFailing, 1)]));
     }
 
     #[test]
-    fn of_a_project_of_which_nothing_answers_it_is_critical_also_without_a_rule_for_it() {
+    fn a_project_whose_targets_are_all_down_is_critical_without_an_alert() {
         let targets = counts(0, 2, 0);
-        let known = ProjectFacts { targets, ..well() };
-        assert_eq!(reasons(known), (State::Critical, vec![(Reason::AllDown, 2)]));
+        let facts = ProjectFacts { targets, ..healthy() };
+        assert_eq!(reasons(facts), (State::Critical, vec![(Reason::AllDown, 2)]));
         let half = counts(0, 2, 1);
-        assert_eq!(reasons(ProjectFacts { targets: half, ..well() }).0, State::Warning);
+        assert_eq!(reasons(ProjectFacts { targets: half, ..healthy() }).0, State::Warning);
     }
 
     #[test]
-    fn what_nobody_looked_at_is_never_called_well() {
-        let blind = ProjectFacts { targets: counts(0, 0, 2), prometheus: false, ..well() };
-        assert_eq!(reasons(blind), (State::Unknown, vec![(Reason::NoPrometheus, 0)]));
-        let deaf = ProjectFacts { alertmanager: false, ..well() };
-        assert_eq!(reasons(deaf), (State::Unknown, vec![(Reason::NoAlertmanager, 0)]));
-        let new = ProjectFacts { targets: counts(3, 0, 1), ..well() };
+    fn missing_data_is_unknown_and_never_ok() {
+        let no_prometheus =
+            ProjectFacts { targets: counts(0, 0, 2), prometheus: false, ..healthy() };
+        assert_eq!(reasons(no_prometheus), (State::Unknown, vec![(Reason::NoPrometheus, 0)]));
+        let no_alertmanager = ProjectFacts { alertmanager: false, ..healthy() };
+        assert_eq!(reasons(no_alertmanager), (State::Unknown, vec![(Reason::NoAlertmanager, 0)]));
+        let new = ProjectFacts { targets: counts(3, 0, 1), ..healthy() };
         assert_eq!(reasons(new), (State::Unknown, vec![(Reason::TargetsUnknown, 1)]));
         let empty = ProjectFacts {
             targets: TargetCounts::default(),
             rules: RuleCounts::default(),
-            ..well()
+            ..healthy()
         };
         assert_eq!(reasons(empty), (State::Unknown, vec![(Reason::NothingWatched, 0)]));
     }
 
     #[test]
-    fn who_is_blind_still_tells_the_worst_that_is_known() {
-        let down = ProjectFacts { targets: counts(0, 1, 1), alertmanager: false, ..well() };
-        let (state, why) = reasons(down);
+    fn known_problems_outrank_missing_data() {
+        let down = ProjectFacts { targets: counts(0, 1, 1), alertmanager: false, ..healthy() };
+        let (state, findings) = reasons(down);
         assert_eq!(state, State::Warning);
-        assert_eq!(why.last(), Some(&(Reason::TargetsUnknown, 1)));
+        assert_eq!(findings.last(), Some(&(Reason::TargetsUnknown, 1)));
     }
 }

@@ -1,11 +1,11 @@
-//! Series of one shard for the Prometheus that reads all of them where there is no Thanos.
+//! Serves `remote_read` for one shard. Without Thanos, the Prometheus that queries all shards reads their series here.
 //!
 //! ```text
-//! question ─► request ─► spans: who of the pair has which time ─┬► one has all: its answer as it is
-//!                                                               └► joined: the answer of each for its time
+//! request ─► spans: which replica has which time ─┬► one has it all: its response, unchanged
+//!                                                 └► joined: each replica's response for its spans
 //! ```
-//! At no time are both heard: Prometheus joins all that it reads, and would take the scrapes of two for those of
-//! one. For the same reason only the first shard tells of the cluster's own programs, which all shards scrape.
+//! Each moment comes from one replica only: Prometheus merges all that it reads, and would count the scrapes of both.
+//! For the same reason only the first shard serves the series of the cluster's own programs, which all shards scrape.
 
 mod joined;
 mod request;
@@ -28,131 +28,134 @@ use watchkeep_observe::prometheus::Replica;
 use watchkeep_render::{OWN_JOB, entry};
 use watchkeep_store::Store;
 
-/// Questions are matchers and two moments.
-const LONGEST: usize = 1 << 20;
+/// A request has only matchers and a time range.
+const MAX_REQUEST_BYTES: usize = 1 << 20;
 
-/// Why there is no answer.
+/// Why a `remote_read` request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
     /// No shard has this number.
     #[error("there is no shard {0}")]
-    Missing(usize),
-    /// It was asked something else.
+    UnknownShard(usize),
+    /// The body is not a `remote_read` request.
     #[error("this is not a remote_read request")]
-    Unreadable,
-    /// Nobody who has the series answers.
+    InvalidRequest,
+    /// No replica of the shard responds.
     #[error("no Prometheus of shard {number} is responding: {why}")]
-    Silent {
-        /// Of the shard.
+    Unavailable {
+        /// The number of the shard.
         number: usize,
-        /// What each of them said.
+        /// The error of each replica.
         why: String,
     },
 }
 
-/// Answers a question of `remote_read` to a shard, as one of its Prometheus would.
+/// Responds to a `remote_read` request for a shard, as one of its replicas would.
 ///
 /// # Errors
-/// There is no such shard, `body` is no question, or none of them answers.
-pub async fn answer(
+/// There is no such shard, `body` is invalid, or no replica responds.
+pub async fn respond(
     replicas: &Replicas,
     store: &Store,
     number: usize,
     body: &[u8],
 ) -> Result<Response<Bytes>, ReadError> {
-    let shard = Shard::any().nth(number).ok_or(ReadError::Missing(number))?;
-    let message = message(shard, body).ok_or(ReadError::Unreadable)?;
-    let times = request::times(&message).ok_or(ReadError::Unreadable)?;
+    let shard = Shard::any().nth(number).ok_or(ReadError::UnknownShard(number))?;
+    let message = message(shard, body).ok_or(ReadError::InvalidRequest)?;
+    let times = request::times(&message).ok_or(ReadError::InvalidRequest)?;
     let state = store.state();
     let begin = times.iter().map(|[begin, _]| *begin).min().unwrap_or(0);
     let begin = UnixMs(not_before_formation(&state, begin));
-    let mut pair = in_order(replicas.of_one(shard.prometheus()), begin);
-    // Prometheus asks one thing at a time.
-    if let ([times], false) = (&times[..], knows_all(&pair, begin)) {
+    let mut pair = by_completeness(replicas.of_one(shard.prometheus()), begin);
+    // Prometheus sends one query per request.
+    if let ([times], false) = (&times[..], first_suffices(&pair, begin)) {
         let n_ready = pair.iter().filter(|replica| replica.ready_since.is_some()).count();
         let spans = spans::of(replicas, &pair[..n_ready], &state, *times).await;
         match &spans[..] {
             [] => {}
-            [all] => pair[..=all.who].rotate_right(1),
+            [all] => pair[..=all.replica].rotate_right(1),
             _ => {
-                if let Some(answer) = of_both(replicas, &pair, &spans, &message).await {
-                    return Ok(answer);
+                if let Some(response) = from_both(replicas, &pair, &spans, &message).await {
+                    return Ok(response);
                 }
             }
         }
     }
-    of_one(replicas, &pair, &message).await.map_err(|why| ReadError::Silent { number, why })
+    from_first_responding(replicas, &pair, &message)
+        .await
+        .map_err(|why| ReadError::Unavailable { number, why })
 }
 
-/// What the first one says that answers, or why there is none.
-async fn of_one(
+/// The response of the first replica that gives one, or the errors of all.
+async fn from_first_responding(
     replicas: &Replicas,
     pair: &[Replica],
     message: &[u8],
 ) -> Result<Response<Bytes>, String> {
     let mut reasons = Vec::new();
     for Replica { node, component, .. } in pair {
-        match replicas.cluster.forward(*node, component, question(message)).await {
-            Ok(answer) if answer.status().is_server_error() => {
-                reasons.push(format!("{node} answered {}", answer.status()));
+        match replicas.cluster.forward(*node, component, read_request(message)).await {
+            Ok(response) if response.status().is_server_error() => {
+                reasons.push(format!("{node} answered {}", response.status()));
             }
-            Ok(answer) => return Ok(passed_on(answer)),
+            Ok(response) => return Ok(forwarded(response)),
             Err(error) => reasons.push(error.to_string()),
         }
     }
     Err(if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") })
 }
 
-/// What each says of its time, one after the other, since a long answer needs memory. `None` = one has to do, and
-/// its gap is shown: the other does not answer, or both have more to say than is [held](joined::MOST).
-async fn of_both(
+/// Fetches each span from its replica and merges the responses. Sequential, since large responses need memory.
+/// `None` if a replica fails or the responses exceed [`joined::MAX_BYTES`]: one replica then has to do, with its gap.
+async fn from_both(
     replicas: &Replicas,
     pair: &[Replica],
     spans: &[Span],
     message: &[u8],
 ) -> Option<Response<Bytes>> {
-    let mut whole: Option<(http::response::Parts, Format, Joined)> = None;
+    let mut merged: Option<(http::response::Parts, Format, Joined)> = None;
     for span in spans {
-        let Replica { node, component, .. } = pair[span.who];
-        let question = question(&request::between(message, span.times)?);
-        let answer = replicas.cluster.forward(node, component, question).await.ok()?;
-        let (head, body) = answer.into_parts();
-        let kind = head.headers.get(CONTENT_TYPE).filter(|_| head.status == StatusCode::OK)?;
-        let format = Format::of(kind.as_bytes())?;
-        let (head, first, mut joined) = whole.take().unwrap_or_else(|| {
+        let Replica { node, component, .. } = pair[span.replica];
+        let span_request = read_request(&request::between(message, span.times)?);
+        let response = replicas.cluster.forward(node, component, span_request).await.ok()?;
+        let (head, body) = response.into_parts();
+        let content_type =
+            head.headers.get(CONTENT_TYPE).filter(|_| head.status == StatusCode::OK)?;
+        let format = Format::of(content_type.as_bytes())?;
+        let (head, first, mut joined) = merged.take().unwrap_or_else(|| {
             (head, format, Joined::new(format, entry::stripped_labels().collect()))
         });
         if first != format {
             return None;
         }
         // Tens of megabytes are unpacked and sorted.
-        let take = move || joined.take(body, joined::MOST).map(|()| joined);
-        whole = Some((head, first, tokio::task::spawn_blocking(take).await.ok()??));
+        let add = move || joined.add(body, joined::MAX_BYTES).map(|()| joined);
+        merged = Some((head, first, tokio::task::spawn_blocking(add).await.ok()??));
     }
-    let (head, _, joined) = whole?;
-    let answer = tokio::task::spawn_blocking(move || joined.answer()).await.ok()?;
-    Some(passed_on(Response::from_parts(head, answer.into())))
+    let (head, _, joined) = merged?;
+    let response = tokio::task::spawn_blocking(move || joined.encode()).await.ok()?;
+    Some(forwarded(Response::from_parts(head, response.into())))
 }
 
-/// The question that a Prometheus of this shard gets.
+/// The decompressed request for a Prometheus of this shard.
 fn message(shard: Shard, body: &[u8]) -> Option<Vec<u8>> {
-    let message = snappy::decode(body, LONGEST)?;
+    let message = snappy::decode(body, MAX_REQUEST_BYTES)?;
     if shard == Shard::FIRST { Some(message) } else { request::without_job(&message, OWN_JOB) }
 }
 
-fn question(message: &[u8]) -> Request<Bytes> {
-    let mut question = replica::get("/api/v1/read");
-    *question.method_mut() = Method::POST;
-    *question.body_mut() = snappy::encode(message).into();
-    let headers = question.headers_mut();
+fn read_request(message: &[u8]) -> Request<Bytes> {
+    let mut request = replica::get("/api/v1/read");
+    *request.method_mut() = Method::POST;
+    *request.body_mut() = snappy::encode(message).into();
+    let headers = request.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-protobuf"));
     headers.insert(CONTENT_ENCODING, HeaderValue::from_static("snappy"));
-    question
+    request
 }
 
-/// Whoever has run since before `begin` has no gap since then; of several the nearest is asked first. Else
-/// whoever has run for longest.
-fn in_order(mut replicas: Vec<Replica>, begin: UnixMs) -> Vec<Replica> {
+/// Sorts replicas that have run since before `begin` first, since they have no gap; among those the nearest stays first.
+/// The others follow, the longest running first.
+fn by_completeness(mut replicas: Vec<Replica>, begin: UnixMs) -> Vec<Replica> {
     replicas.sort_by_key(|replica| match replica.ready_since {
         Some(since) if since.0 <= begin.0 => 0,
         Some(since) => since.0,
@@ -161,22 +164,22 @@ fn in_order(mut replicas: Vec<Replica>, begin: UnixMs) -> Vec<Replica> {
     replicas
 }
 
-/// Whether the first of them has run since then, or there is no other one to ask.
-fn knows_all(pair: &[Replica], begin: UnixMs) -> bool {
+/// Whether the first replica has run since `begin`, or is the only one that is ready.
+fn first_suffices(pair: &[Replica], begin: UnixMs) -> bool {
     let mut ready = pair.iter().filter_map(|replica| replica.ready_since);
     ready.next().is_none_or(|since| since.0 <= begin.0) || ready.next().is_none()
 }
 
-fn passed_on(answer: Response<Bytes>) -> Response<Bytes> {
-    let (mut parts, body) = answer.into_parts();
-    let mut passed = Response::new(body);
-    *passed.status_mut() = parts.status;
+fn forwarded(response: Response<Bytes>) -> Response<Bytes> {
+    let (mut parts, body) = response.into_parts();
+    let mut forwarded = Response::new(body);
+    *forwarded.status_mut() = parts.status;
     for name in [CONTENT_TYPE, CONTENT_ENCODING] {
         if let Some(value) = parts.headers.remove(&name) {
-            passed.headers_mut().insert(name, value);
+            forwarded.headers_mut().insert(name, value);
         }
     }
-    passed
+    forwarded
 }
 
 #[cfg(test)]
@@ -185,7 +188,7 @@ mod tests {
     use watchkeep_model::NodeId;
 
     #[test]
-    fn a_replica_that_has_run_all_the_while_is_asked_first_and_one_that_is_away_last() {
+    fn a_replica_without_a_gap_comes_first_and_one_that_is_down_last() {
         let replica = |node, since: Option<u64>| Replica {
             node: NodeId(node),
             component: "prometheus_1",
@@ -193,7 +196,7 @@ mod tests {
             has_caught_up: true,
         };
         let order = |replicas: &[Replica], begin| {
-            let order = in_order(replicas.to_vec(), UnixMs(begin));
+            let order = by_completeness(replicas.to_vec(), UnixMs(begin));
             order.iter().map(|replica| replica.node.0).collect::<Vec<_>>()
         };
         let restarted = [replica(1, Some(500)), replica(2, Some(100))];
@@ -202,20 +205,21 @@ mod tests {
         assert_eq!(order(&restarted, 50), [2, 1]);
         assert_eq!(order(&[replica(1, None), replica(2, Some(500))], 50), [2, 1]);
 
-        let knows_all =
-            |begin| knows_all(&in_order(restarted.to_vec(), UnixMs(begin)), UnixMs(begin));
-        assert!(knows_all(300) && !knows_all(50));
-        assert!(super::knows_all(&restarted[..1], UnixMs(50)), "nobody else is there");
-        assert!(super::knows_all(&[replica(1, None)], UnixMs(50)));
+        let first_suffices = |begin| {
+            first_suffices(&by_completeness(restarted.to_vec(), UnixMs(begin)), UnixMs(begin))
+        };
+        assert!(first_suffices(300) && !first_suffices(50));
+        assert!(super::first_suffices(&restarted[..1], UnixMs(50)), "nobody else is there");
+        assert!(super::first_suffices(&[replica(1, None)], UnixMs(50)));
     }
 
     #[test]
-    fn the_first_shard_alone_tells_of_the_programs_of_the_cluster() {
-        let asked = request::tests::question(1_000);
-        let body = snappy::encode(&asked);
-        assert_eq!(message(Shard::FIRST, &body), Some(asked.clone()));
+    fn only_the_first_shard_serves_the_series_of_the_clusters_own_programs() {
+        let original = request::tests::all_series(1_000);
+        let body = snappy::encode(&original);
+        assert_eq!(message(Shard::FIRST, &body), Some(original.clone()));
         let second = Shard::any().nth(1).unwrap();
-        assert_eq!(message(second, &body), request::without_job(&asked, OWN_JOB));
+        assert_eq!(message(second, &body), request::without_job(&original, OWN_JOB));
         assert_eq!(message(second, b"\x05hello"), None);
     }
 }

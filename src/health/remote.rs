@@ -1,9 +1,9 @@
-//! Storage elsewhere: how far each Prometheus is behind with sending, and what was lost. Told by Prometheus'
-//! own metrics, which each of them has of all, and in words by its log.
+//! The state of remote storages: how far each Prometheus is behind with sending, and which samples were lost. The figures
+//! come from Prometheus' own metrics, which every replica scrapes from all. The errors come from its log.
 
-mod meaning;
+mod diagnosis;
 
-pub use meaning::Meaning;
+pub use diagnosis::Diagnosis;
 
 use super::replicas::Replicas;
 use futures_util::{StreamExt as _, future::join_all};
@@ -24,27 +24,26 @@ const LOST: &str = "sum by (node, shard, remote_name, reason) (\
     increase(prometheus_remote_storage_samples_dropped_total{job=\"watchkeep\",\
     reason!=\"dropped_series\"}[1h]))";
 
-/// Less is the time between two requests.
-const LATE: f64 = 60.0;
-/// Prometheus keeps what waits for at least so long: then it cuts its log.
-const KEPT: f64 = 2.0 * 3600.0;
-/// For an answer of Prometheus, or the end of its log.
-const PATIENCE: Duration = Duration::from_secs(5);
-/// Last lines of a log in which the last error is looked for.
-const LINES: usize = 500;
-/// Of an error, in characters.
-const WORDS: usize = 500;
+/// A shorter delay is normal: it is the time between two requests.
+const BEHIND_SECONDS: f64 = 60.0;
+/// Prometheus keeps unsent samples for at least this long, and then truncates its write-ahead log.
+const BUFFERED_SECONDS: f64 = 2.0 * 3600.0;
+/// For a query, and for reading the end of a log.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// How many of a log's last lines are searched for an error.
+const LOG_LINES: usize = 500;
+const MAX_ERROR_CHARS: usize = 500;
 
-/// How one Prometheus does with sending to a storage.
+/// The state of one Prometheus' queue for a storage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum State {
     /// Everything has arrived.
     Current,
     /// Samples wait; none is lost.
     Behind,
-    /// Samples were lost within the last hour, or are now.
+    /// Samples were lost within the last hour, or are being lost now.
     Losing,
-    /// No metrics of it: it does not run, or began a moment ago.
+    /// It has no metrics: it does not run, or has just started.
     Unknown,
 }
 
@@ -56,21 +55,21 @@ pub struct Sender {
     pub state: State,
     /// None while nothing has arrived since it started.
     pub behind_seconds: Option<u64>,
-    /// Samples in its queue; what waits behind that is not counted.
+    /// Samples in its queue. Those that are still in the write-ahead log are not counted.
     pub pending: u64,
     /// Samples that the storage refused within the last hour.
     pub failed: u64,
-    /// Samples that were given up otherwise.
+    /// Samples that Prometheus dropped for other reasons.
     pub dropped: u64,
     pub error: Option<LastError>,
 }
 
-/// The last thing that went wrong, in Prometheus' words.
+/// The last error in Prometheus' log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LastError {
     /// As in the log: RFC 3339.
     pub at: String,
-    pub words: String,
+    pub message: String,
 }
 
 #[derive(Deserialize)]
@@ -84,18 +83,19 @@ struct Sample {
     value: (f64, String),
 }
 
-/// All storages by name, each with every Prometheus that sends there. Errors are looked for `with_words` alone.
-pub async fn see(
+/// Every Prometheus that sends to a remote storage, by the storage's name. Logs are read only if `with_errors` is set.
+pub async fn observe(
     replicas: &Replicas,
     state: &DeclaredState,
-    with_words: bool,
+    with_errors: bool,
 ) -> BTreeMap<String, Vec<Sender>> {
     if state.of(Kind::RemoteStorage).next().is_none() {
         return BTreeMap::new();
     }
-    let (queues, lost) = tokio::join!(ask(replicas, QUEUES), ask(replicas, LOST));
-    let mut storages = judge(state, &queues, &lost);
-    if with_words {
+    let (queues, lost) =
+        tokio::join!(query_samples(replicas, QUEUES), query_samples(replicas, LOST));
+    let mut storages = evaluate(state, &queues, &lost);
+    if with_errors {
         let placed = Placement::of(state).prometheus.into_iter();
         let logs = placed.map(|((shard, _), node)| async move {
             ((node, shard), log(&*replicas.cluster, node, shard).await)
@@ -111,28 +111,28 @@ pub async fn see(
     storages
 }
 
-async fn ask(replicas: &Replicas, query: &str) -> Vec<Sample> {
-    let question = QueryRequest::post("/api/v1/query", &[("query", query)]);
-    let answer = prometheus::first::<Vector>(replicas, &question, PATIENCE).await;
-    let data = answer.ok().and_then(|(_, answer)| answer.data);
+async fn query_samples(replicas: &Replicas, query: &str) -> Vec<Sample> {
+    let request = QueryRequest::post("/api/v1/query", &[("query", query)]);
+    let response = prometheus::first::<Vector>(replicas, &request, TIMEOUT).await;
+    let data = response.ok().and_then(|(_, response)| response.data);
     data.map(|data| data.result).unwrap_or_default()
 }
 
 /// The end of a Prometheus' log; empty where it cannot be read.
 async fn log(cluster: &dyn Cluster, node: NodeId, shard: Shard) -> String {
     let read = async {
-        let mut lines = cluster.log(node, shard.prometheus(), LINES, false).await.ok()?;
+        let mut lines = cluster.log(node, shard.prometheus(), LOG_LINES, false).await.ok()?;
         let mut text = Vec::new();
         while let Some(Ok(part)) = lines.next().await {
             text.extend_from_slice(&part);
         }
         Some(String::from_utf8_lossy(&text).into_owned())
     };
-    tokio::time::timeout(PATIENCE, read).await.ok().flatten().unwrap_or_default()
+    tokio::time::timeout(TIMEOUT, read).await.ok().flatten().unwrap_or_default()
 }
 
-/// What the metrics say of every Prometheus that should send.
-fn judge(
+/// The state of every Prometheus that should send, according to the metrics.
+fn evaluate(
     state: &DeclaredState,
     queues: &[Sample],
     lost: &[Sample],
@@ -140,8 +140,8 @@ fn judge(
     let placed = Placement::of(state).prometheus;
     let senders = |storage: &str| -> Vec<Sender> {
         let sender = |((shard, _), node): (&(Shard, _), &NodeId)| {
-            let of = Subject { storage, node: &state.members.get(node)?.name, shard: *shard };
-            Some(of.judge(*node, queues, lost))
+            let of = Queue { storage, node: &state.members.get(node)?.name, shard: *shard };
+            Some(of.evaluate(*node, queues, lost))
         };
         placed.iter().filter_map(sender).collect()
     };
@@ -149,47 +149,47 @@ fn judge(
     storages.map(|name| (name.to_owned(), senders(name))).collect()
 }
 
-/// Whose metrics are looked at.
-struct Subject<'a> {
+/// Identifies the metrics of one Prometheus' queue for one storage.
+struct Queue<'a> {
     storage: &'a str,
     /// Name of the node.
     node: &'a str,
     shard: Shard,
 }
 
-impl Subject<'_> {
-    /// The first shard has no label.
-    fn is_it(&self, sample: &Sample) -> bool {
+impl Queue<'_> {
+    /// Series of the first shard have no label `shard`.
+    fn matches(&self, sample: &Sample) -> bool {
         let label = |name: &str| sample.metric.get(name).map_or("", String::as_str);
         let shard = label("shard").parse().unwrap_or(Shard::FIRST.number());
         (label("remote_name"), label("node"), shard)
             == (self.storage, self.node, self.shard.number())
     }
 
-    fn judge(&self, node: NodeId, queues: &[Sample], lost: &[Sample]) -> Sender {
+    fn evaluate(&self, node: NodeId, queues: &[Sample], lost: &[Sample]) -> Sender {
         let gauge = |name: &str| {
-            let is_it = |it: &&Sample| {
-                it.metric.get("__name__").is_some_and(|known| known == name) && self.is_it(it)
+            let matches = |it: &&Sample| {
+                it.metric.get("__name__").is_some_and(|known| known == name) && self.matches(it)
             };
-            queues.iter().find(is_it).map(|it| (it.value.0, number(it)))
+            queues.iter().find(matches).map(|it| (it.value.0, number(it)))
         };
-        // Each reason has a series of its own; what the storage refused has none.
+        // Dropped samples have a label `reason`; those that the storage refused have none.
         let lost = |by_storage: bool| {
-            let of_it = lost
+            let own = lost
                 .iter()
-                .filter(|it| self.is_it(it) && it.metric.contains_key("reason") != by_storage);
-            of_it.map(number).sum::<f64>()
+                .filter(|it| self.matches(it) && it.metric.contains_key("reason") != by_storage);
+            own.map(number).sum::<f64>()
         };
         let (failed, dropped) = (lost(true), lost(false));
         let (state, behind, pending) = match (gauge(PENDING), gauge(SENT)) {
             (Some((_, pending)), Some((now, sent))) => {
-                // What is there is sent at once: nothing waits, nothing is late.
+                // With an empty queue there is no delay, however old the last sample is.
                 let behind = if pending > 0.0 { now - sent } else { 0.0 };
                 let behind = Some(behind).filter(|_| sent > 0.0 || pending <= 0.0);
                 let state = match behind {
                     _ if failed + dropped >= 1.0 => State::Losing,
-                    Some(behind) if behind >= KEPT => State::Losing,
-                    Some(behind) if behind < LATE => State::Current,
+                    Some(behind) if behind >= BUFFERED_SECONDS => State::Losing,
+                    Some(behind) if behind < BEHIND_SECONDS => State::Current,
                     _ => State::Behind,
                 };
                 (state, behind, pending)
@@ -200,10 +200,10 @@ impl Subject<'_> {
             node,
             shard: self.shard,
             state,
-            behind_seconds: behind.map(whole),
-            pending: whole(pending),
-            failed: whole(failed),
-            dropped: whole(dropped),
+            behind_seconds: behind.map(rounded),
+            pending: rounded(pending),
+            failed: rounded(failed),
+            dropped: rounded(dropped),
             error: None,
         }
     }
@@ -218,11 +218,11 @@ fn number(sample: &Sample) -> f64 {
     clippy::cast_sign_loss,
     reason = "counts and seconds, far below the bounds, and what is below is none"
 )]
-fn whole(number: f64) -> u64 {
+fn rounded(number: f64) -> u64 {
     number.round().max(0.0) as u64
 }
 
-/// A line of Prometheus' log; releases differ in what they call the time.
+/// A line of Prometheus' log. The name of the time field depends on the release.
 #[derive(Deserialize)]
 struct Line {
     #[serde(alias = "ts")]
@@ -234,7 +234,7 @@ struct Line {
 fn last_error(log: &str, storage: &str) -> Option<LastError> {
     let mut lines = log.lines().rev().filter_map(|line| serde_json::from_str::<Line>(line).ok());
     let line = lines.find(|line| line.remote_name == storage)?;
-    Some(LastError { at: line.time, words: line.err.chars().take(WORDS).collect() })
+    Some(LastError { at: line.time, message: line.err.chars().take(MAX_ERROR_CHARS).collect() })
 }
 
 #[cfg(test)]
@@ -247,8 +247,8 @@ mod tests {
         serde_json::from_value(all).unwrap()
     }
 
-    /// What is seen of `far` on the node `vm1`, at the time 10,000.
-    fn seen(pending: &str, sent: &str, lost: &[(&str, &str)]) -> Sender {
+    /// The sender to the storage `far` on the node `vm1`, at the time 10,000.
+    fn sender_with(pending: &str, sent: &str, lost: &[(&str, &str)]) -> Sender {
         let mut state = fixture::cluster(1);
         fixture::put(&mut state, Kind::RemoteStorage, "far", json!({"url": "http://far/"}));
         let labels = |name: &str| json!({"__name__": name, "node": "vm1", "remote_name": "far"});
@@ -264,7 +264,7 @@ mod tests {
             }
             json!({"metric": labels, "value": [10_000.0, count]})
         });
-        let mut found = judge(&state, &queues, &samples(json!(lost.collect::<Vec<_>>())));
+        let mut found = evaluate(&state, &queues, &samples(json!(lost.collect::<Vec<_>>())));
         let mut senders = found.remove("far").unwrap();
         assert_eq!(senders.len(), 1);
         senders.remove(0)
@@ -282,11 +282,11 @@ mod tests {
             ("0", "9990", &[("", "12.2")], State::Losing, Some(0)),
             ("0", "9990", &[("", "0")], State::Current, Some(0)),
         ] {
-            let sender = seen(pending, sent, lost);
+            let sender = sender_with(pending, sent, lost);
             let found = (sender.state, sender.behind_seconds);
             assert_eq!(found, (state, behind), "{pending} {sent} {lost:?}");
         }
-        let sender = seen("5", "9990", &[("", "12"), ("too_old", "3"), ("other", "4")]);
+        let sender = sender_with("5", "9990", &[("", "12"), ("too_old", "3"), ("other", "4")]);
         assert_eq!((sender.pending, sender.failed, sender.dropped), (5, 12, 7));
     }
 
@@ -294,7 +294,7 @@ mod tests {
     fn a_prometheus_without_metrics_is_unknown() {
         let mut state = fixture::cluster(3);
         fixture::put(&mut state, Kind::RemoteStorage, "far", json!({"url": "http://far/"}));
-        let found = judge(&state, &[], &[]);
+        let found = evaluate(&state, &[], &[]);
         let states: Vec<State> = found["far"].iter().map(|sender| sender.state).collect();
         assert_eq!(states, [State::Unknown, State::Unknown]);
     }
@@ -308,7 +308,7 @@ mod tests {
 not JSON
 "#;
         let error = last_error(log, "far").unwrap();
-        assert_eq!((&*error.at, &*error.words), ("2026-11-22T00:00:02Z", "connection refused"));
+        assert_eq!((&*error.at, &*error.message), ("2026-11-22T00:00:02Z", "connection refused"));
         assert_eq!(last_error(log, "none"), None);
     }
 }

@@ -22,10 +22,10 @@ use watchkeep_peer::cluster::ReachError;
 pub enum QueryError {
     /// No instance responds.
     #[error("{0}")]
-    Silent(String),
+    Unavailable(String),
     /// The responses of several shards cannot be merged: a bug.
     #[error("{0}")]
-    Unreadable(String),
+    InvalidResponse(String),
 }
 
 /// Nodes with an instance of `component`: the ready ones first, and this node first among equals.
@@ -37,12 +37,12 @@ pub fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
 /// The first candidate, if it is ready.
 fn ready(replicas: &Replicas, component: &str) -> Option<NodeId> {
     let first = sorted(replicas, component).into_iter().next();
-    first.filter(|(is_out, ..)| !is_out).map(|(.., id)| id)
+    first.filter(|(is_not_ready, ..)| !is_not_ready).map(|(.., id)| id)
 }
 
 /// Sorted by: not ready or stale, not this node, age of the status, node.
 fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)> {
-    let mut with: Vec<_> = replicas
+    let mut instances: Vec<_> = replicas
         .cluster
         .nodes()
         .iter()
@@ -52,26 +52,27 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)
             Some((!ready, node.status.id != replicas.me, node.age_ms, node.status.id))
         })
         .collect();
-    with.sort_unstable();
-    with
+    instances.sort_unstable();
+    instances
 }
 
-/// Tries one instance after the other until one responds. Thanos Query goes first for what it can answer
-/// for all Prometheus at once; anything else goes to every shard. Without Thanos Query, a graph is made
-/// from replicas that have no gap in its range.
+/// Sends a request to the instances of `component`, one after the other, until one responds.
+///
+/// A request for Prometheus goes to Thanos Query if that can serve it, and otherwise to every shard. Without Thanos Query,
+/// a graph is made from replicas that have no gap in its range.
 ///
 /// # Errors
 /// No instance responded.
-pub async fn ask(
+pub async fn send(
     replicas: &Replicas,
     state: &DeclaredState,
     component: &str,
     request: &Request<Bytes>,
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
     if component != "prometheus" {
-        return one(replicas, component, request).await;
+        return first_responding(replicas, component, request).await;
     }
-    if let Some(response) = query::ask(replicas, state, request).await {
+    if let Some(response) = query::send(replicas, state, request).await {
         return Ok(response);
     }
     let (node, response) = without_thanos(replicas, state, request).await?;
@@ -86,32 +87,32 @@ async fn without_thanos(
     let is_sharded = Shard::count(state) > 1;
     let has_thanos = || !sorted(replicas, Shard::FIRST.sidecar()).is_empty();
     if request.uri().path() == federated::PATH && (is_sharded || has_thanos()) {
-        return federated::ask(replicas, state, request).await;
+        return federated::respond(replicas, state, request).await;
     }
     if is_sharded {
-        return sharded::ask(replicas, state, request).await;
+        return sharded::send(replicas, state, request).await;
     }
-    if let Some(response) = unbroken::ask(replicas, state, request).await {
+    if let Some(response) = unbroken::send(replicas, state, request).await {
         return Ok(response);
     }
-    one(replicas, "prometheus", request).await
+    first_responding(replicas, "prometheus", request).await
 }
 
 /// The response of one Prometheus of each shard, leaving out shards that take longer than `time_limit`.
-pub(crate) async fn of_shards(
+pub(crate) async fn query_each_shard(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
     time_limit: Duration,
 ) -> Vec<(NodeId, Response<Bytes>)> {
     let requests = Shard::all(state)
-        .map(|shard| timeout(time_limit, one(replicas, shard.prometheus(), request)));
+        .map(|shard| timeout(time_limit, first_responding(replicas, shard.prometheus(), request)));
     join_all(requests).await.into_iter().filter_map(|response| response.ok()?.ok()).collect()
 }
 
 /// The response of the first instance that gives one. A status of 502 to 504 is returned only if no
 /// other instance does better.
-async fn one(
+async fn first_responding(
     replicas: &Replicas,
     component: &str,
     request: &Request<Bytes>,
@@ -142,7 +143,7 @@ async fn one(
         return Ok(response);
     }
     let why = if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
-    Err(QueryError::Silent(format!("no {component} is responding: {why}")))
+    Err(QueryError::Unavailable(format!("no {component} is responding: {why}")))
 }
 
 const fn is_unavailable(status: StatusCode) -> bool {

@@ -16,14 +16,14 @@ use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::{entry, thanos};
 
-/// A node not heard of for so long may have lost its Prometheus since.
+/// A node whose status is older may have lost its Prometheus since.
 pub(crate) const RECENT_MS: u64 = 10_000;
 
 /// A node's access to the replicas.
 #[derive(Clone)]
 pub struct Replicas {
     pub cluster: Arc<dyn Cluster>,
-    /// This node: its own replica is asked first.
+    /// This node, whose own replica is tried first.
     pub me: NodeId,
 }
 
@@ -32,19 +32,20 @@ impl Replicas {
     pub(super) fn of_one(&self, component: &'static str) -> Vec<Replica> {
         let nodes = self.cluster.nodes();
         let replica = |node: NodeId| {
-            let seen = nodes.iter().find(|it| it.status.id == node && it.age_ms < RECENT_MS);
+            let observed = nodes.iter().find(|it| it.status.id == node && it.age_ms < RECENT_MS);
             let ready =
-                seen.and_then(|it| it.status.components.iter().find(|it| it.name == component));
+                observed.and_then(|it| it.status.components.iter().find(|it| it.name == component));
             let ready = ready.filter(|it| it.state == ProcessState::Ready);
             let has_caught_up =
-                ready.is_some() && seen.is_some_and(|it| has_caught_up(&it.status, component));
+                ready.is_some() && observed.is_some_and(|it| has_caught_up(&it.status, component));
             Replica { node, component, ready_since: ready.map(|it| it.since), has_caught_up }
         };
         replica::candidates(self, component).into_iter().map(replica).collect()
     }
 }
 
-/// Whether the running process is the one that its node has measured. The oldest releases do not measure.
+/// Whether the node has measured that the running process has caught up. The oldest releases do not measure, and count as
+/// caught up.
 pub(crate) fn has_caught_up(node: &NodeStatus, component: &str) -> bool {
     let process = node.components.iter().find(|it| it.name == component);
     let config = node.configs.iter().find(|it| it.component == component);

@@ -16,7 +16,7 @@ use watchkeep_render::{OWN_JOB, job_of_pool};
 /// A Prometheus that takes longer is left out.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What Prometheus says of one address.
+/// The last scrape of one target.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ObservedScrape {
     pub health: String,
@@ -29,19 +29,19 @@ pub struct ObservedScrape {
 /// By job, then by address.
 type ByAddress = HashMap<String, HashMap<String, Vec<ObservedScrape>>>;
 
-/// All that is seen, by job and address.
+/// The last scrapes of all targets.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ObservedScrapes {
-    /// By job and address; several where targets differ in their labels alone.
+    /// An address has several targets if they differ only in their labels.
     by_address: ByAddress,
-    /// When Prometheus answered; none when none did.
+    /// When Prometheus responded; `None` if none did.
     pub as_of: Option<UnixMs>,
-    /// Whose Prometheus it was, of several shards that of the first.
+    /// The node whose Prometheus responded; with several shards, that of the first.
     pub replica: Option<NodeId>,
 }
 
 impl ObservedScrapes {
-    /// What Prometheus says of an address of a job whose series carry the `declared` labels. Hosts and exporters
+    /// The scrape of the target with this job and address, whose series have the `declared` labels. Hosts and exporters
     /// are found by their labels `job` and `instance`.
     pub fn find(
         &self,
@@ -54,61 +54,63 @@ impl ObservedScrapes {
             [only] => Some(only),
             several => {
                 let declared = declared();
-                let is_it = |seen: &&ObservedScrape| {
-                    declared.iter().all(|(name, value)| seen.labels.get(name) == Some(value))
+                let matches = |scrape: &&ObservedScrape| {
+                    declared.iter().all(|(name, value)| scrape.labels.get(name) == Some(value))
                 };
-                several.iter().find(is_it)
+                several.iter().find(matches)
             }
         }
     }
 
     pub(crate) fn read(responses: &[(NodeId, Response<Bytes>)]) -> Self {
-        let mut seen = Self::default();
+        let mut scrapes = Self::default();
         for (node, response) in responses {
             match active(response) {
                 Ok(active) => {
-                    active.into_iter().for_each(|target| seen.add(target));
-                    seen.as_of = Some(now());
-                    seen.replica.get_or_insert(*node);
+                    active.into_iter().for_each(|target| scrapes.add(target));
+                    scrapes.as_of = Some(now());
+                    scrapes.replica.get_or_insert(*node);
                 }
                 Err(error) => {
                     tracing::warn!(%node, %error, "Prometheus' target list could not be read");
                 }
             }
         }
-        seen
+        scrapes
     }
 
     /// A target that moves between shards is in both; the one that has scraped it wins.
     fn add(&mut self, active: Active) {
-        let Some(((job, address), seen)) = seen(active) else { return };
+        let Some(((job, address), scrape)) = to_scrape(active) else { return };
         let known = self.by_address.entry(job).or_default().entry(address).or_default();
-        match known.iter_mut().find(|known| known.labels == seen.labels) {
-            Some(known) if known.health == "unknown" => *known = seen,
+        match known.iter_mut().find(|known| known.labels == scrape.labels) {
+            Some(known) if known.health == "unknown" => *known = scrape,
             Some(_) => {}
-            None => known.push(seen),
+            None => known.push(scrape),
         }
     }
 }
 
 /// Queries one Prometheus of each shard. The targets of a shard that does not respond are missing.
-pub async fn see(replicas: &Replicas, state: &DeclaredState) -> ObservedScrapes {
+pub async fn observe_scrapes(replicas: &Replicas, state: &DeclaredState) -> ObservedScrapes {
     let mut request = replica::get("/api/v1/targets?state=active");
     // Uncompressed, the list of 100,000 targets exceeds the limit for a response.
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
-    let responses = replica::of_shards(replicas, state, &request, TIMEOUT + longer(state)).await;
+    let responses =
+        replica::query_each_shard(replicas, state, &request, TIMEOUT + extra_timeout(state)).await;
     let read = tokio::task::spawn_blocking(move || ObservedScrapes::read(&responses)).await;
     read.unwrap_or_default()
 }
 
 /// Extra time for listing the targets of a large site: a second for every 10,000.
-pub fn longer(state: &DeclaredState) -> Duration {
+pub fn extra_timeout(state: &DeclaredState) -> Duration {
     Duration::from_secs(state.of(Kind::Target).count() as u64 / 10_000)
 }
 
 fn active(response: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
     let body = &response.body()[..];
-    let is_gzip = response.headers().get(CONTENT_ENCODING).is_some_and(|how| how == "gzip");
+    let is_gzip =
+        response.headers().get(CONTENT_ENCODING).is_some_and(|encoding| encoding == "gzip");
     let response: TargetsResponse = if is_gzip {
         serde_json::from_reader(BufReader::new(GzDecoder::new(body)))?
     } else {
@@ -154,27 +156,26 @@ struct Discovered {
 
 const NODE_RESTARTS: [&str; 3] = ["status 503", "connection refused", "connection reset"];
 
-fn seen(active: Active) -> Option<((String, String), ObservedScrape)> {
-    let mut place =
-        (job_of_pool(&active.scrape_pool).to_owned(), active.discovered_labels.address?);
+fn to_scrape(active: Active) -> Option<((String, String), ObservedScrape)> {
+    let mut key = (job_of_pool(&active.scrape_pool).to_owned(), active.discovered_labels.address?);
     let mut is_known = matches!(&*active.health, "up" | "down");
     // All exporters of a host share its address, and central ones have another one on each node.
-    if place.0.strip_prefix(OWN_JOB).is_some_and(|rest| rest.starts_with(':')) {
+    if key.0.strip_prefix(OWN_JOB).is_some_and(|rest| rest.starts_with(':')) {
         // An outbound host is scraped through a node, whose restart says nothing about it.
-        let is_outbound = place.1.parse::<watchkeep_model::HostId>().is_ok();
+        let is_outbound = key.1.parse::<watchkeep_model::HostId>().is_ok();
         is_known &= !is_outbound || !NODE_RESTARTS.iter().any(|it| active.last_error.contains(it));
-        place = (active.labels.get("job")?.clone(), active.labels.get("instance")?.clone());
+        key = (active.labels.get("job")?.clone(), active.labels.get("instance")?.clone());
     }
     // Prometheus' zero time means: never.
     let scraped = !active.last_scrape.is_empty() && !active.last_scrape.starts_with("0001-");
-    let seen = ObservedScrape {
+    let scrape = ObservedScrape {
         health: if is_known { active.health } else { "unknown".into() },
         labels: active.labels,
         last_scrape: scraped.then_some(active.last_scrape),
         scrape_ms: scraped.then_some(active.last_scrape_duration * 1000.0),
         error: (!active.last_error.is_empty()).then_some(active.last_error),
     };
-    Some((place, seen))
+    Some((key, scrape))
 }
 
 #[cfg(test)]
@@ -197,18 +198,18 @@ mod tests {
             let response = Response::builder().header(CONTENT_ENCODING, "gzip");
             (NodeId(node), response.body(Bytes::from(packed.finish().unwrap())).unwrap())
         };
-        let seen = ObservedScrapes::read(&[
+        let scrapes = ObservedScrapes::read(&[
             response(1, &[("node@@staying", "a:1", "up"), ("node@@moving", "b:1", "up")]),
             response(2, &[("node", "b:1", "unknown"), ("node", "c:1", "down")]),
             response(3, &[("node@@moving", "c:1", "unknown")]),
         ]);
-        let health = |address| &*seen.find("node", address, Labels::new).unwrap().health;
+        let health = |address| &*scrapes.find("node", address, Labels::new).unwrap().health;
         assert_eq!(["a:1", "b:1", "c:1"].map(health), ["up", "up", "down"]);
-        assert_eq!(seen.replica, Some(NodeId(1)));
+        assert_eq!(scrapes.replica, Some(NodeId(1)));
     }
 
     #[test]
-    fn an_answer_of_prometheus_is_read_by_job_and_address() {
+    fn a_response_is_indexed_by_job_and_address() {
         let text = r#"{"status":"success","data":{"activeTargets":[
           {"discoveredLabels":{"__address__":"127.0.0.11:9100"},"labels":{"job":"node","instance":"127.0.0.11:9100"},
            "scrapePool":"node","scrapeUrl":"http://127.0.0.11:9100/metrics","globalUrl":"x","lastError":"",
@@ -217,10 +218,11 @@ mod tests {
            "lastError":"","lastScrape":"0001-01-01T00:00:00Z","lastScrapeDuration":0,"health":"unknown"}],
           "droppedTargets":[],"droppedTargetCounts":{}}}"#;
         let response: TargetsResponse = serde_json::from_str(text).unwrap();
-        let seen: HashMap<_, _> = response.data.active.into_iter().filter_map(seen).collect();
-        let up = &seen[&("node".to_owned(), "127.0.0.11:9100".to_owned())];
+        let scrapes: HashMap<_, _> =
+            response.data.active.into_iter().filter_map(to_scrape).collect();
+        let up = &scrapes[&("node".to_owned(), "127.0.0.11:9100".to_owned())];
         assert_eq!((up.health.as_str(), up.scrape_ms), ("up", Some(12.5)));
-        let never = &seen[&("node".to_owned(), "127.0.0.12:9100".to_owned())];
+        let never = &scrapes[&("node".to_owned(), "127.0.0.12:9100".to_owned())];
         assert_eq!((never.last_scrape.as_deref(), never.scrape_ms), (None, None));
     }
 }

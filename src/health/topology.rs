@@ -1,8 +1,8 @@
-//! The road from one machine to many: where a cluster is on it, what each further step needs, and which
-//! settings take it there or back. Pure.
+//! The topologies from one machine to many: which one a cluster has, what each of the others needs, and which settings
+//! switch to it. Pure.
 //!
-//! No setting says the topology: it is what the settings, the nodes and the programs amount to, so it can
-//! never differ from them.
+//! The topology is not a setting. It is derived from the settings, the nodes and the programs, so it cannot differ from
+//! them.
 
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -13,10 +13,10 @@ use watchkeep_model::{
 };
 use watchkeep_render as render;
 
-/// So many nodes do without one and still agree.
-const NODES: usize = 3;
+/// The fewest nodes that keep a quorum when one fails.
+const HA_NODES: usize = 3;
 
-/// A stage of the road, each with what those before it have.
+/// A stage in the growth of a cluster. Each includes the earlier ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Topology {
@@ -28,17 +28,17 @@ pub enum Topology {
     Ha,
     /// Targets are spread over several such pairs.
     Sharded,
-    /// Other clusters are looked at from here.
+    /// Other clusters are monitored from this one.
     Federated,
     /// Series are kept for years in an object store.
     Distributed,
 }
 
-/// What a step waits for.
+/// A prerequisite of a topology.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Needs {
-    /// Somebody who is notified.
+    /// A receiver for alerts.
     Receiver,
     /// Further machines.
     Nodes,
@@ -46,29 +46,28 @@ pub enum Needs {
     Thanos,
     /// Another cluster.
     Region,
-    /// A place for series.
+    /// An object store or directory for long-term storage.
     Place,
-    /// Nodes that leave.
+    /// The removal of nodes.
     FewerNodes,
 }
 
-/// One stage, as seen from where the cluster is.
+/// What it takes to get from the current topology to this one.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Stage {
     pub topology: Topology,
-    /// What is not there yet.
+    /// The prerequisites that are missing.
     pub needs: Vec<Needs>,
-    /// The settings that lead there from now; `None` = something else is missing first, it is not a matter
-    /// of settings, or they are so.
+    /// The settings that switch to it. `None` if a prerequisite is missing or no setting has to change.
     pub settings: Option<Value>,
 }
 
 impl Topology {
-    /// All of them, in the order of the road.
+    /// All of them, in order.
     pub const ALL: [Self; 6] =
         [Self::Single, Self::Alerting, Self::Ha, Self::Sharded, Self::Federated, Self::Distributed];
 
-    /// Where a cluster is: the furthest stage that it has something of.
+    /// The highest topology of which the cluster uses a feature.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         if render::thanos::has_storage(state) {
@@ -79,7 +78,7 @@ impl Topology {
             Self::Sharded
         } else if state.members.len() > 1 {
             Self::Ha
-        } else if tells_somebody(state) {
+        } else if has_routing(state) {
             Self::Alerting
         } else {
             Self::Single
@@ -119,9 +118,9 @@ impl Topology {
     }
 }
 
-/// All stages. `has_thanos`: a bundle brought it.
+/// A stage for every topology. `has_thanos`: an installed bundle contains Thanos.
 #[must_use]
-pub fn road(state: &DeclaredState, has_thanos: bool) -> Vec<Stage> {
+pub fn stages(state: &DeclaredState, has_thanos: bool) -> Vec<Stage> {
     let stage = |topology| {
         let needs = needs(topology, state, has_thanos);
         let settings = needs.is_empty().then(|| settings(topology, state)).flatten();
@@ -135,19 +134,19 @@ fn needs(topology: Topology, state: &DeclaredState, has_thanos: bool) -> Vec<Nee
     let checks: &[(bool, Needs)] = match topology {
         Topology::Single => &[(n_nodes > 1, Needs::FewerNodes)],
         Topology::Alerting => {
-            &[(!tells_somebody(state), Needs::Receiver), (n_nodes > 1, Needs::FewerNodes)]
+            &[(!has_routing(state), Needs::Receiver), (n_nodes > 1, Needs::FewerNodes)]
         }
-        Topology::Ha | Topology::Sharded => &[(n_nodes < NODES, Needs::Nodes)],
+        Topology::Ha | Topology::Sharded => &[(n_nodes < HA_NODES, Needs::Nodes)],
         Topology::Federated => &[(!has_regions(state), Needs::Region)],
         Topology::Distributed => {
             &[(!has_thanos, Needs::Thanos), (!render::thanos::has_storage(state), Needs::Place)]
         }
     };
-    checks.iter().filter(|(is_so, _)| *is_so).map(|(_, needs)| *needs).collect()
+    checks.iter().filter(|(applies, _)| *applies).map(|(_, needs)| *needs).collect()
 }
 
-/// Whoever is told about alerts of nobody in particular, or of some project.
-fn tells_somebody(state: &DeclaredState) -> bool {
+/// Whether there is a default receiver, a route or a policy.
+fn has_routing(state: &DeclaredState) -> bool {
     state.settings().alertmanager.default_receiver.is_some()
         || [Kind::Route, Kind::Policy].into_iter().any(|kind| state.of(kind).next().is_some())
 }
@@ -156,13 +155,13 @@ fn has_regions(state: &DeclaredState) -> bool {
     state.of(Kind::Region).next().is_some()
 }
 
-/// The settings with the number of shards of a topology, and everything else as it is.
+/// The current settings with the number of shards that `topology` needs; `None` if that is unchanged.
 fn settings(topology: Topology, state: &DeclaredState) -> Option<Value> {
     let n_shards = Shard::wanted(state);
     let shards = match topology {
         Topology::Single | Topology::Alerting | Topology::Ha => 1,
         Topology::Sharded => n_shards.clamp(2, MOST),
-        // Neither is a matter of settings alone.
+        // These do not depend on the number of shards.
         Topology::Federated | Topology::Distributed => n_shards,
     };
     if shards == n_shards {
@@ -181,11 +180,11 @@ mod tests {
     use watchkeep_model::fixture::{cluster, put};
 
     fn stage(state: &DeclaredState, topology: Topology) -> Stage {
-        road(state, true).into_iter().find(|stage| stage.topology == topology).unwrap()
+        stages(state, true).into_iter().find(|stage| stage.topology == topology).unwrap()
     }
 
     #[test]
-    fn where_a_cluster_is_follows_from_what_it_has() {
+    fn the_topology_follows_from_the_declared_state() {
         let mut state = cluster(1);
         assert_eq!(Topology::of(&state), Topology::Single);
         assert_eq!(stage(&state, Topology::Alerting).needs, [Needs::Receiver]);
@@ -205,16 +204,16 @@ mod tests {
     }
 
     #[test]
-    fn settings_lead_there_and_back_and_leave_all_else_as_it_is() {
+    fn proposed_settings_change_only_the_number_of_shards() {
         let mut state = cluster(3);
         put(&mut state, Kind::Settings, "default", json!({"site": "a"}));
-        let there = stage(&state, Topology::Sharded).settings.unwrap();
-        assert_eq!(there, json!({"site": "a", "prometheus": {"shards": 2}}));
+        let sharded = stage(&state, Topology::Sharded).settings.unwrap();
+        assert_eq!(sharded, json!({"site": "a", "prometheus": {"shards": 2}}));
         assert_eq!(stage(&state, Topology::Ha).settings, None, "it is so");
-        put(&mut state, Kind::Settings, "default", there);
+        put(&mut state, Kind::Settings, "default", sharded);
         let back = stage(&state, Topology::Ha).settings.unwrap();
         assert_eq!(back, json!({"site": "a", "prometheus": {"shards": 1}}));
-        let without_thanos = road(&state, false);
+        let without_thanos = stages(&state, false);
         assert!(without_thanos[3].needs.is_empty());
         assert_eq!(without_thanos[5].needs, [Needs::Thanos, Needs::Place]);
     }
@@ -234,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_alone_lead_nowhere_while_something_else_is_missing() {
+    fn no_settings_are_proposed_while_a_prerequisite_is_missing() {
         let sharded = stage(&cluster(1), Topology::Sharded);
         assert_eq!((sharded.needs, sharded.settings), (vec![Needs::Nodes], None));
         let mut state = cluster(3);

@@ -16,8 +16,8 @@ use watchkeep_render::routing::{self, Matching};
 const CODE: &str = "WK-5020";
 const ADVICE: &str =
     "add a policy or route, or set `alertmanager.default_receiver` in the settings";
-/// Alerts that a message names.
-const NAMED: usize = 5;
+/// The most alerts that a message names.
+const MAX_NAMED: usize = 5;
 
 /// Alerts of one project that would reach nobody.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -152,7 +152,7 @@ fn series_dimensions(state: &DeclaredState, object: &Resource) -> Vec<Labels> {
     }
     let choice = host::Choice::of(exporter);
     let hosts = state.of(Kind::Host).filter(|it| choice.takes(it));
-    // What an exporter says of other machines has no labels of its host.
+    // Series that an exporter collects from other machines do not get the labels of its host.
     let inherited = hosts.map(|it| match exporter.asks {
         Some(_) => Labels::new(),
         None => host::dimensions(it, state),
@@ -170,7 +170,7 @@ fn place(project: &str) -> String {
 
 fn names<'a>(names: impl Iterator<Item = &'a str>) -> String {
     let names: Vec<&str> = names.collect::<BTreeSet<_>>().into_iter().collect();
-    match names.split_at_checked(NAMED) {
+    match names.split_at_checked(MAX_NAMED) {
         Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
         _ => names.join(", "),
     }

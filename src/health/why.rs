@@ -1,7 +1,7 @@
 //! Explains why an alert was or was not notified at some time, stage by stage. Pure.
 //!
 //! ```text
-//! rule ─► fired? ─► silenced? ─► inhibited? ─► which way, and at that hour? ─► what became of it
+//! rule ─► fired? ─► silenced? ─► inhibited? ─► routed, and not muted then? ─► delivered?
 //! ```
 //!
 //! Firings and receipts come from the history. Silences and routes are read as they are declared today, and those that
@@ -35,29 +35,29 @@ use watchkeep_notify::{
 use watchkeep_observe::rules::{State, Transition};
 use watchkeep_render::routing::{self, MatchedRoute};
 
-/// Receipts are kept so long, and so are changes of alert states.
+/// The retention of receipts, and of changes of alert states.
 pub const KEPT_MS: u64 = 30 * 86_400_000;
 /// The clocks of Prometheus' node and of the leader may differ by this much.
 pub const SKEW_MS: u64 = 5_000;
 /// Receipts this close to the time count for a firing whose start and end are no longer known.
 const NEARBY_MS: u64 = 300_000;
-/// Changed objects that are named.
-const NAMED: usize = 5;
+/// The most changed objects that are named.
+const MAX_NAMED: usize = 5;
 
-/// What is asked, and what is known of it.
+/// The alert and the time in question, and the records about them.
 pub struct Evidence<'a> {
-    /// Of the alert, with what its project adds.
+    /// The alert's labels, including those that its project adds.
     pub labels: &'a Labels,
-    /// The instant that is asked about.
+    /// The time in question.
     pub at: UnixMs,
     pub now: UnixMs,
-    /// All that is declared today.
+    /// The whole current state.
     pub state: &'a DeclaredState,
-    /// As much of it as may be named.
+    /// The part of it that the caller may see, and that may therefore be named.
     pub visible: &'a DeclaredState,
-    /// Changes of the alerts of all projects until then, newest first for each alert.
+    /// The state changes of all projects' alerts until `at`, newest first for each alert.
     pub history: &'a [Transition],
-    /// From when on they are complete.
+    /// The time from which `history` is complete.
     pub since: UnixMs,
     /// The first end of the alert after `at`.
     pub ended: Option<UnixMs>,
@@ -65,12 +65,12 @@ pub struct Evidence<'a> {
     pub no_data: bool,
     /// False where the site's own Alertmanager gets the alerts.
     pub has_alertmanager: bool,
-    /// Firings of the alert that somebody was to be notified of.
+    /// The notifier's records of the alert's firings.
     pub episodes: &'a [Episode],
-    /// What became of its notifications.
+    /// The outcomes of its notifications.
     pub receipts: &'a [Receipt],
-    /// What people did about it.
-    pub done: &'a [ActionRecord],
+    /// Acknowledgements, assignments and comments.
+    pub actions: &'a [ActionRecord],
 }
 
 impl Evidence<'_> {
@@ -84,19 +84,20 @@ impl Evidence<'_> {
     }
 }
 
-/// The explanation.
+/// Why an alert was or was not notified.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Why {
-    /// In the order in which an alert comes by.
+pub struct Explanation {
+    /// In the order in which an alert passes them.
     pub steps: Vec<Step>,
     /// Whether anybody was notified; `None` = not known any more.
     pub notified: Option<bool>,
 }
 
-/// The alert that is meant by `given` labels: the one that fired then, else the last one that did.
-pub fn meant<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
-    let is_it = |labels: &Labels| given.iter().all(|(name, value)| labels.get(name) == Some(value));
-    let mut found = latest(history).filter(|transition| is_it(&transition.labels));
+/// The alert that has the `given` labels: one that was firing, or else the one that changed last.
+pub fn find_alert<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
+    let matches =
+        |labels: &Labels| given.iter().all(|(name, value)| labels.get(name) == Some(value));
+    let mut found = latest(history).filter(|transition| matches(&transition.labels));
     let first = found.next()?;
     let firing = std::iter::once(first).chain(found).find(|it| it.to == State::Firing);
     Some(firing.unwrap_or(first))
@@ -108,74 +109,76 @@ fn latest(history: &[Transition]) -> impl Iterator<Item = &Transition> {
     history.iter().filter(move |transition| seen.insert(transition.fingerprint))
 }
 
-/// Explains it.
+/// Follows the alert through all stages.
 ///
 /// # Errors
-/// A matcher that is none; never for what admission has let through.
-pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
-    let mut steps = vec![rule(known)];
-    let fired = fired(known);
+/// A matcher is invalid, which admission prevents.
+pub fn explain(evidence: &Evidence<'_>) -> Result<Explanation, MatcherError> {
+    let mut steps = vec![rule(evidence)];
+    let fired = fired(evidence);
     let since = fired.at.filter(|_| fired.what == "fired");
     let of_receipts = match since {
-        Some(since) => Some(since.0..=known.ended.map_or(u64::MAX, |end| end.0)),
+        Some(since) => Some(since.0..=evidence.ended.map_or(u64::MAX, |end| end.0)),
         // Receipts can outlast the history, and are then the only evidence.
         None if fired.what == "forgotten" => {
-            Some(known.at.0.saturating_sub(NEARBY_MS)..=known.at.0 + NEARBY_MS)
+            Some(evidence.at.0.saturating_sub(NEARBY_MS)..=evidence.at.0 + NEARBY_MS)
         }
         None => None,
     };
     steps.push(fired);
-    let tree = routing::tree(known.state).unwrap_or_default();
-    let explained = routing::explain(known.state, &tree, known.labels, known.at)?;
+    let tree = routing::tree(evidence.state).unwrap_or_default();
+    let explained = routing::explain(evidence.state, &tree, evidence.labels, evidence.at)?;
     for name in &explained.silences {
-        let silence = known.visible.get(Kind::Silence, name.as_str());
+        let silence = evidence.visible.get(Kind::Silence, name.as_str());
         let comment = silence.and_then(|it| it.spec.get("comment")?.as_str()).unwrap_or_default();
-        let name = named(silence);
+        let name = name_or_hidden(silence);
         steps.push(Step::new("silenced", Verdict::Stopped).about(name, comment));
     }
-    steps.extend(monitors::maintenance(known));
-    steps.extend(inhibited(known)?);
-    steps.extend(monitors::parent_down(known));
-    steps.extend(explained.routes.iter().map(|told| way(known, told)));
-    steps.extend(acknowledged(known, since));
-    let sent = sent(known, of_receipts.as_ref());
+    steps.extend(monitors::maintenance(evidence));
+    steps.extend(inhibited(evidence)?);
+    steps.extend(monitors::parent_down(evidence));
+    steps.extend(explained.routes.iter().map(|route| route_step(evidence, route)));
+    steps.extend(acknowledged(evidence, since));
+    let sent = sent(evidence, of_receipts.as_ref());
     let has_cause = steps
         .iter()
         .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
         || !explained.routes.iter().any(MatchedRoute::active);
     if let (Some(since), false, [Step { what: "nothing_sent", .. }]) = (since, has_cause, &*sent) {
-        steps.push(cause(known, since, &explained.routes));
+        steps.push(cause(evidence, since, &explained.routes));
     }
-    let is_told = sent.iter().any(|step| matches!(step.what, "delivered" | "merged"));
+    let is_notified = sent.iter().any(|step| matches!(step.what, "delivered" | "merged"));
     steps.extend(sent);
-    steps.extend(changed(known));
+    steps.extend(changed(evidence));
     let is_stopped = steps.iter().any(|step| step.verdict == Verdict::Stopped);
     let is_known = is_stopped || steps.iter().all(|it| it.verdict != Verdict::Unknown);
-    let notified = if is_told { Some(true) } else { is_known.then_some(false) };
-    Ok(Why { steps, notified })
+    let notified = if is_notified { Some(true) } else { is_known.then_some(false) };
+    Ok(Explanation { steps, notified })
 }
 
-fn named(object: Option<&Resource>) -> String {
+fn name_or_hidden(object: Option<&Resource>) -> String {
     object.map_or_else(|| "?".to_owned(), |object| object.name.to_string())
 }
 
-fn rule(known: &Evidence<'_>) -> Step {
-    let Some(alert) = known.labels.get("alertname") else {
+fn rule(evidence: &Evidence<'_>) -> Step {
+    let Some(alert) = evidence.labels.get("alertname") else {
         return Step::new("rule_unnamed", Verdict::Unknown);
     };
-    if known.labels.contains_key(dependency::PARENT_LABEL) && alert == dependency::ALERT {
+    if evidence.labels.contains_key(dependency::PARENT_LABEL) && alert == dependency::ALERT {
         return Step::new("rule_dependency", Verdict::Passed);
     }
     let mut disabled = None;
     let is_shared = |group: &&Resource| group.spec["project"].as_str().is_none_or(str::is_empty);
-    for object in
-        known.visible.of(Kind::RuleGroup).chain(known.state.of(Kind::RuleGroup).filter(is_shared))
+    for object in evidence
+        .visible
+        .of(Kind::RuleGroup)
+        .chain(evidence.state.of(Kind::RuleGroup).filter(is_shared))
     {
         let Some(group) = object.spec::<RuleGroup>() else { continue };
         for rule in group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert)) {
-            // What a rule sets itself must be as asked; templates may be anything.
+            // The rule's own labels must match the alert's. A template can have any value.
             let fits = |(name, value): (&String, &String)| {
-                value.contains("{{") || known.labels.get(name).is_none_or(|it| it == value)
+                value.contains("{{") || evidence.labels.get(name).is_none_or(|it| it == value)
             };
             if !rule.labels.iter().chain(&group.labels).all(fits) {
                 continue;
@@ -191,9 +194,9 @@ fn rule(known: &Evidence<'_>) -> Step {
     disabled.unwrap_or_else(|| Step::new("rule_missing", Verdict::Unknown).about(alert, ""))
 }
 
-fn fired(known: &Evidence<'_>) -> Step {
-    let own = Fingerprint::of(known.labels);
-    let last = latest(known.history).find(|transition| transition.fingerprint == own);
+fn fired(evidence: &Evidence<'_>) -> Step {
+    let own = Fingerprint::of(evidence.labels);
+    let last = latest(evidence.history).find(|transition| transition.fingerprint == own);
     if let Some(last) = last {
         let (what, verdict) = match last.to {
             State::Firing => ("fired", Verdict::Passed),
@@ -202,41 +205,43 @@ fn fired(known: &Evidence<'_>) -> Step {
         };
         return Step::new(what, verdict).since(last.at);
     }
-    let spans = known.episodes.iter().map(|episode| &episode.span);
+    let spans = evidence.episodes.iter().map(|episode| &episode.span);
     let mut open = spans.filter(|span| {
-        span.starts_at <= known.at && span.ends_at.is_none_or(|end| end >= known.at)
+        span.starts_at <= evidence.at && span.ends_at.is_none_or(|end| end >= evidence.at)
     });
     match open.next() {
         Some(span) => Step::new("fired", Verdict::Passed).since(span.starts_at),
-        None if known.at < known.since => Step::new("forgotten", Verdict::Unknown),
+        None if evidence.at < evidence.since => Step::new("forgotten", Verdict::Unknown),
         None => Step::new("quiet", Verdict::Stopped),
     }
 }
 
 /// Inhibitions whose source fired then.
-fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
-    let own = Fingerprint::of(known.labels);
-    let firing: Vec<&Transition> = latest(known.history)
+fn inhibited(evidence: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
+    let own = Fingerprint::of(evidence.labels);
+    let firing: Vec<&Transition> = latest(evidence.history)
         .filter(|it| it.to == State::Firing && it.fingerprint != own)
         .collect();
     let mut steps = Vec::new();
-    for object in known.state.of(Kind::Inhibition) {
+    for object in evidence.state.of(Kind::Inhibition) {
         let Some(declared) = object.spec::<Inhibition>() else { continue };
         let holds = |matchers: &[String], labels: &Labels| -> Result<bool, MatcherError> {
             let tests = matchers.iter().map(|text| Ok(Matcher::parse(text)?.test()?));
             Ok(all_hold(&tests.collect::<Result<Vec<_>, MatcherError>>()?, labels))
         };
-        if !holds(&declared.target_matchers, known.labels)? {
+        if !holds(&declared.target_matchers, evidence.labels)? {
             continue;
         }
         let equal = routing::equal(declared);
         for source in &firing {
-            let is_same = |name: &String| source.labels.get(name) == known.labels.get(name);
+            let is_same = |name: &String| source.labels.get(name) == evidence.labels.get(name);
             if equal.iter().all(is_same) && holds(&declared.source_matchers, &source.labels)? {
-                let name = known.visible.get(Kind::Inhibition, object.name.as_str());
-                let alert = source.labels.get("alertname").filter(|_| known.shows(&source.labels));
+                let name = evidence.visible.get(Kind::Inhibition, object.name.as_str());
+                let alert =
+                    source.labels.get("alertname").filter(|_| evidence.shows(&source.labels));
                 let alert = alert.map_or("?", String::as_str);
-                let step = Step::new("inhibited", Verdict::Stopped).about(named(name), alert);
+                let step =
+                    Step::new("inhibited", Verdict::Stopped).about(name_or_hidden(name), alert);
                 steps.push(step.since(source.at));
                 break;
             }
@@ -245,81 +250,84 @@ fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
     Ok(steps)
 }
 
-fn way(known: &Evidence<'_>, told: &MatchedRoute<'_>) -> Step {
-    let Some(receiver) = told.branch().receiver.as_deref() else {
+fn route_step(evidence: &Evidence<'_>, route: &MatchedRoute<'_>) -> Step {
+    let Some(receiver) = route.branch().receiver.as_deref() else {
         return Step::new("nobody", Verdict::Stopped);
     };
     let title = |name: &String| {
-        let interval = known.visible.get(Kind::TimeInterval, name);
+        let interval = evidence.visible.get(Kind::TimeInterval, name);
         interval.map_or_else(|| "?".to_owned(), |_| name.clone())
     };
     let names = |names: &[String]| names.iter().map(title).collect::<Vec<_>>().join(", ");
-    if !told.muted_by.is_empty() {
-        return Step::new("muted", Verdict::Stopped).about(receiver, names(&told.muted_by));
+    if !route.muted_by.is_empty() {
+        return Step::new("muted", Verdict::Stopped).about(receiver, names(&route.muted_by));
     }
-    if !told.outside.is_empty() {
-        return Step::new("outside", Verdict::Stopped).about(receiver, names(&told.outside));
+    if !route.outside.is_empty() {
+        return Step::new("outside", Verdict::Stopped).about(receiver, names(&route.outside));
     }
-    let is_visible = told.path.iter().all(|branch| {
+    let is_visible = route.path.iter().all(|branch| {
         let object = branch.source.object();
-        object.is_none_or(|(kind, name)| known.visible.get(kind, name.as_str()).is_some())
+        object.is_none_or(|(kind, name)| evidence.visible.get(kind, name.as_str()).is_some())
     });
-    let words = if is_visible { told.words() } else { "?".to_owned() };
-    Step::new("route", Verdict::Passed).about(receiver, words)
+    let text = if is_visible { route.words() } else { "?".to_owned() };
+    Step::new("route", Verdict::Passed).about(receiver, text)
 }
 
-/// Whoever had it then, and therefore kept it from being repeated.
-fn acknowledged(known: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> {
+/// The person who had the alert at that time, which kept it from being repeated.
+fn acknowledged(evidence: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> {
     use watchkeep_notify::record::handling::AlertAction::{
         Acknowledged, Assigned, Commented, Released,
     };
     let since = since?;
-    let then = known.done.iter().filter(|done| done.at >= since && done.at <= known.at);
-    let last = then.filter(|done| done.what != Commented).max_by_key(|done| done.at)?;
-    let who = match last.what {
+    let until_then = evidence.actions.iter().filter(|it| it.at >= since && it.at <= evidence.at);
+    let last = until_then.filter(|it| it.what != Commented).max_by_key(|it| it.at)?;
+    let person = match last.what {
         Acknowledged => &last.by,
         Assigned => last.to.as_ref()?,
         Commented | Released => return None,
     };
-    Some(Step::new("acknowledged", Verdict::Passed).about(&*who.name, "").since(last.at))
+    Some(Step::new("acknowledged", Verdict::Passed).about(&*person.name, "").since(last.at))
 }
 
-/// Why a firing that nothing held back has no notification.
-fn cause(known: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> Step {
+/// Why a firing that nothing suppressed has no notification.
+fn cause(evidence: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> Step {
     let wait_ms = |route: &MatchedRoute<'_>| {
         let ms = |text: &Option<String>| text.as_deref().and_then(duration_ms).unwrap_or_default();
         // An Alertmanager that has missed the end before this firing reports it only with its next repeat.
         ms(&route.timing.group_wait) + 2 * ms(&route.timing.group_interval) + SKEW_MS
     };
     let wait_ms = routes.iter().map(wait_ms).max().unwrap_or_default()
-        + dependency::start_delay_ms(known.state);
-    let before = UnixMs(known.at.0.saturating_sub(wait_ms));
-    let is_recent = known.ended.unwrap_or(known.now).since(since) <= wait_ms
-        || routing::is_silenced(known.state, known.labels, before)
-        || OpenWindows::at(known.state, before).covering(known.labels).is_some();
-    // The history has no value for what it has read from Prometheus afterwards.
-    let own = Fingerprint::of(known.labels);
-    let was_missed =
-        known.history.iter().find(|it| it.fingerprint == own).is_some_and(|it| it.value.is_none());
-    let what = match known.ended {
-        _ if !known.has_alertmanager => "outside_alertmanager",
+        + dependency::start_delay_ms(evidence.state);
+    let before = UnixMs(evidence.at.0.saturating_sub(wait_ms));
+    let is_recent = evidence.ended.unwrap_or(evidence.now).since(since) <= wait_ms
+        || routing::is_silenced(evidence.state, evidence.labels, before)
+        || OpenWindows::at(evidence.state, before).covering(evidence.labels).is_some();
+    // Transitions that were read from Prometheus afterwards have no value.
+    let own = Fingerprint::of(evidence.labels);
+    let was_missed = evidence
+        .history
+        .iter()
+        .find(|it| it.fingerprint == own)
+        .is_some_and(|it| it.value.is_none());
+    let what = match evidence.ended {
+        _ if !evidence.has_alertmanager => "outside_alertmanager",
         Some(_) if is_recent => "too_short",
         Some(_) if was_missed => "unwatched",
         None if is_recent => "grouping",
-        None if known.no_data => "no_data",
+        None if evidence.no_data => "no_data",
         _ => return Step::new("unexplained", Verdict::Unknown),
     };
     Step::new(what, Verdict::Stopped)
 }
 
-/// What became of the notifications of the time of `firing`, one for each receiver and channel.
-fn sent(known: &Evidence<'_>, firing: Option<&RangeInclusive<u64>>) -> Vec<Step> {
+/// The outcomes of the notifications during `firing`: one step for each receiver, channel and address.
+fn sent(evidence: &Evidence<'_>, firing: Option<&RangeInclusive<u64>>) -> Vec<Step> {
     let is_of_firing = |at: UnixMs| {
         firing.is_some_and(|it| {
             at.0 + SKEW_MS >= *it.start() && at.0 <= it.end().saturating_add(SKEW_MS)
         })
     };
-    let own = known.receipts.iter().filter(|receipt| {
+    let own = evidence.receipts.iter().filter(|receipt| {
         !receipt.test
             && receipt.about != NotificationKind::Resolved
             && is_of_firing(receipt.created)
@@ -327,33 +335,33 @@ fn sent(known: &Evidence<'_>, firing: Option<&RangeInclusive<u64>>) -> Vec<Step>
     let mut steps: BTreeMap<(&str, &str, &str), Step> = BTreeMap::new();
     for receipt in own {
         let step = of_receipt(receipt).since(receipt.created);
-        let place = (&*receipt.receiver, &*receipt.channel, &*receipt.to);
-        let known = steps.entry(place).or_insert_with(|| step.clone());
-        // That somebody has it counts more than what came before or after.
-        if known.verdict != Verdict::Passed && step.verdict == Verdict::Passed {
-            *known = step;
+        let key = (&*receipt.receiver, &*receipt.channel, &*receipt.to);
+        let best = steps.entry(key).or_insert_with(|| step.clone());
+        // A successful delivery outweighs failures before and after it.
+        if best.verdict != Verdict::Passed && step.verdict == Verdict::Passed {
+            *best = step;
         }
     }
     if !steps.is_empty() {
         return steps.into_values().collect();
     }
-    if known.now.since(known.at) >= KEPT_MS {
+    if evidence.now.since(evidence.at) >= KEPT_MS {
         return vec![Step::new("sent_forgotten", Verdict::Unknown)];
     }
     vec![Step::new("nothing_sent", Verdict::Stopped)]
 }
 
 fn of_receipt(receipt: &Receipt) -> Step {
-    let over = match (receipt.channel.as_str(), receipt.to.as_str()) {
+    let channel_text = match (receipt.channel.as_str(), receipt.to.as_str()) {
         (channel, "") => channel.to_owned(),
         (channel, to) => format!("{channel} ({to})"),
     };
     let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
     let is_limited = last.is_some_and(|outcome| outcome.class == Class::Limited);
-    let is_put_off = receipt.state == Sent::Pending && receipt.n_attempts == 0;
-    let person = receipt.person.as_deref().filter(|_| is_put_off);
+    let is_deferred = receipt.state == Sent::Pending && receipt.n_attempts == 0;
+    let person = receipt.person.as_deref().filter(|_| is_deferred);
     if let Some(person) = person.filter(|person| person.quiet_until.is_some()) {
-        return Step::new("quiet_hours", Verdict::Stopped).about(&*person.contact, over);
+        return Step::new("quiet_hours", Verdict::Stopped).about(&*person.contact, channel_text);
     }
     let (what, verdict) = match receipt.state {
         Sent::Delivered | Sent::Accepted => ("delivered", Verdict::Passed),
@@ -362,12 +370,12 @@ fn of_receipt(receipt: &Receipt) -> Step {
         Sent::Pending if is_limited => ("limited", Verdict::Stopped),
         Sent::Pending => ("waiting", Verdict::Stopped),
     };
-    let more = if receipt.state == Sent::Failed { receipt.reason.clone() } else { over };
-    Step::new(what, verdict).about(receipt.receiver.as_str(), more)
+    let detail = if receipt.state == Sent::Failed { receipt.reason.clone() } else { channel_text };
+    Step::new(what, verdict).about(receipt.receiver.as_str(), detail)
 }
 
-/// What decides who is notified, and is not as it was then.
-fn changed(known: &Evidence<'_>) -> Option<Step> {
+/// Names the objects that affect notifications and were changed after the time in question.
+fn changed(evidence: &Evidence<'_>) -> Option<Step> {
     const KINDS: [Kind; 10] = [
         Kind::Settings,
         Kind::Route,
@@ -380,11 +388,11 @@ fn changed(known: &Evidence<'_>) -> Option<Step> {
         Kind::Receiver,
         Kind::Team,
     ];
-    let all = KINDS.iter().flat_map(|kind| known.visible.of(*kind));
+    let all = KINDS.iter().flat_map(|kind| evidence.visible.of(*kind));
     let later: Vec<String> =
-        all.filter(|object| object.updated > known.at).map(|it| it.key().to_string()).collect();
-    let more = later.len().saturating_sub(NAMED);
-    let mut names = later.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
+        all.filter(|object| object.updated > evidence.at).map(|it| it.key().to_string()).collect();
+    let more = later.len().saturating_sub(MAX_NAMED);
+    let mut names = later.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
     if more > 0 {
         names.push_str(&format!(" … (+{more})"));
     }

@@ -1,4 +1,4 @@
-//! One alert of a shop, held back by one thing after the other.
+//! Explanations for one alert, with each thing that can suppress it.
 
 use super::*;
 use proptest::prelude::*;
@@ -42,7 +42,7 @@ fn receipt(state: &str, before: u64) -> Receipt {
     .unwrap()
 }
 
-/// A site with a rule, and a receiver for whatever is critical.
+/// A site with one rule, and a receiver for critical alerts.
 fn site() -> DeclaredState {
     let mut state = fixture::cluster(1);
     fixture::shop(&mut state);
@@ -55,16 +55,16 @@ fn put(state: &mut DeclaredState, kind: Kind, name: &str, spec: Value) {
     fixture::put(state, kind, name, spec);
 }
 
-fn ask(state: &DeclaredState, history: &[Transition], receipts: &[Receipt]) -> Why {
-    ask_with(state, history, receipts, |_| {})
+fn explain_now(state: &DeclaredState, history: &[Transition], receipts: &[Receipt]) -> Explanation {
+    explain_with(state, history, receipts, |_| {})
 }
 
-fn ask_with<'a>(
+fn explain_with<'a>(
     state: &'a DeclaredState,
     history: &'a [Transition],
     receipts: &'a [Receipt],
     change: impl FnOnce(&mut Evidence<'a>),
-) -> Why {
+) -> Explanation {
     static LABELS: std::sync::LazyLock<Labels> = std::sync::LazyLock::new(disk_full);
     let mut evidence = Evidence {
         labels: &LABELS,
@@ -79,36 +79,36 @@ fn ask_with<'a>(
         has_alertmanager: true,
         episodes: &[],
         receipts,
-        done: &[],
+        actions: &[],
     };
     change(&mut evidence);
-    why(&evidence).unwrap()
+    explain(&evidence).unwrap()
 }
 
-fn steps(why: &Why) -> Vec<&str> {
+fn steps(why: &Explanation) -> Vec<&str> {
     why.steps.iter().map(|step| step.what).collect()
 }
 
 #[test]
-fn who_was_notified_is_told_with_the_whole_way() {
+fn a_notified_alert_is_explained_with_every_stage() {
     let firing = [change(&disk_full(), State::Firing, 10)];
-    let told = ask(&site(), &firing, &[receipt("delivered", 9)]);
-    assert_eq!(steps(&told), ["rule", "fired", "route", "route", "delivered"]);
-    assert_eq!(told.notified, Some(true));
-    assert!(told.steps[1].words().contains("since 2027-01-15T07:50:00"), "{:?}", told.steps[1]);
-    assert_eq!(told.steps[4].words(), "receiver on-call was notified over inbox");
+    let why = explain_now(&site(), &firing, &[receipt("delivered", 9)]);
+    assert_eq!(steps(&why), ["rule", "fired", "route", "route", "delivered"]);
+    assert_eq!(why.notified, Some(true));
+    assert!(why.steps[1].text().contains("since 2027-01-15T07:50:00"), "{:?}", why.steps[1]);
+    assert_eq!(why.steps[4].text(), "receiver on-call was notified over inbox");
 }
 
 #[test]
-fn whatever_held_it_back_is_named() {
+fn silences_and_inhibitions_are_named() {
     let firing = [change(&disk_full(), State::Firing, 10)];
     let mut state = site();
     let silence = json!({"matchers": [{"name": "project", "value": "web"}], "comment": "new disks",
         "startsAt": minutes(60), "endsAt": UnixMs(AT.0 + 1)});
     put(&mut state, Kind::Silence, "work", silence);
-    let silenced = ask(&state, &firing, &[]);
+    let silenced = explain_now(&state, &firing, &[]);
     assert_eq!(steps(&silenced), ["rule", "fired", "silenced", "route", "route", "nothing_sent"]);
-    assert_eq!(silenced.steps[2].words(), "silenced by work: new disks");
+    assert_eq!(silenced.steps[2].text(), "silenced by work: new disks");
     assert_eq!(silenced.notified, Some(false));
 
     let mut state = site();
@@ -118,11 +118,11 @@ fn whatever_held_it_back_is_named() {
     let down = labels(&[("alertname", "HostDown"), ("project", "web")]);
     let other = labels(&[("alertname", "HostDown"), ("project", "bank")]);
     let both = [change(&disk_full(), State::Firing, 10), change(&down, State::Firing, 20)];
-    assert!(steps(&ask(&state, &both, &[])).contains(&"inhibited"));
+    assert!(steps(&explain_now(&state, &both, &[])).contains(&"inhibited"));
     let apart = [change(&disk_full(), State::Firing, 10), change(&other, State::Firing, 20)];
-    assert!(!steps(&ask(&state, &apart, &[])).contains(&"inhibited"));
+    assert!(!steps(&explain_now(&state, &apart, &[])).contains(&"inhibited"));
     let over = [change(&down, State::Resolved, 1), both[0].clone(), both[1].clone()];
-    assert!(!steps(&ask(&state, &over, &[])).contains(&"inhibited"));
+    assert!(!steps(&explain_now(&state, &over, &[])).contains(&"inhibited"));
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn only_receipts_of_the_firing_in_question_count() {
     let (state, firing) = (site(), [change(&disk_full(), State::Firing, 60)]);
     let notified = |receipt_at| {
         let receipts = [receipt("delivered", receipt_at)];
-        ask_with(&state, &firing, &receipts, |it| {
+        explain_with(&state, &firing, &receipts, |it| {
             (it.at, it.ended) = (minutes(55), Some(minutes(50)))
         })
         .notified
@@ -143,7 +143,7 @@ fn a_firing_without_a_notification_has_a_cause() {
     let state = site();
     let cause = |began, value, adjust: fn(&mut Evidence<'_>)| {
         let history = [Transition { value, ..change(&disk_full(), State::Firing, began) }];
-        let why = ask_with(&state, &history, &[], adjust);
+        let why = explain_with(&state, &history, &[], adjust);
         assert_eq!(steps(&why).last(), Some(&"nothing_sent"));
         why.steps[why.steps.len() - 2].what
     };
@@ -169,9 +169,9 @@ fn a_confined_user_learns_of_shared_rules_and_of_inhibitions_without_names() {
     let source = labels(&[("alertname", "VaultOpen"), ("project", "bank")]);
     let (history, visible) =
         ([&disk_full(), &source].map(|it| change(it, State::Firing, 10)), fixture::cluster(1));
-    let why = ask_with(&state, &history, &[], |it| it.visible = &visible);
+    let why = explain_with(&state, &history, &[], |it| it.visible = &visible);
     assert_eq!(steps(&why)[..3], ["rule", "fired", "inhibited"]);
-    assert_eq!(why.steps[2].words(), "inhibited by ?, because of ?");
+    assert_eq!(why.steps[2].text(), "inhibited by ?, because of ?");
 }
 
 #[test]
@@ -204,9 +204,9 @@ fn a_maintenance_and_a_parent_that_was_down_are_named() {
             has_alertmanager: true,
             episodes: &[],
             receipts: &[],
-            done: &[],
+            actions: &[],
         };
-        let steps = why(&evidence).unwrap().steps.into_iter();
+        let steps = explain(&evidence).unwrap().steps.into_iter();
         let steps = steps.filter(|step| ["maintenance", "parent_down"].contains(&step.what));
         steps.map(|step| step.name).collect()
     };
@@ -216,14 +216,14 @@ fn a_maintenance_and_a_parent_that_was_down_are_named() {
 }
 
 #[test]
-fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
+fn an_alert_that_did_not_fire_differs_from_one_beyond_retention() {
     for (to, what) in [(State::Pending, "pending"), (State::Resolved, "over")] {
-        let told = ask(&site(), &[change(&disk_full(), to, 5)], &[]);
-        assert_eq!((steps(&told)[1], told.notified), (what, Some(false)));
+        let why = explain_now(&site(), &[change(&disk_full(), to, 5)], &[]);
+        assert_eq!((steps(&why)[1], why.notified), (what, Some(false)));
     }
-    assert_eq!(steps(&ask(&site(), &[], &[]))[1], "quiet");
+    assert_eq!(steps(&explain_now(&site(), &[], &[]))[1], "quiet");
     let (state, labels) = (site(), disk_full());
-    let long_ago = why(&Evidence {
+    let long_ago = explain(&Evidence {
         labels: &labels,
         at: AT,
         now: UnixMs(AT.0 + KEPT_MS),
@@ -236,7 +236,7 @@ fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
         has_alertmanager: true,
         episodes: &[],
         receipts: &[],
-        done: &[],
+        actions: &[],
     });
     let long_ago = long_ago.unwrap();
     assert!(steps(&long_ago).contains(&"forgotten"));
@@ -244,17 +244,17 @@ fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
 }
 
 #[test]
-fn a_failure_is_told_unless_somebody_got_it_over_the_same_way() {
+fn a_failure_is_reported_unless_the_same_channel_also_delivered() {
     let firing = [change(&disk_full(), State::Firing, 10)];
-    let failed = ask(&site(), &firing, &[receipt("failed", 9)]);
+    let failed = explain_now(&site(), &firing, &[receipt("failed", 9)]);
     let last = failed.steps.last().unwrap();
-    assert_eq!((last.what, &*last.more), ("failed", "550 no such user"));
+    assert_eq!((last.what, &*last.detail), ("failed", "550 no such user"));
     assert_eq!(failed.notified, Some(false));
     for both in [["failed", "delivered"], ["delivered", "failed"]] {
-        let told = ask(&site(), &firing, &both.map(|state| receipt(state, 9)));
-        assert_eq!((steps(&told).last(), told.notified), (Some(&"delivered"), Some(true)));
+        let why = explain_now(&site(), &firing, &both.map(|state| receipt(state, 9)));
+        assert_eq!((steps(&why).last(), why.notified), (Some(&"delivered"), Some(true)));
     }
-    let of_before = ask(&site(), &firing, &[receipt("delivered", 90)]);
+    let of_before = explain_now(&site(), &firing, &[receipt("delivered", 90)]);
     assert_eq!(steps(&of_before).last(), Some(&"nothing_sent"));
 }
 
@@ -262,9 +262,9 @@ fn a_failure_is_told_unless_somebody_got_it_over_the_same_way() {
 fn what_a_notification_waits_for_is_named() {
     let firing = [change(&disk_full(), State::Firing, 10)];
     let last = |receipt: Receipt| {
-        let told = ask(&site(), &firing, &[receipt]);
-        assert_eq!(told.notified, Some(false));
-        told.steps.last().unwrap().words()
+        let why = explain_now(&site(), &firing, &[receipt]);
+        assert_eq!(why.notified, Some(false));
+        why.steps.last().unwrap().text()
     };
     let pending = receipt("pending", 9);
     assert!(last(pending.clone()).ends_with("is still pending"));
@@ -289,9 +289,9 @@ fn a_time_in_which_a_route_is_muted_is_named() {
     let route = json!({"receiver": "on-call", "matchers": ["alertname=\"DiskFull\""],
         "mute_time_intervals": ["always"], "order": -100});
     put(&mut state, Kind::Route, "muted", route);
-    let told = ask(&state, &[change(&disk_full(), State::Firing, 10)], &[]);
-    assert_eq!(steps(&told), ["rule", "fired", "muted", "nothing_sent"]);
-    assert_eq!(told.steps[2].words(), "receiver on-call is not notified during always");
+    let why = explain_now(&state, &[change(&disk_full(), State::Firing, 10)], &[]);
+    assert_eq!(steps(&why), ["rule", "fired", "muted", "nothing_sent"]);
+    assert_eq!(why.steps[2].text(), "receiver on-call is not notified during always");
 }
 
 #[test]
@@ -301,26 +301,26 @@ fn what_was_changed_since_then_is_named() {
     let later = Resource { updated: UnixMs(AT.0 + 5), ..resource };
     let receivers = state.resources.get_mut(&Kind::Receiver).unwrap();
     receivers.insert(later.name.clone(), std::sync::Arc::new(later));
-    let told = ask(&state, &[], &[]);
-    let last = told.steps.last().unwrap();
+    let why = explain_now(&state, &[], &[]);
+    let last = why.steps.last().unwrap();
     assert_eq!((last.what, &*last.name), ("changed", "receiver/on-call"));
 }
 
 #[test]
-fn of_several_alerts_the_one_that_fired_is_meant() {
+fn of_several_matching_alerts_the_firing_one_is_chosen() {
     let one = labels(&[("alertname", "A"), ("instance", "one")]);
     let two = labels(&[("alertname", "A"), ("instance", "two")]);
     let history = [change(&one, State::Resolved, 1), change(&two, State::Firing, 2)];
     let given = labels(&[("alertname", "A")]);
-    assert_eq!(meant(&history, &given).unwrap().labels, two);
-    assert_eq!(meant(&history, &one).unwrap().labels, one);
-    assert!(meant(&history, &labels(&[("alertname", "B")])).is_none());
+    assert_eq!(find_alert(&history, &given).unwrap().labels, two);
+    assert_eq!(find_alert(&history, &one).unwrap().labels, one);
+    assert!(find_alert(&history, &labels(&[("alertname", "B")])).is_none());
 }
 
 proptest! {
-    /// Whatever happened: the rule comes first, then whether it fired, and each step has its words.
+    /// Whatever happened: the rule comes first, then whether it fired, and each step has a text.
     #[test]
-    fn every_explanation_is_in_order_and_in_words(
+    fn every_explanation_is_in_order_and_has_texts(
         changes in prop::collection::vec((0..4_u8, 0..2_000_u64), 0..6),
         sent in prop::collection::vec((prop::sample::select(vec![
             "pending", "delivered", "accepted", "failed", "merged",
@@ -334,14 +334,14 @@ proptest! {
         history.sort_by_key(|transition| std::cmp::Reverse(transition.at));
         let receipts: Vec<Receipt> =
             sent.iter().map(|(state, before)| receipt(state, *before)).collect();
-        let told = ask(&site(), &history, &receipts);
-        prop_assert_eq!(told.steps[0].what, "rule");
+        let why = explain_now(&site(), &history, &receipts);
+        prop_assert_eq!(why.steps[0].what, "rule");
         let fired = ["fired", "pending", "over", "quiet", "forgotten"];
-        prop_assert!(fired.contains(&told.steps[1].what));
-        for step in &told.steps {
-            prop_assert_ne!(step.words(), step.what);
+        prop_assert!(fired.contains(&why.steps[1].what));
+        for step in &why.steps {
+            prop_assert_ne!(step.text(), step.what);
         }
-        let is_told = told.steps.iter().any(|it| matches!(it.what, "delivered" | "merged"));
-        prop_assert_eq!(told.notified == Some(true), is_told);
+        let is_notified = why.steps.iter().any(|it| matches!(it.what, "delivered" | "merged"));
+        prop_assert_eq!(why.notified == Some(true), is_notified);
     }
 }

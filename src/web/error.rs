@@ -208,8 +208,8 @@ impl From<StoreError> for Problem {
 impl From<QueryError> for Problem {
     fn from(why: QueryError) -> Self {
         match why {
-            QueryError::Silent(why) => Self::no_replica(why),
-            QueryError::Unreadable(why) => Self::internal(why),
+            QueryError::Unavailable(why) => Self::no_replica(why),
+            QueryError::InvalidResponse(why) => Self::internal(why),
         }
     }
 }

@@ -28,7 +28,7 @@ async fn loses_nothing(deps: &Deps, narrowing: &Narrowing) -> bool {
     let query = utf8_percent_encode(&counts.join(" or "), NON_ALPHANUMERIC).to_string();
     let request = replica::get(&format!("/api/v1/query?query={query}"));
     let (replicas, state) = (deps.replicas(), deps.unconfined_state());
-    let response = replica::ask(&replicas, &state, "prometheus", &request);
+    let response = replica::send(&replicas, &state, "prometheus", &request);
     let Ok(Ok((_, response))) = tokio::time::timeout(QUERY_TIMEOUT, response).await else {
         return false;
     };

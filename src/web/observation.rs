@@ -11,7 +11,7 @@ use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 use watchkeep_health::{
     monitor::{Catalog, Observation, Signals},
-    targets::{ObservedScrapes, longer, see},
+    targets::{ObservedScrapes, extra_timeout, observe_scrapes},
 };
 use watchkeep_model::cluster::DeclaredState;
 
@@ -32,7 +32,8 @@ struct Cache {
 /// 500: building the catalog panicked.
 pub async fn observe(state: &AppState, deps: &Deps) -> Result<Observation, Problem> {
     let declared = deps.unconfined_state();
-    observe_within(state, deps, Staleness::bounded(FRESH + longer(&declared), &declared)).await
+    observe_within(state, deps, Staleness::bounded(FRESH + extra_timeout(&declared), &declared))
+        .await
 }
 
 /// The same, with scrapes and current signals no older than `fresh` allows.
@@ -49,7 +50,7 @@ pub async fn observe_within(
     let (Ok(scrapes), Ok(signals), Ok(past_signals), catalog) = tokio::join!(
         cache.scrapes.get(fresh, {
             let (replicas, declared) = sources();
-            async move { Ok::<_, Infallible>(see(&replicas, &declared).await) }
+            async move { Ok::<_, Infallible>(observe_scrapes(&replicas, &declared).await) }
         }),
         cache.signals.get(fresh, {
             let (replicas, declared) = sources();

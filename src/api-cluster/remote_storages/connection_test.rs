@@ -16,7 +16,7 @@ use watchkeep_base::{
     http_client,
 };
 use watchkeep_egress::outgoing::{BlockedAddress, Guard, Lookup, ResolveError};
-use watchkeep_health::remote::Meaning;
+use watchkeep_health::remote::Diagnosis;
 use watchkeep_model::{cluster::DeclaredState, spec::RemoteStorage};
 use watchkeep_web::deps::Deps;
 
@@ -27,7 +27,7 @@ const MAX_MESSAGE_CHARS: usize = 300;
 const EMPTY: &[u8] = &[0];
 
 pub(super) struct TestOutcome {
-    pub(super) meaning: Meaning,
+    pub(super) meaning: Diagnosis,
     /// The storage's message, or why there was no response.
     pub(super) message: String,
     pub(super) took_ms: u64,
@@ -46,7 +46,7 @@ pub(super) async fn attempt(
             Ok(response) => {
                 let status = response.status();
                 let body_excerpt = body_excerpt(response).await;
-                (Meaning::of_status(status.as_u16()), format!("{status} {body_excerpt}"))
+                (Diagnosis::of_status(status.as_u16()), format!("{status} {body_excerpt}"))
             }
         },
     };
@@ -55,15 +55,15 @@ pub(super) async fn attempt(
 }
 
 /// Classifies a request that got no response.
-fn classify(error: &reqwest::Error) -> (Meaning, String) {
+fn classify(error: &reqwest::Error) -> (Diagnosis, String) {
     if let Some(refused) = find::<BlockedAddress>(error) {
-        return (Meaning::Inside, refused.to_string());
+        return (Diagnosis::ForbiddenAddress, refused.to_string());
     }
     let message = ErrorChain(error).to_string();
     let meaning = match find::<ResolveError>(error) {
-        Some(_) => Meaning::Name,
-        None if error.is_timeout() => Meaning::Late,
-        None => Meaning::of_words(&message),
+        Some(_) => Diagnosis::Unresolved,
+        None if error.is_timeout() => Diagnosis::Timeout,
+        None => Diagnosis::of_message(&message),
     };
     (meaning, message)
 }
@@ -79,12 +79,14 @@ fn request(
     deps: &Deps,
     state: &DeclaredState,
     storage: &RemoteStorage,
-) -> Result<RequestBuilder, (Meaning, String)> {
-    let refused = |why: String| (Meaning::Refused, why);
+) -> Result<RequestBuilder, (Diagnosis, String)> {
+    let refused = |why: String| (Diagnosis::Refused, why);
     let mut url = Url::parse(&storage.url).map_err(|error| refused(error.to_string()))?;
     let host = url.host_str().unwrap_or_default().to_owned();
     let guard = Guard::of(state);
-    guard.check_literal_address(&url).map_err(|error| (Meaning::Inside, error.to_string()))?;
+    guard
+        .check_literal_address(&url)
+        .map_err(|error| (Diagnosis::ForbiddenAddress, error.to_string()))?;
     let tls = storage.tls_config.clone().unwrap_or_default();
     let mut lookup = deps.lookup.clone();
     let mut host_header = None;
@@ -118,9 +120,9 @@ fn request(
     }
     // Prometheus trims secrets too.
     let secret = |name: &str| {
-        let value =
-            (deps.secret_value)(name).map_err(|error| (Meaning::Login, error.to_string()))?;
-        Ok::<_, (Meaning, String)>(value.expose().trim().to_owned())
+        let value = (deps.secret_value)(name)
+            .map_err(|error| (Diagnosis::Unauthorized, error.to_string()))?;
+        Ok::<_, (Diagnosis, String)>(value.expose().trim().to_owned())
     };
     if let Some(login) = &storage.basic_auth {
         let password = secret(&login.password_secret)?;
@@ -131,7 +133,7 @@ fn request(
         let token = format!("{scheme} {}", secret(&login.credentials_secret)?);
         let token = HeaderValue::from_str(&token);
         let mut token = token.map_err(|_| {
-            (Meaning::Login, "the token has characters that no header can have".to_owned())
+            (Diagnosis::Unauthorized, "the token has characters that no header can have".to_owned())
         })?;
         token.set_sensitive(true);
         request = request.header(AUTHORIZATION, token);

@@ -179,7 +179,7 @@ impl Call {
         headers.extend(self.visitor.headers.clone());
         let deps = state.deps()?;
         let (_, response) =
-            replica::ask(&deps.replicas(), &deps.unconfined_state(), NAME, &request).await?;
+            replica::send(&deps.replicas(), &deps.unconfined_state(), NAME, &request).await?;
         Ok(response)
     }
 

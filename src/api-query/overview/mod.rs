@@ -181,7 +181,7 @@ fn build(
         .map(|(project, counts)| view::health(project, counts, responded, is_unconfined))
         .collect();
     let mut unnotified: Vec<&count::UnnotifiedAlert> =
-        visible.iter().flat_map(|(_, counts)| &counts.untold).collect();
+        visible.iter().flat_map(|(_, counts)| &counts.unnotified).collect();
     unnotified.sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
     let departments = view::departments(declared, &all);
     let mut items: Vec<ProjectHealth> =
@@ -261,7 +261,7 @@ async fn discount_routed_rules(state: &AppState, deps: &Deps, snapshot: &mut Sna
     for (project, counts) in declared.projects.iter().zip(counts) {
         let found = project.unrouted_rules.iter().filter_map(|rule| audiences.get(rule));
         let routed = found.filter(|all| all.iter().all(|audience| !audience.receivers.is_empty()));
-        counts.rules.untold -= routed.count();
+        counts.rules.unrouted -= routed.count();
     }
 }
 

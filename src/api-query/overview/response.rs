@@ -246,8 +246,13 @@ convert! {
     counts::TargetCounts => TargetCounts { up, degraded, maintenance, down, unknown },
     counts::AlertCounts => AlertCounts { critical, warning, info, other, pending, silenced },
     counts::SilenceCounts => SilenceCounts { active, ending },
-    counts::RuleCounts => RuleCounts { total, failing, disabled, untold },
     tally::Sums => NotificationCounts { delivered, failed, pending },
+}
+
+impl From<counts::RuleCounts> for RuleCounts {
+    fn from(counts::RuleCounts { total, failing, disabled, unrouted }: counts::RuleCounts) -> Self {
+        Self { total, failing, disabled, untold: unrouted }
+    }
 }
 
 /// Implements `+=`, field by field.

@@ -11,7 +11,7 @@ use std::{
 use watchkeep_health::{
     count::{Counts, DAYS},
     declared::{DeclaredProjects, Project},
-    project_state::{ProjectFacts, State, judge},
+    project_state::{ProjectFacts, State, decide},
 };
 use watchkeep_web::{error::Problem, list};
 
@@ -32,7 +32,7 @@ pub(super) fn health(
     let silences = if is_unconfined { counts.silences } else { counts.own_silences };
     let (targets, alerts, rules) = (counts.targets, counts.alerts, counts.rules);
     let (state, findings) =
-        judge(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
+        decide(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
     ProjectHealth {
         project: project.name.clone(),
         title: project.title.clone(),
@@ -45,7 +45,7 @@ pub(super) fn health(
         targets: targets.into(),
         alerts: alerts.into(),
         critical_since: counts.critical_since.clone(),
-        untold: counts.untold.first().cloned().map(Untold::from),
+        untold: counts.unnotified.first().cloned().map(Untold::from),
         silences: silences.into(),
         rules: rules.into(),
         notifications: counts.notifications.into(),

@@ -22,7 +22,7 @@ pub(super) async fn forward(
     let confined = request::confine(call, projects).map_err(refused)?;
     let request = build_request(&confined)?;
     let (node, response) =
-        replica::ask(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
+        replica::send(&deps.replicas(), &deps.unconfined_state(), component, &request).await?;
     let state = deps.state();
     let is_visible = |name: &str| state.get(Kind::TimeInterval, name).is_some();
     Ok((node, filter_response(response, &confined, projects, &is_visible)?))

@@ -1,4 +1,4 @@
-//! When a summary or a report is due: at a time of the clocks of one zone. Pure.
+//! Computes which summary or report is due, from its local time and time zone. Pure.
 
 use jiff::{
     Timestamp, ToSpan as _,
@@ -12,36 +12,36 @@ use watchkeep_model::{
     wall_clock,
 };
 
-/// A cluster that was down for longer leaves that day out.
-const LATEST_MS: u64 = 6 * 3_600_000;
+/// A summary is sent at most this late: a cluster that was down for longer skips that day.
+const MAX_DELAY_MS: u64 = 6 * 3_600_000;
 /// The same for a report. The queue remembers for a week that it was sent.
-const LATEST_REPORT_MS: u64 = 72 * 3_600_000;
+const MAX_REPORT_DELAY_MS: u64 = 72 * 3_600_000;
 
-/// One summary.
+/// The daily summary that is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Due {
-    /// The day on which it is told.
+    /// The day on which it is sent.
     pub(super) day: Date,
     pub(super) at: UnixMs,
-    /// The day from whose same time on things count.
+    /// The summary covers the time from the same hour of this day.
     pub(super) day_before: Date,
-    /// That instant.
+    /// The start of the time that it covers.
     pub(super) since: UnixMs,
 }
 
-/// The one that is due at `now`, told or not. `None` while the last one is too long ago.
-pub(super) fn due(wanted: &DailySummary, now: UnixMs) -> Option<Due> {
-    let (time, zone) = (wanted.clock().ok()?, wanted.zone().ok()?);
-    let on = |day: Date| {
-        let there = day.to_datetime(time).to_zoned(zone.clone()).ok()?;
-        u64::try_from(there.timestamp().as_millisecond()).ok().map(UnixMs)
+/// The summary that is due at `now`, whether or not it was sent. `None` if the last one is too long ago.
+pub(super) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
+    let (time, zone) = (spec.clock().ok()?, spec.zone().ok()?);
+    let time_on = |day: Date| {
+        let local = day.to_datetime(time).to_zoned(zone.clone()).ok()?;
+        u64::try_from(local.timestamp().as_millisecond()).ok().map(UnixMs)
     };
-    let there = Timestamp::from_millisecond(i64::try_from(now.0).ok()?).ok()?;
-    let today = there.to_zoned(zone.clone()).date();
-    let day = if on(today)? <= now { today } else { today.yesterday().ok()? };
+    let instant = Timestamp::from_millisecond(i64::try_from(now.0).ok()?).ok()?;
+    let today = instant.to_zoned(zone.clone()).date();
+    let day = if time_on(today)? <= now { today } else { today.yesterday().ok()? };
     let day_before = day.yesterday().ok()?;
-    let due = Due { day, at: on(day)?, day_before, since: on(day_before)? };
-    (now.since(due.at) < LATEST_MS).then_some(due)
+    let due = Due { day, at: time_on(day)?, day_before, since: time_on(day_before)? };
+    (now.since(due.at) < MAX_DELAY_MS).then_some(due)
 }
 
 /// The calendar week or month whose report is due at `now`, sent or not.
@@ -56,7 +56,7 @@ pub(super) fn due_period(report: &ScheduledReport, zone: &TimeZone, now: UnixMs)
     let at = wall_clock::when(zone, day, wall_clock::time(&report.time)?);
     let midnight = |day| wall_clock::when(zone, day, Time::midnight());
     let period = Window { start: midnight(day.checked_sub(length).ok()?), end: midnight(day) };
-    (at <= now && now.since(at) < LATEST_REPORT_MS).then_some(period)
+    (at <= now && now.since(at) < MAX_REPORT_DELAY_MS).then_some(period)
 }
 
 #[cfg(test)]
@@ -65,19 +65,19 @@ mod tests {
     use serde_json::json;
 
     fn at(time: &str, location: &str, now: &str) -> Option<(String, String, String)> {
-        let wanted = json!({"receiver": "managers", "time": time, "location": location});
-        let due = due(&serde_json::from_value(wanted).unwrap(), UnixMs::parse(now).unwrap())?;
+        let spec = json!({"receiver": "managers", "time": time, "location": location});
+        let due = due(&serde_json::from_value(spec).unwrap(), UnixMs::parse(now).unwrap())?;
         Some((due.day.to_string(), due.at.to_string(), due.since.to_string()))
     }
 
-    fn told(day: &str, at: &str, since: &str) -> Option<(String, String, String)> {
+    fn expected(day: &str, at: &str, since: &str) -> Option<(String, String, String)> {
         Some((day.to_owned(), format!("{at}:00.000Z"), format!("{since}:00.000Z")))
     }
 
     #[test]
-    fn it_is_due_from_its_time_on_for_some_hours() {
+    fn a_summary_is_due_for_six_hours_from_its_time() {
         let shanghai = |now| at("08:00", "Asia/Shanghai", now);
-        let today = told("2026-11-05", "2026-11-05T00:00", "2026-11-04T00:00");
+        let today = expected("2026-11-05", "2026-11-05T00:00", "2026-11-04T00:00");
         assert_eq!(shanghai("2026-11-04T23:59:59Z"), None);
         assert_eq!(shanghai("2026-11-05T00:00:00Z"), today);
         assert_eq!(shanghai("2026-11-05T05:59:59Z"), today);
@@ -93,7 +93,7 @@ mod tests {
             Some(format!("{:.13} {:.13}", period.start.to_string(), period.end.to_string()))
         };
         // Summer time begins in this week and month.
-        for (schedule, now, wanted) in [
+        for (schedule, now, expected) in [
             ("weekly", "2026-03-30T05:59:59Z", None),
             ("weekly", "2026-03-30T06:00:00Z", Some("2026-03-22T23 2026-03-29T22")),
             ("weekly", "2026-04-02T05:59:59Z", Some("2026-03-22T23 2026-03-29T22")),
@@ -102,24 +102,24 @@ mod tests {
             ("monthly", "2026-04-01T06:00:00Z", Some("2026-02-28T23 2026-03-31T22")),
             ("monthly", "2027-01-02T12:00:00Z", Some("2026-11-30T23 2026-12-31T23")),
         ] {
-            assert_eq!(period(schedule, now).as_deref(), wanted, "{schedule} {now}");
+            assert_eq!(period(schedule, now).as_deref(), expected, "{schedule} {now}");
         }
     }
 
     #[test]
-    fn one_of_the_evening_is_still_due_after_midnight() {
-        let late = told("2026-11-04", "2026-11-04T23:30", "2026-11-03T23:30");
+    fn an_evening_summary_is_still_due_after_midnight() {
+        let late = expected("2026-11-04", "2026-11-04T23:30", "2026-11-03T23:30");
         assert_eq!(at("23:30", "", "2026-11-05T00:10:00Z"), late);
     }
 
     #[test]
-    fn clocks_that_change_make_a_day_longer_or_shorter_and_skip_none() {
+    fn a_daylight_saving_change_skips_no_summary() {
         let berlin = |now| at("02:30", "Europe/Berlin", now);
-        // There is no half past two: the hour after it counts.
-        let spring = told("2026-03-29", "2026-03-29T01:30", "2026-03-28T01:30");
+        // 02:30 does not exist on this day, so 03:30 counts.
+        let spring = expected("2026-03-29", "2026-03-29T01:30", "2026-03-28T01:30");
         assert_eq!(berlin("2026-03-29T01:30:00Z"), spring);
-        // Twice half past two: the first.
-        let autumn = told("2026-10-25", "2026-10-25T00:30", "2026-10-24T00:30");
+        // 02:30 occurs twice on this day, and the first counts.
+        let autumn = expected("2026-10-25", "2026-10-25T00:30", "2026-10-24T00:30");
         assert_eq!(berlin("2026-10-25T01:45:00Z"), autumn);
     }
 }

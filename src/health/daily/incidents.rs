@@ -1,4 +1,4 @@
-//! What was critical, by rule and project: for how long, and who took it. Pure.
+//! Groups critical firings by rule and project, with their durations and the people who handled them. Pure.
 
 use std::{
     cmp::Reverse,
@@ -8,7 +8,7 @@ use watchkeep_model::{UnixMs, label::Labels, monitor};
 use watchkeep_notify::record::handling::{ActionRecord, AlertAction};
 use watchkeep_observe::rules::Firing;
 
-/// A firing with who took it.
+/// A firing, and the name of the person who handled it.
 pub(super) type HandledFiring = (Firing, Option<String>);
 
 /// The critical alerts of one rule in one project.
@@ -18,54 +18,54 @@ pub(crate) struct Incident {
     pub(super) alert: String,
     /// Name of the project; may be empty.
     pub(super) project: String,
-    /// Where, if that is one place.
+    /// The monitor or node, if all firings were about the same one.
     pub(super) instance: Option<String>,
     /// How often it fired.
     pub(super) times: usize,
-    /// How long the longest time was.
+    /// The duration of the longest firing.
     pub(super) longest_ms: u64,
     /// How many still fire.
     pub(super) firing: usize,
-    /// Who took some of them.
-    pub(super) by: BTreeSet<String>,
-    /// How many nobody took.
-    pub(super) nobodys: usize,
+    /// The people who handled any of the firings.
+    pub(super) handlers: BTreeSet<String>,
+    /// The number of firings that nobody handled.
+    pub(super) unhandled: usize,
 }
 
-/// Who had an alert while it fired, for people; the last one, if it went from hand to hand.
+/// The name of the last person who acknowledged the alert during this firing, or to whom it was assigned.
 #[must_use]
-pub fn taken_by(done: &[ActionRecord], firing: &Firing) -> Option<String> {
-    let meanwhile =
+pub fn taken_by(actions: &[ActionRecord], firing: &Firing) -> Option<String> {
+    let while_firing =
         |it: &&ActionRecord| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
-    done.iter().rev().filter(meanwhile).find_map(|it| match it.what {
+    actions.iter().rev().filter(while_firing).find_map(|it| match it.what {
         AlertAction::Acknowledged => Some(it.by.name.clone()),
         AlertAction::Assigned => it.to.as_ref().map(|to| to.name.clone()),
         AlertAction::Commented | AlertAction::Released => None,
     })
 }
 
-/// What still fires first, then what lasted longest.
+/// Incidents that still fire come first, then the longest.
 pub(super) fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Incident> {
     let mut rules: BTreeMap<(String, String), Vec<HandledFiring>> = BTreeMap::new();
-    for one in firings {
-        let rule = (label(&one.0.labels, "alertname"), label(&one.0.labels, "project"));
-        rules.entry(rule).or_default().push(one);
+    for handled in firings {
+        let rule = (label(&handled.0.labels, "alertname"), label(&handled.0.labels, "project"));
+        rules.entry(rule).or_default().push(handled);
     }
     let mut incidents: Vec<Incident> = rules
         .into_iter()
         .map(|((alert, project), all)| {
             let place = |it: &Firing| monitor::place(&it.labels).unwrap_or_default().to_owned();
             let places: BTreeSet<String> = all.iter().map(|(firing, _)| place(firing)).collect();
-            let lasted = |it: &Firing| it.to.unwrap_or(now).since(it.from);
+            let duration = |it: &Firing| it.to.unwrap_or(now).since(it.from);
             Incident {
                 alert,
                 project,
                 instance: places.first().filter(|it| places.len() == 1 && !it.is_empty()).cloned(),
                 times: all.len(),
-                longest_ms: all.iter().map(|(firing, _)| lasted(firing)).max().unwrap_or(0),
+                longest_ms: all.iter().map(|(firing, _)| duration(firing)).max().unwrap_or(0),
                 firing: all.iter().filter(|(firing, _)| firing.to.is_none()).count(),
-                nobodys: all.iter().filter(|(_, by)| by.is_none()).count(),
-                by: all.into_iter().filter_map(|(_, by)| by).collect(),
+                unhandled: all.iter().filter(|(_, by)| by.is_none()).count(),
+                handlers: all.into_iter().filter_map(|(_, by)| by).collect(),
             }
         })
         .collect();
@@ -90,7 +90,7 @@ mod tests {
         Firing { fingerprint, labels, from: UnixMs(from), to: to.map(UnixMs) }
     }
 
-    fn done(at: u64, what: AlertAction, to: Option<&str>) -> ActionRecord {
+    fn action(at: u64, what: AlertAction, to: Option<&str>) -> ActionRecord {
         let person = |name: &str| Person { id: name.to_lowercase(), name: name.to_owned() };
         ActionRecord {
             at: UnixMs(at),
@@ -102,20 +102,20 @@ mod tests {
     }
 
     #[test]
-    fn the_last_one_who_had_it_while_it_fired_has_taken_it() {
+    fn the_handler_is_the_last_person_who_had_the_alert_while_it_fired() {
         let it = firing("Down", "db-1", 100, Some(200));
-        let before = done(50, AlertAction::Acknowledged, None);
-        let given = done(150, AlertAction::Assigned, Some("Bo"));
-        let after = done(250, AlertAction::Acknowledged, None);
+        let before = action(50, AlertAction::Acknowledged, None);
+        let assigned = action(150, AlertAction::Assigned, Some("Bo"));
+        let after = action(250, AlertAction::Acknowledged, None);
         assert_eq!(taken_by(&[before.clone(), after.clone()], &it), None);
-        let story = [before, done(120, AlertAction::Acknowledged, None), given, after];
-        assert_eq!(taken_by(&story, &it).as_deref(), Some("Bo"));
-        assert_eq!(taken_by(&story[..2], &it).as_deref(), Some("Ann"));
-        assert_eq!(taken_by(&[done(150, AlertAction::Commented, None)], &it), None);
+        let actions = [before, action(120, AlertAction::Acknowledged, None), assigned, after];
+        assert_eq!(taken_by(&actions, &it).as_deref(), Some("Bo"));
+        assert_eq!(taken_by(&actions[..2], &it).as_deref(), Some("Ann"));
+        assert_eq!(taken_by(&[action(150, AlertAction::Commented, None)], &it), None);
     }
 
     #[test]
-    fn alerts_of_a_rule_stand_together_and_what_still_fires_comes_first() {
+    fn firings_are_grouped_by_rule_and_open_incidents_come_first() {
         let ann = || Some("Ann".to_owned());
         let found = incidents(
             vec![
@@ -132,7 +132,7 @@ mod tests {
             (Some("db-1"), 100, 1)
         );
         assert_eq!((&*down.alert, &down.instance, down.times), ("Down", &None, 3));
-        assert_eq!((down.longest_ms, down.firing, down.nobodys), (500, 0, 1));
-        assert_eq!(down.by.iter().collect::<Vec<_>>(), ["Ann"]);
+        assert_eq!((down.longest_ms, down.firing, down.unhandled), (500, 0, 1));
+        assert_eq!(down.handlers.iter().collect::<Vec<_>>(), ["Ann"]);
     }
 }

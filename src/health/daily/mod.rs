@@ -1,14 +1,14 @@
-//! Once a day a receiver is told what was critical since the day before, for how long, and who took it.
-//! Weekly and monthly [reports](crate::report) are sent in the same way.
+//! Sends a receiver a daily summary of the critical alerts since the day before: how long they lasted, and who handled
+//! them. Weekly and monthly [reports](crate::report) are sent in the same way.
 //!
 //! ```text
 //! settings ──► due ──────────┐
-//! history of alerts ─────────┼─► incidents ─► words ─► the notifier's queue, under the day as key
-//! who took what ─────────────┘
+//! history of alerts ─────────┼─► incidents ─► text ─► the notifier's queue, with the day as key
+//! acknowledgements ──────────┘
 //! ```
 //!
-//! The leader does it, and remembers nothing: the queue takes one message a day, so the next leader may
-//! try again whatever became of the one before.
+//! The leader sends them and stores nothing. The queue accepts one message for each key, so a new leader can try again
+//! without knowing what the previous one has sent.
 
 mod due;
 mod incidents;
@@ -43,10 +43,10 @@ use watchkeep_observe::rules::AlertLog;
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task};
 
-/// From one look at the clock to the next.
-const EVERY: Duration = Duration::from_secs(20);
-/// For a new leader to have applied everything.
-const CATCH_UP: Duration = Duration::from_secs(5);
+/// How often the task checks whether a message is due.
+const INTERVAL: Duration = Duration::from_secs(20);
+/// How long a new leader waits to have applied the whole log.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -56,15 +56,14 @@ enum Job {
     Report(ScheduledReport, Window),
 }
 
-/// Sends summaries and reports, while this node leads.
+/// The leader's task that sends summaries and reports.
 pub struct Summaries {
-    /// What is declared, and what happened.
     pub store: Store,
     /// For the metrics in reports.
     pub replicas: Replicas,
-    /// Takes the message.
+    /// Queues the messages.
     pub pushes: Pushes,
-    /// As whom it is told: what the product is called here.
+    /// The sender that the messages show: the product's name on this site.
     pub sender: Arc<str>,
 }
 
@@ -72,28 +71,28 @@ impl Task for Summaries {
     type State = BTreeSet<String>;
 
     async fn wait(&mut self, _: &mut BTreeSet<String>) {
-        tokio::time::sleep(EVERY).await;
+        tokio::time::sleep(INTERVAL).await;
     }
 
-    async fn round(&mut self, done: &mut BTreeSet<String>) -> RoundResult {
-        self.send_due(now(), done).await;
+    async fn round(&mut self, sent: &mut BTreeSet<String>) -> RoundResult {
+        self.send_due(now(), sent).await;
         Ok(())
     }
 }
 
 impl Summaries {
-    /// Sends what is due, unless its key is among those that this node has `done`.
-    async fn send_due(&self, now: UnixMs, done: &mut BTreeSet<String>) {
+    /// Sends the messages that are due, except those whose keys are in `sent`.
+    async fn send_due(&self, now: UnixMs, sent: &mut BTreeSet<String>) {
         let state = self.store.state();
         let settings = state.settings();
         let jobs = jobs(settings, now);
-        done.retain(|key| jobs.contains_key(key));
+        sent.retain(|key| jobs.contains_key(key));
         for (key, job) in jobs {
-            if done.contains(&key) {
+            if sent.contains(&key) {
                 continue;
             }
             match self.send(&key, job, settings, now).await {
-                Ok(()) => drop(done.insert(key)),
+                Ok(()) => drop(sent.insert(key)),
                 // The round does not fail: the runner would repeat a report's heavy queries within seconds.
                 Err(error) => {
                     let error = ErrorChain(&*error).to_string();
@@ -114,9 +113,9 @@ impl Summaries {
         settings: &Settings,
         now: UnixMs,
     ) -> Result<(), Failure> {
-        self.store.barrier(CATCH_UP).await?;
+        self.store.barrier(CATCH_UP_TIMEOUT).await?;
         let push = match job {
-            Job::Summary(wanted, due) => self.summary(&wanted, due, settings, now).await?,
+            Job::Summary(spec, due) => self.summary(&spec, due, settings, now).await?,
             Job::Report(spec, period) => {
                 Some(report::message(&self.store, &self.replicas, &spec, period).await?)
             }
@@ -138,7 +137,7 @@ impl Summaries {
     /// `None` if there is nothing to report.
     async fn summary(
         &self,
-        wanted: &DailySummary,
+        spec: &DailySummary,
         due: Due,
         settings: &Settings,
         now: UnixMs,
@@ -146,13 +145,13 @@ impl Summaries {
         let (store, day) = (self.store.clone(), Window { start: due.since, end: due.at });
         let read = move || critical_incidents(&store, day, &[], now);
         let incidents = tokio::task::spawn_blocking(read).await??;
-        let zone = Some(wanted.location.as_str()).filter(|it| !it.is_empty()).unwrap_or("UTC");
-        let since = format!("{} {} {zone}", due.day_before, wanted.time);
-        Ok((wanted.always || !incidents.is_empty()).then(|| Push {
-            receiver: wanted.receiver.clone(),
-            title: words::title(wanted.language, &incidents),
-            text: words::text(wanted.language, &since, &incidents),
-            // Also decides for how long it is tried.
+        let zone = Some(spec.location.as_str()).filter(|it| !it.is_empty()).unwrap_or("UTC");
+        let since = format!("{} {} {zone}", due.day_before, spec.time);
+        Ok((spec.always || !incidents.is_empty()).then(|| Push {
+            receiver: spec.receiver.clone(),
+            title: words::title(spec.language, &incidents),
+            text: words::text(spec.language, &since, &incidents),
+            // The severity also decides for how long delivery is retried.
             severity: if incidents.is_empty() { "info" } else { "warning" },
             links: settings.public_url.iter().map(|url| (String::new(), url.clone())).collect(),
             sender: String::new(),
@@ -161,11 +160,11 @@ impl Summaries {
     }
 }
 
-/// What is due, by the key under which the queue takes it once.
+/// The messages that are due, by their deduplication keys.
 fn jobs(settings: &Settings, now: UnixMs) -> BTreeMap<String, Job> {
-    let summary = wanted(settings).and_then(|wanted| {
-        let due = due(&wanted, now)?;
-        Some((format!("daily-summary/{}", due.day), Job::Summary(wanted, due)))
+    let summary = summary_spec(settings).and_then(|spec| {
+        let due = due(&spec, now)?;
+        Some((format!("daily-summary/{}", due.day), Job::Summary(spec, due)))
     });
     let reports = settings.reports.iter().filter_map(|spec| {
         let zone = report::zone(spec, settings).ok()?;
@@ -179,16 +178,16 @@ fn jobs(settings: &Settings, now: UnixMs) -> BTreeMap<String, Job> {
     summary.into_iter().chain(reports).collect()
 }
 
-/// The summary as it is declared, in the site's time zone where it names none.
-fn wanted(settings: &Settings) -> Option<DailySummary> {
-    let mut wanted = settings.daily_summary.clone()?;
-    if wanted.location.is_empty() {
-        wanted.location.clone_from(&settings.time_zone);
+/// The declared summary, with the site's time zone if it names none.
+fn summary_spec(settings: &Settings) -> Option<DailySummary> {
+    let mut spec = settings.daily_summary.clone()?;
+    if spec.location.is_empty() {
+        spec.location.clone_from(&settings.time_zone);
     }
-    Some(wanted)
+    Some(spec)
 }
 
-/// What was critical during `period` in `projects`; in all, if there are none.
+/// The critical incidents during `period` in `projects`. An empty list stands for all projects.
 pub(crate) fn critical_incidents(
     store: &Store,
     period: Window,
@@ -200,13 +199,13 @@ pub(crate) fn critical_incidents(
         Severity::of(labels) == Severity::Critical && report::covers(projects, project)
     };
     let firings = AlertLog::new(store.clone()).firings(period.start, is_critical)?.into_iter();
-    let before_it = firings.filter(|firing| firing.from < period.end);
-    let taken = before_it.map(|firing| -> Result<HandledFiring, StoreError> {
-        let done = handling::read(store, firing.fingerprint)?.map(|(_, care)| care.done);
-        let by = taken_by(&done.unwrap_or_default(), &firing);
+    let in_period = firings.filter(|firing| firing.from < period.end);
+    let handled = in_period.map(|firing| -> Result<HandledFiring, StoreError> {
+        let actions = handling::read(store, firing.fingerprint)?.map(|(_, handling)| handling.done);
+        let by = taken_by(&actions.unwrap_or_default(), &firing);
         Ok((firing, by))
     });
-    Ok(incidents(taken.collect::<Result<_, StoreError>>()?, now))
+    Ok(incidents(handled.collect::<Result<_, StoreError>>()?, now))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! What leaders tell, one after the other.
+//! Summaries and reports are sent exactly once, also when the leader changes.
 
 use super::*;
 use bytes::Bytes;
@@ -25,7 +25,7 @@ async fn write(store: &Store, changes: Vec<Change>) {
         preconditions: Vec::new(),
         changes,
     };
-    store.write(command, CATCH_UP).await.unwrap();
+    store.write(command, CATCH_UP_TIMEOUT).await.unwrap();
 }
 
 async fn site(dir: &Path, settings: Value) -> Store {
@@ -89,8 +89,7 @@ fn at(text: &str) -> UnixMs {
     UnixMs::parse(text).unwrap()
 }
 
-/// Titles of what is queued.
-fn told(store: &Store) -> Vec<String> {
+fn queued_titles(store: &Store) -> Vec<String> {
     let queued = store.rows(Space::Delivery, b"", 100).unwrap().len();
     let episodes = store.rows(Space::Episode, b"", 100).unwrap().into_iter();
     let episodes = episodes.map(|(_, _, row)| serde_json::from_slice::<Episode>(&row).unwrap());
@@ -100,23 +99,23 @@ fn told(store: &Store) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn it_is_told_once_a_day_whoever_leads() {
+async fn the_summary_is_sent_once_a_day_across_leader_changes() {
     let dir = tempfile::tempdir().unwrap();
     let store =
         site(dir.path(), json!({"daily_summary": {"receiver": "managers", "always": true}})).await;
-    let mut done = BTreeSet::new();
-    leader(&store).send_due(at("2030-11-05T07:59:00Z"), &mut done).await;
-    assert_eq!((done.len(), told(&store).len()), (0, 0));
-    leader(&store).send_due(at("2030-11-05T08:00:00Z"), &mut done).await;
-    assert_eq!(Vec::from_iter(done), ["daily-summary/2030-11-05"]);
-    assert_eq!(told(&store), ["Daily summary: nothing was critical"]);
+    let mut sent = BTreeSet::new();
+    leader(&store).send_due(at("2030-11-05T07:59:00Z"), &mut sent).await;
+    assert_eq!((sent.len(), queued_titles(&store).len()), (0, 0));
+    leader(&store).send_due(at("2030-11-05T08:00:00Z"), &mut sent).await;
+    assert_eq!(Vec::from_iter(sent), ["daily-summary/2030-11-05"]);
+    assert_eq!(queued_titles(&store), ["Daily summary: nothing was critical"]);
     leader(&store).send_due(at("2030-11-05T08:01:00Z"), &mut BTreeSet::new()).await;
-    assert_eq!(told(&store).len(), 1);
+    assert_eq!(queued_titles(&store).len(), 1);
     let renamed = Summaries { sender: "Lighthouse".into(), ..leader(&store) };
     renamed.send_due(at("2030-11-05T08:02:00Z"), &mut BTreeSet::new()).await;
-    assert_eq!(told(&store).len(), 1, "whatever the product is called by then");
+    assert_eq!(queued_titles(&store).len(), 1, "whatever the product is called by then");
     leader(&store).send_due(at("2030-11-06T08:00:00Z"), &mut BTreeSet::new()).await;
-    assert_eq!(told(&store).len(), 2);
+    assert_eq!(queued_titles(&store).len(), 2);
 }
 
 #[tokio::test]
@@ -128,27 +127,27 @@ async fn a_day_without_a_critical_alert_is_left_out() {
         let labels = Labels::from([("alertname", alert), ("severity", severity)].map(own));
         let mut key = b"s".to_vec();
         key.extend(Fingerprint::of(&labels).0.to_be_bytes());
-        let known = TrackedAlert::new(labels, "g".into(), State::Firing, at(since));
-        let row = serde_json::to_vec(&known).unwrap();
+        let tracked = TrackedAlert::new(labels, "g".into(), State::Firing, at(since));
+        let row = serde_json::to_vec(&tracked).unwrap();
         Change::PutRow(Space::AlertState, key.into(), row.into())
     };
-    let lesser = firing("Slow", "warning", "2030-11-05T03:00:00Z");
+    let warning = firing("Slow", "warning", "2030-11-05T03:00:00Z");
     let later = firing("Late", "critical", "2030-11-05T08:05:00Z");
-    write(&store, vec![lesser, later]).await;
+    write(&store, vec![warning, later]).await;
     let now = at("2030-11-05T08:10:00Z");
     leader(&store).send_due(now, &mut BTreeSet::new()).await;
-    assert_eq!(told(&store), [""; 0]);
+    assert_eq!(queued_titles(&store), [""; 0]);
     write(&store, vec![firing("Down", "critical", "2030-11-01T00:00:00Z")]).await;
     leader(&store).send_due(now, &mut BTreeSet::new()).await;
-    assert_eq!(told(&store), ["Daily summary: 1 critical alert"]);
-    // Another one meanwhile: the next leader has other words, and the day is told already.
+    assert_eq!(queued_titles(&store), ["Daily summary: 1 critical alert"]);
+    // After another alert, the next leader writes a different text, but the day's summary is queued already.
     write(&store, vec![firing("Full", "critical", "2030-11-05T01:00:00Z")]).await;
     leader(&store).send_due(now, &mut BTreeSet::new()).await;
-    assert_eq!(told(&store).len(), 1);
+    assert_eq!(queued_titles(&store).len(), 1);
 }
 
 #[tokio::test]
-async fn each_report_is_sent_once_whoever_leads() {
+async fn each_report_is_sent_once_across_leader_changes() {
     let dir = tempfile::tempdir().unwrap();
     let report = |schedule| json!({"receiver": "managers", "schedule": schedule});
     let settings =
@@ -156,7 +155,7 @@ async fn each_report_is_sent_once_whoever_leads() {
     let store = site(dir.path(), settings).await;
     let sent_by = async |now| {
         leader(&store).send_due(at(now), &mut BTreeSet::new()).await;
-        BTreeSet::from_iter(told(&store))
+        BTreeSet::from_iter(queued_titles(&store))
     };
     // The first of July 2030 is a Monday.
     assert_eq!(sent_by("2030-06-30T23:59:00Z").await.len(), 0);
@@ -164,7 +163,7 @@ async fn each_report_is_sent_once_whoever_leads() {
         ["Monthly report: 2030-06-01 to 2030-06-30", "Weekly report: 2030-06-24 to 2030-06-30"];
     assert_eq!(Vec::from_iter(sent_by("2030-07-01T00:00:00Z").await), both);
     sent_by("2030-07-02T00:00:00Z").await;
-    assert_eq!(told(&store).len(), 2);
+    assert_eq!(queued_titles(&store).len(), 2);
     assert_eq!(sent_by("2030-07-08T00:00:00Z").await.len(), 3);
 }
 
@@ -176,7 +175,7 @@ async fn a_report_waits_while_no_prometheus_responds() {
     let spec = json!({"agent": "ab".repeat(16), "address": "10.0.0.1"});
     let name = "web-3".parse().unwrap();
     write(&store, vec![Change::Put { kind: Kind::Host, name, labels: Labels::new(), spec }]).await;
-    let mut done = BTreeSet::new();
-    leader(&store).send_due(at("2030-07-01T08:00:00Z"), &mut done).await;
-    assert_eq!((done.len(), told(&store).len()), (0, 0));
+    let mut sent = BTreeSet::new();
+    leader(&store).send_due(at("2030-07-01T08:00:00Z"), &mut sent).await;
+    assert_eq!((sent.len(), queued_titles(&store).len()), (0, 0));
 }

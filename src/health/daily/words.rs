@@ -1,12 +1,11 @@
-//! The summary in words. Pure.
+//! The title and text of the daily summary. Pure.
 
 use super::incidents::Incident;
 use watchkeep_model::language::Language;
 
-/// So many rules are named.
-const MOST: usize = 20;
+/// The number of rules that a summary lists.
+const MAX_LINES: usize = 20;
 
-/// One line that says how bad it was.
 pub(super) fn title(language: Language, incidents: &[Incident]) -> String {
     let times: usize = incidents.iter().map(|it| it.times).sum();
     match (language, times) {
@@ -18,24 +17,24 @@ pub(super) fn title(language: Language, incidents: &[Incident]) -> String {
     }
 }
 
-/// One line a rule, below the time from which on it counts.
+/// The start of the period, then one line for each rule.
 pub(super) fn text(language: Language, since: &str, incidents: &[Incident]) -> String {
     let first = match language {
         Language::En => format!("Since {since}"),
         Language::Zh => format!("自 {since} 起"),
     };
-    let rules = list(language, incidents.iter().map(|it| line(language, it)).collect(), MOST);
+    let rules = list(language, incidents.iter().map(|it| line(language, it)).collect(), MAX_LINES);
     std::iter::once(first).chain(rules).collect::<Vec<_>>().join("\n")
 }
 
-/// The first lines, and one that counts the others.
-pub(crate) fn list(language: Language, lines: Vec<String>, most: usize) -> Vec<String> {
-    let left = lines.len().saturating_sub(most);
-    let more = (left > 0).then(|| match language {
-        Language::En => format!("and {left} more"),
-        Language::Zh => format!("另有 {left} 项"),
+/// The first `limit` lines, and a last one that counts the rest.
+pub(crate) fn list(language: Language, lines: Vec<String>, limit: usize) -> Vec<String> {
+    let omitted = lines.len().saturating_sub(limit);
+    let more = (omitted > 0).then(|| match language {
+        Language::En => format!("and {omitted} more"),
+        Language::Zh => format!("另有 {omitted} 项"),
     });
-    lines.into_iter().take(most).chain(more).collect()
+    lines.into_iter().take(limit).chain(more).collect()
 }
 
 /// `HostDown on db-1 (shop): 42 min, handled by Ann`
@@ -53,49 +52,49 @@ pub(crate) fn line(language: Language, it: &Incident) -> String {
         Language::En => (" (", "): ", ", "),
         Language::Zh => ("（", "）：", "，"),
     };
-    let whose = match it.project.as_str() {
+    let project = match it.project.as_str() {
         "" => close.trim_start_matches([')', '）']).to_owned(),
         project => format!("{open}{project}{close}"),
     };
-    format!("{what}{whose}{}", how(language, it).join(comma))
+    format!("{what}{project}{}", details(language, it).join(comma))
 }
 
-/// For how long, and who took it.
-fn how(language: Language, it: &Incident) -> Vec<String> {
-    let (one, lasted) = (it.times == 1, lasted(language, it.longest_ms));
-    let by: Vec<&str> = it.by.iter().map(String::as_str).collect();
+/// The duration of an incident, whether it still fires, and who handled it.
+fn details(language: Language, it: &Incident) -> Vec<String> {
+    let (is_single, duration) = (it.times == 1, format_duration(language, it.longest_ms));
+    let handlers: Vec<&str> = it.handlers.iter().map(String::as_str).collect();
     let mut parts = vec![match language {
-        _ if one => lasted,
-        Language::En => format!("up to {lasted}"),
-        Language::Zh => format!("最长 {lasted}"),
+        _ if is_single => duration,
+        Language::En => format!("up to {duration}"),
+        Language::Zh => format!("最长 {duration}"),
     }];
     if it.firing > 0 {
         parts.push(match language {
-            Language::En if one => "still firing".to_owned(),
+            Language::En if is_single => "still firing".to_owned(),
             Language::En => format!("{} still firing", it.firing),
-            Language::Zh if one => "仍在告警".to_owned(),
+            Language::Zh if is_single => "仍在告警".to_owned(),
             Language::Zh => format!("{} 条仍在告警", it.firing),
         });
     }
-    if !by.is_empty() {
+    if !handlers.is_empty() {
         parts.push(match language {
-            Language::En => format!("handled by {}", by.join(", ")),
-            Language::Zh => format!("由 {} 处理", by.join("、")),
+            Language::En => format!("handled by {}", handlers.join(", ")),
+            Language::Zh => format!("由 {} 处理", handlers.join("、")),
         });
     }
-    if it.nobodys > 0 {
+    if it.unhandled > 0 {
         parts.push(match language {
-            Language::En if by.is_empty() => "handled by nobody".to_owned(),
-            Language::En => format!("{} by nobody", it.nobodys),
-            Language::Zh if by.is_empty() => "无人处理".to_owned(),
-            Language::Zh => format!("{} 条无人处理", it.nobodys),
+            Language::En if handlers.is_empty() => "handled by nobody".to_owned(),
+            Language::En => format!("{} by nobody", it.unhandled),
+            Language::Zh if handlers.is_empty() => "无人处理".to_owned(),
+            Language::Zh => format!("{} 条无人处理", it.unhandled),
         });
     }
     parts
 }
 
-/// The two largest units that there are.
-pub(crate) fn lasted(language: Language, ms: u64) -> String {
+/// A duration in its two largest units, such as `2 d 2 h`.
+pub(crate) fn format_duration(language: Language, ms: u64) -> String {
     let minutes = (ms / 60_000).max(1);
     let (hours, days) = (minutes / 60, minutes / 1_440);
     let (day, hour, minute) = match language {
@@ -107,8 +106,8 @@ pub(crate) fn lasted(language: Language, ms: u64) -> String {
         (0, _) => [(hours, hour), (minutes % 60, minute)],
         _ => [(days, day), (hours % 24, hour)],
     };
-    let said = parts.iter().filter(|(count, _)| *count > 0);
-    said.map(|(count, unit)| format!("{count} {unit}")).collect::<Vec<_>>().join(" ")
+    let nonzero = parts.iter().filter(|(count, _)| *count > 0);
+    nonzero.map(|(count, unit)| format!("{count} {unit}")).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -125,20 +124,29 @@ mod tests {
             times: 1,
             longest_ms: 42 * MINUTE,
             firing: 0,
-            by: ["Ann".to_owned()].into(),
-            nobodys: 0,
+            handlers: ["Ann".to_owned()].into(),
+            unhandled: 0,
         }
     }
 
     fn many() -> Incident {
-        let by = ["Ann".to_owned(), "Bo".to_owned()].into();
+        let handlers = ["Ann".to_owned(), "Bo".to_owned()].into();
         let longest_ms = 185 * MINUTE;
-        Incident { instance: None, times: 12, longest_ms, firing: 2, by, nobodys: 5, ..one() }
+        Incident {
+            instance: None,
+            times: 12,
+            longest_ms,
+            firing: 2,
+            handlers,
+            unhandled: 5,
+            ..one()
+        }
     }
 
     #[test]
     fn a_rule_is_one_line_in_both_languages() {
-        let nobodys = Incident { by: [].into(), nobodys: 1, project: String::new(), ..one() };
+        let unhandled =
+            Incident { handlers: [].into(), unhandled: 1, project: String::new(), ..one() };
         for (it, en, zh) in [
             (
                 one(),
@@ -146,7 +154,7 @@ mod tests {
                 "db-1 HostDown（shop）：42 分钟，由 Ann 处理",
             ),
             (
-                Incident { firing: 1, ..nobodys },
+                Incident { firing: 1, ..unhandled },
                 "HostDown on db-1: 42 min, still firing, handled by nobody",
                 "db-1 HostDown：42 分钟，仍在告警，无人处理",
             ),
@@ -162,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn the_title_counts_and_the_text_ends_somewhere() {
+    fn the_title_counts_alerts_and_the_text_is_truncated() {
         assert_eq!(title(Language::En, &[one(), many()]), "Daily summary: 13 critical alerts");
         assert_eq!(title(Language::Zh, &[]), "每日摘要：没有严重告警");
         assert_eq!(text(Language::En, "2026-11-04 08:00 UTC", &[]), "Since 2026-11-04 08:00 UTC");
@@ -177,8 +185,8 @@ mod tests {
         for (minutes, en) in
             [(0, "1 min"), (60, "1 h"), (61, "1 h 1 min"), (1_440, "1 d"), (3_000, "2 d 2 h")]
         {
-            assert_eq!(lasted(Language::En, minutes * MINUTE), en);
+            assert_eq!(format_duration(Language::En, minutes * MINUTE), en);
         }
-        assert_eq!(lasted(Language::Zh, 3_000 * MINUTE), "2 天 2 小时");
+        assert_eq!(format_duration(Language::Zh, 3_000 * MINUTE), "2 天 2 小时");
     }
 }

@@ -1,4 +1,4 @@
-//! What is declared of every monitor, read once for each state. Pure.
+//! The declared facts of every monitor (labels, pack, check, maintenances), cached for each state. Pure.
 
 use crate::targets::ObservedScrape;
 use serde::Deserialize as _;
@@ -20,9 +20,9 @@ pub struct Entry {
     pub monitor: Arc<Monitor>,
     /// Its labels without those that only steer the scrape, if it has any such.
     public_labels: Option<Labels>,
-    /// The label `job` may say otherwise.
+    /// Can differ from the label `job`.
     pub(super) scrape_job: String,
-    /// Known by the name of its job.
+    /// The pack that belongs to its scrape job, if any.
     pub(super) pack: Option<Arc<Pack>>,
     pub(super) check: Option<Box<HttpCheck>>,
     /// Positions in [`Catalog::schedules`].
@@ -143,7 +143,7 @@ impl Entry {
     }
 
     /// Whether a declared `blackbox_exporter` probes it, which is known before the first scrape.
-    pub(super) fn is_asked_by_prober(&self) -> bool {
+    pub(super) fn is_probed_by_exporter(&self) -> bool {
         self.scrape_job == "blackbox_exporter" && !self.monitor.label("via").is_empty()
     }
 

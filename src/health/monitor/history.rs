@@ -1,4 +1,4 @@
-//! The last day of monitors, in half hours.
+//! The availability of monitors during the last day, in buckets of half an hour.
 
 use super::{
     Catalog, Status,
@@ -10,17 +10,17 @@ use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
 use watchkeep_pack::Packs;
 
-/// A day is shown in so many buckets.
+/// The number of buckets in a day.
 const BUCKETS: u64 = 48;
 const BUCKET_MS: u64 = 1_800_000;
 const TIMEOUT: Duration = Duration::from_mins(1);
 /// For more monitors, reading all series costs less than matching a pattern.
 const MAX_NAMED_INSTANCES: usize = 1_000;
 const SCRAPE: &str = "up";
-/// In a bucket, one for each scrape at the default interval.
+/// Steps of a subquery in one bucket: one for each scrape at the default interval.
 const SUBQUERY_STEPS: u64 = 120;
 
-/// Numbers of checks.
+/// The numbers of successful checks and of all checks.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Checks {
     pub up: f64,
@@ -59,7 +59,7 @@ pub struct Day {
     pub buckets: Vec<Bucket>,
 }
 
-/// Queries the past of monitors. Results are in the order of the monitors; errors are reasons in words.
+/// Queries the history of monitors. Results are in the order of the monitors.
 pub struct History<'a> {
     pub replicas: &'a Replicas,
     pub state: &'a DeclaredState,
@@ -118,7 +118,7 @@ pub(crate) fn instance_matcher(instances: &BTreeSet<&str>) -> String {
     Matcher::any_of("instance", &instances.iter().copied().collect::<Vec<_>>()).to_string()
 }
 
-/// The metric that has a sample for every check, and the one that must be 1 as well.
+/// The primary metric, which has a sample for every check, and a secondary one that must be 1 as well.
 pub(super) fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
     match status.up_metric {
         Some(metric) if is_probe(metric) => (metric, None),
@@ -127,32 +127,33 @@ pub(super) fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
 }
 
 fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: UnixMs) -> Parts {
-    let mut wanted = BTreeSet::new();
-    for (every, further) in monitors.iter().map(|status| metrics(status)) {
-        wanted
-            .extend(further.into_iter().chain([every]).flat_map(|it| [("count", it), ("sum", it)]));
+    let mut queries = BTreeSet::new();
+    for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
+        queries.extend(
+            secondary.into_iter().chain([primary]).flat_map(|it| [("count", it), ("sum", it)]),
+        );
     }
-    let only = selector(monitors);
+    let matcher = selector(monitors);
     let part = |(function, metric)| {
         let expression =
-            format!("{function}_over_time({})", results(packs, metric, &only, range_ms, until));
+            format!("{function}_over_time({})", results(packs, metric, &matcher, range_ms, until));
         (format!("{function}:{metric}"), expression)
     };
-    wanted.into_iter().map(part).collect()
+    queries.into_iter().map(part).collect()
 }
 
-/// A range vector with 1 for up and 0 for down. Counts become that in a subquery.
-fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64, until: UnixMs) -> String {
+/// A range vector with 1 for up and 0 for down. A metric that is a count is converted in a subquery.
+fn results(packs: &Packs, metric: &str, matcher: &str, range_ms: u64, until: UnixMs) -> String {
     let mut monitors = packs.iter().map(|pack| &pack.monitor);
     let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
     let Some(monitor) = monitor.filter(|it| it.counts || it.program_label.is_some()) else {
-        return format!("{metric}{{{only}}}[{range_ms}ms]");
+        return format!("{metric}{{{matcher}}}[{range_ms}ms]");
     };
     let label = monitor.program_label.as_deref().unwrap_or_default();
     let step_ms = (range_ms / SUBQUERY_STEPS).clamp(1_000, 60_000);
     // The last bucket ends in the future, where each step would repeat the newest sample for five minutes.
     let is_past = format!("vector(time()) <= {}", (until.0 + step_ms) / 1_000);
-    let is_up = format!("min without ({label}) ({metric}{{{only}}} > bool 0)");
+    let is_up = format!("min without ({label}) ({metric}{{{matcher}}} > bool 0)");
     format!("({is_up} and on () {is_past})[{range_ms}ms:{step_ms}ms]")
 }
 
@@ -171,9 +172,9 @@ fn checks(
         up: sum(format!("sum:{metric}")),
         total: sum(format!("count:{metric}")),
     };
-    let (every, further) = metrics(status);
-    let first = of(every);
-    let second = further.filter(|_| first.up > 0.0).map_or(Some(1.0), |it| of(it).availability());
+    let (primary, secondary) = metrics(status);
+    let first = of(primary);
+    let second = secondary.filter(|_| first.up > 0.0).map_or(Some(1.0), |it| of(it).availability());
     second.map(|share| Checks { up: first.up * share, ..first }).unwrap_or_default()
 }
 
@@ -198,7 +199,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_brokers_are_up_once() {
+    fn a_count_metric_is_turned_into_up_or_down() {
         let of = |metric| results(&Packs::default(), metric, "", 120_000, UnixMs(600_000));
         assert_eq!(
             of("kafka_brokers"),

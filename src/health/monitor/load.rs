@@ -1,4 +1,4 @@
-//! The use of processors, memory and disks of machines: now, and over a period.
+//! The CPU, memory and disk usage of machines: now, and over a period.
 
 use super::{
     MonitorType, Status,
@@ -11,7 +11,7 @@ use watchkeep_model::maintenance::Window;
 const REAL_DISKS: &str = r#"fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*""#;
 /// As in those of the pack `windows`: volumes without a letter are for booting and recovery, and full by nature.
 const WINDOWS_DISKS: &str = r#"volume!~"HarddiskVolume.*""#;
-/// The processors' use is averaged over this time at least, for the peak too.
+/// CPU usage is averaged over at least this time, also for the peak.
 const CPU_WINDOW_MS: u64 = 300_000;
 /// A longer period gets longer windows.
 const MAX_CPU_POINTS: u64 = 2_016;
@@ -25,7 +25,7 @@ pub struct Usage {
     pub disk: Option<f64>,
 }
 
-/// The use over a period.
+/// The usage over a period.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Load {
     pub average: Usage,
@@ -33,16 +33,16 @@ pub struct Load {
 }
 
 impl History<'_> {
-    /// `None` for what is no machine.
+    /// The current usage; `None` for a monitor that is not a machine.
     ///
     /// # Errors
     /// Prometheus does not respond.
     pub async fn usage(&self, monitors: &[&Status<'_>]) -> Result<Vec<Option<Usage>>, String> {
-        let free = |only: &str| free(only, idle(only, CPU_WINDOW_MS), &|series| series);
+        let free = |matcher: &str| free(matcher, idle(matcher, CPU_WINDOW_MS), &|series| series);
         self.used(monitors, free, Evaluation::Now).await
     }
 
-    /// `None` for what is no machine.
+    /// The usage during `period`; `None` for a monitor that is not a machine.
     ///
     /// # Errors
     /// Prometheus does not respond.
@@ -54,10 +54,10 @@ impl History<'_> {
         let range = period.end.since(period.start);
         let step = (range / MAX_CPU_POINTS).max(CPU_WINDOW_MS);
         let over = |function: &'static str| {
-            let free = move |only: &str| {
+            let free = move |matcher: &str| {
                 let cpu =
-                    format!("{function}_over_time(({})[{range}ms:{step}ms])", idle(only, step));
-                free(only, cpu, &|series| format!("{function}_over_time({series}[{range}ms])"))
+                    format!("{function}_over_time(({})[{range}ms:{step}ms])", idle(matcher, step));
+                free(matcher, cpu, &|series| format!("{function}_over_time({series}[{range}ms])"))
             };
             self.used(monitors, free, Evaluation::At(period.end))
         };
@@ -88,18 +88,23 @@ impl History<'_> {
     }
 }
 
-fn idle(only: &str, window_ms: u64) -> String {
+fn idle(matcher: &str, window_ms: u64) -> String {
     format!(
-        r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{only}}}[{window_ms}ms]))
-        or avg without (core, mode) (rate(windows_cpu_time_total{{mode="idle",{only}}}[{window_ms}ms]))"#
+        r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{matcher}}}[{window_ms}ms]))
+        or avg without (core, mode) (rate(windows_cpu_time_total{{mode="idle",{matcher}}}[{window_ms}ms]))"#
     )
 }
 
 /// The shares that are free, so that the lowest value of a machine is its fullest disk. `read` wraps each selector.
-fn free(only: &str, cpu: String, read: &dyn Fn(String) -> String) -> [(&'static str, String); 3] {
-    let memory = |metric: &str| read(format!("node_memory_{metric}_bytes{{{only}}}"));
-    let disk = |metric: &str| read(format!("node_filesystem_{metric}{{{REAL_DISKS},{only}}}"));
-    let windows = |metric: &str| read(format!("windows_{metric}_bytes{{{WINDOWS_DISKS},{only}}}"));
+fn free(
+    matcher: &str,
+    cpu: String,
+    read: &dyn Fn(String) -> String,
+) -> [(&'static str, String); 3] {
+    let memory = |metric: &str| read(format!("node_memory_{metric}_bytes{{{matcher}}}"));
+    let disk = |metric: &str| read(format!("node_filesystem_{metric}{{{REAL_DISKS},{matcher}}}"));
+    let windows =
+        |metric: &str| read(format!("windows_{metric}_bytes{{{WINDOWS_DISKS},{matcher}}}"));
     [
         ("cpu", cpu),
         (

@@ -11,6 +11,7 @@ mod catalog;
 pub mod history;
 pub mod load;
 mod outages;
+mod reason_text;
 mod removed;
 mod rules;
 mod samples;
@@ -19,15 +20,14 @@ mod state;
 #[cfg(test)]
 mod tests;
 pub mod uptime;
-mod words;
 
 pub use catalog::{Catalog, Entry};
 pub use outages::{Measured, OutageLine, outage_lines};
+pub use reason_text::{job_output, with_detail};
 pub use rules::{Rules, WatchingRule};
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;
-pub use words::{job_output, with_detail};
 
 use crate::{
     alert::KnownAlert,
@@ -39,17 +39,17 @@ use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{Kind, UnixMs, dependency, label::Labels};
 use watchkeep_pack::{PROBE_SUCCESS, Pack};
 
-/// All that the states of monitors are decided from.
+/// The inputs from which the states of monitors are decided.
 #[derive(Clone)]
 pub struct Observation {
     pub catalog: Arc<Catalog>,
     pub scrapes: Arc<ObservedScrapes>,
     pub signals: Arc<Signals>,
-    /// Tells the pack of a monitor in a job of another name, also while it is down.
+    /// Identifies the pack of a monitor whose job has a custom name, also while the monitor is down.
     pub past_signals: Arc<Signals>,
 }
 
-/// One monitor now.
+/// The current status of one monitor.
 #[derive(Debug, Clone)]
 pub struct Status<'o> {
     pub entry: &'o Entry,
@@ -59,7 +59,7 @@ pub struct Status<'o> {
     pub scrape: Option<&'o ObservedScrape>,
     /// The worst first.
     pub alerts: Vec<&'o KnownAlert>,
-    /// What its checks say, in maintenance too.
+    /// The result of its checks, also during maintenance.
     pub reason: Reason<'o>,
     /// The name of the maintenance that it is in, and when that ends.
     pub maintenance: Option<(&'o str, UnixMs)>,
@@ -92,10 +92,11 @@ impl Observation {
             let own = candidates.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
             let own: Vec<&KnownAlert> = own.copied().collect();
             let signal = self.signals.of(entry, labels, packs);
-            let seen = signal.or_else(|| self.past_signals.of(entry, labels, packs));
-            let pack = entry.pack.as_deref().or_else(|| seen?.pack);
+            let any_signal = signal.or_else(|| self.past_signals.of(entry, labels, packs));
+            let pack = entry.pack.as_deref().or_else(|| any_signal?.pack);
             let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
-            let is_probed = seen.is_some_and(|it| it.pack.is_none()) || entry.is_asked_by_prober();
+            let is_probed =
+                any_signal.is_some_and(|it| it.pack.is_none()) || entry.is_probed_by_exporter();
             let up_metric = of_pack.or_else(|| is_probed.then_some(PROBE_SUCCESS));
             // A program that has not come back after a reboot has no signal, but its alert fires.
             let has_down_alert =
@@ -140,7 +141,7 @@ impl Observation {
     }
 }
 
-/// A silence does not make anything healthy.
+/// Whether an alert makes its monitor degraded. A silenced one does, too.
 fn degrades(alert: &KnownAlert) -> bool {
     alert.state != "pending" && severity(&alert.severity) != Some("info")
 }

@@ -1,4 +1,4 @@
-//! The rows of a report, and the outages of all of them in one list.
+//! Measures the uptime of monitors for a report, and lists the outages of all of them.
 
 use super::{
     Status,

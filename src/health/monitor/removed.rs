@@ -9,7 +9,7 @@ use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_store::{HistoryEntry, Store, StoreError};
 
 impl Observation {
-    /// The same for the monitors that `state` no longer has, because they were deleted or got another address or
+    /// An observation of the monitors that `state` no longer has, because they were deleted or got another address or
     /// project. Of an object that changed several times since `since`, the first and the last version count. Blocking.
     ///
     /// # Errors

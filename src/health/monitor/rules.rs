@@ -28,16 +28,16 @@ pub struct WatchingRule {
     pub alert: String,
     /// The check's `alert_after`, else the rule's `for`.
     pub for_ms: u64,
-    /// Those of its alert about this monitor, as far as they are known before it fires.
+    /// The labels of its alert about this monitor, as far as they are known before it fires.
     pub labels: Labels,
-    /// It fires for the monitor's present outage; for one that is not down, when the thing itself goes down.
+    /// It fires for the monitor's current outage. For a monitor that is up: it would fire for the usual kind of outage.
     pub reports_down: bool,
     /// A threshold switches it off for this monitor.
     pub never: bool,
 }
 
 impl WatchingRule {
-    /// The names of those that its alert can reach.
+    /// The names of the receivers that its alert can reach.
     #[must_use]
     pub fn receivers<'t>(&self, matching: &Matching<'t>) -> Vec<&'t str> {
         let is_template = |name: &str| self.labels.get(name).is_some_and(|it| it.contains("{{"));
@@ -52,7 +52,7 @@ pub struct Rules {
     /// For each rule of `groups`, once it is needed.
     alert_rules: Vec<Vec<Lazy<AlertRule>>>,
     thresholds: Arc<CachedThresholds>,
-    /// For each pack: the rules that there would be with its missing alerts, if it has any.
+    /// For each pack: the rules as they would be with the pack's missing alerts added, if any are missing.
     completed: Vec<(Arc<Pack>, Lazy<Self>)>,
 }
 
@@ -100,8 +100,8 @@ impl Rules {
         self.find(status, false)
     }
 
-    /// Those of [`Self::watching`] that report it down. If there are several, one may give way to another, so only
-    /// after the longest `for_ms` is an alert certain.
+    /// The part of [`Self::watching`] that reports the monitor down. If there are several rules, one may inhibit or
+    /// exclude another, so an alert is certain only after the longest `for_ms`.
     #[must_use]
     pub fn reporting_down(&self, status: &Status<'_>) -> Vec<WatchingRule> {
         self.find(status, true)
@@ -231,8 +231,10 @@ mod tests {
         // A failed unit is no outage of its monitor; the endpoints' pack has no form that declares one.
         for pack in all.iter().filter(|it| !["systemd", ENDPOINT].contains(&it.name.as_str())) {
             let mut state = shop();
-            let made = pack.declare(&pack.name, pack.example(true).unwrap(), Language::En).unwrap();
-            made.own
+            let declared =
+                pack.declare(&pack.name, pack.example(true).unwrap(), Language::En).unwrap();
+            declared
+                .own
                 .iter()
                 .filter(|it| it.kind != Kind::RuleGroup)
                 .for_each(|it| state.suppose(it));
@@ -256,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rule_has_to_fit_the_monitor_and_the_way_in_which_it_is_down() {
+    fn a_rule_must_match_the_monitor_and_its_kind_of_outage() {
         let pack = |name| watchkeep_pack::built_in::get(name).unwrap();
         let mut state = shop();
         let target = |check: Value| json!({"job": "cart", "project": "example", "targets": ["a:80"], "check": check});

@@ -9,7 +9,7 @@ use std::{collections::HashMap, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_observe::prometheus::form;
 
-/// Says which expression a series is from. Without it, `or` would drop series that differ only in their names.
+/// The label that marks which expression a series is from. Without it, `or` would drop series that differ only in their names.
 const PART: &str = "watchkeep_part";
 
 /// Expressions by the names under which their results are found.
@@ -67,7 +67,7 @@ impl Samples {
             return Ok(Self::default());
         }
         let request = request(parts, evaluation);
-        let response = replica::ask(replicas, state, "prometheus", &request);
+        let response = replica::send(replicas, state, "prometheus", &request);
         let response = tokio::time::timeout(timeout, response).await;
         let response = response.map_err(|_| format!("Prometheus took longer than {timeout:?}"))?;
         let (_, response) = response.map_err(|error| error.to_string())?;
@@ -103,7 +103,7 @@ impl Samples {
     }
 }
 
-/// The lowest value of a part: one database of several that is down counts.
+/// The lowest value of a part, so that a monitor is down if one of its several databases is.
 pub(super) fn value(series: &[(&str, &[(f64, f64)])], part: &str) -> Option<f64> {
     let of_part = series.iter().filter(|(name, _)| *name == part);
     of_part.filter_map(|(_, points)| Some(points.first()?.1)).reduce(f64::min)

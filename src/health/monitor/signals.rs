@@ -1,4 +1,4 @@
-//! The metrics by which exporters and probes say whether the thing behind them is up: `redis_up`, `probe_success`.
+//! Signals: the metrics by which exporters and probes report whether their target is up, such as `redis_up` and `probe_success`.
 
 use super::{
     Entry, ProbeFailure,
@@ -24,11 +24,11 @@ const DURATION: &str = "probe_duration_seconds";
 /// Our modules allow five seconds, and a refused connection fails at once.
 const TIMED_OUT_SECONDS: f64 = 4.0;
 
-/// These metrics of all monitors.
+/// The signals of all monitors.
 #[derive(Debug, Default)]
 pub struct Signals(pub(super) Samples);
 
-/// What they say of one monitor.
+/// The signal of one monitor.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Signal<'p> {
     /// `None` for a probe, whose metric many packs share.
@@ -43,23 +43,23 @@ impl Signals {
         Self::query(replicas, state, &parts(state, ""), Evaluation::Now).await
     }
 
-    /// The same for the instances that `only` selects.
-    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, only: &str) -> Self {
-        Self::query(replicas, state, &parts(state, only), Evaluation::Now).await
+    /// The latest values for the instances that `matcher` selects.
+    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, matcher: &str) -> Self {
+        Self::query(replicas, state, &parts(state, matcher), Evaluation::Now).await
     }
 
     /// Their worst values during `window`.
     pub(super) async fn during(
         replicas: &Replicas,
         state: &DeclaredState,
-        only: &str,
+        matcher: &str,
         window: Window,
     ) -> Self {
         let range = window.end.since(window.start);
         let lowest = |(name, expression)| {
             (name, format!("min_over_time(({expression})[{range}ms:{}ms])", range / 40))
         };
-        let parts = parts(state, only).into_iter().map(lowest).collect();
+        let parts = parts(state, matcher).into_iter().map(lowest).collect();
         Self::query(replicas, state, &parts, Evaluation::At(window.end)).await
     }
 
@@ -68,15 +68,15 @@ impl Signals {
         self.of(entry, entry.labels(), packs)?.failure
     }
 
-    /// Those of the last day, in jobs whose names do not tell the pack.
+    /// The signals of the last day, in jobs whose names do not identify a pack.
     pub async fn past(replicas: &Replicas, state: &DeclaredState) -> Self {
         let packs = Packs::of(state);
         let jobs = packs.iter().filter_map(|pack| pack.job());
-        let known: Vec<&str> =
+        let known_jobs: Vec<&str> =
             jobs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
         let metrics = up_metrics(&packs).into_iter().chain([MACHINE]);
         let part = |metric: &str| {
-            let selector = format!(r#"{metric}{{job!~"{}"}}"#, known.join("|"));
+            let selector = format!(r#"{metric}{{job!~"{}"}}"#, known_jobs.join("|"));
             (metric.to_owned(), format!("last_over_time({selector}[1d])"))
         };
         Self::query(replicas, state, &metrics.map(part).collect(), Evaluation::Now).await
@@ -126,18 +126,20 @@ impl Signals {
     }
 }
 
-/// `only` is a list of matchers, and may be empty.
-fn parts(state: &DeclaredState, only: &str) -> Parts {
+/// `matcher` is a list of label matchers, and may be empty.
+fn parts(state: &DeclaredState, matcher: &str) -> Parts {
     let packs = Packs::of(state);
-    let own = up_metrics(&packs).into_iter().map(|it| (it.to_owned(), format!("{it}{{{only}}}")));
-    let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
-        .map(|it| (it.to_owned(), format!("{it}{{{only}}} and {PROBE_SUCCESS}{{{only}}} == 0")));
+    let own =
+        up_metrics(&packs).into_iter().map(|it| (it.to_owned(), format!("{it}{{{matcher}}}")));
+    let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION].map(|it| {
+        (it.to_owned(), format!("{it}{{{matcher}}} and {PROBE_SUCCESS}{{{matcher}}} == 0"))
+    });
     let of_jobs = [job::LATE, job::EXIT_CODE, job::REPORT_LOST]
-        .map(|it| (it.to_owned(), format!("{it}{{{only}}} > 0")));
+        .map(|it| (it.to_owned(), format!("{it}{{{matcher}}} > 0")));
     // In other jobs, the exporter often counts every program that has ever run.
     let processes = packs.iter().filter_map(|pack| {
         let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
-        let selector = format!(r#"{metric}{{job="{}",{only}}}"#, pack.job()?);
+        let selector = format!(r#"{metric}{{job="{}",{matcher}}}"#, pack.job()?);
         Some((metric, selector))
     });
     own.chain(details).chain(of_jobs).chain(processes).collect()
@@ -148,7 +150,7 @@ pub(super) fn is_probe(metric: &str) -> bool {
     [PROBE_SUCCESS, job::UP, job::SENDER_UP].contains(&metric)
 }
 
-/// Those that mean the same in every job.
+/// The packs' metrics for "up" that mean the same in every job.
 fn up_metrics(packs: &Packs) -> BTreeSet<&str> {
     let monitors = packs.iter().map(|pack| &pack.monitor);
     monitors.filter(|it| it.program_label.is_none()).filter_map(|it| it.up.as_deref()).collect()

@@ -28,7 +28,7 @@ impl State {
     }
 }
 
-/// As much as the metrics of a prober or of a job tell.
+/// Why a probe or a job has failed, as far as its metrics show.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum ProbeFailure {
     NameNotResolved,
@@ -40,7 +40,7 @@ pub enum ProbeFailure {
     JobLate,
     /// The exit code.
     JobFailed(f64),
-    /// Perhaps, in an outage of the cluster.
+    /// The job may have reported while the cluster was down.
     JobReportLost,
 }
 
@@ -55,9 +55,9 @@ pub enum Reason<'o> {
     /// The exporter responds, but cannot reach its server.
     ServerUnreachable,
     Alert(&'o KnownAlert),
-    /// It is up, and the alert that holds back the monitors behind it has not ended yet.
+    /// It is up, but the alert that inhibits its dependent monitors has not ended yet.
     Recovering,
-    /// It is up, but no Alertmanager says whether an alert fires.
+    /// It is up, but no Alertmanager responds, so its alerts are unknown.
     AlertsUnknown,
     Responding,
 }

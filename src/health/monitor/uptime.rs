@@ -21,7 +21,7 @@ const MAX_STEP_MS: u64 = 60_000;
 /// The last hour has shorter steps, since a step counts in full also where a new monitor had only a part of it.
 const RECENT_MS: u64 = 3_600_000;
 const RECENT_STEP_MS: u64 = 5_000;
-/// A short period has at least so many steps, down to a second each.
+/// A short period has at least this many steps, down to a second each.
 const MIN_STEPS: u64 = 360;
 /// Steps in one query. Prometheus refuses more than 11,000.
 const MAX_STEPS: u64 = 10_080;
@@ -69,11 +69,11 @@ impl AddAssign<&Self> for Uptime {
     }
 }
 
-/// What the queries found of one monitor.
+/// The query results for one monitor.
 #[derive(Default)]
 struct Steps {
     observed_ms: u64,
-    /// The time down, of each step that has any.
+    /// The downtime in each step that has any.
     down_ms: BTreeMap<Window, u64>,
 }
 
@@ -136,15 +136,16 @@ impl History<'_> {
         step_ms: u64,
     ) -> Result<Vec<Steps>, String> {
         let length = chunk.end.since(chunk.start);
-        let (only, mut parts) = (selector(monitors), BTreeSet::new());
-        for (every, further) in monitors.iter().map(|status| metrics(status)) {
-            let observed = format!("count_over_time({every}{{{only}}}[{length}ms:{step_ms}ms])");
-            parts.insert((format!("observed:{every}"), observed));
+        let (matcher, mut parts) = (selector(monitors), BTreeSet::new());
+        for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {
+            let observed =
+                format!("count_over_time({primary}{{{matcher}}}[{length}ms:{step_ms}ms])");
+            parts.insert((format!("observed:{primary}"), observed));
             // The first step may take its state from a check before it.
-            parts.extend(further.into_iter().chain([every]).map(|it| {
+            parts.extend(secondary.into_iter().chain([primary]).map(|it| {
                 (
                     format!("down:{it}"),
-                    format!("min_over_time({it}{{{only}}}[{}ms]) == 0", length + 300_000),
+                    format!("min_over_time({it}{{{matcher}}}[{}ms]) == 0", length + 300_000),
                 )
             }));
         }
@@ -180,7 +181,7 @@ impl History<'_> {
         Ok(monitors.iter().map(steps).collect())
     }
 
-    /// Why an outage began, as far as metrics tell: the error of a failed scrape is not kept.
+    /// Why an outage began, as far as metrics show: the error of a failed scrape is not kept.
     pub async fn cause<'o>(&self, status: &Status<'o>, outage: &Outage) -> Status<'o> {
         // Without a later time, a failed check in the last moment of the step could be missed.
         let window =
@@ -202,8 +203,8 @@ fn millis(duration: Duration) -> u64 {
 }
 
 fn down_parts<'s>(status: &'s Status<'_>) -> impl Iterator<Item = String> + 's {
-    let (every, further) = metrics(status);
-    further.into_iter().chain([every]).map(|metric| format!("down:{metric}"))
+    let (primary, secondary) = metrics(status);
+    secondary.into_iter().chain([primary]).map(|metric| format!("down:{metric}"))
 }
 
 fn points<'s>(
@@ -219,16 +220,16 @@ fn points<'s>(
 
 /// For each step in which a monitor was down: the share of it that it was up.
 fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
-    let only = selector(monitors);
+    let matcher = selector(monitors);
     let used = monitors
         .iter()
         .map(|it| metrics(it))
-        .flat_map(|(every, further)| further.into_iter().chain([every]));
+        .flat_map(|(primary, secondary)| secondary.into_iter().chain([primary]));
     let part = |metric: &str| {
         let is_count = packs.iter().map(|pack| &pack.monitor).any(|it| {
             it.up.as_deref() == Some(metric) && (it.counts || it.program_label.is_some())
         });
-        let series = format!("{metric}{{{only}}}");
+        let series = format!("{metric}{{{matcher}}}");
         // A step without a check has the state of the check before it.
         let share = match is_count {
             true => format!("{series} > bool 0"),

@@ -1,4 +1,4 @@
-//! What several replicas say of one question, each of its own time, as one answer. Pure.
+//! Merges the `remote_read` responses of several replicas, each for its own time span, into one. Pure.
 //!
 //! ```text
 //! sampled    Snappy's block of ReadResponse { 1: QueryResult { 1: repeated series } }
@@ -6,7 +6,7 @@
 //!
 //! series     { 1: repeated Label { 1: name, 2: value }, then samples or chunks }
 //! ```
-//! Samples are moved and never read: what a later replica says of a series follows what an earlier one does.
+//! Samples are copied without being decoded: those of a later response are appended to those of an earlier one.
 
 use super::snappy;
 use bytes::{Buf as _, Bytes};
@@ -14,10 +14,10 @@ use crc32c::crc32c;
 use prost::Message;
 use std::collections::BTreeMap;
 
-/// All answers of one question together, unpacked.
-pub(super) const MOST: usize = 64 << 20;
+/// The limit for all responses to one request together, decompressed.
+pub(super) const MAX_BYTES: usize = 64 << 20;
 
-/// How an answer is written: a Prometheus says which it takes.
+/// The encoding of a response. The request says which ones it accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Format {
     Sampled,
@@ -36,7 +36,7 @@ impl Format {
     }
 }
 
-/// In the order in which Prometheus has them, and wants the series.
+/// Sorted as Prometheus has them. Series must be returned in the order of their labels.
 type Labels = Vec<Label>;
 
 #[derive(Message, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,41 +58,41 @@ fn encode_list(items: impl IntoIterator<Item = Vec<u8>>) -> Vec<u8> {
     List { items: items.into_iter().map(Bytes::from).collect() }.encode_to_vec()
 }
 
-/// Answers in one format, in the order of time.
+/// Collects responses of one format, in chronological order.
 pub(super) struct Joined {
     format: Format,
     /// Labels by which the replicas differ.
-    apart: Vec<&'static str>,
+    replica_labels: Vec<&'static str>,
     n_bytes: usize,
     series: BTreeMap<Labels, Vec<Bytes>>,
 }
 
 impl Joined {
-    pub(super) fn new(format: Format, apart: Vec<&'static str>) -> Self {
-        Self { format, apart, n_bytes: 0, series: BTreeMap::new() }
+    pub(super) fn new(format: Format, replica_labels: Vec<&'static str>) -> Self {
+        Self { format, replica_labels, n_bytes: 0, series: BTreeMap::new() }
     }
 
-    /// Takes the next answer; `None` = it cannot be read, or all of them are longer than `most` bytes.
-    pub(super) fn take(&mut self, mut answer: Bytes, most: usize) -> Option<()> {
-        let left = most - self.n_bytes;
+    /// Adds the next response. `None` if it is invalid, or if all responses together exceed `limit` bytes.
+    pub(super) fn add(&mut self, mut response: Bytes, limit: usize) -> Option<()> {
+        let left = limit - self.n_bytes;
         match self.format {
             Format::Sampled => {
-                let message = Bytes::from(snappy::decode(&answer, left)?);
-                drop(answer);
+                let message = Bytes::from(snappy::decode(&response, left)?);
+                drop(response);
                 self.n_bytes += message.len();
                 for result in List::decode(message).ok()?.items {
                     self.add_all(result)?;
                 }
             }
             Format::Streamed => {
-                self.n_bytes += Some(answer.len()).filter(|length| *length <= left)?;
-                while !answer.is_empty() {
-                    let length = prost::decode_length_delimiter(&mut answer).ok()?;
-                    let sum = answer.try_get_u32().ok()?;
-                    if sum != crc32c(answer.get(..length)?) {
+                self.n_bytes += Some(response.len()).filter(|length| *length <= left)?;
+                while !response.is_empty() {
+                    let length = prost::decode_length_delimiter(&mut response).ok()?;
+                    let checksum = response.try_get_u32().ok()?;
+                    if checksum != crc32c(response.get(..length)?) {
                         return None;
                     }
-                    self.add_all(answer.split_to(length))?;
+                    self.add_all(response.split_to(length))?;
                 }
             }
         }
@@ -106,7 +106,9 @@ impl Joined {
             let samples = series.slice_ref(series.strip_prefix(&head.encode_to_vec()[..])?);
             let labels = head.items.into_iter().map(|label| Label::decode(label).ok());
             let mut labels: Labels = labels.collect::<Option<_>>()?;
-            labels.retain(|label| !self.apart.iter().any(|name| label.name == name.as_bytes()));
+            labels.retain(|label| {
+                !self.replica_labels.iter().any(|name| label.name == name.as_bytes())
+            });
             if !samples.is_empty() {
                 self.series.entry(labels).or_default().push(samples);
             }
@@ -115,8 +117,8 @@ impl Joined {
     }
 
     /// The response, as one Prometheus would give it.
-    pub(super) fn answer(self) -> Vec<u8> {
-        let mut written = Vec::with_capacity(self.n_bytes);
+    pub(super) fn encode(self) -> Vec<u8> {
+        let mut encoded = Vec::with_capacity(self.n_bytes);
         for (labels, samples) in self.series {
             let mut series = encode_list(labels.iter().map(Label::encode_to_vec));
             for part in &samples {
@@ -124,13 +126,13 @@ impl Joined {
             }
             match self.format {
                 // Encoded lists that follow each other are one list.
-                Format::Sampled => written.extend(encode_list([series])),
-                Format::Streamed => put_frame(&mut written, &series),
+                Format::Sampled => encoded.extend(encode_list([series])),
+                Format::Streamed => put_frame(&mut encoded, &series),
             }
         }
         match self.format {
-            Format::Sampled => snappy::encode(&encode_list([written])),
-            Format::Streamed => written,
+            Format::Sampled => snappy::encode(&encode_list([encoded])),
+            Format::Streamed => encoded,
         }
     }
 }

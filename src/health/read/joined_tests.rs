@@ -1,4 +1,4 @@
-//! Answers of a pair, written as Prometheus does.
+//! Merging the responses of two replicas, encoded as Prometheus does.
 
 use super::*;
 use crate::read::spans::tests::{BEGIN, END, INTERVAL, scraping, spans};
@@ -6,7 +6,7 @@ use proptest::{prelude::*, test_runner::RngSeed};
 
 const REPLICA: &str = "watchkeep_replica";
 
-/// By name, the moments of its samples and their values.
+/// The timestamps and values of samples, by the name of the series.
 type Series = BTreeMap<&'static str, Vec<(u64, u64)>>;
 
 #[derive(Message)]
@@ -25,9 +25,9 @@ struct Sample {
     at: u64,
 }
 
-/// What a Prometheus says that is called `replica`, or one that has no such label.
-fn written(format: Format, all: &Series, replica: Option<&str>) -> Bytes {
-    let mut written = Vec::new();
+/// A response with these series, and with the replica label if `replica` is given.
+fn encoded(format: Format, all: &Series, replica: Option<&str>) -> Bytes {
+    let mut encoded = Vec::new();
     for (name, samples) in all {
         let labels = [("__name__", Some(*name)), (REPLICA, replica), ("zone", Some(""))];
         let label = |(name, value): (&'static str, Option<&str>)| {
@@ -39,22 +39,22 @@ fn written(format: Format, all: &Series, replica: Option<&str>) -> Bytes {
         };
         let series = series.encode_to_vec();
         match format {
-            Format::Sampled => written.extend(encode_list([series])),
-            Format::Streamed => put_frame(&mut written, &series),
+            Format::Sampled => encoded.extend(encode_list([series])),
+            Format::Streamed => put_frame(&mut encoded, &series),
         }
     }
     if format == Format::Streamed {
-        return written.into();
+        return encoded.into();
     }
-    snappy::encode(&encode_list([written])).into()
+    snappy::encode(&encode_list([encoded])).into()
 }
 
-fn joined(format: Format, answers: Vec<Bytes>, most: usize) -> Option<Vec<u8>> {
+fn joined(format: Format, responses: Vec<Bytes>, limit: usize) -> Option<Vec<u8>> {
     let mut joined = Joined::new(format, vec![REPLICA]);
-    for answer in answers {
-        joined.take(answer, most)?;
+    for response in responses {
+        joined.add(response, limit)?;
     }
-    Some(joined.answer())
+    Some(joined.encode())
 }
 
 #[test]
@@ -71,41 +71,45 @@ fn frames_are_those_of_prometheus() {
 }
 
 #[test]
-fn series_of_both_go_on_and_those_of_one_are_there_as_well() {
+fn shared_series_are_concatenated_and_others_are_kept() {
     for format in [Format::Sampled, Format::Streamed] {
         let first = Series::from([("a", vec![(1, 7), (2, 7)]), ("c", vec![(1, 7)])]);
         let second = Series::from([("a", vec![(3, 8)]), ("b", vec![(4, 8)]), ("d", vec![])]);
-        let answers = vec![
-            written(format, &first, Some("a")),
-            written(format, &second, Some("b")),
-            written(format, &Series::new(), Some("a")),
+        let responses = vec![
+            encoded(format, &first, Some("a")),
+            encoded(format, &second, Some("b")),
+            encoded(format, &Series::new(), Some("a")),
         ];
         let both = Series::from([
             ("a", vec![(1, 7), (2, 7), (3, 8)]),
             ("b", vec![(4, 8)]),
             ("c", vec![(1, 7)]),
         ]);
-        let expected = written(format, &both, None);
-        assert_eq!(joined(format, answers, MOST).unwrap(), expected, "{format:?}");
-        let nothing = written(format, &Series::new(), None);
-        assert_eq!(joined(format, vec![nothing.clone()], MOST).unwrap(), nothing, "{format:?}");
+        let expected = encoded(format, &both, None);
+        assert_eq!(joined(format, responses, MAX_BYTES).unwrap(), expected, "{format:?}");
+        let nothing = encoded(format, &Series::new(), None);
+        assert_eq!(
+            joined(format, vec![nothing.clone()], MAX_BYTES).unwrap(),
+            nothing,
+            "{format:?}"
+        );
     }
 }
 
 #[test]
-fn what_is_too_long_or_no_answer_is_refused() {
+fn oversized_and_invalid_responses_are_refused() {
     for format in [Format::Sampled, Format::Streamed] {
-        let answer = written(format, &Series::from([("a", vec![(1, 7); 100])]), None);
-        let answers = vec![answer.clone(), answer.clone()];
+        let response = encoded(format, &Series::from([("a", vec![(1, 7); 100])]), None);
+        let responses = vec![response.clone(), response.clone()];
         let length = match format {
-            Format::Sampled => snappy::decode(&answer, MOST).unwrap().len(),
-            Format::Streamed => answer.len(),
+            Format::Sampled => snappy::decode(&response, MAX_BYTES).unwrap().len(),
+            Format::Streamed => response.len(),
         };
-        let most = length + length / 2;
-        assert!(joined(format, vec![answer.clone()], most).is_some(), "{format:?}");
-        assert_eq!(joined(format, answers, most), None, "{format:?}");
-        assert_eq!(joined(format, vec![answer.slice(..answer.len() - 1)], MOST), None);
-        assert_eq!(joined(format, vec!["no series".into()], MOST), None);
+        let limit = length + length / 2;
+        assert!(joined(format, vec![response.clone()], limit).is_some(), "{format:?}");
+        assert_eq!(joined(format, responses, limit), None, "{format:?}");
+        assert_eq!(joined(format, vec![response.slice(..response.len() - 1)], MAX_BYTES), None);
+        assert_eq!(joined(format, vec!["no series".into()], MAX_BYTES), None);
     }
     assert_eq!(Format::of(b"application/json"), None);
 }
@@ -117,39 +121,39 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// Never are both down at once: so nothing may be missing.
+    /// The replicas are never down at the same time, so nothing may be missing.
     #[test]
-    fn each_part_is_the_word_of_one_and_what_one_has_missed_the_other_tells(
+    fn each_span_comes_from_one_replica_and_the_other_fills_its_gaps(
         outages in proptest::collection::vec((0_usize..2, 12_u64..40, 1_u64..20), 0..8),
         phase in 0..INTERVAL,
         is_streamed in any::<bool>(),
     ) {
         let format = if is_streamed { Format::Streamed } else { Format::Sampled };
         let (mut down, mut at) = ([Vec::new(), Vec::new()], BEGIN);
-        for (who, n_up, n_down) in outages {
+        for (replica, n_up, n_down) in outages {
             let from = at + n_up * INTERVAL;
             at = from + n_down * INTERVAL;
-            down[who].push([from, at]);
+            down[replica].push([from, at]);
         }
         let scraped = [scraping(BEGIN, &down[0]), scraping(BEGIN + phase, &down[1])];
         let spans = spans([&scraped[0], &scraped[1]], [BEGIN, END]);
 
-        let (mut expected, mut answers, mut next) = (Series::new(), Vec::new(), BEGIN);
+        let (mut expected, mut responses, mut next) = (Series::new(), Vec::new(), BEGIN);
         for span in &spans {
             let [from, to] = span.times;
             prop_assert_eq!(from, next, "{:?}", &spans);
             next = to + 1;
-            let own = scraped[span.who].iter().filter(|at| (from..=to).contains(*at));
-            let own: Vec<(u64, u64)> = own.map(|at| (*at, span.who as u64)).collect();
-            // Each has one that the other does not know.
-            let said = Series::from([("both", own.clone()), (["first", "second"][span.who], own)]);
-            answers.push(written(format, &said, Some(["a", "b"][span.who])));
-            for (name, samples) in said.into_iter().filter(|(_, samples)| !samples.is_empty()) {
+            let own = scraped[span.replica].iter().filter(|at| (from..=to).contains(*at));
+            let own: Vec<(u64, u64)> = own.map(|at| (*at, span.replica as u64)).collect();
+            // Each replica also has a series that the other lacks.
+            let series = Series::from([("both", own.clone()), (["first", "second"][span.replica], own)]);
+            responses.push(encoded(format, &series, Some(["a", "b"][span.replica])));
+            for (name, samples) in series.into_iter().filter(|(_, samples)| !samples.is_empty()) {
                 expected.entry(name).or_default().extend(samples);
             }
         }
         prop_assert_eq!(next, END + 1);
-        prop_assert_eq!(joined(format, answers, MOST).unwrap(), written(format, &expected, None));
+        prop_assert_eq!(joined(format, responses, MAX_BYTES).unwrap(), encoded(format, &expected, None));
 
         let moments = expected["both"].iter().map(|(at, _)| *at);
         let moments: Vec<u64> = [BEGIN].into_iter().chain(moments).chain([END]).collect();

@@ -95,19 +95,19 @@ fn with_queries(message: &[u8], change: impl Fn(&mut Query)) -> Option<Vec<u8>> 
 pub(super) mod tests {
     use super::*;
 
-    /// One for all series from `start` on, which takes both kinds of answers.
-    pub(in crate::read) fn question(start: u64) -> Vec<u8> {
+    /// A request for all series from `start` on, which accepts both response formats.
+    pub(in crate::read) fn all_series(start: u64) -> Vec<u8> {
         let query = Query { start_ms: start.cast_signed(), ..Query::default() };
         ReadRequest { queries: vec![query], accepted_response_types: vec![1, 0] }.encode_to_vec()
     }
 
     #[test]
-    fn a_question_is_read_as_prometheus_writes_it() {
-        assert_eq!(question(1_000), b"\x0a\x03\x08\xe8\x07\x12\x02\x01\x00");
-        assert_eq!(times(&question(1_000)), Some(vec![[1_000, 0]]));
-        let both = [question(2_000), question(1_000)].concat();
+    fn a_request_is_decoded_as_prometheus_encodes_it() {
+        assert_eq!(all_series(1_000), b"\x0a\x03\x08\xe8\x07\x12\x02\x01\x00");
+        assert_eq!(times(&all_series(1_000)), Some(vec![[1_000, 0]]));
+        let both = [all_series(2_000), all_series(1_000)].concat();
         assert_eq!(times(&both), Some(vec![[2_000, 0], [1_000, 0]]));
-        assert_eq!(times(&question(u64::MAX - 5)), Some(vec![[0, 0]]), "before 1970");
+        assert_eq!(times(&all_series(u64::MAX - 5)), Some(vec![[0, 0]]), "before 1970");
         // From 1 to 9, of which one selector wants 3 to 5.
         let hinted = b"\x0a\x0a\x08\x01\x10\x09\x22\x04\x18\x03\x20\x05";
         assert_eq!(times(hinted), Some(vec![[3, 5]]));
@@ -124,12 +124,12 @@ pub(super) mod tests {
         let changed =
             b"\x0a\x0e\x08\x06\x10\x07\x1a\x00\x22\x06\x08\x02\x18\x06\x20\x07\x12\x02\x01\x00";
         assert_eq!(between(hinted, [6, 7]).unwrap(), changed);
-        assert_eq!(times(&between(&question(1_000), [6, 7]).unwrap()), Some(vec![[6, 7]]));
+        assert_eq!(times(&between(&all_series(1_000), [6, 7]).unwrap()), Some(vec![[6, 7]]));
     }
 
     #[test]
     fn a_job_is_left_out_by_one_more_matcher() {
-        let without = without_job(&question(1_000), "x").unwrap();
+        let without = without_job(&all_series(1_000), "x").unwrap();
         let expected = b"\x0a\x0f\x08\xe8\x07\x1a\x0a\x08\x01\x12\x03job\x1a\x01x\x12\x02\x01\x00";
         assert_eq!(without, expected);
     }

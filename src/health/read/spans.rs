@@ -1,30 +1,31 @@
-//! Which of a pair tells of which part of a time: whoever has scraped without a gap there, as `replica::unbroken`
-//! finds for the graphs of a single shard.
+//! Divides a time range into spans, each served by a replica that has scraped without a gap during it. Gaps are found as
+//! in `replica::unbroken`.
 //!
-//! A replica is heard until three scrapes before the last point at which it had missed none, and its partner
-//! from then on: both have that moment, since each point is judged by what lies further back than that.
+//! The partner takes over three scrapes before the last point at which a replica had no gap. Both have that moment,
+//! since each point is judged by scrapes that reach further back.
 
 use crate::replica::unbroken::{
-    at_ms, interval_ms, not_before_formation, scraped, scrapes, seconds, turns,
+    at_ms, choose_replicas, interval_ms, not_before_formation, scrape_count_query, scrape_counts,
+    seconds,
 };
 use futures_util::future::join_all;
 use watchkeep_base::clock::now;
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 
-/// A long time is looked at in so many parts: a gap that is shorter than one hardly shows there.
+/// A long range is divided into this many steps. A gap shorter than one step is hardly visible in its graph.
 const PARTS: u64 = 1_000;
 
-/// What one replica tells.
+/// A time range that one replica serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Span {
-    /// Its place among the replicas.
-    pub(super) who: usize,
+    /// Its index among the replicas.
+    pub(super) replica: usize,
     /// First and last millisecond.
     pub(super) times: [u64; 2],
 }
 
-/// A time in parts, one after the other with nothing in between; none where nobody says how often it has scraped.
+/// Contiguous spans that cover `times`. Empty if no replica reports its scrape counts.
 pub(super) async fn of(
     prometheus: &dyn Prometheus,
     replicas: &[Replica],
@@ -33,13 +34,13 @@ pub(super) async fn of(
 ) -> Vec<Span> {
     let [begin, end] = times;
     let begin = not_before_formation(state, begin);
-    let look = Resolution::at([begin, end], interval_ms(state), now().0);
-    let question = look.question();
-    let scraped = replicas.iter().map(|replica| scraped(prometheus, *replica, &question));
-    look.spans(&turns(&join_all(scraped).await, 1), times)
+    let resolution = Resolution::at([begin, end], interval_ms(state), now().0);
+    let query = resolution.scrape_count_query();
+    let counts = replicas.iter().map(|replica| scrape_counts(prometheus, *replica, &query));
+    resolution.spans(&choose_replicas(&join_all(counts).await, 1), times)
 }
 
-/// How a time is looked at: from the first point to the last one.
+/// The points at which scrapes are counted: the first, the last, and the step between them.
 struct Resolution {
     points: [u64; 2],
     step_ms: u64,
@@ -54,26 +55,26 @@ impl Resolution {
         Self { points: [last - length / step_ms * step_ms, last], step_ms, interval_ms }
     }
 
-    /// How far back of a point scrapes are counted.
+    /// The window before each point in which scrapes are counted.
     const fn counted_ms(&self) -> u64 {
         self.step_ms + 6 * self.interval_ms
     }
 
-    fn question(&self) -> QueryRequest {
+    fn scrape_count_query(&self) -> QueryRequest {
         let [first, last] = self.points;
-        scrapes(self.counted_ms(), first, &seconds(last), self.step_ms)
+        scrape_count_query(self.counted_ms(), first, &seconds(last), self.step_ms)
     }
 
-    fn spans(&self, turns: &[(u64, usize)], [begin, end]: [u64; 2]) -> Vec<Span> {
+    fn spans(&self, handovers: &[(u64, usize)], [begin, end]: [u64; 2]) -> Vec<Span> {
         let mut spans: Vec<Span> = Vec::new();
-        for (at, who) in turns {
+        for (at, replica) in handovers {
             let from = at_ms(*at).saturating_sub(self.step_ms + 3 * self.interval_ms).max(begin);
             let from = if spans.is_empty() { begin } else { from };
-            // Nothing is left for whoever would begin no earlier than the next one.
+            // Drop the spans that would start no earlier than this one.
             spans.retain(|span| span.times[0] < from);
-            spans.push(Span { who: *who, times: [from, end] });
+            spans.push(Span { replica: *replica, times: [from, end] });
         }
-        spans.dedup_by_key(|span| span.who);
+        spans.dedup_by_key(|span| span.replica);
         for n in 1..spans.len() {
             spans[n - 1].times[1] = spans[n].times[0] - 1;
         }
@@ -88,14 +89,14 @@ pub(super) mod tests {
 
     pub(in crate::read) const INTERVAL: u64 = 15_000;
 
-    /// Whose turn it is by what two replicas have scraped, at these moments.
+    /// The spans for two replicas that have scraped at these times.
     pub(in crate::read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
-        let look = Resolution::at(times, INTERVAL, times[1]);
-        let [first, last] = look.points;
-        let step = usize::try_from(look.step_ms).unwrap();
+        let resolution = Resolution::at(times, INTERVAL, times[1]);
+        let [first, last] = resolution.points;
+        let step = usize::try_from(resolution.step_ms).unwrap();
         let counts = scraped.map(|moments| {
             let count = |at: u64| {
-                let since = at.saturating_sub(look.counted_ms());
+                let since = at.saturating_sub(resolution.counted_ms());
                 let n = moments.iter().filter(|it| **it > since && **it <= at).count();
                 (
                     Duration::from_millis(at).as_secs_f64().to_bits(),
@@ -105,10 +106,10 @@ pub(super) mod tests {
             let counts = (first..=last).step_by(step).map(count);
             counts.filter(|(_, n)| *n > 0.0).collect::<BTreeMap<_, _>>()
         });
-        look.spans(&turns(&counts, 1), times)
+        resolution.spans(&choose_replicas(&counts, 1), times)
     }
 
-    /// Moments of an hour and some minutes before it, but for the times at which the replica was down.
+    /// The times of scrapes during an hour and the ten minutes before it, except while the replica was down.
     pub(in crate::read) fn scraping(begin: u64, down: &[[u64; 2]]) -> Vec<u64> {
         let moments = (0..=280).map(|n| begin + n * INTERVAL - 40 * INTERVAL);
         moments.filter(|at| !down.iter().any(|[from, to]| (from..=to).contains(&at))).collect()
@@ -118,11 +119,14 @@ pub(super) mod tests {
     pub(in crate::read) const END: u64 = BEGIN + 240 * INTERVAL;
 
     #[test]
-    fn who_was_down_is_not_heard_of_that_time_and_the_nearest_is_heard_else() {
+    fn a_replica_serves_no_span_in_which_it_was_down_and_the_nearest_is_preferred() {
         let minute = |n: u64| BEGIN + n * 60_000;
         let whole = scraping(BEGIN + 7_000, &[]);
-        assert_eq!(spans([&whole, &whole], [BEGIN, END]), [Span { who: 0, times: [BEGIN, END] }]);
-        assert_eq!(spans([&[], &whole], [BEGIN, END]), [Span { who: 1, times: [BEGIN, END] }]);
+        assert_eq!(
+            spans([&whole, &whole], [BEGIN, END]),
+            [Span { replica: 0, times: [BEGIN, END] }]
+        );
+        assert_eq!(spans([&[], &whole], [BEGIN, END]), [Span { replica: 1, times: [BEGIN, END] }]);
         assert!(spans([&[], &[]], [BEGIN, END]).is_empty());
 
         let first = scraping(BEGIN, &[[minute(10), minute(14)]]);
@@ -130,7 +134,7 @@ pub(super) mod tests {
         let spans = spans([&first, &second], [BEGIN, END]);
         let [one, other] = spans[..] else { panic!("{spans:?}") };
         assert_eq!(
-            (one.who, other.who),
+            (one.replica, other.replica),
             (1, 0),
             "each has one gap, and the fewest turns are taken"
         );
@@ -140,11 +144,17 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_long_time_is_looked_at_in_a_thousand_parts_and_none_lies_ahead() {
-        let look =
+    fn a_long_range_has_a_thousand_steps_and_none_in_the_future() {
+        let resolution =
             Resolution::at([BEGIN, BEGIN + 30_000_000_000], INTERVAL, BEGIN + 20_000_000_000);
-        assert_eq!((look.points, look.step_ms), ([BEGIN, BEGIN + 20_000_000_000], 20_000_000));
-        let look = Resolution::at([BEGIN, BEGIN + 100_000], INTERVAL, u64::MAX);
-        assert_eq!((look.points, look.step_ms), ([BEGIN + 10_000, BEGIN + 100_000], 30_000));
+        assert_eq!(
+            (resolution.points, resolution.step_ms),
+            ([BEGIN, BEGIN + 20_000_000_000], 20_000_000)
+        );
+        let resolution = Resolution::at([BEGIN, BEGIN + 100_000], INTERVAL, u64::MAX);
+        assert_eq!(
+            (resolution.points, resolution.step_ms),
+            ([BEGIN + 10_000, BEGIN + 100_000], 30_000)
+        );
     }
 }

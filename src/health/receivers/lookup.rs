@@ -1,4 +1,4 @@
-//! Queries Prometheus for the series of rules, and keeps their audiences for a moment.
+//! Queries Prometheus for the series of rules, and caches the resulting audiences briefly.
 
 use super::{AlertingRule, Audience, watched};
 use futures_util::{StreamExt as _, stream};
@@ -19,8 +19,8 @@ use watchkeep_observe::prometheus::{Prometheus, QueryRequest, first};
 use watchkeep_render::routing::{self, Branch, Matching};
 
 /// Each query costs as much as an evaluation of its rule.
-const FRESH: Duration = Duration::from_secs(20);
-/// For all queries of one request. Rules that are left over go by their own labels until the next one.
+const MAX_AGE: Duration = Duration::from_secs(20);
+/// For all queries of one request. The rules that remain are routed by their own labels until the next request.
 const TIMEOUT: Duration = Duration::from_secs(5);
 const CONCURRENT_QUERIES: usize = 4;
 
@@ -28,7 +28,7 @@ const CONCURRENT_QUERIES: usize = 4;
 #[derive(Default)]
 pub struct AudienceCache(Mutex<HashMap<AlertingRule, Entry>>);
 
-/// The same for all states with the same objects: every write makes a new state, also that of a receipt.
+/// Identifies a set of declared objects. The state itself cannot: every write makes a new one, even that of a receipt.
 struct Version;
 
 fn version(state: &DeclaredState) -> Weak<Version> {
@@ -90,7 +90,7 @@ impl AudienceCache {
         rules: &[AlertingRule],
     ) -> HashMap<AlertingRule, Arc<[Audience]>> {
         let (mut entries, state) = (self.entries(), version(state));
-        entries.retain(|_, entry| entry.at.elapsed() < FRESH && entry.state.ptr_eq(&state));
+        entries.retain(|_, entry| entry.at.elapsed() < MAX_AGE && entry.state.ptr_eq(&state));
         let known = |rule| entries.get_key_value(rule);
         let known = rules.iter().filter_map(known);
         known.map(|(rule, entry)| (rule.clone(), Arc::clone(&entry.audiences))).collect()

@@ -40,7 +40,7 @@ pub struct Audience {
     pub project: Option<String>,
     /// Their names; empty = nobody.
     pub receivers: Vec<String>,
-    /// Of one such alert, as far as routes depend on them.
+    /// The labels of one such alert, as far as routes depend on them.
     pub labels: Labels,
 }
 

@@ -1,5 +1,5 @@
-//! Queries of Thanos Rule. They see at least one replica of every shard, or fail: with a shard missing, `sum` would
-//! drop and `absent` would fire. Rule keeps the state of its alerts while its queries fail.
+//! Serves the queries of Thanos Rule. They see at least one replica of every shard, or fail: with a shard missing, `sum`
+//! would drop and `absent` would fire. Rule keeps the state of its alerts while its queries fail.
 
 use super::{
     super::replicas::{Replicas, has_caught_up},
@@ -15,34 +15,36 @@ use watchkeep_model::{
 };
 use watchkeep_render::thanos::{self, Source};
 
-/// What the status of its node says of a source.
+/// The readiness of a source, according to the status of its node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Readiness {
     Ready,
     /// It responds, and has not caught up yet.
     Starting,
     Down,
-    /// The node is silent. Its programs may still run.
+    /// The node has sent no recent status. Its programs may still run.
     Unknown,
 }
 
 /// Runs an instant query over all shards.
 ///
 /// # Errors
-/// No Query responds, or no replica of some shard.
+/// Thanos Query does not respond, or some shard has no replica with current data.
 pub async fn query(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Result<Response<Bytes>, QueryError> {
-    let no_query = || QueryError::Silent(format!("no {} is responding", thanos::QUERY));
+    let no_query = || QueryError::Unavailable(format!("no {} is responding", thanos::QUERY));
     let node = ready(replicas, thanos::QUERY).ok_or_else(no_query)?;
     let sources = readiness(replicas, state);
-    let has_ready =
-        |name| sources.iter().any(|(it, is)| it.component == name && *is == Readiness::Ready);
+    let has_ready = |name| {
+        sources.iter().any(|(it, readiness)| it.component == name && *readiness == Readiness::Ready)
+    };
     // Otherwise every rule would wait for a dead machine, one after the other.
-    let skipped =
-        sources.iter().filter(|(it, is)| *is == Readiness::Unknown && has_ready(it.component));
+    let skipped = sources
+        .iter()
+        .filter(|(it, readiness)| *readiness == Readiness::Unknown && has_ready(it.component));
     let skipped: Vec<Source<'_>> = skipped.map(|(source, _)| *source).collect();
     let response =
         query::hedged(replicas, state, node, request, &skipped).await.ok_or_else(no_query)?;
@@ -50,13 +52,15 @@ pub async fn query(
         return Ok(response);
     }
     let (warnings, body) = query::take_warnings(response.body());
-    let counts = |source: &Source<'_>, readiness| {
+    let is_usable = |source: &Source<'_>, readiness| {
         let name = query::name_in_warnings(source.address);
         matches!(readiness, Readiness::Ready | Readiness::Unknown)
             && !warnings.iter().any(|warning| warning.contains(&name))
     };
-    match lacking(state, &sources, counts).first() {
-        Some(name) => Err(QueryError::Silent(format!("no replica of {name} has current data"))),
+    match lacking(state, &sources, is_usable).first() {
+        Some(name) => {
+            Err(QueryError::Unavailable(format!("no replica of {name} has current data")))
+        }
         None => Ok(Response::new(body)),
     }
 }
@@ -68,13 +72,14 @@ pub fn missing(replicas: &Replicas, state: &DeclaredState) -> Vec<&'static str> 
     lacking(state, &sources, |_, it| matches!(it, Readiness::Ready | Readiness::Starting))
 }
 
-/// While the number of shards changes, the old ones still scrape every target.
+/// The programs without a usable replica. While the number of shards changes, only the old shards are needed, since they
+/// still scrape every target.
 fn lacking(
     state: &DeclaredState,
     sources: &[(Source<'_>, Readiness)],
-    counts: impl Fn(&Source<'_>, Readiness) -> bool,
+    is_usable: impl Fn(&Source<'_>, Readiness) -> bool,
 ) -> Vec<&'static str> {
-    let present = sources.iter().filter(|(source, readiness)| counts(source, *readiness));
+    let present = sources.iter().filter(|(source, readiness)| is_usable(source, *readiness));
     let present: BTreeSet<&str> = present.map(|(source, _)| source.component).collect();
     let spread = Spread::of(state);
     let shards = Shard::any().take(spread.before.unwrap_or(spread.wanted).into());

@@ -1,11 +1,11 @@
-//! `/federate` with several shards, which no program answers for, or with Thanos, whose external labels are
+//! Serves `/federate` where no single Prometheus can: with several shards, or with Thanos, whose external labels are
 //! internal. Series are queried from the merged view, and written with the labels that a plain Prometheus gives them:
 //! a client would count a series twice for some minutes if its labels changed with the topology.
 //!
-//! What a centre copies of this cluster is recorded by no shard, which would have a part of each total: it is
-//! worked out here. A total without one of the shards would look whole, so there is none then.
+//! The totals that a central cluster copies from this one are computed here, since each shard has only a part of them.
+//! If a shard is missing the request fails, because a partial total would look complete.
 
-use super::{super::replicas::Replicas, QueryError, get, one, query, sharded};
+use super::{super::replicas::Replicas, QueryError, first_responding, get, query, sharded};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::{HeaderValue, Request, Response, StatusCode, header::CONTENT_TYPE};
@@ -23,21 +23,21 @@ use watchkeep_render::{Placement, REGION_TOTALS};
 use watchkeep_scope::params;
 
 pub(super) const PATH: &str = "/federate";
-/// Selectors that are asked for at the same time: an address has room for thousands of them.
-const AT_ONCE: usize = 8;
+/// A URL has room for thousands of selectors, so their queries are limited.
+const CONCURRENT_QUERIES: usize = 8;
 /// The label that holds the name of a series.
 const NAME: &str = "__name__";
 const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 type Labels = BTreeMap<String, String>;
 
-/// What is asked for: as it was written, and as it is read.
+/// A `match[]` parameter, as text and parsed.
 struct Selector {
     text: String,
     series: VectorSelector,
 }
 
-/// Of an instant query.
+/// The response to an instant query.
 #[derive(Deserialize)]
 struct QueryResponse {
     data: Data,
@@ -54,51 +54,52 @@ struct Data {
 #[derive(Deserialize)]
 struct Sample {
     metric: Labels,
-    /// When, and what; a histogram has none.
+    /// Timestamp and value. A histogram has none.
     value: Option<(f64, String)>,
 }
 
 /// # Errors
-/// Nobody who sees all shards answers, or one of them is silent.
-pub(super) async fn ask(
+/// No program that sees all shards responds, or one of the shards does not.
+pub(super) async fn respond(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let selectors = match selectors(request.uri().query().unwrap_or_default()) {
         Ok(selectors) => selectors,
-        Err(why) => return Ok((replicas.me, answer(StatusCode::BAD_REQUEST, why))),
+        Err(why) => return Ok((replicas.me, text_response(StatusCode::BAD_REQUEST, why))),
     };
-    // One shard alone records them.
+    // A single shard records the totals itself.
     let is_spread = Spread::of(state).scraping() > 1;
     let totals = REGION_TOTALS
         .iter()
-        .filter(|(name, _)| is_spread && selectors.iter().any(|selector| selector.may_take(name)));
-    let questions = selectors.iter().map(|selector| (None, selector.text.as_str()));
-    let questions = questions.chain(totals.map(|(name, expression)| (Some(*name), *expression)));
-    let asked = questions.map(|(name, expression)| async move {
+        .filter(|(name, _)| is_spread && selectors.iter().any(|selector| selector.may_match(name)));
+    let expressions = selectors.iter().map(|selector| (None, selector.text.as_str()));
+    let expressions =
+        expressions.chain(totals.map(|(name, expression)| (Some(*name), *expression)));
+    let queries = expressions.map(|(name, expression)| async move {
         instant(replicas, state, expression).await.map(|samples| (name, samples))
     });
-    let asked: Vec<_> = asked.collect();
-    let mut answers = stream::iter(asked).buffered(AT_ONCE);
+    let queries: Vec<_> = queries.collect();
+    let mut results = stream::iter(queries).buffered(CONCURRENT_QUERIES);
     let mut series = BTreeMap::new();
-    while let Some((name, samples)) = answers.try_next().await? {
+    while let Some((name, samples)) = results.try_next().await? {
         series.extend(samples.into_iter().filter_map(|sample| {
             let (mut labels, (_, value)) = (sample.metric, sample.value?);
             if let Some(name) = name {
                 labels.insert(NAME.to_owned(), name.to_owned());
             }
-            let is_asked = name.is_none() || selectors.iter().any(|it| it.takes(&labels));
-            is_asked.then_some((labels, value))
+            let is_selected = name.is_none() || selectors.iter().any(|it| it.matches(&labels));
+            is_selected.then_some((labels, value))
         }));
     }
-    Ok((replicas.me, answer(StatusCode::OK, written(series, &state.meta.name))))
+    Ok((replicas.me, text_response(StatusCode::OK, to_text_format(series, &state.meta.name))))
 }
 
 fn selectors(query: &str) -> Result<Vec<Selector>, String> {
     let pairs = params::read("the address", query.as_bytes()).map_err(|why| why.to_string())?;
-    let asked = pairs.into_iter().filter(|(name, _)| name == "match[]");
-    asked.map(|(_, text)| Selector::read(text)).collect()
+    let matchers = pairs.into_iter().filter(|(name, _)| name == "match[]");
+    matchers.map(|(_, text)| Selector::read(text)).collect()
 }
 
 impl Selector {
@@ -111,16 +112,16 @@ impl Selector {
         }
     }
 
-    /// Whether it takes series with this name, if their other labels fit.
-    fn may_take(&self, name: &str) -> bool {
+    /// Whether it matches series with this name, provided that their other labels match.
+    fn may_match(&self, name: &str) -> bool {
         let mut of_name = self.series.matchers.matchers.iter().filter(|it| it.name == NAME);
         self.series.name.as_ref().is_none_or(|it| it == name) && of_name.all(|it| it.is_match(name))
     }
 
-    fn takes(&self, labels: &Labels) -> bool {
+    fn matches(&self, labels: &Labels) -> bool {
         let label = |name: &str| labels.get(name).map_or("", String::as_str);
         let mut others = self.series.matchers.matchers.iter().filter(|it| it.name != NAME);
-        self.may_take(label(NAME)) && others.all(|it| it.is_match(label(&it.name)))
+        self.may_match(label(NAME)) && others.all(|it| it.is_match(label(&it.name)))
     }
 }
 
@@ -131,27 +132,27 @@ async fn instant(
     expression: &str,
 ) -> Result<Vec<Sample>, QueryError> {
     let request = get(&format!("/api/v1/query?{}", form(&[("query", expression)])));
-    let (node, answer) = match query::ask(replicas, state, &request).await {
-        Some(answer) => answer,
-        None if Shard::count(state) > 1 => sharded::ask(replicas, state, &request).await?,
-        None => one(replicas, "prometheus", &request).await?,
+    let (node, response) = match query::send(replicas, state, &request).await {
+        Some(response) => response,
+        None if Shard::count(state) > 1 => sharded::send(replicas, state, &request).await?,
+        None => first_responding(replicas, "prometheus", &request).await?,
     };
-    if answer.status() != StatusCode::OK {
-        return Err(QueryError::Silent(format!("{node} answered {}", answer.status())));
+    if response.status() != StatusCode::OK {
+        return Err(QueryError::Unavailable(format!("{node} answered {}", response.status())));
     }
-    let answer: QueryResponse = serde_json::from_slice(answer.body())
-        .map_err(|why| QueryError::Unreadable(format!("a query answered by {node}: {why}")))?;
-    match silent(state, &answer.missing) {
-        None => Ok(answer.data.result),
+    let response: QueryResponse = serde_json::from_slice(response.body())
+        .map_err(|why| QueryError::InvalidResponse(format!("a query answered by {node}: {why}")))?;
+    match unavailable_shard(state, &response.missing) {
+        None => Ok(response.data.result),
         Some(shard) => {
             let shard = shard.number();
-            Err(QueryError::Silent(format!("no Prometheus of shard {shard} is responding")))
+            Err(QueryError::Unavailable(format!("no Prometheus of shard {shard} is responding")))
         }
     }
 }
 
-/// A shard that scrapes and has no Prometheus but on nodes that are `missing`.
-fn silent(state: &DeclaredState, missing: &[String]) -> Option<Shard> {
+/// A shard that scrapes targets and whose replicas are all on `missing` nodes.
+fn unavailable_shard(state: &DeclaredState, missing: &[String]) -> Option<Shard> {
     let placement = Placement::of(state);
     let is_missing =
         |node: &NodeId| state.members.get(node).is_none_or(|member| missing.contains(&member.name));
@@ -161,30 +162,30 @@ fn silent(state: &DeclaredState, missing: &[String]) -> Option<Shard> {
     })
 }
 
-fn answer(status: StatusCode, text: String) -> Response<Bytes> {
-    let mut answer = Response::new(text.into());
-    *answer.status_mut() = status;
-    answer.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(TEXT));
-    answer
+fn text_response(status: StatusCode, text: String) -> Response<Bytes> {
+    let mut response = Response::new(text.into());
+    *response.status_mut() = status;
+    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(TEXT));
+    response
 }
 
 /// In Prometheus' text format.
-fn written(series: BTreeMap<Labels, String>, cluster: &str) -> String {
+fn to_text_format(series: BTreeMap<Labels, String>, cluster: &str) -> String {
     let lines = series.into_iter().filter_map(|(mut labels, value)| {
         labels.entry("cluster".to_owned()).or_insert_with(|| cluster.to_owned());
         // An empty one keeps the scraper from adding its own.
         labels.entry("instance".to_owned()).or_default();
-        let name = plain(labels.get(NAME)?);
+        let name = legacy_name(labels.get(NAME)?);
         let others = labels.iter().filter(|(label, _)| *label != NAME);
         let others =
-            others.map(|(label, value)| format!("{}=\"{}\"", plain(label), escaped(value)));
+            others.map(|(label, value)| format!("{}=\"{}\"", legacy_name(label), escaped(value)));
         Some(format!("{name}{{{}}} {value}\n", others.collect::<Vec<_>>().join(",")))
     });
     lines.collect::<Vec<_>>().concat()
 }
 
-/// A name that every release of Prometheus reads: as its own `/federate` does it for old ones.
-fn plain(name: &str) -> String {
+/// Replaces the characters that old releases of Prometheus do not accept in names, as its own `/federate` does.
+fn legacy_name(name: &str) -> String {
     let fits = |at: usize, c: char| {
         c.is_ascii_alphabetic() || c == '_' || c == ':' || at > 0 && c.is_ascii_digit()
     };
@@ -205,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_total_is_given_to_whoever_selects_it() {
+    fn a_total_is_returned_if_a_selector_matches_it() {
         let total = labels(&[(NAME, "region:targets:count"), ("project", "shop")]);
         for (query, may, does) in [
             ("match[]={__name__=~\"region:.%2B\"}", true, true),
@@ -216,8 +217,8 @@ mod tests {
             ("match[]={__name__!~\"region:.%2B\",project=\"shop\"}", false, false),
         ] {
             let selector = &selectors(query).unwrap()[0];
-            let seen = (selector.may_take("region:targets:count"), selector.takes(&total));
-            assert_eq!(seen, (may, does), "{query}");
+            let found = (selector.may_match("region:targets:count"), selector.matches(&total));
+            assert_eq!(found, (may, does), "{query}");
         }
         assert!(selectors("").unwrap().is_empty());
         for bad in ["match[]=rate(up[1m])", "match[]=up offset 1m", "match[]={", "match[]=%"] {
@@ -242,11 +243,11 @@ mod tests {
         ]);
         let text = "__lives{a_b=\"c\",cluster=\"lab\",instance=\"\"} NaN\n\
                     up{cluster=\"own\",instance=\"a\",path=\"C:\\\\\\\"x\\\"\\n\"} 1\n";
-        assert_eq!(written(series, "lab"), text);
+        assert_eq!(to_text_format(series, "lab"), text);
     }
 
     #[test]
-    fn a_shard_is_silent_when_both_of_its_nodes_are() {
+    fn a_shard_is_unavailable_when_both_of_its_nodes_are_missing() {
         let state = two_shards();
         let of_last: Vec<String> = Placement::of(&state)
             .prometheus
@@ -255,7 +256,7 @@ mod tests {
             .map(|(_, node)| state.members[node].name.clone())
             .collect();
         assert_eq!(of_last.len(), 2);
-        assert_eq!(silent(&state, &of_last[..1]), None);
-        assert!(silent(&state, &of_last).is_some());
+        assert_eq!(unavailable_shard(&state, &of_last[..1]), None);
+        assert!(unavailable_shard(&state, &of_last).is_some());
     }
 }

@@ -1,4 +1,4 @@
-//! What one Prometheus with all targets would say, of what those of several shards do. Pure.
+//! Merges the API responses of several shards into the one that a single Prometheus with all targets would give. Pure.
 
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 const RULES: &str = "/api/v1/rules";
 const ALERTS: &str = "/api/v1/alerts";
 const TARGETS: &str = "/api/v1/targets";
-/// What can be joined: each shard knows its part of it, and the parts make the whole.
+/// The paths whose responses can be merged: each shard has a part, and the parts make the whole.
 const PATHS: [&str; 9] = [
     RULES,
     TARGETS,
@@ -20,38 +20,38 @@ const PATHS: [&str; 9] = [
     "/api/v1/targets/metadata",
 ];
 
-pub(super) fn can_be(path: &str) -> bool {
+pub(super) fn can_merge(path: &str) -> bool {
     PATHS.contains(&path) || path.starts_with("/api/v1/label/")
 }
 
-/// Whether Thanos Rule has a part of it, too.
+/// Whether Thanos Rule contributes to the response, too.
 pub(super) fn is_about_rules(path: &str) -> bool {
     path == RULES || path == ALERTS
 }
 
-/// One answer to `path` out of the good `answers` of one or more shards; `missing` are further warnings.
+/// Merges the successful `responses` of one or more shards to `path`. `missing` are further warnings.
 pub(super) fn join<'a>(
     path: &str,
-    answers: impl Iterator<Item = &'a [u8]>,
+    responses: impl Iterator<Item = &'a [u8]>,
     missing: impl Iterator<Item = String>,
 ) -> serde_json::Result<Bytes> {
     let (mut parts, mut warnings) = (Vec::new(), Vec::new());
-    for answer in answers {
-        let mut answer: Map<String, Value> = serde_json::from_slice(answer)?;
-        if let Some(Value::Array(said)) = answer.remove("warnings") {
-            warnings.extend(said);
+    for response in responses {
+        let mut response: Map<String, Value> = serde_json::from_slice(response)?;
+        if let Some(Value::Array(own_warnings)) = response.remove("warnings") {
+            warnings.extend(own_warnings);
         }
-        parts.extend(answer.remove("data"));
+        parts.extend(response.remove("data"));
     }
     warnings.extend(missing.map(Value::from));
-    let mut joined = json!({"status": "success", "data": whole(path, parts)});
+    let mut joined = json!({"status": "success", "data": merge_data(path, parts)});
     if !warnings.is_empty() {
         joined["warnings"] = warnings.into();
     }
     Ok(joined.to_string().into())
 }
 
-fn whole(path: &str, parts: Vec<Value>) -> Value {
+fn merge_data(path: &str, parts: Vec<Value>) -> Value {
     match path {
         RULES => rules(parts),
         ALERTS => parts.into_iter().map(alerts).reduce(union).unwrap_or_default(),
@@ -60,7 +60,7 @@ fn whole(path: &str, parts: Vec<Value>) -> Value {
     }
 }
 
-/// Lists get what they lack, objects field by field; else the first says it.
+/// The union of two lists, or of two objects field by field. For other values the first wins.
 fn union(one: Value, other: Value) -> Value {
     match (one, other) {
         (Value::Array(mut one), Value::Array(other)) => {
@@ -82,8 +82,8 @@ fn union(one: Value, other: Value) -> Value {
     }
 }
 
-/// What an item of a list is, whenever it was looked at: an alert its labels, a target its pool and what
-/// was discovered of it, all else itself.
+/// The key by which duplicates are found, without fields that change over time: the labels of an alert, the pool and the
+/// discovered labels of a target, and the whole item otherwise.
 fn identity(item: &Value) -> String {
     let part = |name: &str| item.get(name).filter(|part| part.is_object());
     match (part("discoveredLabels"), part("labels")) {
@@ -93,14 +93,14 @@ fn identity(item: &Value) -> String {
     }
 }
 
-/// Each shard drops what is another's: dropped is what all of them drop.
+/// Each shard drops the targets of the others, so a target counts as dropped only if all shards drop it.
 fn targets(parts: Vec<Value>) -> Value {
     let list = |part: &Value, name: &str| part[name].as_array().cloned().unwrap_or_default();
-    let found = |target: &Value| target["discoveredLabels"].to_string();
+    let discovered = |target: &Value| target["discoveredLabels"].to_string();
     let dropped = parts.iter().map(|part| list(part, "droppedTargets"));
     let dropped = dropped.reduce(|ours, theirs| {
-        let theirs: BTreeSet<String> = theirs.iter().map(found).collect();
-        ours.into_iter().filter(|target| theirs.contains(&found(target))).collect()
+        let theirs: BTreeSet<String> = theirs.iter().map(discovered).collect();
+        ours.into_iter().filter(|target| theirs.contains(&discovered(target))).collect()
     });
     let dropped = dropped.unwrap_or_default();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
@@ -108,7 +108,7 @@ fn targets(parts: Vec<Value>) -> Value {
         let job = target["discoveredLabels"]["job"].as_str().unwrap_or_default();
         *counts.entry(job.to_owned()).or_default() += 1;
     }
-    // What moves to another shard is in the list of that one.
+    // A target that is moving to another shard is in that shard's list already.
     let stays =
         |target: &Value| !target["scrapePool"].as_str().is_some_and(watchkeep_render::is_moving);
     let active = parts
@@ -142,7 +142,7 @@ fn rules(parts: Vec<Value>) -> Value {
         for mut group in theirs {
             drop_external_labels(&mut group);
             match known.get(&group["name"].to_string()) {
-                Some(position) => group_of_both(&mut groups[*position], &group),
+                Some(position) => merge_group(&mut groups[*position], &group),
                 None => {
                     known.insert(group["name"].to_string(), groups.len());
                     groups.push(group);
@@ -153,7 +153,7 @@ fn rules(parts: Vec<Value>) -> Value {
     json!({ "groups": groups })
 }
 
-fn group_of_both(ours: &mut Value, theirs: &Value) {
+fn merge_group(ours: &mut Value, theirs: &Value) {
     let Some(rules) = ours.get_mut("rules").and_then(Value::as_array_mut) else { return };
     let theirs = theirs["rules"].as_array().into_iter().flatten();
     // While a change goes live one shard may have a rule that the other has not.
@@ -187,16 +187,16 @@ mod tests {
     }
 
     #[test]
-    fn what_both_say_is_said_once() {
-        let said = joined("/api/v1/labels", [json!(["a", "job"]), json!(["b", "job"])]);
-        assert_eq!(said, json!({"status": "success", "data": ["a", "job", "b"]}));
+    fn duplicates_are_merged() {
+        let merged = joined("/api/v1/labels", [json!(["a", "job"]), json!(["b", "job"])]);
+        assert_eq!(merged, json!({"status": "success", "data": ["a", "job", "b"]}));
         let alert = |name: &str, at: &str| json!({"labels": {"alertname": name}, "activeAt": at});
         let alerts = [
             json!({"alerts": [alert("Down", "1"), alert("X", "1")]}),
             json!({"alerts": [alert("Down", "2"), alert("Y", "2")]}),
         ];
-        let said = joined("/api/v1/alerts", alerts)["data"]["alerts"].clone();
-        assert_eq!(said, json!([alert("Down", "1"), alert("X", "1"), alert("Y", "2")]));
+        let merged = joined("/api/v1/alerts", alerts)["data"]["alerts"].clone();
+        assert_eq!(merged, json!([alert("Down", "1"), alert("X", "1"), alert("Y", "2")]));
         let metadata = joined(
             "/api/v1/metadata",
             [json!({"up": [{"type": "gauge"}]}), json!({"up": [{"type": "gauge"}], "x": []})],
@@ -212,10 +212,10 @@ mod tests {
             json!({"activeTargets": all(active), "droppedTargets": all(dropped)})
         };
         let parts = [part(&["own", "a"], &["b", "off"]), part(&["own", "b"], &["a", "off"])];
-        let said = joined(TARGETS, parts)["data"].clone();
-        assert_eq!(said["activeTargets"], json!([target("own"), target("a"), target("b")]));
-        assert_eq!(said["droppedTargets"], json!([target("off")]));
-        assert_eq!(said["droppedTargetCounts"], json!({"node": 1}));
+        let merged = joined(TARGETS, parts)["data"].clone();
+        assert_eq!(merged["activeTargets"], json!([target("own"), target("a"), target("b")]));
+        assert_eq!(merged["droppedTargets"], json!([target("off")]));
+        assert_eq!(merged["droppedTargetCounts"], json!({"node": 1}));
     }
 
     #[test]
@@ -226,19 +226,19 @@ mod tests {
                 {"name": "Down", "state": state, "alerts": alerts, "health": health}]}]})
         };
         let parts = [part("pending", &["a"], "ok"), part("firing", &["b", "c"], "err")];
-        let said = joined(RULES, parts)["data"]["groups"].clone();
-        assert_eq!(said.as_array().unwrap().len(), 1);
-        let rule = &said[0]["rules"][0];
+        let merged = joined(RULES, parts)["data"]["groups"].clone();
+        assert_eq!(merged.as_array().unwrap().len(), 1);
+        let rule = &merged[0]["rules"][0];
         assert_eq!((&rule["state"], &rule["health"]), (&"firing".into(), &"err".into()));
         assert_eq!(rule["alerts"].as_array().unwrap().len(), 3);
     }
 
     #[test]
-    fn a_shard_that_is_silent_is_named_and_series_are_not_for_one() {
+    fn a_missing_shard_is_a_warning_and_queries_cannot_be_merged() {
         let body = br#"{"status":"success","data":["a"],"warnings":["b"]}"#;
-        let said = join("/api/v1/labels", [&body[..]].into_iter(), ["c".to_owned()].into_iter());
-        let said: Value = serde_json::from_slice(&said.unwrap()).unwrap();
-        assert_eq!(said["warnings"], json!(["b", "c"]));
-        assert!(!can_be("/api/v1/query") && !can_be("/federate"));
+        let merged = join("/api/v1/labels", [&body[..]].into_iter(), ["c".to_owned()].into_iter());
+        let merged: Value = serde_json::from_slice(&merged.unwrap()).unwrap();
+        assert_eq!(merged["warnings"], json!(["b", "c"]));
+        assert!(!can_merge("/api/v1/query") && !can_merge("/federate"));
     }
 }

@@ -1,5 +1,5 @@
-//! Tells a slow query from one that waits for a dead machine, whose connections stay open until they time out.
-//! The status of a node comes too seldom for that.
+//! Distinguishes a slow query from one that waits for a dead machine, whose connections stay open until they time out.
+//! Nodes report their status too rarely for that.
 
 use super::{super::replicas::Replicas, get};
 use futures_util::future::join_all;
@@ -8,16 +8,16 @@ use tokio::time::{sleep, timeout};
 use watchkeep_model::NodeId;
 
 /// A query that is faster causes no probe.
-const EVERY: Duration = Duration::from_secs(1);
+const INTERVAL: Duration = Duration::from_secs(1);
 const TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Returns once some of these Prometheus on other nodes cannot be reached, with their nodes.
+/// Probes the `programs` on other nodes until some cannot be reached, and returns their nodes.
 pub(super) async fn unreachable(
     replicas: &Replicas,
     programs: &[(NodeId, &str)],
 ) -> BTreeSet<NodeId> {
     loop {
-        sleep(EVERY).await;
+        sleep(INTERVAL).await;
         let others = programs.iter().filter(|(node, _)| *node != replicas.me);
         let probes = others.map(|(node, program)| async move {
             let response = timeout(

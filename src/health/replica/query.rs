@@ -1,9 +1,8 @@
-//! Questions about series, asked of all replicas at once: by Thanos Query, where it runs.
+//! Sends queries to Thanos Query, which reads all replicas at once.
 //!
-//! Whoever asks need not know. Where Query does not run, does not answer or reaches no replica, one
-//! Prometheus is asked as before, unless there are several shards. An answer that lacks a replica says
-//! so in its `warnings`, by the name of the node and not by its address, and lists these nodes as
-//! `missing`.
+//! This is transparent to the client. If Query does not run, does not respond or reaches no replica, the caller falls back
+//! to Prometheus. A response that lacks a replica says so in its `warnings`, with the name of the node instead of its
+//! address, and lists these nodes as `missing`.
 
 use super::{super::replicas::Replicas, copy, probe, ready};
 use bytes::Bytes;
@@ -14,14 +13,14 @@ use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
 use watchkeep_observe::prometheus::form;
 use watchkeep_render::thanos::{self, Source};
 
-/// What begins the last part of an answer, after its data.
+/// The start of a response's trailer, which follows its data.
 const WARNINGS: &[u8] = br#","warnings":["#;
-/// No answer has more to say than that after its data.
-const LAST_PART: usize = 64 << 10;
+/// The trailer is searched for only this far from the end.
+const MAX_TRAILER_BYTES: usize = 64 << 10;
 const NOT_RESPONDING: &str = "is not responding: data that only it has is missing here";
 
-/// `None`: a Prometheus is to be asked.
-pub(super) async fn ask(
+/// `None` if the request has to go to Prometheus instead.
+pub(super) async fn send(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
@@ -31,12 +30,12 @@ pub(super) async fn ask(
     }
     Shard::all(state).find_map(|shard| ready(replicas, shard.sidecar()))?;
     let node = ready(replicas, thanos::QUERY)?;
-    let answer = hedged(replicas, state, node, request, &[]).await?;
-    if answer.status().is_server_error() {
+    let response = hedged(replicas, state, node, request, &[]).await?;
+    if response.status().is_server_error() {
         return None;
     }
-    let (parts, body) = answer.into_parts();
-    let body = in_words(body, &sidecars(state), &other_sources(state, node))?;
+    let (parts, body) = response.into_parts();
+    let body = rewrite_warnings(body, &sidecars(state), &other_sources(state, node))?;
     Some((node, Response::from_parts(parts, body)))
 }
 
@@ -58,9 +57,9 @@ pub(super) fn warn_of_storage(
     Response::from_parts(parts, with_warnings(body, &[warning.to_owned()]))
 }
 
-/// Asks the Query of a node. It would wait 10 s for each source on a dead machine, so the query is repeated without
-/// them; a shorter time-out there would also cut off the slow queries of long-term storage. Sources that were left out
-/// are named in the warnings, like those that failed.
+/// Sends a request to the Query of a node. Query would wait 10 s for each source on a dead machine, so the request is
+/// repeated without those; a shorter timeout in Query would also cut off the slow queries of long-term storage. Sources
+/// that were left out are named in the warnings, like those that failed.
 pub(super) async fn hedged(
     replicas: &Replicas,
     state: &DeclaredState,
@@ -79,15 +78,15 @@ pub(super) async fn hedged(
         dead.iter()
             .all(|it| alive.iter().any(|other| other.component == it.component))
             .then_some(())?;
-        without(replicas, node, request, &dead).await.filter(|it| it.status().is_success())
+        send_without(replicas, node, request, &dead).await.filter(|it| it.status().is_success())
     };
     tokio::select! {
-        response = without(replicas, node, request, skipped) => response,
+        response = send_without(replicas, node, request, skipped) => response,
         Some(response) = without_dead_nodes => Some(response),
     }
 }
 
-async fn without(
+async fn send_without(
     replicas: &Replicas,
     node: NodeId,
     request: &Request<Bytes>,
@@ -120,10 +119,10 @@ pub(super) fn take_warnings(body: &Bytes) -> (Vec<String>, Bytes) {
 
 /// Where the warnings of a response begin, and its fields from there on.
 fn last_fields(body: &[u8]) -> Option<(usize, Map<String, Value>)> {
-    let last_part = body.len().saturating_sub(LAST_PART);
+    let trailer = body.len().saturating_sub(MAX_TRAILER_BYTES);
     let at =
-        last_part + body[last_part..].windows(WARNINGS.len()).rposition(|part| part == WARNINGS)?;
-    // A label may be called so, too: then more follows than one object.
+        trailer + body[trailer..].windows(WARNINGS.len()).rposition(|part| part == WARNINGS)?;
+    // A label can be named `warnings`, too. The rest is then not a single object, and does not parse.
     Some((at, serde_json::from_slice(&[&b"{"[..], &body[at + 1..]].concat()).ok()?))
 }
 
@@ -140,25 +139,26 @@ fn with_warnings(body: Bytes, more: &[String]) -> Bytes {
     }
 }
 
-/// Query passes over the `limit` of an expression, and answers more than was asked for: only where no
-/// Prometheus knows all it is asked nevertheless.
+/// Query ignores the `limit` parameter of expression queries. Those go to it only if there are several shards, where no
+/// Prometheus has all series.
 fn is_for_query(request: &Request<Bytes>, n_shards: u16) -> bool {
     let limited = |pairs: &[u8]| pairs.split(|b| *b == b'&').any(|it| it.starts_with(b"limit="));
-    thanos::query_path(request.uri().path()).is_some_and(|question| {
-        let sent = [request.uri().query().unwrap_or_default().as_bytes(), &request.body()[..]];
+    thanos::query_path(request.uri().path()).is_some_and(|endpoint| {
+        let parameters =
+            [request.uri().query().unwrap_or_default().as_bytes(), &request.body()[..]];
         n_shards > 1
-            || !question.path.starts_with("/api/v1/query")
-            || !sent.into_iter().any(limited)
+            || !endpoint.path.starts_with("/api/v1/query")
+            || !parameters.into_iter().any(limited)
     })
 }
 
-/// How Query calls each replica, and the name of its node.
+/// For each replica: its name in Query's warnings, and the name of its node.
 fn sidecars(state: &DeclaredState) -> Vec<(String, String)> {
     let sidecars = thanos::sources(state).into_iter().filter(|it| it.component != thanos::RULE);
     sidecars.map(|it| (name_in_warnings(it.address), it.member.name.clone())).collect()
 }
 
-/// How the Query of a node calls the object store and Rule, and how people do.
+/// For the object store and each Thanos Rule: its name in the warnings of a node's Query, and its title for users.
 fn other_sources(state: &DeclaredState, node: NodeId) -> Vec<(String, String)> {
     let member = state.members.get(&node).filter(|_| thanos::has_storage(state));
     let store = member.map(|it| (thanos::store_of(it), "long-term storage".to_owned()));
@@ -171,31 +171,31 @@ fn other_sources(state: &DeclaredState, node: NodeId) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The answer with what Query says of replicas, and of the object store, in words for people; `None` when
-/// no replica answered it.
-pub(super) fn in_words(
+/// Replaces Query's warnings about `replicas` and `others` by messages for users. `None` if no replica responded.
+pub(super) fn rewrite_warnings(
     body: Bytes,
     replicas: &[(String, String)],
     others: &[(String, String)],
 ) -> Option<Bytes> {
     let Some((at, mut rest)) = last_fields(&body) else { return Some(body) };
     let Some(Value::Array(warnings)) = rest.get_mut("warnings") else { return Some(body) };
-    let about =
-        |warning: &Value, called: &str| warning.as_str().is_some_and(|it| it.contains(called));
-    let (lost, there): (Vec<_>, Vec<_>) = replicas
-        .iter()
-        .partition(|(called, _)| warnings.iter().any(|warning| about(warning, called)));
-    if there.is_empty() && !lost.is_empty() {
+    let mentions = |warning: &Value, source_name: &str| {
+        warning.as_str().is_some_and(|it| it.contains(source_name))
+    };
+    let (lost, responding): (Vec<_>, Vec<_>) = replicas.iter().partition(|(source_name, _)| {
+        warnings.iter().any(|warning| mentions(warning, source_name))
+    });
+    if responding.is_empty() && !lost.is_empty() {
         return None;
     }
-    warnings.retain(|warning| !lost.iter().any(|(called, _)| about(warning, called)));
-    for (called, title) in others {
-        if warnings.iter().any(|warning| about(warning, called)) {
-            warnings.retain(|warning| !about(warning, called));
+    warnings.retain(|warning| !lost.iter().any(|(source_name, _)| mentions(warning, source_name)));
+    for (source_name, title) in others {
+        if warnings.iter().any(|warning| mentions(warning, source_name)) {
+            warnings.retain(|warning| !mentions(warning, source_name));
             warnings.push(format!("{title} {NOT_RESPONDING}").into());
         }
     }
-    // A node may have several.
+    // A node can have several replicas.
     let nodes: BTreeSet<&str> = lost.iter().map(|(_, node)| node.as_str()).collect();
     warnings.extend(
         nodes.iter().map(|node| Value::from(format!("Prometheus on {node} {NOT_RESPONDING}"))),
@@ -211,16 +211,16 @@ pub(super) fn in_words(
 mod tests {
     use super::*;
 
-    fn told(warnings: &str) -> Option<String> {
+    fn rewritten(warnings: &str) -> Option<String> {
         let replicas = [("a", "10.0.0.1"), ("b", "10.0.0.2")]
             .map(|(node, address)| (format!("Addr: {address}:10901 "), node.to_owned()));
         let body = format!(r#"{{"status":"success","data":{{"result":[]}}{warnings}}}"#);
-        let told = in_words(
+        let rewritten = rewrite_warnings(
             body.into(),
             &replicas,
             &[("Addr: 127.0.0.1:10905 ".to_owned(), "long-term storage".to_owned())],
         )?;
-        Some(String::from_utf8(told.to_vec()).unwrap())
+        Some(String::from_utf8(rewritten.to_vec()).unwrap())
     }
 
     #[test]
@@ -238,10 +238,11 @@ mod tests {
     #[test]
     fn a_replica_that_is_missing_is_named_and_its_address_is_not() {
         let lost = "receive series from Addr: 10.0.0.2:10901 MinTime: 1 MaxTime: 2: rpc error";
-        let told = told(&format!(r#","warnings":["{lost}","{lost}","PromQL info: x"]"#)).unwrap();
-        let read: Value = serde_json::from_str(&told).unwrap();
-        let words = "Prometheus on b is not responding: data that only it has is missing here";
-        assert_eq!(read["warnings"], serde_json::json!(["PromQL info: x", words]));
+        let rewritten =
+            rewritten(&format!(r#","warnings":["{lost}","{lost}","PromQL info: x"]"#)).unwrap();
+        let read: Value = serde_json::from_str(&rewritten).unwrap();
+        let expected = "Prometheus on b is not responding: data that only it has is missing here";
+        assert_eq!(read["warnings"], serde_json::json!(["PromQL info: x", expected]));
         assert_eq!(read["missing"], serde_json::json!(["b"]));
         assert_eq!(read["data"], serde_json::json!({"result": []}));
     }
@@ -249,42 +250,42 @@ mod tests {
     #[test]
     fn a_store_that_is_missing_is_named_once_and_not_by_its_address() {
         let lost = "receive series from Addr: 127.0.0.1:10905 MinTime: 1 MaxTime: 2: timeout";
-        let told = told(&format!(r#","warnings":["{lost}","{lost}"]"#)).unwrap();
-        let read: Value = serde_json::from_str(&told).unwrap();
-        let words = "long-term storage is not responding: data that only it has is missing here";
-        assert_eq!(read["warnings"], serde_json::json!([words]));
+        let rewritten = rewritten(&format!(r#","warnings":["{lost}","{lost}"]"#)).unwrap();
+        let read: Value = serde_json::from_str(&rewritten).unwrap();
+        let expected = "long-term storage is not responding: data that only it has is missing here";
+        assert_eq!(read["warnings"], serde_json::json!([expected]));
         assert!(read["missing"].is_null());
     }
 
     #[test]
-    fn an_answer_that_no_replica_gave_is_none() {
+    fn a_response_without_any_replica_is_discarded() {
         let warnings = ["10.0.0.1", "10.0.0.2"].map(|it| format!(r#""from Addr: {it}:10901 x""#));
-        assert_eq!(told(&format!(r#","warnings":[{}]"#, warnings.join(","))), None);
+        assert_eq!(rewritten(&format!(r#","warnings":[{}]"#, warnings.join(","))), None);
     }
 
     #[test]
-    fn other_answers_stay_as_they_are() {
+    fn other_responses_are_unchanged() {
         for rest in [
             "",
             r#","warnings":["a"]"#,
             r#","x":{"a":1,"warnings":["Addr: 10.0.0.1:10901 "]},"y":1"#,
         ] {
-            let told = told(rest).unwrap();
-            assert!(told.ends_with(&format!("{rest}}}")), "{told}");
+            let rewritten = rewritten(rest).unwrap();
+            assert!(rewritten.ends_with(&format!("{rest}}}")), "{rewritten}");
         }
     }
 
     #[test]
-    fn a_limit_is_for_prometheus_to_keep() {
-        let ask = |uri: &str, body: &'static str| {
+    fn a_query_with_a_limit_goes_to_prometheus() {
+        let goes_to_query = |uri: &str, body: &'static str| {
             let request = Request::builder().uri(uri).body(Bytes::from_static(body.as_bytes()));
             is_for_query(&request.unwrap(), 1)
         };
-        assert!(ask("/api/v1/query?query=up", ""));
-        assert!(ask("/api/v1/label/job/values?limit=5", ""));
-        assert!(!ask("/api/v1/query?query=up&limit=5", ""));
-        assert!(!ask("/api/v1/query_range", "query=up&limit=5"));
-        assert!(!ask("/api/v1/rules", ""));
+        assert!(goes_to_query("/api/v1/query?query=up", ""));
+        assert!(goes_to_query("/api/v1/label/job/values?limit=5", ""));
+        assert!(!goes_to_query("/api/v1/query?query=up&limit=5", ""));
+        assert!(!goes_to_query("/api/v1/query_range", "query=up&limit=5"));
+        assert!(!goes_to_query("/api/v1/rules", ""));
         let request = Request::builder().uri("/api/v1/query?query=up&limit=5").body(Bytes::new());
         assert!(is_for_query(&request.unwrap(), 2), "no Prometheus knows all");
     }

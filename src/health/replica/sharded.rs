@@ -1,10 +1,12 @@
-//! Where there are several shards: what Thanos Query is not asked, one Prometheus of each is, and what
-//! they say is joined to one answer.
+//! Serves requests that Thanos Query does not, in a cluster with several shards: sends them to one Prometheus of each
+//! shard, and merges the responses.
 //!
-//! Series are Query's to tell, or where there is none those of the Prometheus that reads all shards. Where
-//! neither answers nobody does, since the answer of one shard would look whole.
+//! Queries for series need Thanos Query, or else the Prometheus that reads all shards. If neither responds they fail,
+//! since the response of one shard would look complete.
 
-use super::{super::replicas::Replicas, QueryError, joined, one, query::in_words};
+use super::{
+    super::replicas::Replicas, QueryError, first_responding, joined, query::rewrite_warnings,
+};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
@@ -16,8 +18,8 @@ use watchkeep_model::{
 use watchkeep_render::{Placement, cross_target, entry, thanos};
 
 /// # Errors
-/// No shard answers, or nobody who sees all of them.
-pub(super) async fn ask(
+/// No shard responds, or no program that sees all of them.
+pub(super) async fn send(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
@@ -26,74 +28,88 @@ pub(super) async fn ask(
     if entry::answers(path) {
         return series(replicas, state, request).await;
     }
-    if !joined::can_be(path) {
+    if !joined::can_merge(path) {
         let detail = format!(
             "targets are spread over several shards, and no program answers {path} for all"
         );
-        return Err(QueryError::Silent(detail));
+        return Err(QueryError::Unavailable(detail));
     }
     let lists_rules = joined::is_about_rules(path) && cross_target::has_evaluator(state);
-    let asked = Shard::all(state).map(Some).chain(lists_rules.then_some(None));
-    let asked = asked.map(|shard| async move {
-        (shard, one(replicas, shard.map_or(thanos::RULE, Shard::prometheus), request).await)
+    let requests = Shard::all(state).map(Some).chain(lists_rules.then_some(None));
+    let requests = requests.map(|shard| async move {
+        (
+            shard,
+            first_responding(replicas, shard.map_or(thanos::RULE, Shard::prometheus), request)
+                .await,
+        )
     });
-    let (mut heard, mut silent) = (Vec::new(), Vec::new());
-    for (shard, answer) in join_all(asked).await {
-        match answer {
-            Ok((node, answer)) if answer.status() == StatusCode::OK => heard.push((node, answer)),
-            // What one refuses all do.
-            Ok((node, answer)) if answer.status().is_client_error() => return Ok((node, answer)),
-            Ok((node, answer)) => silent.push((shard, format!("{node}: {}", answer.status()))),
-            Err(why) => silent.push((shard, why.to_string())),
+    let (mut responses, mut failures) = (Vec::new(), Vec::new());
+    for (shard, response) in join_all(requests).await {
+        match response {
+            Ok((node, response)) if response.status() == StatusCode::OK => {
+                responses.push((node, response))
+            }
+            // All shards would refuse it.
+            Ok((node, response)) if response.status().is_client_error() => {
+                return Ok((node, response));
+            }
+            Ok((node, response)) => {
+                failures.push((shard, format!("{node}: {}", response.status())))
+            }
+            Err(why) => failures.push((shard, why.to_string())),
         }
     }
-    let Some(node) = heard.first().map(|(node, _)| *node) else {
-        let reasons: Vec<String> = silent.into_iter().map(|(_, why)| why).collect();
-        return Err(QueryError::Silent(reasons.join("; ")));
+    let Some(node) = responses.first().map(|(node, _)| *node) else {
+        let reasons: Vec<String> = failures.into_iter().map(|(_, why)| why).collect();
+        return Err(QueryError::Unavailable(reasons.join("; ")));
     };
-    let missing = silent.into_iter().map(|(shard, why)| match shard.map(Shard::number) {
+    let missing = failures.into_iter().map(|(shard, why)| match shard.map(Shard::number) {
         Some(shard) => {
             format!("shard {shard} is not responding, its targets are missing here: {why}")
         }
         None => format!("rules across targets are missing here: {why}"),
     });
     let missing: Vec<String> = missing.collect();
-    let bodies: Vec<Bytes> = heard.into_iter().map(|(_, answer)| answer.into_body()).collect();
+    let bodies: Vec<Bytes> =
+        responses.into_iter().map(|(_, response)| response.into_body()).collect();
     // The lists of a large site are tens of megabytes.
-    let of = path.to_owned();
-    let join = move || joined::join(&of, bodies.iter().map(|body| &body[..]), missing.into_iter());
+    let owned_path = path.to_owned();
+    let join =
+        move || joined::join(&owned_path, bodies.iter().map(|body| &body[..]), missing.into_iter());
     let joined = match tokio::task::spawn_blocking(join).await {
         Ok(joined) => joined.map_err(|why| why.to_string()),
         Err(why) => Err(why.to_string()),
     };
     let joined =
-        joined.map_err(|why| QueryError::Unreadable(format!("{path} of a shard: {why}")))?;
-    let answer = Response::builder().header("content-type", "application/json").body(joined);
-    answer.map(|answer| (node, answer)).map_err(|why| QueryError::Unreadable(why.to_string()))
+        joined.map_err(|why| QueryError::InvalidResponse(format!("{path} of a shard: {why}")))?;
+    let response = Response::builder().header("content-type", "application/json").body(joined);
+    response
+        .map(|response| (node, response))
+        .map_err(|why| QueryError::InvalidResponse(why.to_string()))
 }
 
-/// Asks the Prometheus that reads all shards. It warns of each that it cannot read; that is said by the names of
-/// the nodes.
+/// Queries the Prometheus that reads all shards. Its warnings about shards that it cannot read are rewritten to name
+/// their nodes.
 async fn series(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
-    let Ok((node, answer)) = one(replicas, entry::NAME, request).await else {
-        // It starts with the second shard, and until that has settled the first one scrapes everything.
+    let Ok((node, response)) = first_responding(replicas, entry::NAME, request).await else {
+        // It is started with the second shard. Until that transition is over, the first shard scrapes everything.
         if Spread::of(state).before == Some(1) {
-            return one(replicas, Shard::FIRST.prometheus(), request).await;
+            return first_responding(replicas, Shard::FIRST.prometheus(), request).await;
         }
         let detail = "targets are spread over several shards, and nothing that sees all of them is \
                       responding";
-        return Err(QueryError::Silent(detail.to_owned()));
+        return Err(QueryError::Unavailable(detail.to_owned()));
     };
-    let (parts, body) = answer.into_parts();
+    let (parts, body) = response.into_parts();
     let named = Placement::of(state).prometheus.into_iter().filter_map(|((shard, _), at)| {
         Some((entry::read_path(shard), state.members.get(&at)?.name.clone()))
     });
-    match in_words(body, &named.collect::<Vec<_>>(), &[]) {
+    match rewrite_warnings(body, &named.collect::<Vec<_>>(), &[]) {
         Some(body) => Ok((node, Response::from_parts(parts, body))),
-        None => Err(QueryError::Silent("no shard is responding".to_owned())),
+        None => Err(QueryError::Unavailable("no shard is responding".to_owned())),
     }
 }

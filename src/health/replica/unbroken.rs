@@ -1,11 +1,10 @@
-//! Graphs where no Thanos joins the replicas: one that was down, or that is new on its node, has a gap that its
-//! partner has not.
+//! Hides the gaps of single replicas from graphs when there is no Thanos to merge them. A replica that was down, or that is
+//! new on its node, lacks data that its partner has.
 //!
-//! A replica that has run for long enough tells all of a graph. Where there is none, each is asked how often it
-//! has scraped the cluster's own programs, from point to point; each point of the graph is then the word of one
-//! that had no gap until then, as far back as the expression looks, or had it longest ago. Never of several: a
-//! sum over the targets that one has scraped so far would be too low. Where neither has the data, the gap is
-//! shown.
+//! A replica that has run for long enough serves the whole graph. If there is none, each replica is queried for how often
+//! it scraped the cluster's own programs at each step. Every point then comes from a replica that had no gap within the
+//! time that the expression looks back, or else from the one whose gap is oldest. A point never mixes replicas: a sum over
+//! the targets that a restarted one has scraped so far would be too low. If neither has the data, the gap is shown.
 
 use bytes::Bytes;
 use futures_util::future::join_all;
@@ -23,130 +22,132 @@ use watchkeep_render::OWN_JOB;
 use watchkeep_scope::params;
 
 const PATH: &str = "/api/v1/query_range";
-const OF_ONE_MOMENT: &str = "/api/v1/query";
-/// Who takes longer to say how often it has scraped has no say.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// A series has its last value for so long, unless the question says otherwise.
-const STALE_MS: u64 = 300_000;
-/// What lies further back hardly shows a gap, and to look at it would take longer than the graph.
-const LONGEST: Duration = Duration::from_secs(6 * 3_600);
-/// The same for a value of one moment, whose past is looked at in so many parts.
-const LONGEST_OF_ONE: Duration = Duration::from_secs(30 * 86_400);
-const PARTS: u64 = 60;
-/// Scrapes that are counted at least.
-const COUNTED: u64 = 3;
-/// One that is missing is no gap, and replicas do not scrape at the same moments.
-const APART: f64 = 1.0;
+const INSTANT_PATH: &str = "/api/v1/query";
+/// A replica that takes longer to report its scrape counts is not chosen.
+const SCRAPE_COUNT_TIMEOUT: Duration = Duration::from_secs(2);
+/// A series keeps its last value for this long, unless the request sets `lookback_delta`.
+const DEFAULT_LOOKBACK_MS: u64 = 300_000;
+/// A gap further back hardly affects a point, and searching for it would take longer than the graph.
+const MAX_REACH: Duration = Duration::from_secs(6 * 3_600);
+/// The same for an instant query, whose range is checked in `INSTANT_STEPS` steps.
+const MAX_INSTANT_REACH: Duration = Duration::from_secs(30 * 86_400);
+const INSTANT_STEPS: u64 = 60;
+/// The window in which scrapes are counted spans at least this many.
+const MIN_COUNTED_SCRAPES: u64 = 3;
+/// A difference of one scrape is not a gap: replicas do not scrape at the same moments.
+const TOLERANCE: f64 = 1.0;
 
-/// A point's time, in the order of time.
+/// A point's timestamp, as the bits of its `f64`. These sort chronologically.
 type PointTime = u64;
-/// From when on which replica has the word.
-type ReplicaSpans = Vec<(PointTime, usize)>;
+/// The times at which a replica takes over, with its index.
+type Handovers = Vec<(PointTime, usize)>;
 
-/// The answer to a question, where the replica that is asked first has a gap in what it looks at and another one
-/// has not; `None` = the first is to be asked, or the question is another one.
-pub(super) async fn ask(
+/// Responds if the nearest replica has a gap in the range that the query reads, and another has not. `None` if the nearest
+/// replica will do, or if the request is no such query.
+pub(super) async fn send(
     prometheus: &dyn Prometheus,
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Option<(NodeId, Response<Bytes>)> {
-    let asked = RangeRequest::read(request)?;
+    let range = RangeRequest::read(request)?;
     let mut replicas = prometheus.replicas();
     replicas.retain(|replica| replica.ready_since.is_some());
     if replicas.len() < 2 {
         return None;
     }
-    let begin_ms = not_before_formation(state, asked.start_ms.saturating_sub(asked.reach_ms));
-    let is_whole = |it: &Replica| it.ready_since.is_some_and(|since| since.0 <= begin_ms);
-    let turns = if let Some(who) = replicas.iter().position(is_whole) {
-        vec![(0, who)]
+    let begin_ms = not_before_formation(state, range.start_ms.saturating_sub(range.reach_ms));
+    let has_no_gap = |it: &Replica| it.ready_since.is_some_and(|since| since.0 <= begin_ms);
+    let handovers = if let Some(index) = replicas.iter().position(has_no_gap) {
+        vec![(0, index)]
     } else {
-        let question = asked.scrapes(state);
-        let scraped = replicas.iter().map(|replica| scraped(prometheus, *replica, &question));
-        let mut turns = turns(&join_all(scraped).await, asked.n_before());
-        // Who had the word before the graph begins is of no interest.
-        let begin = Duration::from_millis(asked.start_ms).as_secs_f64().to_bits();
-        let begun = if asked.is_of_one_moment {
-            turns.len()
+        let query = range.scrape_count_query(state);
+        let counts = replicas.iter().map(|replica| scrape_counts(prometheus, *replica, &query));
+        let mut handovers = choose_replicas(&join_all(counts).await, range.n_before());
+        // Of the handovers before the graph begins, only the last matters.
+        let begin = Duration::from_millis(range.start_ms).as_secs_f64().to_bits();
+        let begun = if range.is_instant {
+            handovers.len()
         } else {
-            turns.partition_point(|(from, _)| *from <= begin)
+            handovers.partition_point(|(from, _)| *from <= begin)
         };
-        turns.split_off(begun.saturating_sub(1))
+        handovers.split_off(begun.saturating_sub(1))
     };
-    let heard: BTreeSet<usize> = turns.iter().map(|(_, who)| *who).collect();
-    let first = *heard.first()?;
-    if heard.len() == 1 && first == 0 {
+    let needed: BTreeSet<usize> = handovers.iter().map(|(_, index)| *index).collect();
+    let first = *needed.first()?;
+    if needed.len() == 1 && first == 0 {
         return None;
     }
-    let answers = heard.into_iter().map(|who| {
-        let (question, replica) = (&asked.question, replicas[who]);
+    let responses = needed.into_iter().map(|index| {
+        let (query, replica) = (&range.query, replicas[index]);
         async move {
-            match prometheus.ask(replica, question).await {
-                Ok((200, answer)) => Some((who, answer)),
+            match prometheus.ask(replica, query).await {
+                Ok((200, response)) => Some((index, response)),
                 _ => None,
             }
         }
     });
-    let answers: Vec<(usize, Bytes)> =
-        join_all(answers).await.into_iter().collect::<Option<_>>()?;
-    let body = match &answers[..] {
+    let responses: Vec<(usize, Bytes)> =
+        join_all(responses).await.into_iter().collect::<Option<_>>()?;
+    let body = match &responses[..] {
         [(_, whole)] => whole.clone(),
-        parts => joined(&turns, parts)?,
+        parts => joined(&handovers, parts)?,
     };
-    let answer = Response::builder().header(CONTENT_TYPE, "application/json").body(body).ok()?;
-    Some((replicas[first].node, answer))
+    let response = Response::builder().header(CONTENT_TYPE, "application/json").body(body).ok()?;
+    Some((replicas[first].node, response))
 }
 
-/// A question whose answer may need what lies further back than a replica knows.
+/// A query that may need data from before a replica was started.
 struct RangeRequest {
-    question: QueryRequest,
-    /// Not over a span of time.
-    is_of_one_moment: bool,
-    /// How far back of a point its expression looks.
+    query: QueryRequest,
+    /// An instant query, not a range query.
+    is_instant: bool,
+    /// How far its expression looks back from each point.
     reach_ms: u64,
     start_ms: u64,
     step_ms: u64,
-    /// As it was written.
+    /// As the request has it.
     end: String,
 }
 
 impl RangeRequest {
     fn read(request: &Request<Bytes>) -> Option<Self> {
         let path = request.uri().path_and_query()?;
-        let is_of_one_moment = path.path() == OF_ONE_MOMENT;
-        if path.path() != PATH && !is_of_one_moment {
+        let is_instant = path.path() == INSTANT_PATH;
+        if path.path() != PATH && !is_instant {
             return None;
         }
         let form = (request.method() == Method::POST).then(|| request.body().to_vec());
         let form = form.map(String::from_utf8).transpose().ok()?;
-        // What stands in both counts as the form says it.
-        let sent = form.as_deref().unwrap_or_default();
-        let mut sent = params::read("the body", sent.as_bytes()).ok()?;
-        sent.extend(params::read("the address", path.query().unwrap_or_default().as_bytes()).ok()?);
+        // As in Prometheus, a parameter in the form wins over one in the URL.
+        let parameters = form.as_deref().unwrap_or_default();
+        let mut parameters = params::read("the body", parameters.as_bytes()).ok()?;
+        parameters
+            .extend(params::read("the address", path.query().unwrap_or_default().as_bytes()).ok()?);
         let field = |wanted: &str| {
-            let found = sent.iter().find(|(name, _)| name == wanted);
+            let found = parameters.iter().find(|(name, _)| name == wanted);
             found.map(|(_, value)| value.as_str())
         };
-        let stale_ms = field("lookback_delta").and_then(length_ms).unwrap_or(STALE_MS);
-        let longest = if is_of_one_moment { LONGEST_OF_ONE } else { LONGEST };
-        let reach = reach(field("query")?, Duration::from_millis(stale_ms)).min(longest);
+        let lookback_ms =
+            field("lookback_delta").and_then(length_ms).unwrap_or(DEFAULT_LOOKBACK_MS);
+        let max_reach = if is_instant { MAX_INSTANT_REACH } else { MAX_REACH };
+        let reach = reach(field("query")?, Duration::from_millis(lookback_ms)).min(max_reach);
         let reach_ms = u64::try_from(reach.as_millis()).ok()?;
-        let question = QueryRequest { path: path.as_str().to_owned(), form };
-        if is_of_one_moment {
+        let query = QueryRequest { path: path.as_str().to_owned(), form };
+        if is_instant {
             let at_ms = field("time").map_or_else(|| Some(now().0), instant_ms)?;
-            // After one scrape the latest values are there, and after some minutes what is looked at.
-            return (reach_ms > stale_ms).then(|| Self {
-                question,
-                is_of_one_moment,
+            // Short ranges are not checked: a restarted replica has the latest values after one scrape, and these after minutes.
+            return (reach_ms > lookback_ms).then(|| Self {
+                query,
+                is_instant,
                 reach_ms,
                 start_ms: at_ms,
-                step_ms: reach_ms.div_ceil(PARTS),
+                step_ms: reach_ms.div_ceil(INSTANT_STEPS),
                 end: seconds(at_ms),
             });
         }
         Some(Self {
-            question,
-            is_of_one_moment,
+            query,
+            is_instant,
             reach_ms,
             start_ms: instant_ms(field("start")?)?,
             step_ms: length_ms(field("step")?).filter(|step_ms| *step_ms > 0)?,
@@ -154,34 +155,44 @@ impl RangeRequest {
         })
     }
 
-    /// Points before the first one that it looks back to.
+    /// The number of steps before the first point that the expression looks back to.
     const fn n_before(&self) -> u64 {
         self.reach_ms.div_ceil(self.step_ms)
     }
 
-    /// How often a replica had scraped since the point before, from as far back as the expression looks.
-    fn scrapes(&self, state: &DeclaredState) -> QueryRequest {
-        let counted_ms = self.step_ms.max(interval_ms(state).saturating_mul(COUNTED));
+    /// The query for a replica's scrape counts at each step, from as far back as the expression looks.
+    fn scrape_count_query(&self, state: &DeclaredState) -> QueryRequest {
+        let counted_ms = self.step_ms.max(interval_ms(state).saturating_mul(MIN_COUNTED_SCRAPES));
         let before_ms = self.n_before().saturating_mul(self.step_ms);
-        scrapes(counted_ms, self.start_ms.saturating_sub(before_ms), &self.end, self.step_ms)
+        scrape_count_query(
+            counted_ms,
+            self.start_ms.saturating_sub(before_ms),
+            &self.end,
+            self.step_ms,
+        )
     }
 }
 
-/// How long it is from one scrape to the next.
+/// The scrape interval.
 pub(crate) fn interval_ms(state: &DeclaredState) -> u64 {
     duration_ms(&state.settings().prometheus.scrape_interval).unwrap_or(15_000)
 }
 
-/// How often a replica has scraped the cluster's own programs in the last `counted_ms`, every `step_ms`.
-pub(crate) fn scrapes(counted_ms: u64, start_ms: u64, end: &str, step_ms: u64) -> QueryRequest {
+/// The query for how often a replica has scraped the cluster's own programs in the last `counted_ms`, every `step_ms`.
+pub(crate) fn scrape_count_query(
+    counted_ms: u64,
+    start_ms: u64,
+    end: &str,
+    step_ms: u64,
+) -> QueryRequest {
     let query = format!("max(count_over_time(up{{job=\"{OWN_JOB}\"}}[{counted_ms}ms]))");
     let (start, step) = (seconds(start_ms), format!("{step_ms}ms"));
     let fields = [("query", &*query), ("start", &*start), ("end", end), ("step", &*step)];
     QueryRequest::post(PATH, &fields)
 }
 
-/// A moment, or if that is later the one at which the cluster was formed: nobody scraped before. Not the one at which
-/// its first Prometheus are expected to be ready: one that is restarted until then would seem to have no gap.
+/// The later of `at_ms` and the cluster's formation, before which nothing was scraped. The time at which the first replicas
+/// are expected to be ready would not do: one that is restarted before then would seem to have no gap.
 pub(crate) fn not_before_formation(state: &DeclaredState, at_ms: u64) -> u64 {
     at_ms.max(state.meta.formed.0)
 }
@@ -202,90 +213,94 @@ fn instant_ms(text: &str) -> Option<u64> {
     seconds_ms(text).or_else(|| UnixMs::parse(text).ok().map(|at| at.0))
 }
 
-/// A length of time, the same.
+/// A duration in either form that Prometheus takes.
 fn length_ms(text: &str) -> Option<u64> {
     seconds_ms(text).or_else(|| duration_ms(text))
 }
 
-/// Numbers above zero are in the order of their bits, and equal ones are written alike by all replicas.
+/// Positive floats sort like their bits, and all replicas print equal timestamps alike.
 fn at(point: &Value) -> PointTime {
     point[0].as_f64().map_or(0, f64::to_bits)
 }
 
-/// The same in milliseconds.
+/// Converts a point's timestamp to milliseconds.
 pub(crate) fn at_ms(at: PointTime) -> u64 {
     let since = Duration::try_from_secs_f64(f64::from_bits(at)).unwrap_or_default();
     u64::try_from(since.saturating_add(Duration::from_micros(500)).as_millis()).unwrap_or(u64::MAX)
 }
 
-/// What a replica says to [`scrapes`]; nothing where it does not answer in time.
-pub(crate) async fn scraped(
+/// A replica's response to [`scrape_count_query`]; empty if it does not respond in time.
+pub(crate) async fn scrape_counts(
     prometheus: &dyn Prometheus,
     replica: Replica,
-    question: &QueryRequest,
+    query: &QueryRequest,
 ) -> BTreeMap<PointTime, f64> {
-    let answer = tokio::time::timeout(PATIENCE, prometheus.ask(replica, question)).await;
-    let Ok(Ok((200, answer))) = answer else { return BTreeMap::new() };
-    let answer: Value = serde_json::from_slice(&answer).unwrap_or_default();
-    let points = answer["data"]["result"][0]["values"].as_array().into_iter().flatten();
+    let response = tokio::time::timeout(SCRAPE_COUNT_TIMEOUT, prometheus.ask(replica, query)).await;
+    let Ok(Ok((200, response))) = response else { return BTreeMap::new() };
+    let response: Value = serde_json::from_slice(&response).unwrap_or_default();
+    let points = response["data"]["result"][0]["values"].as_array().into_iter().flatten();
     points.filter_map(|point| Some((at(point), point[1].as_str()?.parse().ok()?))).collect()
 }
 
-/// Whose turn it is: of those whose last gap is longest ago, or more than `enough` points, whoever stays so for
-/// longest; it keeps the word until then. `scraped` is what each has counted at each point, and a gap is where
-/// another one has counted more.
-pub(crate) fn turns(scraped: &[BTreeMap<PointTime, f64>], enough: u64) -> ReplicaSpans {
-    let times: BTreeSet<PointTime> = scraped.iter().flat_map(BTreeMap::keys).copied().collect();
-    let most =
-        |at: &PointTime| scraped.iter().filter_map(|it| it.get(at)).copied().fold(0.0, f64::max);
+/// Chooses a replica for each point. `counts` has each replica's scrape counts, and a replica has a gap where another has
+/// counted more. The best replicas are those whose last gap is oldest, counted up to `max_points`. Of these, the one that
+/// stays best for longest is chosen, and kept until it no longer is.
+pub(crate) fn choose_replicas(counts: &[BTreeMap<PointTime, f64>], max_points: u64) -> Handovers {
+    let times: BTreeSet<PointTime> = counts.iter().flat_map(BTreeMap::keys).copied().collect();
+    let max_count =
+        |at: &PointTime| counts.iter().filter_map(|it| it.get(at)).copied().fold(0.0, f64::max);
     let since_gap = |counts: &BTreeMap<PointTime, f64>| -> Vec<u64> {
         let mut n_points = 0;
-        let whole = times.iter().map(|at| counts.get(at).is_some_and(|n| n + APART >= most(at)));
-        let count = |is_whole| {
-            n_points = if is_whole { enough.min(n_points + 1) } else { 0 };
+        let whole =
+            times.iter().map(|at| counts.get(at).is_some_and(|n| n + TOLERANCE >= max_count(at)));
+        let count = |has_no_gap| {
+            n_points = if has_no_gap { max_points.min(n_points + 1) } else { 0 };
             n_points
         };
         whole.map(count).collect()
     };
-    let since_gap: Vec<Vec<u64>> = scraped.iter().map(since_gap).collect();
+    let since_gap: Vec<Vec<u64>> = counts.iter().map(since_gap).collect();
     let is_best =
-        |who: usize, n: usize| since_gap.iter().all(|other| other[n] <= since_gap[who][n]);
-    let mut turns = ReplicaSpans::new();
+        |index: usize, n: usize| since_gap.iter().all(|other| other[n] <= since_gap[index][n]);
+    let mut handovers = Handovers::new();
     for (n, at) in times.iter().enumerate() {
-        if turns.last().is_some_and(|(_, who)| is_best(*who, n)) {
+        if handovers.last().is_some_and(|(_, index)| is_best(*index, n)) {
             continue;
         }
-        let lasts = |who: &usize| (n..times.len()).take_while(|n| is_best(*who, *n)).count();
-        // Backwards: of equals the last one is taken, and the first is nearest.
-        turns.extend((0..scraped.len()).rev().max_by_key(lasts).map(|who| (*at, who)));
+        let lasts = |index: &usize| (n..times.len()).take_while(|n| is_best(*index, *n)).count();
+        // Reversed, because `max_by_key` takes the last of equals and the first replica is the nearest.
+        handovers.extend((0..counts.len()).rev().max_by_key(lasts).map(|index| (*at, index)));
     }
-    turns
+    handovers
 }
 
-/// One answer in which each point is that of whose turn it is.
-fn joined(turns: &[(PointTime, usize)], answers: &[(usize, Bytes)]) -> Option<Bytes> {
-    let turn = |at: PointTime| {
-        let next = turns.partition_point(|(from, _)| *from <= at);
-        turns[next.saturating_sub(1)].1
+/// Merges range responses, taking each point from the replica that was chosen for its time.
+fn joined(handovers: &[(PointTime, usize)], responses: &[(usize, Bytes)]) -> Option<Bytes> {
+    let replica_at = |at: PointTime| {
+        let next = handovers.partition_point(|(from, _)| *from <= at);
+        handovers[next.saturating_sub(1)].1
     };
     let mut series: BTreeMap<String, Value> = BTreeMap::new();
-    let mut words: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
-    for (who, answer) in answers {
-        let mut answer: Value = serde_json::from_slice(answer).ok()?;
+    let mut notes: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for (index, response) in responses {
+        let mut response: Value = serde_json::from_slice(response).ok()?;
         for kind in ["infos", "warnings"] {
-            let said = answer[kind].as_array().into_iter().flatten().filter_map(Value::as_str);
-            words.entry(kind).or_default().extend(said.map(str::to_owned));
+            let own_notes =
+                response[kind].as_array().into_iter().flatten().filter_map(Value::as_str);
+            notes.entry(kind).or_default().extend(own_notes.map(str::to_owned));
         }
-        for mut one in taken(&mut answer["data"]["result"]) {
-            let metric = one["metric"].take();
-            let whole =
+        for mut part in take_list(&mut response["data"]["result"]) {
+            let metric = part["metric"].take();
+            let merged =
                 series.entry(metric.to_string()).or_insert_with(|| json!({"metric": metric}));
             for kind in ["values", "histograms"] {
-                let mut points = taken(&mut whole[kind]);
-                let own = taken(&mut one[kind]).into_iter().filter(|point| turn(at(point)) == *who);
+                let mut points = take_list(&mut merged[kind]);
+                let own = take_list(&mut part[kind])
+                    .into_iter()
+                    .filter(|point| replica_at(at(point)) == *index);
                 points.extend(own);
                 points.sort_by_key(at);
-                whole[kind] = points.into();
+                merged[kind] = points.into();
             }
         }
     }
@@ -293,17 +308,17 @@ fn joined(turns: &[(PointTime, usize)], answers: &[(usize, Bytes)]) -> Option<By
     for fields in result.iter_mut().filter_map(Value::as_object_mut) {
         fields.retain(|_, points| points.as_array().is_none_or(|points| !points.is_empty()));
     }
-    result.retain(|one| one.get("values").or(one.get("histograms")).is_some());
+    result.retain(|part| part.get("values").or(part.get("histograms")).is_some());
     let data = json!({"resultType": "matrix", "result": result});
-    let mut whole = json!({"status": "success", "data": data});
-    for (kind, words) in words.into_iter().filter(|(_, words)| !words.is_empty()) {
-        whole[kind] = words.into_iter().collect();
+    let mut merged = json!({"status": "success", "data": data});
+    for (kind, notes) in notes.into_iter().filter(|(_, notes)| !notes.is_empty()) {
+        merged[kind] = notes.into_iter().collect();
     }
-    Some(whole.to_string().into())
+    Some(merged.to_string().into())
 }
 
-/// The items of a list, which is empty then.
-fn taken(list: &mut Value) -> Vec<Value> {
+/// Moves the items out of a JSON array.
+fn take_list(list: &mut Value) -> Vec<Value> {
     match list.take() {
         Value::Array(items) => items,
         _ => Vec::new(),

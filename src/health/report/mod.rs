@@ -11,7 +11,7 @@ use crate::{
         Catalog, Observation, Signals, Status, history::History, load::Load, outage_lines,
         uptime::Uptime,
     },
-    targets::see,
+    targets::observe_scrapes,
 };
 use jiff::tz::TimeZone;
 use std::{collections::BTreeMap, sync::Arc};
@@ -31,7 +31,7 @@ use watchkeep_store::Store;
 /// Sums over monitors.
 #[derive(Debug, Clone, Default, PartialEq)]
 struct Totals {
-    /// Those that were checked outside of maintenance.
+    /// The number of monitors that were checked outside of maintenance.
     monitors: u32,
     uptime: Uptime,
 }
@@ -42,7 +42,7 @@ struct OutageRow {
     /// In the report's time zone.
     start: String,
     down_ms: u64,
-    /// A monitor in front of it that was down, too.
+    /// A monitor that it depends on, and that was down too.
     parent: Option<String>,
 }
 
@@ -85,12 +85,12 @@ pub async fn message(
     let (of, projects) = (store.clone(), spec.projects.clone());
     let incidents = move || critical_incidents(&of, period, &projects, now());
     let incidents = tokio::task::spawn_blocking(incidents).await.map_err(|it| it.to_string())?;
-    let kept = &settings.prometheus.retention_time;
-    let is_short = duration_ms(kept).is_some_and(|ms| ms < period.end.since(period.start));
+    let retention = &settings.prometheus.retention_time;
+    let is_short = duration_ms(retention).is_some_and(|ms| ms < period.end.since(period.start));
     let zone = zone(spec, settings)?;
     let report = Report {
         incidents: incidents.map_err(|error| error.to_string())?,
-        retention: (is_short && settings.storage.is_none()).then(|| kept.clone()),
+        retention: (is_short && settings.storage.is_none()).then(|| retention.clone()),
         ..measure((store, replicas), &state, spec, (period, &zone)).await?
     };
     let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
@@ -112,7 +112,7 @@ pub async fn message(
     })
 }
 
-/// The report's own, or else the site's.
+/// The report's time zone, or else the site's.
 pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZone, String> {
     wall_clock::zone(if spec.location.is_empty() { &settings.time_zone } else { &spec.location })
         .map_err(|error| error.to_string())
@@ -127,7 +127,7 @@ async fn measure(
     let of = Arc::clone(state);
     let (declared, scrapes, signals, past_signals) = tokio::join!(
         tokio::task::spawn_blocking(move || (Catalog::of(&of), DeclaredProjects::of(&of))),
-        see(replicas, state),
+        observe_scrapes(replicas, state),
         Signals::current(replicas, state),
         Signals::past(replicas, state),
     );
@@ -171,7 +171,7 @@ async fn measure(
     Ok(Report { groups, monitors, outages, machines, ..Report::default() })
 }
 
-/// No names stand for all projects.
+/// Whether `projects` includes `project`. An empty list stands for all projects.
 pub(crate) fn covers(projects: &[String], project: &str) -> bool {
     projects.is_empty() || projects.iter().any(|it| it == project)
 }

@@ -2,7 +2,7 @@
 
 use super::{Group, OutageRow, Report, Totals};
 use crate::{
-    daily::words::{lasted, line, list},
+    daily::words::{format_duration, line, list},
     monitor::{load::Load, uptime::Uptime},
 };
 use jiff::civil::Date;
@@ -11,9 +11,9 @@ use watchkeep_model::{
     spec::{ReportGrouping, ReportSchedule, ScheduledReport},
 };
 
-/// Lines of each section on availability.
+/// The most lines in a section on availability.
 const MAX_AVAILABILITY: usize = 100;
-/// Lines of each other section.
+/// The most lines in any other section.
 const MAX_LINES: usize = 20;
 
 pub(super) fn title(spec: &ScheduledReport, first: Date, last: Date) -> String {
@@ -27,9 +27,9 @@ pub(super) fn title(spec: &ScheduledReport, first: Date, last: Date) -> String {
 
 pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
     let language = spec.language;
-    let section = |en: &str, zh: &str, lines: Vec<String>, most: usize| {
+    let section = |en: &str, zh: &str, lines: Vec<String>, limit: usize| {
         let none = lines.is_empty().then(|| pick(language, "None", "无").to_owned());
-        let lines = none.into_iter().chain(list(language, lines, most));
+        let lines = none.into_iter().chain(list(language, lines, limit));
         format!("{}\n{}", pick(language, en, zh), lines.collect::<Vec<_>>().join("\n"))
     };
     let groups = report.groups.iter().flat_map(|it| group(spec, it)).collect();
@@ -107,7 +107,7 @@ fn uptime(language: Language, uptime: &Uptime) -> String {
 
 /// To the nearest minute.
 fn minutes(language: Language, ms: u64) -> String {
-    lasted(language, ms + 30_000)
+    format_duration(language, ms + 30_000)
 }
 
 fn outage(language: Language, it: &OutageRow) -> String {
@@ -121,7 +121,7 @@ fn outage(language: Language, it: &OutageRow) -> String {
     item(language, &it.monitor, &text)
 }
 
-/// Only what was never down has 100 %.
+/// Never rounds up to 100 %.
 fn availability(share: f64) -> String {
     if share >= 1.0 { "100 %".to_owned() } else { format!("{:.2} %", (share * 100.0).min(99.99)) }
 }
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_monitor_weighs_as_much_as_it_was_observed() {
-        let wanted = "\
+        let expected = "\
 Availability
 Retail: 99.85 %, 3 min down, 2 h in maintenance, 3 monitors
 - Web shop: 99.70 %, 3 min down, 2 h in maintenance, 2 monitors
@@ -206,7 +206,7 @@ Machines (average / peak)
 - web-3: CPU 20 % / 90 %, memory 10 % / 45 %, disk up to –
 
 Metrics are kept for 15d, so earlier days are not included.";
-        assert_eq!(text_of(json!({"receiver": "r", "schedule": "monthly"})), wanted);
+        assert_eq!(text_of(json!({"receiver": "r", "schedule": "monthly"})), expected);
     }
 
     #[test]

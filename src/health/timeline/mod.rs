@@ -1,4 +1,4 @@
-//! The life of one alert: when it was pending and fired, who was told how, what held it back.
+//! The timeline of one alert: when it was pending and fired, who was notified and how, and what silenced it.
 
 mod states;
 
@@ -23,33 +23,32 @@ pub struct Entry<'a> {
     /// `resolved`; `inactive` where it was pending and cleared before it fired. What people did:
     /// `acknowledged`, `assigned`, `commented`, `released`.
     pub what: &'static str,
-    /// Who did it, where people did.
+    /// The person who acted, for an action.
     pub by: Option<&'a str>,
     /// Who was to be notified.
     pub receiver: Option<&'a str>,
-    /// Over what.
     pub channel: Option<&'a str>,
-    /// To whom, where a channel has several: an address. Who was given the alert. May be empty.
+    /// The address, if a channel has several; or the person to whom the alert was assigned. May be empty.
     pub to: &'a str,
-    /// Which attempt this was, from 1; only of `sent`.
+    /// For `sent`: the number of the attempt, from 1.
     pub attempt: Option<u32>,
-    /// What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-    /// (another message said it). Of `resolved`: why the firing ended.
+    /// For `delivered`: `delivered`, `accepted` (queued by the service) or `merged` (included in another message).
+    /// For `resolved`: why the firing ended.
     pub end: Option<&'static str>,
-    /// What else there is to say: the answer to an attempt, the reason of a failure, the value with
-    /// which it was pending or fired, a comment. May be empty.
+    /// The response to an attempt, the reason for a failure, the value with which the alert was pending or fired, or a
+    /// comment. May be empty.
     pub text: String,
-    /// The answer that `text` repeats.
-    pub answer: Option<&'a Outcome>,
+    /// The outcome of the attempt that `text` describes.
+    pub outcome: Option<&'a Outcome>,
 }
 
 impl Entry<'_> {
     fn plain(at: UnixMs, what: &'static str, text: impl Into<String>) -> Self {
-        let (by, receiver, channel, to, attempt, end, answer) = Default::default();
-        Self { at, what, by, receiver, channel, to, attempt, end, text: text.into(), answer }
+        let (by, receiver, channel, to, attempt, end, outcome) = Default::default();
+        Self { at, what, by, receiver, channel, to, attempt, end, text: text.into(), outcome }
     }
 
-    /// What comes first when two things happen in the same millisecond.
+    /// The order of entries that have the same timestamp.
     fn rank(&self) -> usize {
         const ORDER: [&str; 10] = [
             "inactive",
@@ -67,42 +66,42 @@ impl Entry<'_> {
     }
 }
 
-/// What is known of an alert.
+/// The records from which a timeline is built.
 pub struct TimelineSources<'a> {
     pub labels: &'a Labels,
-    /// What the notifier was told of.
+    /// The notifier's records of its firings.
     pub episodes: &'a [Episode],
-    /// What became of its notifications.
+    /// The outcomes of its notifications.
     pub receipts: &'a [Receipt],
     /// Its changes of state in Prometheus, oldest first; the oldest may be missing.
     pub states: &'a [Transition],
-    /// All there are, of any alerts.
+    /// All silences, including those that do not match it.
     pub silences: &'a [DeclaredSilence],
-    /// What people did about it.
-    pub done: &'a [ActionRecord],
+    /// Acknowledgements, assignments and comments.
+    pub actions: &'a [ActionRecord],
 }
 
-/// Everything known of an alert, oldest first.
-pub fn timeline<'a>(known: &TimelineSources<'a>, now: UnixMs) -> Vec<Entry<'a>> {
+/// The timeline of an alert, oldest first.
+pub fn timeline<'a>(sources: &TimelineSources<'a>, now: UnixMs) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
-    let firings = states::of_states(known.episodes, known.states, &mut entries);
-    for episode in known.episodes {
+    let firings = states::of_states(sources.episodes, sources.states, &mut entries);
+    for episode in sources.episodes {
         of_episode(episode, &mut entries);
     }
-    for receipt in known.receipts.iter().filter(|receipt| !receipt.test) {
+    for receipt in sources.receipts.iter().filter(|receipt| !receipt.test) {
         of_receipt(receipt, &mut entries);
     }
-    for silence in known.silences {
-        entries.extend(of_silence(silence, known.labels, &firings, now));
+    for silence in sources.silences {
+        entries.extend(of_silence(silence, sources.labels, &firings, now));
     }
-    entries.extend(known.done.iter().map(of_people));
+    entries.extend(sources.actions.iter().map(of_action));
     entries.sort_by_key(|entry| (entry.at, entry.rank()));
     entries
 }
 
 fn of_episode<'a>(episode: &'a Episode, entries: &mut Vec<Entry<'a>>) {
-    for (receiver, told) in &episode.notified {
-        let received = Entry::plain(told.firing, "received", "");
+    for (receiver, notified) in &episode.notified {
+        let received = Entry::plain(notified.firing, "received", "");
         entries.push(Entry { receiver: Some(receiver), ..received });
     }
 }
@@ -116,9 +115,9 @@ fn of_receipt<'a>(receipt: &'a Receipt, entries: &mut Vec<Entry<'a>>) {
     };
     entries.push(entry(receipt.created, "queued", ""));
     for attempt in &receipt.attempts {
-        let answer = attempt.outcome.as_ref();
-        let sent = entry(attempt.at, "sent", answer.map_or("", |outcome| &outcome.reason));
-        entries.push(Entry { attempt: Some(attempt.n), answer, ..sent });
+        let outcome = attempt.outcome.as_ref();
+        let sent = entry(attempt.at, "sent", outcome.map_or("", |outcome| &outcome.reason));
+        entries.push(Entry { attempt: Some(attempt.n), outcome, ..sent });
     }
     let Some(ended) = receipt.ended else { return };
     let end = match receipt.state {
@@ -127,29 +126,29 @@ fn of_receipt<'a>(receipt: &'a Receipt, entries: &mut Vec<Entry<'a>>) {
         State::Merged => "merged",
         State::Failed => {
             let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-            let answer = last.filter(|answer| answer.reason == receipt.reason);
-            return entries.push(Entry { answer, ..entry(ended, "failed", &receipt.reason) });
+            let outcome = last.filter(|outcome| outcome.reason == receipt.reason);
+            return entries.push(Entry { outcome, ..entry(ended, "failed", &receipt.reason) });
         }
         State::Pending => return,
     };
     entries.push(Entry { end: Some(end), ..entry(ended, "delivered", "") });
 }
 
-fn of_people(done: &ActionRecord) -> Entry<'_> {
-    let what = match done.what {
+fn of_action(action: &ActionRecord) -> Entry<'_> {
+    let what = match action.what {
         AlertAction::Acknowledged => "acknowledged",
         AlertAction::Assigned => "assigned",
         AlertAction::Commented => "commented",
         AlertAction::Released => "released",
     };
     Entry {
-        by: Some(&done.by.name),
-        to: done.to.as_ref().map_or("", |to| &to.name),
-        ..Entry::plain(done.at, what, done.text.as_str())
+        by: Some(&action.by.name),
+        to: action.to.as_ref().map_or("", |to| &to.name),
+        ..Entry::plain(action.at, what, action.text.as_str())
     }
 }
 
-/// When it began to hold back an alert that fired.
+/// The entry for the time at which a silence began to suppress the firing alert.
 fn of_silence<'a>(
     silence: &'a DeclaredSilence,
     labels: &Labels,
@@ -164,7 +163,7 @@ fn of_silence<'a>(
     };
     let began = match firings.iter().filter(overlaps).map(|firing| firing.from).min() {
         Some(from) => from.max(silence.starts),
-        // Held back from the start: nobody was told, so there is no episode.
+        // It was silenced from the start: nobody was notified, so there is no episode.
         None if firings.is_empty() => silence.starts,
         None => return None,
     };

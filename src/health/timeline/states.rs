@@ -1,10 +1,10 @@
-//! An alert's states as Prometheus went through them, beside the firings that Alertmanager told
-//! of: where both speak of the same firing it is told once, by Prometheus' own instants.
+//! Merges an alert's states in Prometheus with the firings that Alertmanager reported to the notifier. A firing that both
+//! have is listed once, with Prometheus' timestamps.
 //!
 //! ```text
 //! Prometheus    pending ── firing ──────────────────────── resolved
-//! Alertmanager               firing ── resolved   firing ── resolved     (it lost sight between)
-//! told          pending, firing, resolved, firing, resolved
+//! Alertmanager               firing ── resolved   firing ── resolved     (it lost the alert in between)
+//! timeline      pending, firing, resolved, firing, resolved
 //! ```
 
 use super::Entry;
@@ -15,7 +15,7 @@ use watchkeep_observe::rules::{State, Transition};
 /// From when to when an alert fired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Firing {
-    /// The beginning of time where the history no longer has it.
+    /// Zero if the history no longer has the start.
     pub(super) from: UnixMs,
     /// `None` = it still fires.
     pub(super) to: Option<UnixMs>,
@@ -30,12 +30,12 @@ impl Firing {
         self.to.unwrap_or(UnixMs(u64::MAX))
     }
 
-    fn meets(self, other: Self) -> bool {
+    fn overlaps(self, other: Self) -> bool {
         self.from <= other.end() && other.from <= self.end()
     }
 }
 
-/// The entries of both; and every firing there was, in no order.
+/// Adds the entries of both sources, and returns the firings of both, unordered.
 pub(super) fn of_states<'a>(
     episodes: &[Episode],
     states: &[Transition],
@@ -43,26 +43,27 @@ pub(super) fn of_states<'a>(
 ) -> Vec<Firing> {
     entries.extend(states.iter().map(of_transition));
     let mut firings = firings(states);
-    let told: Vec<Firing> = episodes.iter().map(Firing::of).collect();
-    for (episode, stored) in told.iter().zip(episodes) {
-        let same = firings.iter().find(|firing| firing.meets(*episode));
-        let others = || told.iter().filter(|other| same.is_some_and(|same| same.meets(**other)));
+    let notified: Vec<Firing> = episodes.iter().map(Firing::of).collect();
+    for (episode, stored) in notified.iter().zip(episodes) {
+        let same = firings.iter().find(|firing| firing.overlaps(*episode));
+        let others =
+            || notified.iter().filter(|other| same.is_some_and(|same| same.overlaps(**other)));
         let first = others().all(|other| other.from >= episode.from);
         let last = others().all(|other| other.end() <= episode.end());
         if same.is_none() || !first {
             entries.push(Entry::plain(episode.from, "firing", ""));
         }
-        let over = same.is_some_and(|same| last && same.to.is_some());
+        let has_end_entry = same.is_some_and(|same| last && same.to.is_some());
         let end = stored.end_reason.map(EndReason::as_str);
         let resolved = |at| Entry { end, ..Entry::plain(at, "resolved", "") };
-        entries.extend(episode.to.filter(|_| !over).map(resolved));
+        entries.extend(episode.to.filter(|_| !has_end_entry).map(resolved));
     }
-    firings.extend(told);
+    firings.extend(notified);
     firings
 }
 
 fn of_transition<'a>(transition: &Transition) -> Entry<'a> {
-    // One that clears before it fires says so by what it is.
+    // An alert that clears before it fires has no value worth showing.
     let shown = transition.value.filter(|_| transition.to != State::Inactive);
     let text = shown.map_or_else(String::new, |value| value.to_string());
     let end = transition.reason.map(EndReason::as_str);

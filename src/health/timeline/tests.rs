@@ -1,4 +1,4 @@
-//! One story out of what Prometheus, Alertmanager and the notifier say.
+//! Timelines from the records of Prometheus, Alertmanager and the notifier.
 
 use super::*;
 use serde_json::{Value, json};
@@ -54,38 +54,42 @@ fn silence(from: u64, to: u64, project: &str) -> DeclaredSilence {
     }
 }
 
-fn told(
+fn entries_without_states(
     episodes: &[Episode],
     receipts: &[Receipt],
     silences: &[DeclaredSilence],
 ) -> Vec<(String, String)> {
-    story(&[], episodes, receipts, silences)
+    entries_of(&[], episodes, receipts, silences)
 }
 
-fn story(
+fn entries_of(
     states: &[Transition],
     episodes: &[Episode],
     receipts: &[Receipt],
     silences: &[DeclaredSilence],
 ) -> Vec<(String, String)> {
     let labels = [("project".to_owned(), "shop".to_owned())].into();
-    let known =
-        TimelineSources { labels: &labels, episodes, receipts, states, silences, done: &[] };
-    let entries = timeline(&known, at(100));
+    let sources =
+        TimelineSources { labels: &labels, episodes, receipts, states, silences, actions: &[] };
+    let entries = timeline(&sources, at(100));
     let times: Vec<UnixMs> = entries.iter().map(|entry| entry.at).collect();
     assert!(times.is_sorted(), "{times:?}");
     entries.into_iter().map(|entry| (entry.what.to_owned(), entry.text)).collect()
 }
 
-fn words(entries: &[(String, String)]) -> Vec<&str> {
+fn events(entries: &[(String, String)]) -> Vec<&str> {
     entries.iter().map(|(what, _)| what.as_str()).collect()
 }
 
 #[test]
-fn the_whole_way_is_told_in_order_with_every_answer() {
-    let entries = told(&[episode(0, Some(9))], &[receipt(json!({}))], &[silence(5, 8, "shop")]);
+fn all_events_are_in_order_with_the_outcome_of_each_attempt() {
+    let entries = entries_without_states(
+        &[episode(0, Some(9))],
+        &[receipt(json!({}))],
+        &[silence(5, 8, "shop")],
+    );
     assert_eq!(
-        words(&entries),
+        events(&entries),
         ["firing", "received", "queued", "sent", "sent", "failed", "silenced", "resolved"]
     );
     assert_eq!(entries[3].1, "451 later");
@@ -98,30 +102,30 @@ fn tests_and_silences_of_others_or_of_other_times_are_left_out() {
     let silences = [silence(5, 8, "crm"), silence(20, 30, "shop"), silence(200, 300, "shop")];
     let test = receipt(json!({"test": true}));
     assert_eq!(
-        words(&told(&[episode(0, Some(9))], &[test], &silences)),
+        events(&entries_without_states(&[episode(0, Some(9))], &[test], &silences)),
         ["firing", "received", "resolved"]
     );
 }
 
 #[test]
-fn an_alert_held_back_from_its_start_shows_the_silence_alone() {
-    assert_eq!(words(&told(&[], &[], &[silence(5, 8, "shop")])), ["silenced"]);
+fn an_alert_silenced_from_its_start_shows_only_the_silence() {
+    assert_eq!(events(&entries_without_states(&[], &[], &[silence(5, 8, "shop")])), ["silenced"]);
 }
 
 #[test]
-fn what_is_on_its_way_has_no_end_and_attempts_keep_their_numbers() {
+fn a_pending_delivery_has_no_end_and_attempts_keep_their_numbers() {
     let attempt = |n: u32| json!({"n": n, "at": at(2), "node": "1", "term": 1});
     let pending = receipt(json!({"state": "pending", "ended": null, "n_attempts": 32,
         "attempts": [attempt(31), attempt(32)]}));
-    let known = TimelineSources {
+    let sources = TimelineSources {
         labels: &Labels::default(),
         episodes: &[],
         receipts: &[pending],
         states: &[],
         silences: &[],
-        done: &[],
+        actions: &[],
     };
-    let entries = timeline(&known, at(100));
+    let entries = timeline(&sources, at(100));
     let shown = entries.iter().map(|it| (it.what, it.attempt, it.to));
     let to = "ops@example.org";
     assert_eq!(
@@ -159,61 +163,65 @@ fn states(changes: &[(char, u64)]) -> Vec<Transition> {
 }
 
 #[test]
-fn pending_firing_delivered_and_resolved_are_one_story() {
+fn states_and_deliveries_are_merged() {
     let sent = receipt(json!({"state": "delivered", "n_attempts": 1, "attempts": [
         {"n": 1, "at": at(13), "node": "1", "term": 1,
          "outcome": {"class": "delivered", "reason": "250 ok"}}],
         "created": at(12), "ended": at(14)}));
-    // Alertmanager's word of the firing comes from the other replica, an evaluation later.
-    let told =
-        story(&states(&[('p', 5), ('f', 10), ('r', 20)]), &[episode(11, Some(21))], &[sent], &[]);
+    // Alertmanager got the firing from the other replica, one evaluation later.
+    let entries = entries_of(
+        &states(&[('p', 5), ('f', 10), ('r', 20)]),
+        &[episode(11, Some(21))],
+        &[sent],
+        &[],
+    );
     assert_eq!(
-        words(&told),
+        events(&entries),
         ["pending", "firing", "received", "queued", "sent", "delivered", "resolved"]
     );
-    assert_eq!((told[0].1.as_str(), told[1].1.as_str()), ("25", "25"));
+    assert_eq!((entries[0].1.as_str(), entries[1].1.as_str()), ("25", "25"));
 }
 
 #[test]
 fn a_rule_without_for_is_never_shown_as_pending() {
-    let told = story(&states(&[('f', 10), ('r', 20)]), &[episode(10, Some(20))], &[], &[]);
-    assert_eq!(words(&told), ["firing", "received", "resolved"]);
+    let entries = entries_of(&states(&[('f', 10), ('r', 20)]), &[episode(10, Some(20))], &[], &[]);
+    assert_eq!(events(&entries), ["firing", "received", "resolved"]);
 }
 
 #[test]
 fn a_condition_that_clears_before_it_fires_leaves_its_trace() {
-    let told = story(&states(&[('p', 5), ('i', 7), ('p', 9)]), &[], &[], &[]);
-    assert_eq!(words(&told), ["pending", "inactive", "pending"]);
+    let entries = entries_of(&states(&[('p', 5), ('i', 7), ('p', 9)]), &[], &[], &[]);
+    assert_eq!(events(&entries), ["pending", "inactive", "pending"]);
 }
 
 #[test]
-fn what_only_one_of_prometheus_and_alertmanager_knows_is_told_too() {
-    // The history begins after the first firing and nobody told of the last one.
+fn firings_that_only_one_source_has_are_listed_too() {
+    // The history begins after the first firing, and the last one was not notified.
     let states = states(&[('f', 40), ('r', 50), ('f', 60)]);
-    let told = story(&states, &[episode(0, Some(9)), episode(40, Some(50))], &[], &[]);
-    let wanted = ["firing", "received", "resolved", "firing", "received", "resolved", "firing"];
-    assert_eq!(words(&told), wanted);
+    let entries = entries_of(&states, &[episode(0, Some(9)), episode(40, Some(50))], &[], &[]);
+    let expected = ["firing", "received", "resolved", "firing", "received", "resolved", "firing"];
+    assert_eq!(events(&entries), expected);
 }
 
 #[test]
-fn an_alertmanager_that_lost_sight_is_told_as_it_told_the_people() {
+fn a_firing_that_alertmanager_split_is_listed_as_it_was_notified() {
     let states = states(&[('f', 10), ('r', 40)]);
     let episodes = [episode(10, Some(20)), episode(25, Some(41))];
-    let told = story(&states, &episodes, &[], &[]);
-    let wanted = ["firing", "received", "resolved", "firing", "received", "resolved"];
-    assert_eq!(words(&told), wanted);
-    // Until Prometheus' own end is known Alertmanager's is.
-    let open = story(&states[..1], &episodes[..1], &[], &[]);
-    assert_eq!(words(&open), ["firing", "received", "resolved"]);
+    let entries = entries_of(&states, &episodes, &[], &[]);
+    let expected = ["firing", "received", "resolved", "firing", "received", "resolved"];
+    assert_eq!(events(&entries), expected);
+    // Alertmanager's end is used until Prometheus' own is known.
+    let open = entries_of(&states[..1], &episodes[..1], &[], &[]);
+    assert_eq!(events(&open), ["firing", "received", "resolved"]);
 }
 
 #[test]
-fn a_silence_that_held_back_a_firing_nobody_was_told_of_stands_where_it_began() {
+fn a_silence_of_an_unnotified_firing_is_listed_at_its_start() {
     let states = states(&[('f', 10), ('r', 20)]);
-    let told = story(&states, &[], &[], &[silence(5, 30, "shop")]);
-    assert_eq!(words(&told), ["firing", "silenced", "resolved"]);
+    let entries = entries_of(&states, &[], &[], &[silence(5, 30, "shop")]);
+    assert_eq!(events(&entries), ["firing", "silenced", "resolved"]);
     assert_eq!(
-        words(&story(&states, &[], &[], &[silence(30, 40, "shop")])),
+        events(&entries_of(&states, &[], &[], &[silence(30, 40, "shop")])),
         ["firing", "resolved"]
     );
 }

@@ -7,7 +7,7 @@ use crate::{
     Replicas,
     monitor::{Catalog, Observation, Rules, Signals, State, Status, WatchingRule},
     replica,
-    targets::see,
+    targets::observe_scrapes,
     why::{self, Evidence},
 };
 use std::{
@@ -36,13 +36,13 @@ use watchkeep_task::{RoundResult, Task};
 const PAUSE: [Duration; 2] = [Duration::from_secs(30), Duration::from_mins(5)];
 /// After an alert's delay, an outage has to be without a reason twice, this far apart.
 const MARGIN_MS: u64 = 90_000;
-/// Explanations in one check; each reads all routes.
+/// The most explanations in one check; each reads all routes.
 const MAX_EXPLANATIONS: usize = 200;
-/// Monitors that a message names.
-const NAMED: usize = 10;
+/// The most monitors that a message names.
+const MAX_NAMED: usize = 10;
 /// Between two messages to the admins.
 const NOTICE_PAUSE_MS: u64 = 3_600_000;
-/// It stands for the alerts of all that runs on its machine.
+/// This alert stands for the alerts of everything that runs on its machine.
 const HOST_DOWN: &str = "HostDown";
 
 /// The leader's task that looks for outages without a notification.
@@ -54,7 +54,7 @@ pub struct OutageCheck {
     pub report: Box<dyn Fn(Option<String>) + Send + Sync>,
 }
 
-/// A monitor that is down, and has no message.
+/// A monitor that is down, and for which no message was queued.
 #[derive(Debug, Clone, Copy)]
 struct Suspect {
     /// When it is explained next.
@@ -67,7 +67,7 @@ struct Suspect {
 #[derive(Debug, Default)]
 struct Suspects(HashMap<String, Suspect>);
 
-/// What one check knows besides the monitors.
+/// The inputs of one check, besides the monitors.
 struct Notifications<'a> {
     state: &'a Arc<DeclaredState>,
     table: &'a Active,
@@ -80,12 +80,15 @@ impl Suspects {
     fn check(
         &mut self,
         statuses: &[Status<'_>],
-        known: &Notifications<'_>,
+        notifications: &Notifications<'_>,
     ) -> Result<BTreeMap<String, String>, StoreError> {
-        let (before, rules, now) =
-            (std::mem::take(&mut self.0), Rules::of(known.state.clone()), known.now);
+        let (before, rules, now) = (
+            std::mem::take(&mut self.0),
+            Rules::of(notifications.state.clone()),
+            notifications.now,
+        );
         let history: Vec<Transition> =
-            known.table.iter().map(|(id, it)| it.last_transition(*id)).collect();
+            notifications.table.iter().map(|(id, it)| it.last_transition(*id)).collect();
         let mut by_instance: HashMap<&str, Vec<&Transition>> = HashMap::new();
         for alert in &history {
             by_instance.entry(label(&alert.labels, "instance")).or_default().push(alert);
@@ -96,7 +99,7 @@ impl Suspects {
             down_rules.retain(|rule| !rule.never);
             let Some(delay_ms) = down_rules.iter().map(|rule| rule.for_ms).max() else { continue };
             let alerts = alerts_about(status, &down_rules, &by_instance);
-            if known.has_message(&alerts)? {
+            if notifications.has_message(&alerts)? {
                 continue;
             }
             let monitor = &status.entry.monitor;
@@ -108,7 +111,7 @@ impl Suspects {
                     .iter()
                     .map(|it| &it.labels)
                     .chain(down_rules.iter().map(|it| &it.labels));
-                let has_reason = labels.any(|labels| known.has_reason(labels, &history));
+                let has_reason = labels.any(|labels| notifications.has_reason(labels, &history));
                 let n_unexplained = if has_reason { 0 } else { suspect.n_unexplained + 1 };
                 suspect = Suspect { due: UnixMs(now.0 + MARGIN_MS), n_unexplained };
             }
@@ -163,7 +166,7 @@ impl Notifications<'_> {
         Ok(false)
     }
 
-    /// As `alert why` would say. That the alert has not fired is no reason.
+    /// Whether `alert why` would name a reason for the missing notification. That the alert has not fired is no reason.
     fn has_reason(&self, labels: &Labels, history: &[Transition]) -> bool {
         let evidence = Evidence {
             labels,
@@ -178,9 +181,9 @@ impl Notifications<'_> {
             has_alertmanager: true,
             episodes: &[],
             receipts: &[],
-            done: &[],
+            actions: &[],
         };
-        let Ok(why) = why::why(&evidence) else { return false };
+        let Ok(why) = why::explain(&evidence) else { return false };
         let has = |names: &[&str]| why.steps.iter().any(|step| names.contains(&step.what));
         has(&[
             "silenced",
@@ -236,13 +239,13 @@ impl OutageCheck {
         let has_current_data = all
             .iter()
             .all(|it| all.iter().any(|twin| twin.component == it.component && twin.has_caught_up));
-        // What the site's own Alertmanager sends is not known here.
+        // Without an Alertmanager of the cluster, the site's own notifies, and its messages are not known here.
         if !has_current_data || replica::candidates(replicas, "alertmanager").is_empty() {
             return Ok(BTreeMap::new());
         }
         let (store, state) = (self.store.clone(), self.store.state());
         let (scrapes, signals, past) = tokio::join!(
-            see(replicas, &state),
+            observe_scrapes(replicas, &state),
             Signals::current(replicas, &state),
             Signals::past(replicas, &state)
         );
@@ -255,8 +258,9 @@ impl OutageCheck {
                 past_signals: past.into(),
             };
             let (table, now) = (AlertLog::new(store.clone()).active()?, now());
-            let known = Notifications { state: &state, table: &table, rows: &store, now };
-            next.check(&observation.statuses(None, now), &known).map(|faults| (next, faults))
+            let notifications = Notifications { state: &state, table: &table, rows: &store, now };
+            next.check(&observation.statuses(None, now), &notifications)
+                .map(|faults| (next, faults))
         };
         let compared = tokio::task::spawn_blocking(compare).await;
         let (next, faults) = compared.map_err(|error| StoreError::Storage(error.to_string()))??;
@@ -267,9 +271,9 @@ impl OutageCheck {
 
 /// Title and text.
 fn text(faults: &BTreeMap<String, String>, language: Language) -> (String, String) {
-    let mut names = faults.values().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
-    if faults.len() > NAMED {
-        names += &format!(" (+{})", faults.len() - NAMED);
+    let mut names = faults.values().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
+    if faults.len() > MAX_NAMED {
+        names += &format!(" (+{})", faults.len() - MAX_NAMED);
     }
     match language {
         Language::En => (

@@ -1,4 +1,4 @@
-//! The stages that an alert comes by, in words.
+//! One step in the explanation of a notification, and its English text.
 
 use watchkeep_model::UnixMs;
 
@@ -7,49 +7,49 @@ use watchkeep_model::UnixMs;
 pub enum Verdict {
     /// It did.
     Passed,
-    /// This is why nobody, or not everybody, was notified.
+    /// It did not, which is why some or all receivers were not notified.
     Stopped,
-    /// Nobody knows any more.
+    /// The records no longer show it.
     Unknown,
 }
 
-/// One stage.
+/// The result of one stage.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// Which sentence says it; see [`Step::words`].
+    /// The key of its sentence; see [`Step::text`].
     pub what: &'static str,
     pub verdict: Verdict,
     /// Since when, where that is known.
     pub at: Option<UnixMs>,
-    /// Whom or what it is about; may be empty.
+    /// The object or person that it is about; may be empty.
     pub name: String,
-    /// What else there is to say; may be empty.
-    pub more: String,
+    /// The second value in its sentence; may be empty.
+    pub detail: String,
 }
 
 impl Step {
     pub(super) fn new(what: &'static str, verdict: Verdict) -> Self {
-        Self { what, verdict, at: None, name: String::new(), more: String::new() }
+        Self { what, verdict, at: None, name: String::new(), detail: String::new() }
     }
 
-    pub(super) fn about(self, name: impl Into<String>, more: impl Into<String>) -> Self {
-        Self { name: name.into(), more: more.into(), ..self }
+    pub(super) fn about(self, name: impl Into<String>, detail: impl Into<String>) -> Self {
+        Self { name: name.into(), detail: detail.into(), ..self }
     }
 
     pub(super) fn since(self, at: UnixMs) -> Self {
         Self { at: Some(at), ..self }
     }
 
-    /// In English; the portal has its own.
-    pub fn words(&self) -> String {
-        let Self { name, more, .. } = self;
+    /// The sentence in English. The portal has its own translations.
+    pub fn text(&self) -> String {
+        let Self { name, detail, .. } = self;
         let since = self.at.map(|at| format!(" since {at}")).unwrap_or_default();
         match self.what {
-            "rule" => format!("rule {more} of group {name} raises this alert"),
+            "rule" => format!("rule {detail} of group {name} raises this alert"),
             "rule_dependency" => {
                 "a dependency raises this alert while its parent is down".to_owned()
             }
-            "rule_disabled" => format!("rule {more} of group {name} is disabled"),
+            "rule_disabled" => format!("rule {detail} of group {name} is disabled"),
             "rule_missing" => format!("there is no rule called {name}"),
             "rule_unnamed" => "the labels do not say which alert it is (alertname)".to_owned(),
             "fired" => format!("it was firing{since}"),
@@ -57,22 +57,22 @@ impl Step {
             "over" => format!("it was not firing{since}"),
             "quiet" => "it was not firing".to_owned(),
             "forgotten" => "whether it was firing is no longer known".to_owned(),
-            "silenced" => format!("silenced by {name}: {more}"),
+            "silenced" => format!("silenced by {name}: {detail}"),
             "maintenance" => format!("its monitor was in maintenance{since}: {name}"),
             "parent_down" if name == "?" => format!("suppressed by a dependency whose parent was down{since}"),
             "parent_down" => format!("suppressed because {name} was down{since}"),
-            "inhibited" => format!("inhibited by {name}, because of {more}"),
-            "route" => format!("the receiver is {name}: {more}"),
+            "inhibited" => format!("inhibited by {name}, because of {detail}"),
+            "route" => format!("the receiver is {name}: {detail}"),
             "nobody" => "no policy, route or team leads to a receiver".to_owned(),
-            "muted" => format!("receiver {name} is not notified during {more}"),
-            "outside" => format!("receiver {name} is only notified during {more}"),
+            "muted" => format!("receiver {name} is not notified during {detail}"),
+            "outside" => format!("receiver {name} is only notified during {detail}"),
             "acknowledged" => format!("{name} was handling it{since}: it was not repeated"),
-            "delivered" => format!("receiver {name} was notified over {more}"),
-            "merged" => format!("another message to {name} over {more} included it"),
-            "failed" => format!("the notification of receiver {name} failed: {more}"),
-            "limited" => format!("{more} accepts no further messages for now; {name} has to wait"),
-            "quiet_hours" => format!("{name} has quiet hours, and is notified over {more} later"),
-            "waiting" => format!("the notification of {name} over {more} is still pending"),
+            "delivered" => format!("receiver {name} was notified over {detail}"),
+            "merged" => format!("another message to {name} over {detail} included it"),
+            "failed" => format!("the notification of receiver {name} failed: {detail}"),
+            "limited" => format!("{detail} accepts no further messages for now; {name} has to wait"),
+            "quiet_hours" => format!("{name} has quiet hours, and is notified over {detail} later"),
+            "waiting" => format!("the notification of {name} over {detail} is still pending"),
             "grouping" => "Alertmanager is still collecting alerts for its next message".to_owned(),
             "too_short" => "it ended before Alertmanager's next message".to_owned(),
             "unwatched" => "it began and ended while the cluster was restarting or had no quorum".to_owned(),

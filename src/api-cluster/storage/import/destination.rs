@@ -97,7 +97,7 @@ struct Sample {
 async fn owners(deps: &Deps) -> Result<Owners, String> {
     let (state, replicas, request) =
         (deps.unconfined_state(), deps.replicas(), replica::get("/api/v1/query?query=up"));
-    let (_, response) = replica::ask(&replicas, &state, "prometheus", &request)
+    let (_, response) = replica::send(&replicas, &state, "prometheus", &request)
         .await
         .map_err(|error| error.to_string())?;
     let targets: QueryResponse = serde_json::from_slice(response.body())

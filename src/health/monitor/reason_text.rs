@@ -12,7 +12,7 @@ use watchkeep_model::{
 };
 use watchkeep_store::Store;
 
-/// Of a job's output, in characters.
+/// The most characters of a job's output that are shown.
 const MAX_OUTPUT: usize = 200;
 
 fn pick(language: Language, (en, zh): (&str, &str)) -> String {
@@ -38,7 +38,7 @@ pub fn job_output(store: &Store, state: &DeclaredState, monitor: &Monitor) -> Op
 }
 
 impl Status<'_> {
-    /// What its checks say; in maintenance too, so that people see when it is back.
+    /// The result of its checks. It is shown during maintenance too, so that people see when the monitor is back.
     #[must_use]
     pub fn reason_text(&self, language: Language) -> String {
         let is_job = self.monitor_type() == MonitorType::Job;
@@ -46,7 +46,7 @@ impl Status<'_> {
         let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
         // Its alert has the check's own text, also while it is pending.
         let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
-        let both = match self.reason {
+        let texts = match self.reason {
             Reason::NotChecked | Reason::ServerUnreachable if is_check && summary.is_some() => {
                 return summary.cloned().unwrap_or_default();
             }
@@ -110,7 +110,7 @@ impl Status<'_> {
             }
             Reason::Responding => ("Responds", "响应正常"),
         };
-        pick(language, both)
+        pick(language, texts)
     }
 
     fn scrape_failure(&self) -> (&'static str, &'static str) {
@@ -152,9 +152,9 @@ impl Status<'_> {
 const CHECK_FAILS: (&str, &str) = ("The check fails", "检查未通过");
 
 impl Entry {
-    /// `None` where the metrics tell no more than that the probe failed.
+    /// `None` if the metrics show no more than that the probe failed.
     pub(crate) fn failure_text(&self, failure: ProbeFailure, language: Language) -> Option<String> {
-        let pick = |both| Some(pick(language, both));
+        let pick = |texts| Some(pick(language, texts));
         let address = &self.monitor.address;
         match failure {
             ProbeFailure::NameNotResolved => pick(("The name cannot be resolved", "无法解析域名")),
