@@ -37,7 +37,7 @@ use watchkeep_web::{
     deps::{Deps, off_runtime},
     error::Problem,
     extract::{Path, Query, ScopedDeps},
-    list::{self, Page, Scope},
+    list::Page,
     router::GuardedRouter,
     routes,
     single_flight::{SingleFlight, Staleness},
@@ -175,36 +175,19 @@ pub struct Alerts {
     pub outside: usize,
 }
 
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
-pub(crate) struct AlertQuery {
-    /// Items per page, 1 to 1000.
-    limit: Option<String>,
-    /// Items to skip.
-    offset: Option<String>,
-    /// `next` of the previous page.
-    cursor: Option<String>,
-    /// Words that must all occur.
-    q: Option<String>,
-    /// `need` (the default), `severity`, `name`, `project` or `starts_at`; a leading `-` reverses the order.
-    sort: Option<String>,
-    /// Comma-separated: `firing,pending`.
-    state: Option<String>,
-    /// Comma-separated: `critical,warning`.
-    severity: Option<String>,
-    /// `true`: only acknowledged ones; `false`: only the others that are firing.
-    acknowledged: Option<String>,
-    /// Only this department.
-    department: Option<String>,
-    /// Only this project.
-    project: Option<String>,
-    /// Only projects of this owner.
-    owner: Option<String>,
-    /// Only this environment.
-    environment: Option<String>,
-    /// `strong`: the response reflects all writes that were completed before the request.
-    consistency: Option<String>,
+watchkeep_web::list_query! {
+    pub(crate) struct AlertQuery {
+        /// Words that must all occur.
+        q: Option<String>,
+        /// `need` (the default), `severity`, `name`, `project` or `starts_at`; a leading `-` reverses the order.
+        sort: Option<String>,
+        /// Comma-separated: `firing,pending`.
+        state: Option<String>,
+        /// Comma-separated: `critical,warning`.
+        severity: Option<String>,
+        /// `true`: only acknowledged ones; `false`: only the others that are firing.
+        acknowledged: Option<String>,
+    }
 }
 
 /// Alerts. By default those that need attention come first, the most severe at the top.
@@ -216,17 +199,11 @@ async fn alerts(
     headers: HeaderMap,
     Query(query): Query<AlertQuery>,
 ) -> Result<axum::Json<Alerts>, Problem> {
-    let window =
-        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let window = query.window()?;
     let strong = query.consistency.as_deref() == Some("strong");
     let everything = all_alerts(&state, &deps, strong).await?;
     let (all, missing) = &*everything;
-    let scope = Scope {
-        department: query.department.clone(),
-        project: query.project.clone(),
-        owner: query.owner.clone(),
-        environment: query.environment.clone(),
-    };
+    let scope = query.scope();
     let is_visible = |alert: &&KnownAlert| deps.visible.holds_labels(&alert.labels);
     let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
         all.iter().filter(is_visible).partition(|alert| scope.holds(&alert.labels));

@@ -4,7 +4,7 @@ mod order;
 
 use super::rule_audiences::{RuleAudience, is_within};
 use axum::extract::State as AxumState;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::{borrow::Cow, sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_admission::built_in::BuiltIn;
@@ -29,7 +29,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
-    list::{self, Page, Scope},
+    list::{self, Page},
     router::GuardedRouter,
     routes,
     single_flight::{SingleFlight, Staleness},
@@ -131,51 +131,23 @@ pub(crate) struct ObservedRules {
     replicas: Vec<String>,
 }
 
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
-pub(crate) struct RuleQuery {
-    /// Items per page, 1 to 1000.
-    limit: Option<String>,
-    /// Items to skip.
-    offset: Option<String>,
-    /// `next` of the previous page.
-    cursor: Option<String>,
-    /// Words that must all occur.
-    q: Option<String>,
-    /// `state` (worst first, the default), `name`, `group`, `project`, `severity` (worst first),
-    /// `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; a leading `-` reverses the order.
-    sort: Option<String>,
-    /// Comma-separated: `pending,firing`.
-    state: Option<String>,
-    /// Comma-separated: `ok,err`.
-    health: Option<String>,
-    /// Comma-separated: `critical,warning`.
-    severity: Option<String>,
-    /// `alerting` or `recording`.
-    kind: Option<String>,
-    /// Only this rule-group.
-    group: Option<String>,
-    /// Only this department.
-    department: Option<String>,
-    /// Only this project.
-    project: Option<String>,
-    /// Only projects of this owner.
-    owner: Option<String>,
-    /// Only this environment.
-    environment: Option<String>,
-    /// `strong`: the response reflects all writes that were completed before the request.
-    consistency: Option<String>,
-}
-
-impl RuleQuery {
-    fn scope(&self) -> Scope {
-        Scope {
-            department: self.department.clone(),
-            project: self.project.clone(),
-            owner: self.owner.clone(),
-            environment: self.environment.clone(),
-        }
+watchkeep_web::list_query! {
+    pub(crate) struct RuleQuery {
+        /// Words that must all occur.
+        q: Option<String>,
+        /// `state` (worst first, the default), `name`, `group`, `project`, `severity` (worst first),
+        /// `fired_7d`, `fired_30d`, `updated` or `last_evaluation`; a leading `-` reverses the order.
+        sort: Option<String>,
+        /// Comma-separated: `pending,firing`.
+        state: Option<String>,
+        /// Comma-separated: `ok,err`.
+        health: Option<String>,
+        /// Comma-separated: `critical,warning`.
+        severity: Option<String>,
+        /// `alerting` or `recording`.
+        kind: Option<String>,
+        /// Only this rule-group.
+        group: Option<String>,
     }
 }
 
@@ -198,8 +170,7 @@ async fn observed_rules(
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<RuleQuery>,
 ) -> Result<axum::Json<ObservedRules>, Problem> {
-    let window =
-        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let window = query.window()?;
     let observation = observe(&state, &deps).await?;
     let (whole, cache) = (deps.unconfined_state(), state.cache::<AudienceCache>());
     let mut all = join(&deps.state(), &observation, &query, &deps.visible);

@@ -16,7 +16,7 @@ use watchkeep_web::{
     deps::{Deps, off_runtime},
     error::Problem,
     extract::{Query, ScopedDeps},
-    list::{self, Page, Scope},
+    list::{self, Page},
     router::GuardedRouter,
     routes,
 };
@@ -63,34 +63,17 @@ pub(crate) struct ObservedTargets {
     pub replica: Option<String>,
 }
 
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
-pub(crate) struct TargetQuery {
-    /// Items per page, 1 to 1000.
-    limit: Option<String>,
-    /// Items to skip.
-    offset: Option<String>,
-    /// `next` of the previous page.
-    cursor: Option<String>,
-    /// Words that must all occur.
-    q: Option<String>,
-    /// `name`, `state`, `job`, `project`, `address` or `last_scrape`; a leading `-` reverses the order.
-    sort: Option<String>,
-    /// Comma-separated: `down,unknown`.
-    state: Option<String>,
-    /// Only this scrape job.
-    job: Option<String>,
-    /// Only this department.
-    department: Option<String>,
-    /// Only this project.
-    project: Option<String>,
-    /// Only projects of this owner.
-    owner: Option<String>,
-    /// Only this environment.
-    environment: Option<String>,
-    /// `strong`: the response reflects all writes that were completed before the request.
-    consistency: Option<String>,
+watchkeep_web::list_query! {
+    pub(crate) struct TargetQuery {
+        /// Words that must all occur.
+        q: Option<String>,
+        /// `name`, `state`, `job`, `project`, `address` or `last_scrape`; a leading `-` reverses the order.
+        sort: Option<String>,
+        /// Comma-separated: `down,unknown`.
+        state: Option<String>,
+        /// Only this scrape job.
+        job: Option<String>,
+    }
 }
 
 /// Declared targets with their health.
@@ -101,8 +84,7 @@ async fn observed_targets(
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<TargetQuery>,
 ) -> Result<axum::Json<ObservedTargets>, Problem> {
-    let window =
-        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let window = query.window()?;
     let observation = monitors::observe(&state, &deps).await?;
     let (as_of, replica) = (observation.scrapes.as_of, observation.scrapes.replica);
     let page = off_runtime(move || page(&deps, &observation, &query, window)).await??;
@@ -138,12 +120,7 @@ fn in_job(target: &ObservedTarget, query: &TargetQuery) -> bool {
 }
 
 fn join(deps: &Deps, observation: &Observation, query: &TargetQuery) -> Vec<ObservedTarget> {
-    let scope = Scope {
-        department: query.department.clone(),
-        project: query.project.clone(),
-        owner: query.owner.clone(),
-        environment: query.environment.clone(),
-    };
+    let scope = query.scope();
     let state = deps.unconfined_state();
     let mut statuses = monitors::visible(deps, &scope, observation.statuses(None, now()));
     statuses.retain(|status| status.entry.monitor.source.kind == Kind::Target);

@@ -109,6 +109,54 @@ impl ListQuery {
     }
 }
 
+/// Declares the query parameters of a list: those for paging, then the given fields, then those for scope and
+/// consistency. The struct gets the methods `window` and `scope`.
+///
+/// This is a macro because serde cannot refuse unknown fields in a struct that flattens another.
+#[macro_export]
+macro_rules! list_query {
+    ($visibility:vis struct $name:ident { $($fields:tt)* }) => {
+        #[derive(Debug, Default, serde::Deserialize, utoipa::IntoParams)]
+        #[into_params(parameter_in = Query)]
+        #[serde(default, deny_unknown_fields)]
+        $visibility struct $name {
+            /// Items per page, 1 to 1000.
+            limit: Option<String>,
+            /// Items to skip.
+            offset: Option<String>,
+            /// `next` of the previous page.
+            cursor: Option<String>,
+            $($fields)*
+            /// Only this department.
+            department: Option<String>,
+            /// Only this project.
+            project: Option<String>,
+            /// Only projects of this owner.
+            owner: Option<String>,
+            /// Only this environment.
+            environment: Option<String>,
+            /// `strong`: the response reflects all writes that were completed before the request.
+            consistency: Option<String>,
+        }
+
+        impl $name {
+            fn window(&self) -> Result<(usize, usize), $crate::error::Problem> {
+                let offset = self.offset.as_deref().or(self.cursor.as_deref());
+                $crate::list::window(self.limit.as_deref(), offset)
+            }
+
+            fn scope(&self) -> $crate::list::Scope {
+                $crate::list::Scope {
+                    department: self.department.clone(),
+                    project: self.project.clone(),
+                    owner: self.owner.clone(),
+                    environment: self.environment.clone(),
+                }
+            }
+        }
+    };
+}
+
 /// Parses offset and limit.
 ///
 /// # Errors

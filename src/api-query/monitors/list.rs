@@ -8,7 +8,6 @@ use super::{
 };
 use axum::{Json, extract::State};
 use http::HeaderMap;
-use serde::Deserialize;
 use std::{
     cmp::Ordering,
     collections::{BTreeMap, HashSet},
@@ -34,41 +33,24 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Within(RoleName::Viewer), routes!(get_monitor))
 }
 
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
-struct MonitorQuery {
-    /// Items per page, 1 to 1000.
-    limit: Option<String>,
-    /// Items to skip.
-    offset: Option<String>,
-    /// `next` of the previous page.
-    cursor: Option<String>,
-    /// Words that must all occur in the title, the name, the address or the labels.
-    q: Option<String>,
-    /// `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it.
-    sort: Option<String>,
-    /// Comma-separated: `down,degraded`.
-    state: Option<String>,
-    /// Comma-separated: `machine,website`.
-    #[serde(rename = "type")]
-    monitor_type: Option<String>,
-    /// Leaves out the monitors behind a parent that is down; the facets still count them.
-    fold: bool,
-    /// Only the monitors that are behind the one with this id.
-    behind: Option<String>,
-    /// Only the monitors that this object declares: `target/shop`.
-    source: Option<String>,
-    /// Only this department.
-    department: Option<String>,
-    /// Only this project.
-    project: Option<String>,
-    /// Only projects of this owner.
-    owner: Option<String>,
-    /// Only this environment.
-    environment: Option<String>,
-    /// `strong`: the response reflects all writes that were completed before the request.
-    consistency: Option<String>,
+watchkeep_web::list_query! {
+    struct MonitorQuery {
+        /// Words that must all occur in the title, the name, the address or the labels.
+        q: Option<String>,
+        /// `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it.
+        sort: Option<String>,
+        /// Comma-separated: `down,degraded`.
+        state: Option<String>,
+        /// Comma-separated: `machine,website`.
+        #[serde(rename = "type")]
+        monitor_type: Option<String>,
+        /// Leaves out the monitors behind a parent that is down; the facets still count them.
+        fold: bool,
+        /// Only the monitors that are behind the one with this id.
+        behind: Option<String>,
+        /// Only the monitors that this object declares: `target/shop`.
+        source: Option<String>,
+    }
 }
 
 /// Everything that is watched, with its state and the reason.
@@ -80,18 +62,12 @@ async fn list_monitors(
     headers: HeaderMap,
     Query(query): Query<MonitorQuery>,
 ) -> Result<Json<Monitors>, Problem> {
-    let window =
-        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let window = query.window()?;
     let strong = query.consistency.as_deref() == Some("strong");
     let (observation, alerts) =
         tokio::join!(observe(&state, &deps), alerts::all_alerts(&state, &deps, strong));
     let (observation, alerts) = (observation?, alerts.ok());
-    let scope = Scope {
-        department: query.department.clone(),
-        project: query.project.clone(),
-        owner: query.owner.clone(),
-        environment: query.environment.clone(),
-    };
+    let scope = query.scope();
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
     let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
     let behind = Behind::among(&statuses, &deps.unconfined_state());

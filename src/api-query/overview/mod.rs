@@ -10,7 +10,6 @@ mod view;
 use super::{monitors, observed_rules};
 use axum::extract::State as AxumState;
 use response::{AlertCounts, Overview, ProjectHealth, Untold};
-use serde::Deserialize;
 use std::{
     cell::Cell,
     collections::BTreeMap,
@@ -37,7 +36,7 @@ use watchkeep_web::{
     deps::{Deps, Notify},
     error::Problem,
     extract::{Query, ScopedDeps},
-    list::{self, Page, Scope},
+    list::Page,
     router::GuardedRouter,
     routes,
 };
@@ -55,43 +54,15 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Within(RoleName::Viewer), routes!(overview))
 }
 
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
-pub(crate) struct OverviewQuery {
-    /// Projects per page, 1 to 1000.
-    limit: Option<String>,
-    /// Projects to skip.
-    offset: Option<String>,
-    /// `next` of the previous page.
-    cursor: Option<String>,
-    /// Words that must all occur in names and titles.
-    q: Option<String>,
-    /// `state` (worst first, the default), `project`, `department`, `owner`, `targets` (most of
-    /// them down first), `alerts`, `rules` or `fired`; a leading `-` reverses the order.
-    sort: Option<String>,
-    /// Comma-separated: `critical,warning`.
-    state: Option<String>,
-    /// Only this department.
-    department: Option<String>,
-    /// Only this project.
-    project: Option<String>,
-    /// Only projects of this owner.
-    owner: Option<String>,
-    /// Only this environment.
-    environment: Option<String>,
-    /// `strong`: the response reflects all writes that were completed before the request.
-    consistency: Option<String>,
-}
-
-impl OverviewQuery {
-    fn scope(&self) -> Scope {
-        Scope {
-            department: self.department.clone(),
-            project: self.project.clone(),
-            owner: self.owner.clone(),
-            environment: self.environment.clone(),
-        }
+watchkeep_web::list_query! {
+    pub(crate) struct OverviewQuery {
+        /// Words that must all occur in names and titles.
+        q: Option<String>,
+        /// `state` (worst first, the default), `project`, `department`, `owner`, `targets` (most of
+        /// them down first), `alerts`, `rules` or `fired`; a leading `-` reverses the order.
+        sort: Option<String>,
+        /// Comma-separated: `critical,warning`.
+        state: Option<String>,
     }
 }
 
@@ -153,8 +124,7 @@ async fn overview(
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<OverviewQuery>,
 ) -> Result<axum::Json<Overview>, Problem> {
-    let window =
-        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let window = query.window()?;
     let strong = query.consistency.as_deref() == Some("strong");
     let snapshot = Box::pin(current_snapshot(&state, &deps, strong)).await?;
     build(&snapshot, &deps, &query, window).map(axum::Json)
