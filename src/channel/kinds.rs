@@ -1,10 +1,9 @@
 //! Everything that depends only on a channel's kind. The matches are exhaustive, so a new kind must be added here.
 
 use super::{
-    Channel, ChannelDeps, aliyun_sms, bark, caller::Caller, dialect::Dialect, dingtalk_app,
-    dingtalk_robot, discord, exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy,
-    pagerduty, phone, slack, syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat,
-    wecom_app, wecom_robot,
+    Channel, ChannelDeps, bark, caller::Caller, dialect::Dialect, dingtalk_app, dingtalk_robot,
+    discord, exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty,
+    phone, slack, syslog, teams, telegram, twilio_sms, webhook, wechat, wecom_app, wecom_robot,
 };
 use crate::{message::MAX_ITEMS, rate_limit::RateLimit};
 use std::{sync::Arc, time::Duration};
@@ -52,8 +51,7 @@ pub fn rate_limit(kind: &str) -> Option<RateLimit> {
         ChannelKind::DingtalkApp => Some(dingtalk_app::RATE_LIMIT),
         ChannelKind::FeishuApp => Some(feishu_app::RATE_LIMIT),
         ChannelKind::Wechat => Some(wechat::RATE_LIMIT),
-        ChannelKind::AliyunSms => Some(aliyun_sms::RATE_LIMIT),
-        ChannelKind::TencentSms => Some(tencent_sms::RATE_LIMIT),
+        ChannelKind::AliyunSms | ChannelKind::TencentSms => Some(phone::TEMPLATE_SMS),
         ChannelKind::TwilioSms => Some(twilio_sms::RATE_LIMIT),
         ChannelKind::AliyunVoice | ChannelKind::TencentVoice | ChannelKind::TwilioVoice => {
             Some(phone::CALLS)

@@ -15,6 +15,13 @@ use watchkeep_model::language::Language;
 pub(super) const CALLS: RateLimit =
     RateLimit { per_minute: 1, gap_ms: 300_000, alerts_at_once: ALERTS_AT_ONCE };
 
+/// Text messages of Aliyun and Tencent, per phone. Alerts that had to wait are counted in the next message.
+pub(super) const TEMPLATE_SMS: RateLimit =
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
+
+/// The reason in the receipt of a text message until there is a delivery report.
+pub(super) const ON_ITS_WAY: &str = "on its way to the operator";
+
 /// How often to call a person who does not answer. Notifying someone else is up to the steps of a policy.
 const MAX_TRIES: u32 = 3;
 
@@ -36,6 +43,12 @@ pub(super) fn unanswered(data: &Notification, detail: String) -> Outcome {
 pub(super) fn reason_to_skip(message: &Message, send_resolved: bool) -> Option<&'static str> {
     let is_over = message.data.status == Status::Resolved && !send_resolved;
     is_over.then_some("nobody was called: it was over by then")
+}
+
+/// The recipient's number, as it is declared. The error is for people.
+pub(super) fn recipient(message: &Message) -> Result<&str, String> {
+    let number = Some(message.data.to.as_str()).filter(|number| !number.is_empty());
+    number.ok_or_else(|| "the channel has no recipient with a phone number".to_owned())
 }
 
 /// The number with its country code. Chinese mobile numbers may be given without one.

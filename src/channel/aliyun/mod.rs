@@ -5,9 +5,25 @@ mod sign;
 
 pub(super) use response::classify;
 
-use super::{caller::Call, http::read_url};
+use super::{caller::Call, dialect::SendOptions, http::read_url, template::variable};
+use crate::message::Message;
+use serde_json::Value;
+use std::collections::BTreeMap;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::UnixMs;
+use watchkeep_model::{UnixMs, language::Language, spec::channel::TemplateWord};
+
+/// The variables of a template, filled in, as the text of a JSON object.
+pub(super) fn params(
+    words: &BTreeMap<String, TemplateWord>,
+    message: &Message,
+    language: Language,
+    options: &SendOptions,
+) -> String {
+    let params = words.iter().map(|(name, word)| {
+        (name.clone(), Value::from(variable(*word, message, language, options)))
+    });
+    Value::Object(params.collect()).to_string()
+}
 
 /// An access key, and the API's URL.
 pub(super) struct Key<'a> {

@@ -1,9 +1,6 @@
 //! Queries Aliyun for the carrier's delivery report of an SMS.
 
-use super::{
-    super::{aliyun::Key, caller::Call, http::Reply, reply::outcome},
-    ON_ITS_WAY,
-};
+use super::super::{aliyun::Key, caller::Call, http::Reply, phone::ON_ITS_WAY, reply::outcome};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},

@@ -9,20 +9,12 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    template::{ALERTS_AT_ONCE, variable},
+    phone::{ON_ITS_WAY, recipient},
 };
-use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
-use serde_json::{Map, Value};
+use crate::{message::Message, outcome::Outcome};
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::AliyunSms};
-
-/// Per phone. Alerts that had to wait are counted in the next message.
-pub(super) const RATE_LIMIT: RateLimit =
-    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
-
-/// The reason in the receipt until there is a delivery report.
-const ON_ITS_WAY: &str = "on its way to the operator";
 
 impl Dialect for AliyunSms {
     fn service(&self) -> &'static str {
@@ -47,17 +39,11 @@ impl Dialect for AliyunSms {
         options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
-
-        let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(variable(*word, message, self.language, options)))
-        });
-        let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
+        let number = recipient(message)?;
+        let params = aliyun::params(&self.params, message, self.language, options);
         let query = [
             ("OutId", message.data.id.as_str()),
-            ("PhoneNumbers", message.data.to.trim_start_matches('+')),
+            ("PhoneNumbers", number.trim_start_matches('+')),
             ("SignName", self.sign_name.as_str()),
             ("TemplateCode", self.template.as_str()),
             ("TemplateParam", params.as_str()),

@@ -9,11 +9,9 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{local, reason_to_skip},
-    template::variable,
+    phone::{local, reason_to_skip, recipient},
 };
 use crate::{message::Message, outcome::Outcome};
-use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::AliyunVoice};
@@ -45,15 +43,9 @@ impl Dialect for AliyunVoice {
         options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
-
-        let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(variable(*word, message, self.language, options)))
-        });
-        let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
-        let mut query = vec![("CalledNumber", local(&message.data.to))];
+        let number = recipient(message)?;
+        let params = aliyun::params(&self.params, message, self.language, options);
+        let mut query = vec![("CalledNumber", local(number))];
         query.extend(self.from.as_deref().map(|from| ("CalledShowNumber", from)));
         query.extend([
             ("PlayTimes", "2"),

@@ -3,9 +3,10 @@
 //!
 //! Source: <https://cloud.tencent.com/document/product/382/55976>.
 
-use super::{
-    super::{http::Reply, phone::with_country_code, reply::outcome},
-    ON_ITS_WAY,
+use super::super::{
+    http::Reply,
+    phone::{ON_ITS_WAY, with_country_code},
+    reply::outcome,
 };
 use crate::{
     cause::Cause,

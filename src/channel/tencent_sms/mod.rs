@@ -8,22 +8,15 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::with_country_code,
-    template::{ALERTS_AT_ONCE, variable},
+    phone::{ON_ITS_WAY, recipient, with_country_code},
+    template::variable,
     tencent::{self, Key, Service},
 };
-use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
+use crate::{message::Message, outcome::Outcome};
 use serde_json::json;
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::TencentSms};
-
-/// Per phone. Alerts that had to wait are counted in the next message.
-pub(super) const RATE_LIMIT: RateLimit =
-    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
-
-/// The reason in the receipt until there is a delivery report.
-const ON_ITS_WAY: &str = "on its way to the operator";
 
 const SMS: Service = Service { name: "sms", version: "2021-01-11" };
 
@@ -55,14 +48,11 @@ impl Dialect for TencentSms {
         options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
-
+        let number = recipient(message)?;
         let params =
             self.params.iter().map(|word| variable(*word, message, self.language, options));
         let body = json!({
-            "PhoneNumberSet": [with_country_code(&message.data.to)],
+            "PhoneNumberSet": [with_country_code(number)],
             "SmsSdkAppId": self.app_id,
             "SignName": self.sign_name,
             "TemplateId": self.template,

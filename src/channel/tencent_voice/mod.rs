@@ -9,7 +9,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{reason_to_skip, with_country_code},
+    phone::{reason_to_skip, recipient, with_country_code},
     template::variable,
     tencent::{self, Key, Service},
 };
@@ -47,14 +47,11 @@ impl Dialect for TencentVoice {
         options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
-
+        let number = recipient(message)?;
         let params =
             self.params.iter().map(|word| variable(*word, message, self.language, options));
         let body = json!({
-            "CalledNumber": with_country_code(&message.data.to),
+            "CalledNumber": with_country_code(number),
             "VoiceSdkAppid": self.app_id,
             "TemplateId": self.template,
             "TemplateParamSet": params.collect::<Vec<_>>(),

@@ -8,7 +8,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::international,
+    phone::{ON_ITS_WAY, international, recipient},
     reply::outcome,
     twilio::{self, Account, ApiResponse},
 };
@@ -64,12 +64,10 @@ impl Dialect for TwilioSms {
         options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
+        let number = recipient(message)?;
         let from = if self.from.starts_with("MG") { "MessagingServiceSid" } else { "From" };
         let form = vec![
-            ("To", international(&message.data.to, self.language)),
+            ("To", international(number, self.language)),
             (from, self.from.clone()),
             ("Body", text::write(&message.data, self.language, options.short)),
         ];
@@ -77,7 +75,7 @@ impl Dialect for TwilioSms {
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
-        twilio::classify(reply, "on its way to the operator")
+        twilio::classify(reply, ON_ITS_WAY)
     }
 
     fn status_request(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {

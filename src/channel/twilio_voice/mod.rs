@@ -10,7 +10,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{international, reason_to_skip, unanswered},
+    phone::{international, reason_to_skip, recipient, unanswered},
     reply::outcome,
     template::worst,
     text_format::{TextFormat, utf16},
@@ -89,11 +89,9 @@ impl Dialect for TwilioVoice {
         _: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
-        if message.data.to.is_empty() {
-            return Err("the channel has no recipient with a phone number".to_owned());
-        }
+        let number = recipient(message)?;
         let form = vec![
-            ("To", international(&message.data.to, self.language)),
+            ("To", international(number, self.language)),
             ("From", international(&self.from, self.language)),
             ("Twiml", twiml(message, self.language, key_press_url(self, message))),
             ("Timeout", RING_SECONDS.to_owned()),
