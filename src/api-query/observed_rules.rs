@@ -25,14 +25,13 @@ use watchkeep_scope::Projects;
 use watchkeep_store::StoreError;
 use watchkeep_web::{
     AppState,
-    cache::FRESH,
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Page},
     router::GuardedRouter,
     routes,
-    single_flight::{SingleFlight, Staleness},
+    single_flight::{FRESH, SingleFlight, Staleness},
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,4 +1,7 @@
-//! A short-lived cache for one value, shared by concurrent requests.
+//! A cache for one value that is read from the store, shared by concurrent requests.
+//!
+//! Unlike [`crate::single_flight`], which is for queries to the programs, it never returns an outdated value while it
+//! fetches a new one.
 
 use std::{
     sync::Arc,
@@ -6,8 +9,6 @@ use std::{
 };
 use tokio::sync::Mutex;
 
-/// A value is fetched at most once in this time, however many pages are open.
-pub const FRESH: Duration = Duration::from_millis(1_000);
 /// Minimum time between two reads of the store, however often it changes.
 const MIN_FETCH_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -21,12 +22,7 @@ impl<T> Default for TimedCache<T> {
 }
 
 impl<T> TimedCache<T> {
-    /// The cached value if it is younger than [`FRESH`], else the result of `fetch`. Errors are not cached.
-    pub async fn get<E>(&self, fetch: impl Future<Output = Result<T, E>>) -> Result<Arc<T>, E> {
-        self.get_for(FRESH, fetch).await
-    }
-
-    /// As [`TimedCache::get`], with `fresh` as the maximum age.
+    /// The cached value if it is younger than `fresh`, else the result of `fetch`. Errors are not cached.
     pub async fn get_for<E>(
         &self,
         fresh: Duration,
@@ -74,8 +70,8 @@ mod tests {
     #[tokio::test]
     async fn concurrent_callers_share_a_value_and_an_error_is_not_cached() {
         let cache = TimedCache::default();
-        assert_eq!(cache.get(async { Err("down") }).await, Err("down"));
-        let value = |n: u8| cache.get(async move { Ok::<_, Infallible>(n) });
+        assert_eq!(cache.get_for(Duration::MAX, async { Err("down") }).await, Err("down"));
+        let value = |n: u8| cache.get_for(Duration::MAX, async move { Ok::<_, Infallible>(n) });
         let (Ok(one), Ok(other)) = tokio::join!(value(1), value(2));
         assert_eq!((*one, *other), (1, 1));
     }

@@ -2,10 +2,9 @@
 
 use crate::{
     AppState,
-    cache::FRESH,
     deps::{Deps, off_runtime},
     error::Problem,
-    single_flight::{SingleFlight, Staleness},
+    single_flight::{FRESH, SingleFlight, Staleness},
 };
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio::sync::Mutex;

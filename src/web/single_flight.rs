@@ -14,6 +14,8 @@ use tokio::{
 };
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
+/// The usual freshness: a query runs at most once in this time, however many pages are open.
+pub const FRESH: Duration = Duration::from_millis(1_000);
 /// Users notice a query that takes longer.
 const SLOW: Duration = Duration::from_millis(200);
 /// A slow result is refreshed in the background after this time at the earliest.

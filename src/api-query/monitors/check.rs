@@ -15,14 +15,13 @@ use watchkeep_health::monitor::State as MonitorState;
 use watchkeep_model::{UnixMs, spec::RoleName};
 use watchkeep_web::{
     AppState,
-    cache::FRESH,
     error::Problem,
     extract::{Path, ScopedDeps},
     language,
     observation::observe_within,
     router::GuardedRouter,
     routes,
-    single_flight::Staleness,
+    single_flight::{FRESH, Staleness},
 };
 
 /// Longer than the default interval and time-out of a scrape together.
