@@ -1,4 +1,4 @@
-//! What a job reports. Each kind of report has a row of its own, so that writing one needs no read.
+//! The reports that a job sends. Each kind of report has its own row, so that writing one needs no read.
 
 use serde::{Deserialize, Serialize};
 use watchkeep_model::UnixMs;
@@ -20,7 +20,7 @@ pub enum Event {
 }
 
 impl Event {
-    /// By the last part of Healthchecks' paths.
+    /// Parses the last segment of a Healthchecks ping URL.
     #[must_use]
     pub fn parse(ending: &str) -> Option<Self> {
         match ending {
@@ -62,16 +62,16 @@ impl Report {
 
     /// Stores it as the latest of its kind.
     pub(crate) fn changes(self, job: &str, event: Event) -> serde_json::Result<Vec<Change>> {
-        let brief = |report: &Self| Self { output: String::new(), ..report.clone() };
+        let without_output = |report: &Self| Self { output: String::new(), ..report.clone() };
         match event {
-            Event::Start => vec![brief(&self).put(job, "start")],
+            Event::Start => vec![without_output(&self).put(job, "start")],
             Event::Log => vec![self.put(job, "log")],
-            Event::Push(series) => vec![Self { series, ..brief(&self) }.put(job, "end")],
+            Event::Push(series) => vec![Self { series, ..without_output(&self) }.put(job, "end")],
             Event::End(exit_code) => {
                 let report = Self { exit_code, ..self };
                 let outcome = match exit_code {
-                    0 => brief(&report).put(job, "success"),
-                    _ => brief(&report).put(job, "failure"),
+                    0 => without_output(&report).put(job, "success"),
+                    _ => without_output(&report).put(job, "failure"),
                 };
                 vec![report.put(job, "end"), outcome]
             }
@@ -87,10 +87,7 @@ pub fn key(job: &str, row: &str) -> String {
     format!("{PREFIX}{job}/{row}")
 }
 
-/// For a sender, which has no runs.
-///
-/// # Errors
-/// Never in practice: the type serialises.
+/// The changes to the store that record a report of a sender, which has no runs.
 pub fn changes(
     job: &str,
     event: Event,

@@ -1,6 +1,7 @@
-//! The stored reports of one job, and which of its runs have not ended.
+//! Reads and updates the stored reports of one job, and works out which of its runs are still open.
 //!
-//! A run with an id has a row of its own until it ends. One without is known only from the latest start and end.
+//! A run with an id has its own row until it ends. A run without an id is known only from the job's latest start
+//! and end.
 
 use crate::{
     read,
@@ -15,10 +16,10 @@ use watchkeep_store::{
 };
 
 pub(crate) const OPEN: &str = "open/";
-/// Further starts get no row: the oldest run decides whether the job is late.
+/// The most open runs that get a row. More are not needed, since the oldest run decides whether the job is late.
 pub(crate) const MAX_OPEN: usize = 100;
 
-/// Healthchecks' `rid`.
+/// The id that a job gives to one run: the `rid` parameter of the Healthchecks API.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RunId(String);
 
@@ -38,11 +39,11 @@ pub(crate) struct Rows {
     pub(crate) success: Option<Report>,
     pub(crate) failure: Option<Report>,
     pub(crate) log: Option<Report>,
-    /// The starts of runs with an id; some of them may no longer count.
+    /// The starts of runs with an id. Some may count as ended; see `is_running`.
     pub(crate) open: Vec<Report>,
 }
 
-/// The row that corrects the time of a job that was declared while the clock was ahead.
+/// The row that holds the corrected creation time of a job that was declared while the clock was ahead.
 pub(crate) fn declared_row(job: &Resource) -> String {
     format!("declared/{}", job.created.0)
 }
@@ -50,10 +51,10 @@ pub(crate) fn declared_row(job: &Resource) -> String {
 impl Rows {
     pub(crate) fn read(store: &Store, job: &Resource) -> Result<Self, StoreError> {
         let name = job.name.as_str();
-        // Before the end, so that a run that ends in between is seen as one or the other.
+        // Read the open runs before the end, so that a run that ends in between is seen as open or as ended.
         let prefix = key(name, OPEN).into_bytes();
         let mut open = Vec::new();
-        // Most jobs have none, and the rows that follow are those of other jobs, with their output.
+        // Start with a small limit: most jobs have none, and the following rows belong to other jobs and hold their output.
         for limit in [1, 8, 2 * MAX_OPEN] {
             open = store.rows(Space::Job, &prefix, limit)?;
             open.retain(|(key, ..)| key.starts_with(&prefix));
@@ -71,7 +72,7 @@ impl Rows {
         read: impl Fn(&str) -> Result<Option<Report>, E>,
     ) -> Result<Self, E> {
         let declared = read(&declared_row(job))?.map_or(job.created, |it| it.at);
-        // Older ones are of a deleted job with the same name.
+        // Older reports belong to a deleted job with the same name.
         let row = |row| Ok::<_, E>(read(row)?.filter(|it| it.at >= declared));
         Ok(Self {
             declared,
@@ -112,7 +113,8 @@ impl Rows {
         end.duration_ms.or_else(|| Some(end.at.since(start?.at)))
     }
 
-    /// Also deletes the rows of runs that no longer count, since the next end would bring them back.
+    /// The changes that store `report`. They also delete the rows of runs that count as ended, which would count as
+    /// open again once the next end replaces the current one.
     pub(crate) fn changes(
         &self,
         job: &str,
@@ -145,7 +147,7 @@ impl Rows {
     }
 }
 
-/// What stores a report of a job.
+/// The changes to the store that record a report of a job.
 ///
 /// # Errors
 /// The store cannot be read.

@@ -1,4 +1,4 @@
-//! The state of one job, and its metrics.
+//! Computes the state of one job from its reports, and renders it as metrics.
 
 use crate::{
     clock::{Clock, TICK_MS},
@@ -20,25 +20,25 @@ use watchkeep_store::{Store, StoreError};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JobState {
     pub timing: Timing,
-    /// Of the oldest run that has not ended.
+    /// The start of the oldest run that has not ended.
     pub running_since: Option<UnixMs>,
     pub last: Option<Report>,
-    /// Of the last run, if it reported its start.
+    /// The duration of the last run, if it reported its start.
     pub duration_ms: Option<u64>,
     pub last_success: Option<UnixMs>,
     pub last_failure: Option<Report>,
     pub log: Option<Report>,
-    /// Of the last run, or of a failure just before it; 0 if there is none.
+    /// The exit code of the last run, or of a failure just before it; 0 if there is none.
     pub(crate) exit_code: u8,
 }
 
-/// What the reports of a job are judged by.
+/// The schedule, the clock and the delays against which the reports of a job are evaluated.
 pub(crate) struct Criteria {
     pub(crate) schedule: Schedule,
     pub(crate) clock: Clock,
-    /// A failed or hung run counts for at least so long, whatever follows it.
+    /// A failed or hung run stays visible for at least this long, even if a success follows.
     pub(crate) hold_ms: u64,
-    /// So long after an outage of the cluster, its programs may not notify yet.
+    /// For this long after an outage of the cluster, its programs may not be able to notify yet.
     pub(crate) warm_up_ms: u64,
 }
 
@@ -60,8 +60,8 @@ impl Criteria {
         Ok(Some(Self { schedule, clock: Clock::read(store)?, hold_ms, warm_up_ms }))
     }
 
-    /// Whether a failure still counts after a success. An outage that interrupts its hold makes that begin again.
-    fn holds(&self, failure: UnixMs, now: UnixMs) -> bool {
+    /// Whether a failure is still shown after a success. An outage of the cluster restarts its `hold_ms`.
+    fn is_still_shown(&self, failure: UnixMs, now: UnixMs) -> bool {
         let mut since = failure;
         for (start, end) in &self.clock.outages {
             // The cluster may have run for up to a tick after `start`.
@@ -74,7 +74,8 @@ impl Criteria {
     }
 }
 
-/// The hold is long enough to be scraped twice, evaluated and sent: only then is it in history and availability.
+/// `hold_ms` is long enough for two scrapes, an evaluation and the notification. Only then is a failure certain to
+/// appear in the history and in the availability.
 fn delays(state: &DeclaredState) -> Delays {
     let Settings { prometheus, alertmanager, .. } = state.settings();
     let ms = |text: &str| duration_ms(text).unwrap_or(0);
@@ -92,7 +93,7 @@ impl JobState {
     /// # Errors
     /// The store cannot be read.
     pub fn read(store: &Store, job: &Resource) -> Result<Option<Self>, StoreError> {
-        // The clock first: a report that comes in between then makes the job no later.
+        // Read the clock before the reports, so that a report that arrives in between cannot make the job look late.
         let Some(criteria) = Criteria::read(store, job)? else { return Ok(None) };
         Ok(Some(Self::of(Rows::read(store, job)?, &criteria, now())))
     }
@@ -101,7 +102,7 @@ impl JobState {
         let Criteria { schedule, clock, .. } = criteria;
         let last_end = rows.end.as_ref().map_or(rows.declared, |it| it.at);
         let running_since = rows.running_since(criteria);
-        let recent = rows.failure.iter().filter(|it| criteria.holds(it.at, now));
+        let recent = rows.failure.iter().filter(|it| criteria.is_still_shown(it.at, now));
         let exit_code = rows.end.iter().chain(recent).map(|it| it.exit_code).find(|it| *it > 0);
         Self {
             timing: schedule.timing(Runs { last_end, running_since }, &clock.outages(), clock.now),
@@ -173,7 +174,7 @@ impl JobState {
     }
 }
 
-/// For the scrape port; `None` if `name` is not that of a job.
+/// The metrics page of a job, for the scrape port. `None` if `name` is not the scrape name of a job.
 #[must_use]
 pub fn metrics(store: &Store, name: &str) -> Option<String> {
     let state = store.state();

@@ -1,4 +1,4 @@
-//! Reports go through their rows to the metrics, with a map for the store. Times are seconds.
+//! Tests the path from reports through rows to metrics, with a map in place of the store. Times are in seconds.
 
 use crate::{
     Event, JobState, Report,
@@ -71,8 +71,8 @@ impl Job {
         JobState::of(self.rows(), &self.criteria(now), at(now))
     }
 
-    /// What Prometheus is shown.
-    fn is(&self, now: u64) -> &'static str {
+    /// The job's status according to its metrics.
+    fn status(&self, now: u64) -> &'static str {
         let metrics = self.state(now).metrics();
         let has = |line: &str| metrics.contains(&format!("\nwatchkeep_job_{line}"));
         match (has("up 1"), has("up 0"), has("late 1"), has("exit_code 0"), has("report_lost 1")) {
@@ -90,9 +90,9 @@ fn a_job_whose_report_may_be_lost_is_unknown_and_then_late() {
     let mut job = Job::new();
     job.report(100, Event::End(0), "");
     job.outages.push((at(750), at(760)));
-    assert_eq!([job.is(760), job.is(830), job.is(831)], ["unknown", "unknown", "late"]);
+    assert_eq!([job.status(760), job.status(830), job.status(831)], ["unknown", "unknown", "late"]);
     job.report(840, Event::End(0), "");
-    assert_eq!(job.is(840), "up");
+    assert_eq!(job.status(840), "up");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn an_outage_does_not_end_a_failure() {
     let mut job = Job::new();
     job.report(100, Event::End(3), "");
     job.outages.push((at(750), at(760)));
-    assert_eq!(job.is(760), "failed");
+    assert_eq!(job.status(760), "failed");
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn a_failure_is_shown_although_a_success_follows_at_once() {
     let mut job = Job::new();
     job.report(100, Event::End(3), "");
     job.report(103, Event::End(0), "");
-    assert_eq!([job.is(129), job.is(130)], ["failed", "up"]);
+    assert_eq!([job.status(129), job.status(130)], ["failed", "up"]);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_restart_does_not_use_up_the_time_for_which_a_failure_is_shown() {
         job.report(failure, Event::End(3), "");
         job.report(failure + 1, Event::End(0), "");
         job.outages.push((at(100), at(140)));
-        assert_eq!([job.is(229), job.is(230)], expected, "{failure}");
+        assert_eq!([job.status(229), job.status(230)], expected, "{failure}");
     }
 }
 
@@ -131,11 +131,11 @@ fn a_hung_run_makes_the_job_late_although_others_succeed() {
     job.report(115, Event::End(0), "good");
     let state = job.state(115);
     assert_eq!((state.running_since, state.duration_ms), (Some(at(100)), Some(5_000)));
-    assert_eq!([job.is(220), job.is(221)], ["up", "late"]);
+    assert_eq!([job.status(220), job.status(221)], ["up", "late"]);
     job.report(222, Event::End(0), "next");
-    assert_eq!(job.is(222), "late", "before Prometheus can have seen it");
+    assert_eq!(job.status(222), "late", "before Prometheus can have seen it");
     job.report(230, Event::End(0), "hung");
-    assert_eq!((job.is(230), job.rows().open.len()), ("up", 0));
+    assert_eq!((job.status(230), job.rows().open.len()), ("up", 0));
 }
 
 #[test]
@@ -144,9 +144,9 @@ fn a_run_that_was_killed_does_not_keep_the_job_late_for_ever() {
         let mut job = Job::new();
         job.report(100, Event::Start, "killed");
         job.report(end, Event::End(0), run);
-        assert_eq!(job.is(end + 100), "up");
+        assert_eq!(job.status(end + 100), "up");
         job.report(end + 1, Event::End(0), "another");
-        assert_eq!((job.is(end + 100), job.rows().open.len()), ("up", 0));
+        assert_eq!((job.status(end + 100), job.rows().open.len()), ("up", 0));
     }
 }
 
@@ -174,7 +174,7 @@ fn a_report_from_a_clock_that_was_ahead_is_moved_to_the_present() {
     job.rows.insert(row_key("gone", "end").into_bytes(), Vec::new());
     let corrections = job.rows.iter().filter_map(|it| correction(&job.state, it.0, it.1, at(100)));
     job.apply(corrections.collect());
-    assert_eq!([job.is(820), job.is(821)], ["up", "late"]);
+    assert_eq!([job.status(820), job.status(821)], ["up", "late"]);
     assert_eq!(job.rows.len(), 2);
 }
 
@@ -183,7 +183,7 @@ fn a_job_that_was_declared_in_the_future_counts_from_its_correction() {
     let mut job = Job::new();
     job.resource.created = at(30_000);
     job.apply(vec![Report::at(at(100)).put(NAME, &declared_row(&job.resource)).unwrap()]);
-    assert_eq!(job.is(821), "late");
+    assert_eq!(job.status(821), "late");
     job.report(830, Event::End(0), "");
-    assert_eq!(job.is(830), "up");
+    assert_eq!(job.status(830), "up");
 }
