@@ -190,7 +190,7 @@ async fn observed_rules(
     Ok(axum::Json(ObservedRules {
         page,
         as_of: observation.as_of.map(|at| at.to_string()),
-        replicas: observation.rules.answered.iter().map(ToString::to_string).collect(),
+        replicas: observation.rules.responders.iter().map(ToString::to_string).collect(),
     }))
 }
 
@@ -214,7 +214,7 @@ async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
     for name in watchkeep_render::cross_target::Groups::evaluated(&state).names() {
         rules.reorder(name, state.spec::<spec::RuleGroup>(name).map_or(&[][..], |it| &it.rules));
     }
-    let as_of = (!rules.answered.is_empty()).then(now);
+    let as_of = (!rules.responders.is_empty()).then(now);
     let fired = fired(deps).await?;
     Ok(Observation { rules, fired, as_of })
 }

@@ -255,8 +255,8 @@ fn problem(error: PreviewError) -> Problem {
     let refused =
         |message| Problem::invalid(vec![ProblemItem::new("expr", Code::Refused.as_str(), message)]);
     match error {
-        PreviewError::Ask(QueryError::Refused(words)) => refused(words),
-        PreviewError::Ask(error) => Problem::no_replica(error.to_string()),
+        PreviewError::Query(QueryError::Refused(words)) => refused(words),
+        PreviewError::Query(error) => Problem::no_replica(error.to_string()),
         error => refused(error.to_string()),
     }
 }

@@ -146,7 +146,7 @@ impl Task for RuleHealthCheck {
         let began = Instant::now();
         let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
         let rules = observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
-        if rules.answered.is_empty() {
+        if rules.responders.is_empty() {
             return Ok(());
         }
         last.took = began.elapsed();

@@ -72,7 +72,7 @@ impl Prometheus for Replicas {
         [thanos::QUERY, entry::NAME].into_iter().flat_map(|name| self.of_one(name)).collect()
     }
 
-    fn ask(
+    fn send(
         &self,
         replica: Replica,
         query: &QueryRequest,

@@ -1,4 +1,4 @@
-//! Samples out of a `/metrics` text.
+//! Picks single samples from a `/metrics` page in Prometheus's text format.
 
 /// The value of the sample `name` without labels, if the text has it.
 #[must_use]
@@ -8,7 +8,7 @@ pub fn sample(text: &str, name: &str) -> Option<f64> {
     })
 }
 
-/// All samples `name{labels} value` of one name, as labels (as they stand there) and value.
+/// All samples `name{labels} value` of one metric, each as the unparsed text of its labels and its value.
 pub fn samples<'a>(text: &'a str, name: &'a str) -> impl Iterator<Item = (&'a str, f64)> + 'a {
     text.lines().filter_map(move |line| {
         // A label's value may hold a brace; what follows the last one is the value.
@@ -30,7 +30,7 @@ mod tests {
     }
 
     #[test]
-    fn samples_with_labels_are_told_apart_by_them() {
+    fn samples_with_labels_are_returned_with_them() {
         let text = "a{f=\"x}y\"} 1\na{f=\"z\"} 2 1700\na_b{f=\"z\"} 3\na 4\n";
         let found: Vec<_> = samples(text, "a").collect();
         assert_eq!(found, [("f=\"x}y\"", 1.0), ("f=\"z\"", 2.0)]);

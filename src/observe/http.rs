@@ -15,7 +15,7 @@ pub struct LocalHttp {
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
     #[error("{url} does not answer")]
-    NoAnswer { url: String, source: reqwest::Error },
+    NoResponse { url: String, source: reqwest::Error },
     /// The status is not 2xx.
     #[error("{url} answered {status}: {body}")]
     Status {
@@ -30,7 +30,7 @@ impl LocalHttp {
     /// A client whose requests take at most `timeout` and carry `authorization`.
     ///
     /// # Errors
-    /// A setting that the client does not take: a bug.
+    /// The client rejects a setting, which would be a bug.
     pub fn new(
         timeout: Duration,
         authorization: Option<HeaderValue>,
@@ -47,34 +47,22 @@ impl LocalHttp {
         Ok(Self { client })
     }
 
-    /// `GET url` → body of a 2xx answer.
-    ///
-    /// # Errors
-    /// No answer, or another status.
+    /// Sends a `GET`, and returns the body of a 2xx response.
     pub async fn get(&self, url: &str) -> Result<String, LocalError> {
         self.send(self.client.get(url), url).await
     }
 
-    /// `POST url` without a body → body of a 2xx answer.
-    ///
-    /// # Errors
-    /// No answer, or another status.
+    /// Sends a `POST` without a body, and returns the body of a 2xx response.
     pub async fn post(&self, url: &str) -> Result<String, LocalError> {
         self.send(self.client.post(url), url).await
     }
 
     /// Like [`Self::post`], with its own `timeout` for slow requests.
-    ///
-    /// # Errors
-    /// No answer, or another status.
     pub async fn post_within(&self, url: &str, timeout: Duration) -> Result<String, LocalError> {
         self.send(self.client.post(url).timeout(timeout), url).await
     }
 
-    /// `POST url` with a body of JSON → body of a 2xx answer.
-    ///
-    /// # Errors
-    /// No answer, or another status.
+    /// Sends a `POST` with a JSON body, and returns the body of a 2xx response.
     pub async fn post_json(
         &self,
         url: &str,
@@ -88,10 +76,10 @@ impl LocalHttp {
         request: reqwest::RequestBuilder,
         url: &str,
     ) -> Result<String, LocalError> {
-        let no_answer = |source| LocalError::NoAnswer { url: url.to_owned(), source };
-        let response = request.send().await.map_err(no_answer)?;
+        let no_response = |source| LocalError::NoResponse { url: url.to_owned(), source };
+        let response = request.send().await.map_err(no_response)?;
         let status = response.status();
-        let body = response.text().await.map_err(no_answer)?;
+        let body = response.text().await.map_err(no_response)?;
         if status.is_success() {
             return Ok(body);
         }

@@ -17,7 +17,7 @@ pub const EVERY: Duration = Duration::from_secs(60);
 /// Used until Prometheus responds, and after new metrics, since more tend to follow.
 const MIN_INTERVAL: Duration = Duration::from_secs(5);
 const TIMEOUT: Duration = Duration::from_secs(15);
-/// More names are left out: an installation with so many has other troubles.
+/// Further names are left out, to bound the memory.
 const MAX_METRICS: usize = 50_000;
 /// Longer help texts are cut.
 const MAX_HELP: usize = 500;
@@ -25,7 +25,7 @@ const MAX_HELP: usize = 500;
 /// What is known of one metric.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Metric {
-    /// `counter`, `gauge`, `histogram`, `summary`, …; empty where nobody says.
+    /// `counter`, `gauge`, `histogram`, `summary`, …; empty if it is not reported.
     pub kind: String,
     /// One sentence; may be empty.
     pub help: String,
@@ -40,7 +40,7 @@ pub struct Metadata {
 }
 
 impl Metadata {
-    /// As of the last refresh; empty until Prometheus answered.
+    /// As of the last refresh; empty until Prometheus has responded.
     #[must_use]
     pub fn all(&self) -> Arc<BTreeMap<String, Metric>> {
         self.metrics.read().unwrap_or_else(PoisonError::into_inner).clone()
@@ -51,7 +51,7 @@ impl Metadata {
         *self.metrics.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(metrics);
     }
 
-    /// Asks both replicas; nothing changes when none answers.
+    /// Queries all replicas. Nothing changes if none responds.
     pub async fn refresh(&self, prometheus: &dyn Prometheus) -> RefreshOutcome {
         let described = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
         let named = QueryRequest::get("/api/v1/label/__name__/values");
@@ -63,7 +63,7 @@ impl Metadata {
             described.into_iter().filter_map(|(_, response)| response.ok()).collect();
         let named: Vec<_> = named.into_iter().filter_map(|(_, response)| response.ok()).collect();
         if described.is_empty() && named.is_empty() {
-            return RefreshOutcome::Unanswered;
+            return RefreshOutcome::NoResponse;
         }
         let metrics = union(described, named);
         let known = self.all();
@@ -90,7 +90,7 @@ impl Task for MetadataRefresh {
     async fn round(&mut self, pause: &mut Duration) -> RoundResult {
         *pause = match self.metadata.refresh(&*self.prometheus).await {
             RefreshOutcome::Same => (*pause * 2).clamp(MIN_INTERVAL * 2, EVERY),
-            RefreshOutcome::Grew | RefreshOutcome::Unanswered => MIN_INTERVAL,
+            RefreshOutcome::Grew | RefreshOutcome::NoResponse => MIN_INTERVAL,
         };
         Ok(())
     }
@@ -116,18 +116,17 @@ pub fn union(
     metrics
 }
 
-/// What a refresh brought.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RefreshOutcome {
-    /// No Prometheus answered.
-    Unanswered,
-    /// No metric that was not known before.
+    /// No Prometheus responded.
+    NoResponse,
+    /// There are no new metrics.
     Same,
-    /// New ones.
+    /// There are new metrics.
     Grew,
 }
 
-/// For checks of rules: by exactly this name.
+/// For the checks of rules. The name must match exactly.
 impl MetricFacts for Metadata {
     fn kind(&self, metric: &str) -> Option<MetricKind> {
         let all = self.all();
@@ -140,7 +139,7 @@ impl MetricFacts for Metadata {
     }
 }
 
-/// What Prometheus' `/api/v1/metadata` says of a metric.
+/// An entry of Prometheus's `/api/v1/metadata`.
 #[derive(Debug, Deserialize)]
 pub struct MetricMetadata {
     #[serde(rename = "type", default)]
@@ -165,7 +164,7 @@ mod tests {
     use crate::prometheus::testing::Scripted;
 
     #[tokio::test]
-    async fn the_union_of_both_replicas_is_kept_until_one_answers_again() {
+    async fn the_union_of_both_replicas_is_kept_while_none_responds() {
         let down = std::sync::atomic::AtomicBool::new(false);
         let prometheus = Scripted::new(&[1, 2], |node, request| {
             if down.load(std::sync::atomic::Ordering::SeqCst) {
@@ -191,7 +190,7 @@ mod tests {
         assert_eq!(metadata.kind("recorded:x"), Some(MetricKind::Unknown));
         assert_eq!(metadata.kind("nothing"), None);
         down.store(true, std::sync::atomic::Ordering::SeqCst);
-        assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::Unanswered);
+        assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::NoResponse);
         assert_eq!(metadata.kind("up_s"), Some(MetricKind::Gauge));
     }
 }

@@ -18,10 +18,10 @@ const MAX_ERROR_CHARS: usize = 2_000;
 pub struct Replica {
     /// Where it runs.
     pub node: NodeId,
-    /// What it is called there; those of one shard have the same name.
+    /// Its component name on that node. The replicas of one shard have the same name.
     pub component: &'static str,
-    /// Since when it has been ready, as its node says; `None` = it is not ready, or its node has
-    /// not been heard of lately.
+    /// Since when it has been ready, according to its node. `None` if it is not ready, or its node has no recent
+    /// status.
     pub ready_since: Option<UnixMs>,
     /// Its node has measured that it scraped and evaluated since it started or was cut off.
     pub has_caught_up: bool,
@@ -69,8 +69,8 @@ pub trait Prometheus: Send + Sync {
         self.replicas()
     }
 
-    /// HTTP status and body, or why there is none. Cancelled when dropped.
-    fn ask(
+    /// Returns the HTTP status and the body. Dropping the future cancels the request.
+    fn send(
         &self,
         replica: Replica,
         request: &QueryRequest,
@@ -80,15 +80,15 @@ pub trait Prometheus: Send + Sync {
 /// Why a query failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QueryError {
-    /// No replica answers.
+    /// No replica responds.
     #[error("no Prometheus is responding: {0}")]
     NoReplica(String),
     /// Prometheus refuses the query, with this message.
     #[error("Prometheus rejects it: {0}")]
     Refused(String),
-    /// An answer that cannot be read.
+    /// The response cannot be parsed.
     #[error("the answer of Prometheus on node {node} cannot be read: {reason}")]
-    Odd { node: NodeId, reason: String },
+    Unreadable { node: NodeId, reason: String },
 }
 
 /// The wrapper of every response of Prometheus.
@@ -107,7 +107,7 @@ pub struct Envelope<T> {
 /// Tries the instances that know all series, one after the other, until one responds.
 ///
 /// # Errors
-/// See [`QueryError`]; a refusal is final, the other replica would say the same.
+/// A rejected query is not retried, since the other replica would reject it too.
 pub async fn first<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     request: &QueryRequest,
@@ -115,17 +115,18 @@ pub async fn first<T: DeserializeOwned>(
 ) -> Result<(NodeId, Envelope<T>), QueryError> {
     let mut reasons = Vec::new();
     for replica in prometheus.entries() {
-        match one(prometheus, replica, request, timeout).await {
-            Err(QueryError::NoReplica(why)) => reasons.push(why),
+        match query_replica(prometheus, replica, request, timeout).await {
+            Err(QueryError::NoReplica(reason)) => reasons.push(reason),
             Ok(envelope) => return Ok((replica.node, envelope)),
             Err(error) => return Err(error),
         }
     }
-    let why = if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
-    Err(QueryError::NoReplica(why))
+    let reason =
+        if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
+    Err(QueryError::NoReplica(reason))
 }
 
-/// Asks every replica at once: each with its answer, in the order of [`Prometheus::replicas`].
+/// Queries all replicas concurrently. The results are in the order of [`Prometheus::replicas`].
 pub async fn each<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     request: &QueryRequest,
@@ -144,14 +145,14 @@ pub(crate) async fn data<T: DeserializeOwned>(
     request: &QueryRequest,
     timeout: Duration,
 ) -> Result<T, QueryError> {
-    let envelope = one::<T>(prometheus, replica, request, timeout).await?;
+    let envelope = query_replica::<T>(prometheus, replica, request, timeout).await?;
     let reason = "it has no data".to_owned();
-    envelope.data.ok_or(QueryError::Odd { node: replica.node, reason })
+    envelope.data.ok_or(QueryError::Unreadable { node: replica.node, reason })
 }
 
 /// Whether a replica of every shard responded. If not, missing data proves nothing.
 #[must_use]
-pub fn all_heard<T, E>(responses: &[(Replica, Result<T, E>)]) -> bool {
+pub fn all_shards_responded<T, E>(responses: &[(Replica, Result<T, E>)]) -> bool {
     let has_response = |component: &str| {
         responses
             .iter()
@@ -160,14 +161,14 @@ pub fn all_heard<T, E>(responses: &[(Replica, Result<T, E>)]) -> bool {
     responses.iter().all(|(replica, _)| has_response(replica.component))
 }
 
-async fn one<T: DeserializeOwned>(
+async fn query_replica<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     replica: Replica,
     request: &QueryRequest,
     time_limit: Duration,
 ) -> Result<Envelope<T>, QueryError> {
     let node = replica.node;
-    let outcome = tokio::time::timeout(time_limit, prometheus.ask(replica, request)).await;
+    let outcome = tokio::time::timeout(time_limit, prometheus.send(replica, request)).await;
     let (status, body) = match outcome {
         Ok(response) => response.map_err(|error| QueryError::NoReplica(error.to_string()))?,
         Err(_) => {
@@ -180,8 +181,8 @@ async fn one<T: DeserializeOwned>(
     let envelope: Result<Envelope<T>, _> = serde_json::from_slice(&body);
     match (status, envelope) {
         (200..300, Ok(envelope)) => Ok(envelope),
-        (200..300, Err(error)) => Err(QueryError::Odd { node, reason: error.to_string() }),
-        // Prometheus answers 503 for a query that took too long, and says so.
+        (200..300, Err(error)) => Err(QueryError::Unreadable { node, reason: error.to_string() }),
+        // Prometheus responds with 503 and a message to a query that took too long.
         (_, Ok(envelope)) if !envelope.error.is_empty() => {
             Err(QueryError::Refused(envelope.error.chars().take(MAX_ERROR_CHARS).collect()))
         }
@@ -199,19 +200,23 @@ pub mod testing {
     /// Replicas whose responses come from a function. Records every request.
     pub struct Scripted<F> {
         pub replicas: Vec<Replica>,
-        pub says: F,
-        pub asked: Mutex<Vec<(u64, QueryRequest)>>,
+        pub respond: F,
+        pub requests: Mutex<Vec<(u64, QueryRequest)>>,
     }
 
     impl<F: Fn(u64, &QueryRequest) -> Result<(u16, String), String> + Send + Sync> Scripted<F> {
-        pub fn new(nodes: &[u64], says: F) -> Self {
+        pub fn new(nodes: &[u64], respond: F) -> Self {
             let replica = |node: &u64| Replica {
                 node: NodeId(*node),
                 component: "prometheus",
                 ready_since: Some(UnixMs(0)),
                 has_caught_up: true,
             };
-            Self { replicas: nodes.iter().map(replica).collect(), says, asked: Mutex::default() }
+            Self {
+                replicas: nodes.iter().map(replica).collect(),
+                respond,
+                requests: Mutex::default(),
+            }
         }
     }
 
@@ -222,13 +227,13 @@ pub mod testing {
             self.replicas.clone()
         }
 
-        fn ask(
+        fn send(
             &self,
             replica: Replica,
             request: &QueryRequest,
         ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
-            self.asked.lock().unwrap().push((replica.node.0, request.clone()));
-            let response = (self.says)(replica.node.0, request).map_err(RequestError::new);
+            self.requests.lock().unwrap().push((replica.node.0, request.clone()));
+            let response = (self.respond)(replica.node.0, request).map_err(RequestError::new);
             async move { response.map(|(status, body)| (status, body.into())) }.boxed()
         }
     }
@@ -238,25 +243,25 @@ pub mod testing {
 mod tests {
     use super::{testing::Scripted, *};
 
-    const SOON: Duration = watchkeep_base::eventually::PATIENCE;
+    const TIMEOUT: Duration = watchkeep_base::eventually::PATIENCE;
 
-    async fn ask(says: impl Fn(u64) -> Result<(u16, String), String> + Send + Sync) -> String {
-        let prometheus = Scripted::new(&[1, 2], move |node, _| says(node));
-        match first::<u32>(&prometheus, &QueryRequest::get("/x"), SOON).await {
+    async fn query(respond: impl Fn(u64) -> Result<(u16, String), String> + Send + Sync) -> String {
+        let prometheus = Scripted::new(&[1, 2], move |node, _| respond(node));
+        match first::<u32>(&prometheus, &QueryRequest::get("/x"), TIMEOUT).await {
             Ok((node, envelope)) => format!("{node}: {:?}", envelope.data),
             Err(error) => error.to_string(),
         }
     }
 
     #[tokio::test]
-    async fn the_second_replica_is_asked_when_the_first_cannot_answer() {
+    async fn the_second_replica_is_queried_when_the_first_fails() {
         let good = || Ok((200, r#"{"status":"success","data":7}"#.to_owned()));
         for first in [Err("refused".to_owned()), Ok((502, String::new())), Ok((404, "".into()))] {
-            let says = move |node| if node == 1 { first.clone() } else { good() };
-            assert_eq!(ask(says).await, "2: Some(7)");
+            let respond = move |node| if node == 1 { first.clone() } else { good() };
+            assert_eq!(query(respond).await, "2: Some(7)");
         }
         assert!(
-            ask(|_| Err("gone".into()))
+            query(|_| Err("gone".into()))
                 .await
                 .starts_with("no Prometheus is responding: gone; gone")
         );
@@ -265,12 +270,13 @@ mod tests {
     #[tokio::test]
     async fn a_refusal_is_final_and_keeps_the_message_of_prometheus() {
         let body = r#"{"status":"error","errorType":"bad_data","error":"parse error"}"#;
-        let says = move |node| if node == 1 { Ok((400, body.to_owned())) } else { Err("x".into()) };
-        assert_eq!(ask(says).await, "Prometheus rejects it: parse error");
+        let respond =
+            move |node| if node == 1 { Ok((400, body.to_owned())) } else { Err("x".into()) };
+        assert_eq!(query(respond).await, "Prometheus rejects it: parse error");
     }
 
     #[test]
-    fn a_shard_without_an_answer_is_one_that_was_not_heard() {
+    fn every_shard_needs_a_response_from_one_replica() {
         let replica = |node, component| Replica {
             node: NodeId(node),
             component,
@@ -278,9 +284,13 @@ mod tests {
             has_caught_up: false,
         };
         let (first, second) = (replica(1, "prometheus"), replica(1, "prometheus_1"));
-        let twin = replica(2, "prometheus");
-        assert!(all_heard::<(), ()>(&[(first, Ok(())), (twin, Err(()))]));
-        assert!(!all_heard::<(), ()>(&[(first, Ok(())), (twin, Ok(())), (second, Err(()))]));
+        let partner = replica(2, "prometheus");
+        assert!(all_shards_responded::<(), ()>(&[(first, Ok(())), (partner, Err(()))]));
+        assert!(!all_shards_responded::<(), ()>(&[
+            (first, Ok(())),
+            (partner, Ok(())),
+            (second, Err(()))
+        ]));
     }
 
     #[test]

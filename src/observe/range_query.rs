@@ -1,4 +1,4 @@
-//! What an expression gave over a span of time.
+//! Runs a range query, and returns its series as numbers.
 
 use super::{
     preview::samples::{Matrix, Sample, Series},
@@ -7,7 +7,7 @@ use super::{
 use std::time::Duration;
 use watchkeep_model::label::Labels;
 
-/// From when to when, and how often. In seconds, Unix ones where they are instants.
+/// The range and the step of a query, in Unix seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Span {
     /// The first point.
@@ -18,47 +18,43 @@ pub struct Span {
     pub step_s: u64,
 }
 
-/// One series; where it had no value it has no point.
+/// One series. Steps without a value have no point.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RangeSeries {
-    /// Its name among them, if it has one.
+    /// Including `__name__`, if it has one.
     pub labels: Labels,
     /// Unix seconds and values.
     pub points: Vec<(f64, f64)>,
 }
 
-/// Asks for at most `most` series, and each replica for as long as `patience`. Dropping the future cancels
-/// the query.
-///
-/// # Errors
-/// See [`QueryError`].
+/// Returns at most `max_series`, and waits up to `timeout` for each replica. Dropping the future cancels the query.
 pub async fn series(
     prometheus: &dyn Prometheus,
     expression: &str,
     span: Span,
-    most: usize,
-    patience: Duration,
+    max_series: usize,
+    timeout: Duration,
 ) -> Result<Vec<RangeSeries>, QueryError> {
     let Span { from_s, to_s, step_s } = span;
     let [start, end, step] = [from_s, to_s, step_s].map(|seconds| seconds.to_string());
-    let (limit, timeout) = (most.to_string(), format!("{}ms", patience.as_millis()));
+    let (limit, timeout_text) = (max_series.to_string(), format!("{}ms", timeout.as_millis()));
     let fields = [
         ("query", expression),
         ("start", start.as_str()),
         ("end", end.as_str()),
         ("step", step.as_str()),
         ("limit", limit.as_str()),
-        ("timeout", timeout.as_str()),
+        ("timeout", timeout_text.as_str()),
     ];
-    let question = QueryRequest::post("/api/v1/query_range", &fields);
-    let (_, envelope) = first::<Matrix>(prometheus, &question, patience).await?;
+    let request = QueryRequest::post("/api/v1/query_range", &fields);
+    let (_, envelope) = first::<Matrix>(prometheus, &request, timeout).await?;
     let found = envelope.data.map(|matrix| matrix.result).unwrap_or_default();
     let point = |sample: Sample| (sample.at_s, sample.value);
-    let past = |Series { metric, values }: Series| RangeSeries {
+    let convert = |Series { metric, values }: Series| RangeSeries {
         labels: metric,
         points: values.into_iter().map(point).collect(),
     };
-    Ok(found.into_iter().map(past).collect())
+    Ok(found.into_iter().map(convert).collect())
 }
 
 #[cfg(test)]
@@ -68,19 +64,19 @@ mod tests {
     use serde_json::json;
 
     #[tokio::test]
-    async fn a_range_is_asked_for_and_read() {
-        let answer = json!({"status": "success", "data": {"resultType": "matrix", "result": [
+    async fn a_range_is_requested_and_parsed() {
+        let response = json!({"status": "success", "data": {"resultType": "matrix", "result": [
             {"metric": {"job": "a"}, "values": [[10, "1.5"], [25.5, "+Inf"]]},
         ]}});
-        let prometheus = Scripted::new(&[1], move |_, _| Ok((200, answer.to_string())));
+        let prometheus = Scripted::new(&[1], move |_, _| Ok((200, response.to_string())));
         let span = Span { from_s: 10, to_s: 40, step_s: 15 };
         let found = series(&prometheus, "up > 1", span, 7, Duration::from_secs(120)).await;
         let labels = [("job".to_owned(), "a".to_owned())].into();
         let points = vec![(10.0, 1.5), (25.5, f64::INFINITY)];
         assert_eq!(found, Ok(vec![RangeSeries { labels, points }]));
-        let asked = prometheus.asked.lock().unwrap().remove(0).1;
-        assert_eq!(asked.path, "/api/v1/query_range");
+        let request = prometheus.requests.lock().unwrap().remove(0).1;
+        assert_eq!(request.path, "/api/v1/query_range");
         let form = "query=up%20%3E%201&start=10&end=40&step=15&limit=7&timeout=120000ms";
-        assert_eq!(asked.form.as_deref(), Some(form));
+        assert_eq!(request.form.as_deref(), Some(form));
     }
 }

@@ -1,6 +1,6 @@
-//! The usual rules, ready to be filled in: `bundles/rule-templates.toml`, compiled in.
+//! Templates for common alerting rules, compiled in from `bundles/rule-templates.toml`.
 //!
-//! `${name}` in a rule's texts stands for a parameter; whoever uses a template replaces it.
+//! `${name}` in a rule's texts is a placeholder for a parameter. The client that uses the template replaces it.
 
 pub use watchkeep_model::language::Text;
 
@@ -12,14 +12,12 @@ use watchkeep_model::spec::Rule;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Param {
-    /// `${name}` stands for it.
+    /// Its placeholder is `${name}`.
     pub name: String,
-    /// For people.
     pub title: Text,
     /// `%`, `s`, `duration`, …; may be empty.
     #[serde(default)]
     pub unit: String,
-    /// What most take.
     pub default: String,
 }
 
@@ -29,9 +27,8 @@ pub struct Param {
 pub struct Template {
     /// Stable.
     pub id: String,
-    /// `host`, `service`, `database`, …: cards of a group stand together.
+    /// `host`, `service`, `database`, …: the portal shows the templates of a group together.
     pub group: String,
-    /// For people.
     pub title: Text,
     /// What it watches, and when it helps.
     pub about: Text,
@@ -106,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn there_are_at_least_twenty_each_with_its_own_id_and_both_languages() {
+    fn at_least_twenty_templates_have_unique_ids_and_both_languages() {
         let _: File = toml::from_str(TEXT).unwrap();
         let ids: BTreeSet<&str> = templates().iter().map(|it| it.id.as_str()).collect();
         assert!(ids.len() >= 20 && ids.len() == templates().len(), "{ids:?}");
@@ -121,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn every_summary_says_where_in_one_line_and_has_no_prefix_for_small_numbers() {
+    fn every_summary_is_one_line_with_a_label_and_without_si_prefixes() {
         for summary in templates().iter().map(|it| &it.rule.annotations["summary"]) {
             assert!(summary.contains("$labels.") && !summary.contains('\n'), "{summary}");
             // `humanize` writes 0.17 as "170m".

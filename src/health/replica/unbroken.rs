@@ -80,7 +80,7 @@ pub(super) async fn send(
     let responses = needed.into_iter().map(|index| {
         let (query, replica) = (&range.query, replicas[index]);
         async move {
-            match prometheus.ask(replica, query).await {
+            match prometheus.send(replica, query).await {
                 Ok((200, response)) => Some((index, response)),
                 _ => None,
             }
@@ -235,7 +235,8 @@ pub(crate) async fn scrape_counts(
     replica: Replica,
     query: &QueryRequest,
 ) -> BTreeMap<PointTime, f64> {
-    let response = tokio::time::timeout(SCRAPE_COUNT_TIMEOUT, prometheus.ask(replica, query)).await;
+    let response =
+        tokio::time::timeout(SCRAPE_COUNT_TIMEOUT, prometheus.send(replica, query)).await;
     let Ok(Ok((200, response))) = response else { return BTreeMap::new() };
     let response: Value = serde_json::from_slice(&response).unwrap_or_default();
     let points = response["data"]["result"][0]["values"].as_array().into_iter().flatten();

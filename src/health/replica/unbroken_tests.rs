@@ -93,7 +93,7 @@ async fn run_query_formed_at(
         let values = body["data"]["result"][0]["values"].as_array().unwrap();
         (node.0, values.iter().map(|point| point[1].clone()).collect())
     });
-    (response, prometheus.asked.lock().unwrap().len())
+    (response, prometheus.requests.lock().unwrap().len())
 }
 
 #[tokio::test]
@@ -160,5 +160,5 @@ async fn other_requests_are_left_alone() {
         let request = Request::builder().uri(path).body(Bytes::new()).unwrap();
         assert!(send(&prometheus, &state, &request).await.is_none(), "{path}");
     }
-    assert!(prometheus.asked.lock().unwrap().is_empty());
+    assert!(prometheus.requests.lock().unwrap().is_empty());
 }

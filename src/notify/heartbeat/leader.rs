@@ -263,7 +263,7 @@ impl Watch {
     async fn evaluates(&self) -> bool {
         let request = QueryRequest::get("/api/v1/alerts");
         let queries = self.prometheus.replicas().into_iter().map(|replica| {
-            tokio::time::timeout(RPC_TIMEOUT, self.prometheus.ask(replica, &request))
+            tokio::time::timeout(RPC_TIMEOUT, self.prometheus.send(replica, &request))
         });
         let has_it = |body: &[u8]| body.windows(ALERT.len()).any(|part| part == ALERT.as_bytes());
         let responses = join_all(queries).await;

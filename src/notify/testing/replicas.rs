@@ -30,7 +30,7 @@ impl Prometheus for Replicas {
             .collect()
     }
 
-    fn ask(
+    fn send(
         &self,
         replica: Replica,
         _: &QueryRequest,

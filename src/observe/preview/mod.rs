@@ -1,14 +1,14 @@
-//! What would a rule have done? Its expression over the recent past, with the spans in which the
-//! alert would have fired.
+//! Previews an alerting rule: evaluates its expression over the recent past, and finds the spans in which it
+//! would have fired.
 //!
-//! One range query brings the samples; the comparison, `for` and `keep_firing_for` are judged
-//! here over the same samples, so that the line drawn and the firings shown agree. What happened
-//! between two points of the grid is not seen; a warning says so where it matters.
+//! One range query fetches the samples. The comparison, `for` and `keep_firing_for` are evaluated here on those
+//! samples, so that the graph and the list of firings agree. Whatever happened between two points of the grid is
+//! missed; a warning says so where it matters.
 
 pub(super) mod samples;
 mod spans;
 
-pub use spans::{Span, Standing, Timing, spans};
+pub use spans::{AlertState, Span, Timing, spans};
 use watchkeep_model::threshold::{Op, Split, Threshold, split};
 
 use super::prometheus::{Envelope, Prometheus, QueryError, QueryRequest, first};
@@ -16,21 +16,21 @@ use samples::{Instant, Matrix, Sample, Series};
 use std::{cmp::Ordering, time::Duration};
 use watchkeep_model::label::Labels;
 
-/// Series that are drawn.
+/// The most series that are drawn.
 pub const MAX_DRAWN: usize = 20;
-/// Firings that are listed.
+/// The most firings that are listed.
 pub const MAX_FIRINGS: usize = 500;
-/// Series that are looked at.
+/// The most series that are evaluated.
 pub const MAX_SERIES: usize = 5_000;
 /// Points of the grid, when there are not too many series.
 const POINTS: i64 = 720;
-/// Points of the grid at the least.
-const LEAST_POINTS: i64 = 60;
-/// Samples that are fetched at most, about.
+/// Points of the grid, however many series there are.
+const MIN_POINTS: i64 = 60;
+/// Roughly the most samples that are fetched.
 const MAX_SAMPLES: i64 = 600_000;
-/// For one query.
-const PATIENCE: Duration = Duration::from_secs(20);
-/// Given to Prometheus, so that it ends the query by itself too.
+/// How long we wait for one query.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
+/// Sent to Prometheus, so that it also aborts the query on its side.
 const QUERY_TIMEOUT: &str = "15s";
 
 /// What to preview.
@@ -42,7 +42,7 @@ pub struct PreviewRequest {
     pub timing: Timing,
     /// How far to look back, in seconds.
     pub range_s: i64,
-    /// Whose rule it is.
+    /// The project that the rule belongs to.
     pub project: Option<String>,
 }
 
@@ -53,19 +53,19 @@ pub struct Preview {
     pub from_s: i64,
     /// Last point.
     pub to_s: i64,
-    /// Distance of the points.
+    /// The distance between two points.
     pub step_s: i64,
-    /// At most [`MAX_DRAWN`], the most telling first.
+    /// At most [`MAX_DRAWN`], the most relevant first.
     pub series: Vec<GridSeries>,
-    /// How many there are.
+    /// The number of series before that limit.
     pub n_series: usize,
     /// At most [`MAX_FIRINGS`], newest first.
     pub firings: Vec<Firing>,
-    /// How many there are.
+    /// The number of firings before that limit.
     pub n_firings: usize,
     /// Series that fired at least once.
     pub n_series_fired: usize,
-    /// The longest firing, up to now where it goes on.
+    /// The duration of the longest firing. One that has not ended counts up to now.
     pub longest_s: i64,
     /// Firing at the last point.
     pub firing_now: usize,
@@ -73,14 +73,13 @@ pub struct Preview {
     pub pending_now: usize,
     /// The line to draw.
     pub threshold: Option<Threshold>,
-    /// What its author should know.
     pub warnings: Vec<Warning>,
 }
 
 /// Something the author of a rule should know.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Warning {
-    /// `nothing`, `foreign`, `mixed`, `coarse`, `bool`; `prometheus` for its own words.
+    /// `nothing`, `foreign`, `mixed`, `coarse` or `bool`; `prometheus` for a warning from Prometheus itself.
     pub code: &'static str,
     /// In English.
     pub text: String,
@@ -97,9 +96,9 @@ impl Warning {
 /// A series on the grid.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GridSeries {
-    /// All labels, its name included.
+    /// All labels, including `__name__`.
     pub labels: Labels,
-    /// One value a point; `None` where it has none or no finite one.
+    /// One value for each point; `None` where it is missing or not finite.
     pub values: Vec<Option<f64>>,
 }
 
@@ -114,10 +113,9 @@ pub struct Firing {
 /// Why there is no preview.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PreviewError {
-    /// Prometheus did not answer, or refuses.
+    /// Prometheus did not respond, or rejected the query.
     #[error(transparent)]
-    Ask(#[from] QueryError),
-    /// Too much to look at.
+    Query(#[from] QueryError),
     #[error(
         "the expression returns {0} series, more than {MAX_SERIES}: aggregate (`sum by (…)`) or \
          select fewer"
@@ -125,40 +123,36 @@ pub enum PreviewError {
     TooManySeries(usize),
 }
 
-/// Evaluates `wish` over the range that ends at `now_s` (Unix seconds). Dropping the future
-/// cancels the query.
-///
-/// # Errors
-/// See [`PreviewError`].
+/// Evaluates `request` over the range that ends at `now_s` (Unix seconds). Dropping the future cancels the query.
 pub async fn preview(
     prometheus: &dyn Prometheus,
-    wish: &PreviewRequest,
+    request: &PreviewRequest,
     now_s: i64,
 ) -> Result<Preview, PreviewError> {
-    let split = split(&wish.expr);
+    let split = split(&request.expr);
     let n_now = count(prometheus, &split).await?;
     if n_now > MAX_SERIES {
         return Err(PreviewError::TooManySeries(n_now));
     }
-    let grid = Grid::of(wish.range_s, now_s, n_now);
+    let grid = Grid::of(request.range_s, now_s, n_now);
     let envelope = range(prometheus, &split.series, grid).await?;
     let all = envelope.data.map(|matrix| matrix.result).unwrap_or_default();
     if all.len() > MAX_SERIES {
         return Err(PreviewError::TooManySeries(all.len()));
     }
-    let judged: Vec<EvaluatedSeries> =
-        all.iter().map(|one| evaluate(one, &split, wish.timing, grid)).collect();
-    let mut preview = summary(&all, &judged, grid);
-    preview.series = drawn(&all, &judged, split.threshold, grid);
+    let evaluated: Vec<EvaluatedSeries> =
+        all.iter().map(|series| evaluate(series, &split, request.timing, grid)).collect();
+    let mut preview = summary(&all, &evaluated, grid);
+    preview.series = series_to_draw(&all, &evaluated, split.threshold, grid);
     preview.threshold = split.threshold;
     preview.warnings = split.warnings.iter().map(|text| Warning::plain("bool", *text)).collect();
-    preview.warnings.extend(warnings(wish, &all, grid));
-    let said = envelope.warnings.into_iter().chain(envelope.infos);
-    preview.warnings.extend(said.map(|text| Warning::plain("prometheus", text)));
+    preview.warnings.extend(warnings(request, &all, grid));
+    let messages = envelope.warnings.into_iter().chain(envelope.infos);
+    preview.warnings.extend(messages.map(|text| Warning::plain("prometheus", text)));
     Ok(preview)
 }
 
-/// Points in time at which the rule is judged: `from_s`, then every `step_s` up to `to_s`.
+/// The times at which the rule is evaluated: `from_s`, then every `step_s` up to `to_s`.
 #[derive(Debug, Clone, Copy)]
 struct Grid {
     from_s: i64,
@@ -170,7 +164,7 @@ impl Grid {
     /// Fewer points the more series there are.
     fn of(range_s: i64, to_s: i64, n_series: usize) -> Self {
         let n_series = i64::try_from(n_series).unwrap_or(i64::MAX).max(1);
-        let points = (MAX_SAMPLES / n_series).clamp(LEAST_POINTS, POINTS);
+        let points = (MAX_SAMPLES / n_series).clamp(MIN_POINTS, POINTS);
         let step_s = (range_s / points).max(1);
         Self { from_s: to_s - range_s / step_s * step_s, to_s, step_s }
     }
@@ -179,8 +173,8 @@ impl Grid {
         (0..=(self.to_s - self.from_s) / self.step_s).map(move |n| self.from_s + n * self.step_s)
     }
 
-    /// A value for each point.
-    fn lay(self, samples: &[Sample]) -> Vec<Option<f64>> {
+    /// Assigns the samples to the points.
+    fn values(self, samples: &[Sample]) -> Vec<Option<f64>> {
         let mut values = vec![None; self.points().count()];
         for sample in samples {
             #[expect(
@@ -197,15 +191,15 @@ impl Grid {
     }
 }
 
-/// How many series there are now: what decides on the grid before much is fetched.
+/// Counts the current series, to choose the grid before any samples are fetched.
 async fn count(prometheus: &dyn Prometheus, split: &Split) -> Result<usize, QueryError> {
     if split.scalar {
         return Ok(1);
     }
     let query = format!("count({}\n)", split.series);
     let fields = [("query", query.as_str()), ("timeout", QUERY_TIMEOUT)];
-    let question = QueryRequest::post("/api/v1/query", &fields);
-    let (_, envelope) = first::<Instant>(prometheus, &question, PATIENCE).await?;
+    let request = QueryRequest::post("/api/v1/query", &fields);
+    let (_, envelope) = first::<Instant>(prometheus, &request, REQUEST_TIMEOUT).await?;
     let series = envelope.data.and_then(|data| data.result.first().map(|one| one.value.value));
     #[expect(
         clippy::cast_possible_truncation,
@@ -232,36 +226,36 @@ async fn range(
         ("timeout", QUERY_TIMEOUT),
         ("limit", limit.as_str()),
     ];
-    let question = QueryRequest::post("/api/v1/query_range", &fields);
-    Ok(first(prometheus, &question, PATIENCE).await?.1)
+    let request = QueryRequest::post("/api/v1/query_range", &fields);
+    Ok(first(prometheus, &request, REQUEST_TIMEOUT).await?.1)
 }
 
 /// A series with what its alert would have done.
 struct EvaluatedSeries {
     values: Vec<Option<f64>>,
     spans: Vec<Span>,
-    standing: Standing,
+    state: AlertState,
 }
 
 fn evaluate(series: &Series, split: &Split, timing: Timing, grid: Grid) -> EvaluatedSeries {
-    let values = grid.lay(&series.values);
+    let values = grid.values(&series.values);
     let holds = |value: &Option<f64>| {
         value.is_some_and(|value| split.threshold.is_none_or(|threshold| threshold.holds(value)))
     };
-    let (spans, standing) = spans(grid.points().zip(values.iter().map(holds)), timing);
-    EvaluatedSeries { values, spans, standing }
+    let (spans, state) = spans(grid.points().zip(values.iter().map(holds)), timing);
+    EvaluatedSeries { values, spans, state }
 }
 
-fn summary(all: &[Series], judged: &[EvaluatedSeries], grid: Grid) -> Preview {
+fn summary(all: &[Series], evaluated: &[EvaluatedSeries], grid: Grid) -> Preview {
     let mut firings: Vec<Firing> = Vec::new();
-    for (series, judged) in all.iter().zip(judged) {
+    for (series, evaluated) in all.iter().zip(evaluated) {
         let mut labels = series.metric.clone();
         labels.remove("__name__");
         let of = |span: &Span| Firing { labels: labels.clone(), span: *span };
-        firings.extend(judged.spans.iter().map(of));
+        firings.extend(evaluated.spans.iter().map(of));
     }
     let length = |firing: &Firing| firing.span.to_s.unwrap_or(grid.to_s) - firing.span.from_s;
-    let standing = |wanted| judged.iter().filter(|judged| judged.standing == wanted).count();
+    let state = |wanted| evaluated.iter().filter(|evaluated| evaluated.state == wanted).count();
     let (n_firings, longest_s) = (firings.len(), firings.iter().map(length).max().unwrap_or(0));
     firings.sort_by(|a, b| b.span.from_s.cmp(&a.span.from_s).then(a.labels.cmp(&b.labels)));
     firings.truncate(MAX_FIRINGS);
@@ -273,57 +267,61 @@ fn summary(all: &[Series], judged: &[EvaluatedSeries], grid: Grid) -> Preview {
         n_series: all.len(),
         firings,
         n_firings,
-        n_series_fired: judged.iter().filter(|judged| !judged.spans.is_empty()).count(),
+        n_series_fired: evaluated.iter().filter(|evaluated| !evaluated.spans.is_empty()).count(),
         longest_s,
-        firing_now: standing(Standing::Firing),
-        pending_now: standing(Standing::Pending),
+        firing_now: state(AlertState::Firing),
+        pending_now: state(AlertState::Pending),
         threshold: None,
         warnings: Vec::new(),
     }
 }
 
-/// Those that fired, then those that came nearest to the threshold, then the largest.
-fn drawn(
+/// Picks the series to draw: first those that fired, then those nearest to the threshold, or else the largest.
+fn series_to_draw(
     all: &[Series],
-    judged: &[EvaluatedSeries],
+    evaluated: &[EvaluatedSeries],
     threshold: Option<Threshold>,
     grid: Grid,
 ) -> Vec<GridSeries> {
     let lowest_first = threshold.is_some_and(|t| matches!(t.op, Op::Less | Op::LessEqual));
-    let extreme = |judged: &EvaluatedSeries| {
-        let finite = judged.values.iter().flatten().copied().filter(|value| value.is_finite());
+    let extreme = |evaluated: &EvaluatedSeries| {
+        let finite = evaluated.values.iter().flatten().copied().filter(|value| value.is_finite());
         if lowest_first {
             finite.reduce(f64::min).map(|value| -value)
         } else {
             finite.reduce(f64::max)
         }
     };
-    let mut order: Vec<(bool, f64, usize)> = judged
+    let mut order: Vec<(bool, f64, usize)> = evaluated
         .iter()
         .enumerate()
-        .map(|(n, judged)| {
-            (judged.spans.is_empty(), extreme(judged).unwrap_or(f64::NEG_INFINITY), n)
+        .map(|(n, evaluated)| {
+            (evaluated.spans.is_empty(), extreme(evaluated).unwrap_or(f64::NEG_INFINITY), n)
         })
         .collect();
     order.sort_by(|a, b| {
         let by_value = b.1.partial_cmp(&a.1).unwrap_or(Ordering::Equal);
         a.0.cmp(&b.0).then(by_value).then_with(|| all[a.2].metric.cmp(&all[b.2].metric))
     });
-    debug_assert!(judged.iter().all(|judged| judged.values.len() == grid.points().count()));
+    debug_assert!(
+        evaluated.iter().all(|evaluated| evaluated.values.len() == grid.points().count())
+    );
     let draw = |(.., n): &(bool, f64, usize)| GridSeries {
         labels: all[*n].metric.clone(),
-        values: judged[*n].values.iter().map(|value| value.filter(|v| v.is_finite())).collect(),
+        values: evaluated[*n].values.iter().map(|value| value.filter(|v| v.is_finite())).collect(),
     };
     order.iter().take(MAX_DRAWN).map(draw).collect()
 }
 
-fn warnings(wish: &PreviewRequest, all: &[Series], grid: Grid) -> Vec<Warning> {
+fn warnings(request: &PreviewRequest, all: &[Series], grid: Grid) -> Vec<Warning> {
     let mut warnings = Vec::new();
     if all.is_empty() {
         warnings.push(Warning::plain("nothing", "the expression returned nothing in this range"));
     }
-    warnings.extend(wish.project.as_deref().and_then(|project| of_others(project, all)));
-    let shortest = [wish.timing.for_s, wish.timing.keep_firing_for_s]
+    warnings.extend(
+        request.project.as_deref().and_then(|project| foreign_series_warning(project, all)),
+    );
+    let shortest = [request.timing.for_s, request.timing.keep_firing_for_s]
         .into_iter()
         .filter(|seconds| *seconds > 0.0)
         .fold(f64::INFINITY, f64::min);
@@ -342,7 +340,7 @@ fn warnings(wish: &PreviewRequest, all: &[Series], grid: Grid) -> Vec<Warning> {
 }
 
 /// Warns of series that the preview shows and that a rule of `project` would not read.
-fn of_others(project: &str, all: &[Series]) -> Option<Warning> {
+fn foreign_series_warning(project: &str, all: &[Series]) -> Option<Warning> {
     let is_own = |series: &&Series| series.metric.get("project").is_some_and(|own| own == project);
     let n_own = all.iter().filter(is_own).count();
     if n_own == all.len() {

@@ -1,4 +1,4 @@
-//! The matrix of a range query, read without keeping its text.
+//! Parses the results of Prometheus's range and instant queries into numbers.
 
 use serde::{Deserialize, Deserializer, de};
 use std::{borrow::Cow, fmt};
@@ -18,16 +18,15 @@ enum MatrixKind {
     Matrix,
 }
 
-/// One series of it.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Series {
     pub(crate) metric: Labels,
-    /// Native histograms have none.
+    /// Empty for a native histogram.
     #[serde(default)]
     pub(crate) values: Vec<Sample>,
 }
 
-/// `data` of an instant query that gives a vector.
+/// `data` of an instant query that returns a vector.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Instant {
     pub(crate) result: Vec<InstantSeries>,

@@ -1,5 +1,5 @@
-//! When would an alert have been pending and firing? The life of Prometheus' alerting rules over
-//! samples on a grid of evaluations. Pure.
+//! Simulates the states of one Prometheus alert over a series of evaluations, to find when it would have been
+//! pending and firing. Pure.
 //!
 //! ```text
 //! inactive ──condition──► pending ──held for `for`──► firing
@@ -10,20 +10,18 @@
 /// `for` and `keep_firing_for` of a rule, in seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Timing {
-    /// The condition must hold so long before the alert fires.
+    /// How long the condition must hold before the alert fires.
     pub for_s: f64,
-    /// It goes on firing so long after the condition cleared.
+    /// How long it keeps firing after the condition has cleared.
     pub keep_firing_for_s: f64,
 }
 
-/// Where an alert stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum AlertState {
     /// The condition does not hold.
     Inactive,
-    /// It holds, not for long enough.
+    /// The condition holds, but not yet for long enough.
     Pending,
-    /// It fires.
     Firing,
 }
 
@@ -36,40 +34,40 @@ pub struct Span {
     pub to_s: Option<i64>,
 }
 
-/// All firings of one series, oldest first, and how it stands at the last evaluation. `grid`
-/// gives the evaluations in order of time with whether the condition held.
+/// All firings of one series, oldest first, and its state at the last evaluation. `grid` yields the time of each
+/// evaluation, in order, and whether the condition held.
 #[must_use]
-pub fn spans(grid: impl Iterator<Item = (i64, bool)>, timing: Timing) -> (Vec<Span>, Standing) {
+pub fn spans(grid: impl Iterator<Item = (i64, bool)>, timing: Timing) -> (Vec<Span>, AlertState) {
     let mut spans: Vec<Span> = Vec::new();
-    let mut standing = Standing::Inactive;
+    let mut state = AlertState::Inactive;
     let mut active_at = 0;
     let mut cleared_at = None;
     for (at, holds) in grid {
         if holds {
             cleared_at = None;
-            if standing == Standing::Inactive {
-                (standing, active_at) = (Standing::Pending, at);
+            if state == AlertState::Inactive {
+                (state, active_at) = (AlertState::Pending, at);
             }
-            if standing == Standing::Pending && seconds(active_at, at) >= timing.for_s {
-                standing = Standing::Firing;
+            if state == AlertState::Pending && seconds(active_at, at) >= timing.for_s {
+                state = AlertState::Firing;
                 spans.push(Span { from_s: at, to_s: None });
             }
             continue;
         }
-        if standing == Standing::Firing && timing.keep_firing_for_s > 0.0 {
+        if state == AlertState::Firing && timing.keep_firing_for_s > 0.0 {
             let cleared = *cleared_at.get_or_insert(at);
             if seconds(cleared, at) < timing.keep_firing_for_s {
                 continue;
             }
         }
-        if standing == Standing::Firing
+        if state == AlertState::Firing
             && let Some(last) = spans.last_mut()
         {
             last.to_s = Some(at);
         }
-        (standing, cleared_at) = (Standing::Inactive, None);
+        (state, cleared_at) = (AlertState::Inactive, None);
     }
-    (spans, standing)
+    (spans, state)
 }
 
 #[expect(clippy::cast_precision_loss, reason = "differences of instants within weeks")]
@@ -83,31 +81,35 @@ mod tests {
     use proptest::prelude::*;
 
     /// `#` = the condition holds; evaluations every 10 s from 0.
-    fn life(pattern: &str, for_s: f64, keep_firing_for_s: f64) -> (Vec<(i64, i64)>, Standing) {
+    fn simulate(
+        pattern: &str,
+        for_s: f64,
+        keep_firing_for_s: f64,
+    ) -> (Vec<(i64, i64)>, AlertState) {
         let grid = (0..).step_by(10).zip(pattern.chars().map(|c| c == '#'));
-        let (spans, standing) = spans(grid, Timing { for_s, keep_firing_for_s });
-        (spans.iter().map(|span| (span.from_s, span.to_s.unwrap_or(-1))).collect(), standing)
+        let (spans, state) = spans(grid, Timing { for_s, keep_firing_for_s });
+        (spans.iter().map(|span| (span.from_s, span.to_s.unwrap_or(-1))).collect(), state)
     }
 
     #[test]
     fn without_for_it_fires_at_the_evaluation_that_sees_it_and_is_never_pending() {
-        assert_eq!(life(".##..#", 0.0, 0.0), (vec![(10, 30), (50, -1)], Standing::Firing));
-        assert_eq!(life(".#.", 0.0, 0.0), (vec![(10, 20)], Standing::Inactive));
+        assert_eq!(simulate(".##..#", 0.0, 0.0), (vec![(10, 30), (50, -1)], AlertState::Firing));
+        assert_eq!(simulate(".#.", 0.0, 0.0), (vec![(10, 20)], AlertState::Inactive));
     }
 
     #[test]
     fn with_for_it_fires_once_the_condition_held_so_long() {
-        assert_eq!(life("##.###.", 20.0, 0.0), (vec![(50, 60)], Standing::Inactive));
-        assert_eq!(life("..##", 20.0, 0.0), (vec![], Standing::Pending));
+        assert_eq!(simulate("##.###.", 20.0, 0.0), (vec![(50, 60)], AlertState::Inactive));
+        assert_eq!(simulate("..##", 20.0, 0.0), (vec![], AlertState::Pending));
         // A `for` that lies between two evaluations counts from the later one.
-        assert_eq!(life("####.", 15.0, 0.0), (vec![(20, 40)], Standing::Inactive));
+        assert_eq!(simulate("####.", 15.0, 0.0), (vec![(20, 40)], AlertState::Inactive));
     }
 
     #[test]
-    fn keep_firing_for_bridges_gaps_of_what_fires_but_not_of_what_is_pending() {
-        assert_eq!(life("##..##...", 10.0, 30.0), (vec![(10, -1)], Standing::Firing));
-        assert_eq!(life("##....#", 10.0, 30.0), (vec![(10, 50)], Standing::Pending));
-        assert_eq!(life("#.#", 10.0, 30.0), (vec![], Standing::Pending));
+    fn keep_firing_for_bridges_gaps_while_firing_but_not_while_pending() {
+        assert_eq!(simulate("##..##...", 10.0, 30.0), (vec![(10, -1)], AlertState::Firing));
+        assert_eq!(simulate("##....#", 10.0, 30.0), (vec![(10, 50)], AlertState::Pending));
+        assert_eq!(simulate("#.#", 10.0, 30.0), (vec![], AlertState::Pending));
     }
 
     proptest! {
@@ -122,7 +124,7 @@ mod tests {
                 keep_firing_for_s: f64::from(keep_steps) * 10.0,
             };
             let grid = (0..).step_by(10).zip(pattern.iter().copied());
-            let (spans, standing) = spans(grid, timing);
+            let (spans, state) = spans(grid, timing);
             let mut last_end = -1;
             for (n, span) in spans.iter().enumerate() {
                 prop_assert!(span.from_s > last_end || n == 0);
@@ -135,7 +137,7 @@ mod tests {
                         prop_assert!(!pattern[usize::try_from(end / 10).unwrap()]);
                         last_end = end;
                     }
-                    None => prop_assert!(n + 1 == spans.len() && standing == Standing::Firing),
+                    None => prop_assert!(n + 1 == spans.len() && state == AlertState::Firing),
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! The preview against a Prometheus that answers what a test says.
+//! Tests the preview against a fake Prometheus.
 
 use super::*;
 use crate::prometheus::testing::Scripted;
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 const NOW: i64 = 1_800_000_000;
 
-fn wish(expr: &str, for_s: f64) -> PreviewRequest {
+fn request(expr: &str, for_s: f64) -> PreviewRequest {
     let timing = Timing { for_s, keep_firing_for_s: 0.0 };
     PreviewRequest { expr: expr.into(), timing, range_s: 6 * 3600, project: None }
 }
@@ -31,26 +31,26 @@ fn series(instance: &str, values: &[f64]) -> Value {
 }
 
 async fn run(
-    wish: &PreviewRequest,
+    request: &PreviewRequest,
     n_now: usize,
-    answer: &[Value],
+    response: &[Value],
 ) -> Result<Preview, PreviewError> {
-    let (count, body) = (vector(n_now), matrix(answer));
-    let prometheus = Scripted::new(&[1], move |_, question| {
-        let range = question.path.ends_with("query_range");
+    let (count, body) = (vector(n_now), matrix(response));
+    let prometheus = Scripted::new(&[1], move |_, query| {
+        let range = query.path.ends_with("query_range");
         Ok((200, if range { body.clone() } else { count.clone() }))
     });
-    preview(&prometheus, wish, NOW).await
+    preview(&prometheus, request, NOW).await
 }
 
 #[tokio::test]
-async fn spans_counts_and_standing_come_from_the_samples_that_are_drawn() {
-    let answer = [
+async fn spans_counts_and_states_come_from_the_samples_that_are_drawn() {
+    let response = [
         series("calm", &[1.0, 1.0, 1.0, 1.0, 1.0, 1.0]),
         series("fires", &[9.0, 9.0, 9.0, 1.0, 9.0, 9.0]),
         series("now", &[1.0, 9.0, 9.0, 9.0, 9.0, 9.0]),
     ];
-    let preview = run(&wish("m > 5", 60.0), 3, &answer).await.unwrap();
+    let preview = run(&request("m > 5", 60.0), 3, &response).await.unwrap();
     assert_eq!((preview.n_series, preview.n_series_fired, preview.n_firings), (3, 2, 2));
     assert_eq!((preview.firing_now, preview.pending_now), (1, 1));
     assert_eq!(preview.longest_s, 60);
@@ -68,20 +68,20 @@ async fn spans_counts_and_standing_come_from_the_samples_that_are_drawn() {
 }
 
 #[tokio::test]
-async fn what_is_drawn_is_the_left_side_and_the_lowest_where_low_is_bad() {
+async fn the_series_nearest_to_the_threshold_are_drawn_first() {
     let many: Vec<Value> =
         (0..30_u32).map(|n| series(&format!("i{n:02}"), &[f64::from(n)])).collect();
-    let preview = run(&wish("m < 0", 0.0), 30, &many).await.unwrap();
+    let preview = run(&request("m < 0", 0.0), 30, &many).await.unwrap();
     assert_eq!((preview.series.len(), preview.n_series), (MAX_DRAWN, 30));
     assert_eq!(preview.series[0].labels["instance"], "i00");
-    let preview = run(&wish("m > 100", 0.0), 30, &many).await.unwrap();
+    let preview = run(&request("m > 100", 0.0), 30, &many).await.unwrap();
     assert_eq!(preview.series[0].labels["instance"], "i29");
 }
 
 #[tokio::test]
 async fn without_a_threshold_every_value_means_that_the_condition_holds() {
-    let answer = [series("a", &[0.0]), series("b", &[f64::NAN])];
-    let preview = run(&wish("a and b", 0.0), 2, &answer).await.unwrap();
+    let response = [series("a", &[0.0]), series("b", &[f64::NAN])];
+    let preview = run(&request("a and b", 0.0), 2, &response).await.unwrap();
     assert_eq!((preview.firing_now, preview.threshold), (2, None));
     assert_eq!(preview.series.iter().filter_map(|s| s.values[720]).count(), 1);
 }
@@ -89,8 +89,8 @@ async fn without_a_threshold_every_value_means_that_the_condition_holds() {
 #[tokio::test]
 async fn thousands_of_firings_are_counted_and_the_newest_listed() {
     let flapping: Vec<f64> = (0..721).map(|n| f64::from(n % 2)).collect();
-    let answer = [series("a", &flapping), series("b", &flapping)];
-    let preview = run(&wish("m == 1", 0.0), 2, &answer).await.unwrap();
+    let response = [series("a", &flapping), series("b", &flapping)];
+    let preview = run(&request("m == 1", 0.0), 2, &response).await.unwrap();
     assert_eq!((preview.n_firings, preview.firings.len()), (720, MAX_FIRINGS));
     assert!(preview.firings[0].span.from_s > preview.firings[499].span.from_s);
 }
@@ -98,27 +98,27 @@ async fn thousands_of_firings_are_counted_and_the_newest_listed() {
 #[tokio::test]
 async fn too_many_series_are_refused_before_their_samples_are_fetched() {
     let (count, body) = (vector(MAX_SERIES + 1), matrix(&[]));
-    let prometheus = Scripted::new(&[1], move |_, question| {
-        let range = question.path.ends_with("query_range");
+    let prometheus = Scripted::new(&[1], move |_, query| {
+        let range = query.path.ends_with("query_range");
         Ok((200, if range { body.clone() } else { count.clone() }))
     });
-    let error = preview(&prometheus, &wish("m", 0.0), NOW).await.unwrap_err();
+    let error = preview(&prometheus, &request("m", 0.0), NOW).await.unwrap_err();
     assert_eq!(error, PreviewError::TooManySeries(MAX_SERIES + 1));
-    assert_eq!(prometheus.asked.lock().unwrap().len(), 1);
+    assert_eq!(prometheus.requests.lock().unwrap().len(), 1);
 }
 
 #[tokio::test]
 async fn many_series_get_a_coarser_grid() {
-    let preview = run(&wish("m > 5", 60.0), MAX_SERIES, &[series("a", &[9.0])]).await.unwrap();
+    let preview = run(&request("m > 5", 60.0), MAX_SERIES, &[series("a", &[9.0])]).await.unwrap();
     assert_eq!(preview.step_s, 180);
     assert!(preview.warnings.iter().any(|it| it.text.contains("every 180 s")));
 }
 
 #[tokio::test]
 async fn series_of_other_projects_are_warned_of() {
-    let mut wish = wish("m > 5", 0.0);
-    wish.project = Some("shop".into());
-    let preview = run(&wish, 1, &[series("a", &[9.0])]).await.unwrap();
+    let mut request = request("m > 5", 0.0);
+    request.project = Some("shop".into());
+    let preview = run(&request, 1, &[series("a", &[9.0])]).await.unwrap();
     assert!(preview.warnings[0].text.contains("project shop"), "{:?}", preview.warnings);
     let of = |project: &str| {
         let mut series = series(project, &[9.0]);
@@ -128,11 +128,11 @@ async fn series_of_other_projects_are_warned_of() {
     for (projects, expected) in [(&["shop", "shop"][..], None), (&["bank", "shop"], Some("mixed"))]
     {
         let all: Vec<Value> = projects.iter().map(|project| of(project)).collect();
-        let preview = run(&wish, all.len(), &all).await.unwrap();
+        let preview = run(&request, all.len(), &all).await.unwrap();
         let codes: Vec<&str> = preview.warnings.iter().map(|warning| warning.code).collect();
         assert_eq!(codes, expected.into_iter().collect::<Vec<_>>());
     }
-    let preview = run(&wish, 0, &[]).await.unwrap();
+    let preview = run(&request, 0, &[]).await.unwrap();
     assert_eq!(
         preview.warnings,
         [Warning::plain("nothing", "the expression returned nothing in this range")]

@@ -1,11 +1,10 @@
-//! Rules and alerts as both replicas show them, merged.
+//! Reads the rules and alerts of all Prometheus replicas, and merges them.
 //!
-//! The replicas evaluate at different moments and may differ by an evaluation: the same alert on
-//! both is one, in the more severe of its states, active since the earlier of the two. The heartbeat is
-//! none.
+//! The replicas evaluate at different moments, and may differ by one evaluation. An alert that both have is merged
+//! into one, with the more severe state and the earlier start. The heartbeat alert is left out.
 
 use super::response::{ActiveAlert, Alerts, Group, Rule, Rules};
-use crate::prometheus::{Prometheus, QueryRequest, all_heard, each};
+use crate::prometheus::{Prometheus, QueryRequest, all_shards_responded, each};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{
@@ -13,17 +12,16 @@ use watchkeep_model::{
     spec,
 };
 
-/// Of a rule or of one of its alerts; the later the more severe.
+/// The state of a rule or of one of its alerts, ordered by severity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// The condition does not hold.
     Inactive,
-    /// It held until just now and the alert fired; only in the history.
+    /// The alert was firing, and has just ended. Only used in the history.
     Resolved,
-    /// It holds, not for long enough.
+    /// The condition holds, but not yet for long enough.
     Pending,
-    /// It fires.
     Firing,
 }
 
@@ -45,13 +43,13 @@ impl State {
 pub struct SeenAlert {
     /// With `alertname`, and with the external labels Alertmanager will see.
     pub labels: Labels,
-    /// Texts, filled in.
+    /// With their templates expanded.
     pub annotations: BTreeMap<String, String>,
     /// Pending or firing.
     pub state: State,
     /// Since when the condition holds.
     pub active_at: UnixMs,
-    /// Of the expression; `None` for one that is not finite.
+    /// The value of the expression; `None` if it is not finite.
     pub value: Option<f64>,
     /// Its condition is over, and only `keep_firing_for` holds it.
     pub is_kept: bool,
@@ -62,9 +60,9 @@ pub struct SeenAlert {
 pub struct SeenRule {
     /// Name of the alert or of the recorded series.
     pub name: String,
-    /// As the evaluator has them.
+    /// As the evaluating program reports them.
     pub labels: Labels,
-    /// An alerting rule.
+    /// Whether it is an alerting rule.
     pub alerting: bool,
     /// Its `for`, in milliseconds.
     pub for_ms: u64,
@@ -102,24 +100,24 @@ pub struct SeenGroup {
 pub struct SeenRules {
     /// By name.
     pub groups: BTreeMap<String, SeenGroup>,
-    /// Nodes whose Prometheus answered; none while a whole shard is silent, since what is not here may
-    /// be there.
-    pub answered: Vec<NodeId>,
+    /// The nodes whose Prometheus responded. Empty if a whole shard did not, since a missing rule or alert may then
+    /// be on that shard.
+    pub responders: Vec<NodeId>,
 }
 
-/// Labels that Prometheus adds when it sends an alert: they belong to its identity there.
+/// Labels that Prometheus adds when it sends an alert. They are part of its identity in Alertmanager.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ExternalLabels(pub Labels);
 
 impl ExternalLabels {
-    /// Those of every Prometheus of the cluster, but for the one that tells them apart.
+    /// Those that all replicas of the cluster share, that is, without `replica`.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         Self([("cluster".to_owned(), state.meta.name.clone())].into())
     }
 
-    /// The labels of an alert as Alertmanager gets them: `replica` is taken from every alert, whether
-    /// it is that of a Prometheus or an exporter's own.
+    /// The labels of an alert as Alertmanager receives them. `replica` is removed from every alert, also if an
+    /// exporter has set it.
     pub(super) fn add(&self, mut labels: Labels) -> Labels {
         labels.remove("replica");
         for (name, value) in &self.0 {
@@ -131,21 +129,21 @@ impl ExternalLabels {
     }
 }
 
-/// Reads the rules of all replicas. `query` narrows: empty, or `?type=alert&…`.
+/// Reads the rules of all replicas. `query` is a filter: empty, or `?type=alert&…`.
 pub async fn rules(
     prometheus: &dyn Prometheus,
     query: &str,
     external: &ExternalLabels,
-    patience: Duration,
+    timeout: Duration,
 ) -> SeenRules {
-    let question = QueryRequest::get(format!("/api/v1/rules{query}"));
+    let request = QueryRequest::get(format!("/api/v1/rules{query}"));
     let mut seen = SeenRules::default();
-    let answers = each::<Rules>(prometheus, &question, patience).await;
-    let complete = all_heard(&answers);
-    for (replica, answer) in answers {
-        match answer {
+    let responses = each::<Rules>(prometheus, &request, timeout).await;
+    let complete = all_shards_responded(&responses);
+    for (replica, response) in responses {
+        match response {
             Ok(rules) => {
-                seen.answered.push(replica.node);
+                seen.responders.push(replica.node);
                 for group in rules.groups {
                     seen.add(group, external);
                 }
@@ -155,25 +153,25 @@ pub async fn rules(
             }
         }
     }
-    seen.answered.retain(|_| complete);
+    seen.responders.retain(|_| complete);
     seen
 }
 
-/// Reads the pending and firing alerts of all replicas, and who answered: nobody while a whole shard is
-/// silent.
+/// Reads the pending and firing alerts of all replicas. Also returns the nodes that responded, as in
+/// [`SeenRules::responders`].
 pub async fn alerts(
     prometheus: &dyn Prometheus,
     external: &ExternalLabels,
-    patience: Duration,
+    timeout: Duration,
 ) -> (BTreeMap<Fingerprint, SeenAlert>, Vec<NodeId>) {
-    let question = QueryRequest::get("/api/v1/alerts");
-    let (mut seen, mut answered) = (BTreeMap::new(), Vec::new());
-    let answers = each::<Alerts>(prometheus, &question, patience).await;
-    let complete = all_heard(&answers);
-    for (replica, answer) in answers {
-        match answer {
+    let request = QueryRequest::get("/api/v1/alerts");
+    let (mut seen, mut responders) = (BTreeMap::new(), Vec::new());
+    let responses = each::<Alerts>(prometheus, &request, timeout).await;
+    let complete = all_shards_responded(&responses);
+    for (replica, response) in responses {
+        match response {
             Ok(alerts) => {
-                answered.push(replica.node);
+                responders.push(replica.node);
                 alerts.alerts.into_iter().for_each(|alert| merge_alert(&mut seen, alert, external));
             }
             Err(error) => {
@@ -181,8 +179,8 @@ pub async fn alerts(
             }
         }
     }
-    answered.retain(|_| complete);
-    (seen, answered)
+    responders.retain(|_| complete);
+    (seen, responders)
 }
 
 impl SeenRules {
@@ -216,11 +214,11 @@ impl SeenRules {
         let mut found = BTreeMap::new();
         for (position, rule) in enabled {
             let name = rule.alert.as_ref().or(rule.record.as_ref());
-            let fits = |seen: &SeenRule| {
+            let matches = |seen: &SeenRule| {
                 Some(&seen.name) == name
                     && rule.labels.iter().all(|(name, value)| seen.labels.get(name) == Some(value))
             };
-            let candidates = group.rules.iter().enumerate().filter(|(_, seen)| fits(seen));
+            let candidates = group.rules.iter().enumerate().filter(|(_, seen)| matches(seen));
             let best = candidates.min_by_key(|(_, seen)| seen.labels.len()).map(|(at, _)| at);
             found.insert(position, best.map(|at| group.rules.remove(at)).unwrap_or_default());
         }
@@ -323,7 +321,7 @@ mod tests {
     use crate::prometheus::testing::Scripted;
     use serde_json::{Value, json};
 
-    const SOON: Duration = watchkeep_base::eventually::PATIENCE;
+    const TIMEOUT: Duration = watchkeep_base::eventually::PATIENCE;
 
     fn alert(state: &str, active_at: &str) -> Value {
         json!({"labels": {"alertname": "A", "instance": "i", "replica": "of the exporter"},
@@ -339,21 +337,21 @@ mod tests {
              "lastEvaluation": evaluated, "evaluationTime": 0.001}]})
     }
 
-    async fn seen(answers: [Option<Value>; 2]) -> SeenRules {
+    async fn seen(responses: [Option<Value>; 2]) -> SeenRules {
         let prometheus = Scripted::new(&[1, 2], move |node, _| {
-            let answer = answers[usize::try_from(node).unwrap() - 1].as_ref().ok_or("down")?;
-            Ok((200, json!({"status": "success", "data": {"groups": [answer]}}).to_string()))
+            let response = responses[usize::try_from(node).unwrap() - 1].as_ref().ok_or("down")?;
+            Ok((200, json!({"status": "success", "data": {"groups": [response]}}).to_string()))
         });
         let external = ExternalLabels([("cluster".to_owned(), "demo".to_owned())].into());
-        rules(&prometheus, "", &external, SOON).await
+        rules(&prometheus, "", &external, TIMEOUT).await
     }
 
     #[tokio::test]
     async fn two_replicas_that_differ_by_an_evaluation_are_one_alert_in_its_worse_state() {
         let one = group("ok", "2026-01-01T00:00:20Z", &[alert("pending", "2026-01-01T00:00:10Z")]);
         let two = group("err", "2026-01-01T00:00:15Z", &[alert("firing", "2026-01-01T00:00:11Z")]);
-        for answers in [[Some(one.clone()), Some(two.clone())], [Some(two), Some(one)]] {
-            let seen = seen(answers).await;
+        for responses in [[Some(one.clone()), Some(two.clone())], [Some(two), Some(one)]] {
+            let seen = seen(responses).await;
             let rule = seen.rule("g", 1, "A").unwrap();
             let (fingerprint, alert) = rule.active.first_key_value().unwrap();
             assert_eq!(
@@ -372,7 +370,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_heartbeat_stands_in_no_list() {
+    async fn the_heartbeat_is_left_out() {
         let prometheus = Scripted::new(&[1], |_, _| {
             let alert = |name: &str| {
                 json!({"labels": {"alertname": name}, "state": "firing", "value": "1",
@@ -381,16 +379,16 @@ mod tests {
             let alerts = [alert(heartbeat::ALERT), alert("A")];
             Ok((200, json!({"status": "success", "data": {"alerts": alerts}}).to_string()))
         });
-        let (alerts, _) = alerts(&prometheus, &ExternalLabels::default(), SOON).await;
+        let (alerts, _) = alerts(&prometheus, &ExternalLabels::default(), TIMEOUT).await;
         let names: Vec<&str> = alerts.values().map(|it| it.labels["alertname"].as_str()).collect();
         assert_eq!(names, ["A"]);
     }
 
     #[tokio::test]
-    async fn one_answering_replica_is_enough_and_none_is_no_word_at_all() {
+    async fn one_responding_replica_is_enough_and_none_gives_an_empty_result() {
         let one = group("ok", "2026-01-01T00:00:20Z", &[]);
         let half = seen([None, Some(one)]).await;
-        assert_eq!(half.answered, [NodeId(2)]);
+        assert_eq!(half.responders, [NodeId(2)]);
         assert_eq!(half.rule("g", 1, "A").unwrap().state(), State::Inactive);
         assert_eq!(half.rule("g", 0, "r").unwrap().last_evaluation, None);
         assert_eq!(seen([None, None]).await, SeenRules::default());
@@ -410,7 +408,8 @@ mod tests {
             ("total", serde_json::json!({}), "first"),
         ];
         let group = SeenGroup { interval_ms: 1, rules: sorted.map(rule).into() };
-        let mut seen = SeenRules { groups: [("g".to_owned(), group)].into(), answered: Vec::new() };
+        let mut seen =
+            SeenRules { groups: [("g".to_owned(), group)].into(), responders: Vec::new() };
         let declared = serde_json::json!([
             {"record": "total", "expr": "sum(x)"},
             {"alert": "Off", "expr": "x", "disabled": true},

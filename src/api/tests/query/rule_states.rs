@@ -276,7 +276,7 @@ async fn templates_and_metrics_help_to_write_a_rule() {
     site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, body.into())));
     let deps = site.state.deps().unwrap();
     let replicas = deps.replicas();
-    assert_ne!(deps.metadata.refresh(&replicas).await, RefreshOutcome::Unanswered);
+    assert_ne!(deps.metadata.refresh(&replicas).await, RefreshOutcome::NoResponse);
     let page = get(&site, &vera, "/api/v1/rules/metrics?q=up&limit=2").await;
     assert_eq!((names(&page, "name"), &page["total"]), (vec!["up_time", "setup"], &json!(3)));
     assert_eq!(page["items"][0]["type"], "gauge");

@@ -47,9 +47,9 @@ async fn prometheus_is_queried_once_for_messages_with_the_same_alerts() {
     assert!(pictures.iter().all(|png| read(png).is_some()));
     assert_eq!((&pictures[0], &pictures[1]), (&pictures[2], &pictures[3]));
     assert_ne!(pictures[0], pictures[1], "each has the times of its readers");
-    assert_eq!(prometheus.asked.lock().unwrap().len(), 1);
+    assert_eq!(prometheus.requests.lock().unwrap().len(), 1);
     assert!(picture(&graphs, firing("db-2"), UTC).await.is_some());
-    assert_eq!(prometheus.asked.lock().unwrap().len(), 2);
+    assert_eq!(prometheus.requests.lock().unwrap().len(), 2);
 }
 
 #[tokio::test(start_paused = true)]
@@ -86,7 +86,7 @@ impl Prometheus for Hangs {
         (1..=3).map(replica).collect()
     }
 
-    fn ask(
+    fn send(
         &self,
         _: Replica,
         _: &QueryRequest,

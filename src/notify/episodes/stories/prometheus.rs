@@ -183,7 +183,7 @@ impl Prometheus {
         };
         let rules = RULES.into_iter().filter(|(name, _)| names.contains(*name)).map(rule).collect();
         let groups = [("g".to_owned(), SeenGroup { interval_ms: INTERVAL, rules })].into();
-        SeenRules { groups, answered: Vec::new() }
+        SeenRules { groups, responders: Vec::new() }
     }
 
     /// As the query of `observe::rules::targets`. Jobs have no target.

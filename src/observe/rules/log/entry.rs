@@ -1,4 +1,4 @@
-//! One transition of the history: its place, and how it is looked for.
+//! Entries of the alert history: their ids, and filters for searching them.
 
 use crate::rules::{observed::State, track::Transition};
 use bytes::Bytes;
@@ -46,18 +46,16 @@ impl std::str::FromStr for EntryId {
 /// One transition with its id.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Entry {
-    /// Its place in the history.
     pub id: EntryId,
-    /// What happened.
     pub transition: Transition,
 }
 
-/// What to read; all that is given must hold.
+/// Selects entries. All conditions that are set must hold.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Filter {
-    /// No earlier.
+    /// Inclusive.
     pub from: Option<UnixMs>,
-    /// Earlier than this.
+    /// Exclusive.
     pub to: Option<UnixMs>,
     /// Of this alert.
     pub fingerprint: Option<Fingerprint>,
@@ -95,11 +93,11 @@ impl Filter {
         if self.words.is_empty() {
             return true;
         }
-        let mut hay = transition.group.to_lowercase();
+        let mut text = transition.group.to_lowercase();
         for value in transition.labels.values() {
-            hay.push('\n');
-            hay.push_str(&value.to_lowercase());
+            text.push('\n');
+            text.push_str(&value.to_lowercase());
         }
-        self.words.iter().all(|word| hay.contains(word))
+        self.words.iter().all(|word| text.contains(word))
     }
 }

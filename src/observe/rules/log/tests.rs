@@ -1,4 +1,4 @@
-//! The history over a real store.
+//! Tests the alert history on a real store.
 
 use super::*;
 use crate::rules::{State, Transition};
@@ -33,13 +33,13 @@ async fn write(log: &AlertLog, draft: Draft) -> Result<(), WriteError> {
     log.store.write(command, testing::PATIENCE).await.map(drop)
 }
 
-async fn note(log: &AlertLog, transitions: &[Transition]) {
+async fn record(log: &AlertLog, transitions: &[Transition]) {
     let book = log.load().unwrap();
     let (_, draft) = log.draft(book.clone(), transitions, &[], UnixMs(T0)).unwrap();
     write(log, draft).await.unwrap();
 }
 
-fn life(alert: &str, from: u64) -> Vec<Transition> {
+fn full_cycle(alert: &str, from: u64) -> Vec<Transition> {
     vec![
         transition(from, alert, State::Inactive, State::Pending),
         transition(from + 10, alert, State::Pending, State::Firing),
@@ -47,23 +47,23 @@ fn life(alert: &str, from: u64) -> Vec<Transition> {
     ]
 }
 
-fn told(entries: &[Entry]) -> Vec<String> {
-    let told = |entry: &Entry| {
+fn describe(entries: &[Entry]) -> Vec<String> {
+    let describe = |entry: &Entry| {
         let (it, seconds) = (&entry.transition, (entry.transition.at.0 - T0) / 1000);
         format!("{seconds} {} {}", it.labels["alertname"], it.to.as_str())
     };
-    entries.iter().map(told).collect()
+    entries.iter().map(describe).collect()
 }
 
 #[tokio::test]
-async fn what_is_written_is_found_newest_first_by_every_filter_and_page() {
+async fn entries_are_found_newest_first_by_every_filter_and_page() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
-    note(&log, &life("DiskFull", 0)).await;
-    note(&log, &life("Down", 20)).await;
+    record(&log, &full_cycle("DiskFull", 0)).await;
+    record(&log, &full_cycle("Down", 20)).await;
     let all = log.page(&Filter::default(), None, 100).unwrap();
     assert_eq!(
-        told(&all.0),
+        describe(&all.0),
         [
             "70 Down resolved",
             "50 DiskFull resolved",
@@ -74,12 +74,12 @@ async fn what_is_written_is_found_newest_first_by_every_filter_and_page() {
         ]
     );
     assert!(!all.1);
-    assert_eq!(all.0[1].transition, life("DiskFull", 0)[2]);
+    assert_eq!(all.0[1].transition, full_cycle("DiskFull", 0)[2]);
     let (first, more) = log.page(&Filter::default(), None, 4).unwrap();
     let id = first[3].id.to_string().parse().unwrap();
     let (rest, no_more) = log.page(&Filter::default(), Some(id), 4).unwrap();
     assert_eq!((more, no_more, first.len(), rest.len()), (true, false, 4, 2));
-    let of = |filter: Filter| told(&log.page(&filter, None, 100).unwrap().0);
+    let of = |filter: Filter| describe(&log.page(&filter, None, 100).unwrap().0);
     assert_eq!(of(Filter { alert: Some("Down".into()), ..Filter::default() }).len(), 3);
     assert_eq!(of(Filter { states: vec![State::Firing], ..Filter::default() }).len(), 2);
     assert_eq!(
@@ -98,12 +98,12 @@ async fn what_is_written_is_found_newest_first_by_every_filter_and_page() {
 }
 
 #[tokio::test]
-async fn what_is_active_and_how_often_it_fired_survive_a_restart() {
+async fn active_alerts_and_firing_counts_survive_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let log = AlertLog::new(store.clone());
-    note(&log, &life("Down", 0)).await;
-    note(&log, &life("Down", 100)[..2]).await;
+    record(&log, &full_cycle("Down", 0)).await;
+    record(&log, &full_cycle("Down", 100)[..2]).await;
     store.close().await.unwrap();
     drop((log, store));
     let log = AlertLog::new(testing::single(dir.path()).await);
@@ -122,17 +122,17 @@ async fn what_is_active_and_how_often_it_fired_survive_a_restart() {
 async fn firings_have_a_beginning_and_an_end_however_long_ago_they_began() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
-    note(&log, &life("Old", 0)).await;
-    note(&log, &life("Down", 20)).await;
-    note(&log, &life("Other", 60)).await;
-    note(&log, &life("Down", 100)[..2]).await;
+    record(&log, &full_cycle("Old", 0)).await;
+    record(&log, &full_cycle("Down", 20)).await;
+    record(&log, &full_cycle("Other", 60)).await;
+    record(&log, &full_cycle("Down", 100)[..2]).await;
     let seconds = |at: UnixMs| (at.0 - T0) / 1000;
     let of = |since: u64| {
         let since = UnixMs(T0 + since * 1000);
         let mut found = log.firings(since, |labels| labels["alertname"] != "Other").unwrap();
         found.sort_by_key(|it| it.from);
-        let told = found.iter().map(|it| (seconds(it.from), it.to.map(seconds)));
-        told.collect::<Vec<_>>()
+        let spans = found.iter().map(|it| (seconds(it.from), it.to.map(seconds)));
+        spans.collect::<Vec<_>>()
     };
     assert_eq!(of(80), [(110, None)]);
     assert_eq!(of(60), [(30, Some(70)), (110, None)]);
@@ -140,23 +140,23 @@ async fn firings_have_a_beginning_and_an_end_however_long_ago_they_began() {
 }
 
 #[tokio::test]
-async fn of_two_nodes_that_believe_to_lead_one_writes_and_the_other_is_told() {
+async fn of_two_nodes_that_act_as_leader_only_one_can_write() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
     let book = log.load().unwrap();
-    let (_, mine) = log.draft(book.clone(), &life("Down", 0), &[], UnixMs(T0)).unwrap();
-    let (_, theirs) = log.draft(book.clone(), &life("Down", 0), &[], UnixMs(T0)).unwrap();
+    let (_, mine) = log.draft(book.clone(), &full_cycle("Down", 0), &[], UnixMs(T0)).unwrap();
+    let (_, theirs) = log.draft(book.clone(), &full_cycle("Down", 0), &[], UnixMs(T0)).unwrap();
     write(&log, mine).await.unwrap();
     assert!(matches!(write(&log, theirs).await, Err(WriteError::Precondition(_))));
     assert_eq!(log.page(&Filter::default(), None, 100).unwrap().0.len(), 3);
 }
 
 #[tokio::test]
-async fn what_is_too_old_goes_and_the_rest_stays() {
+async fn only_expired_entries_are_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
-    note(&log, &life("Old", 0)).await;
-    note(&log, &life("New", 100)).await;
+    record(&log, &full_cycle("Old", 0)).await;
+    record(&log, &full_cycle("New", 100)).await;
     let mut book = log.load().unwrap();
     assert!(log.sweep(&mut book, UnixMs(T0 + KEEP_MS - 1)).unwrap().is_none());
     let now = UnixMs(T0 + KEEP_MS + 60_000);
@@ -169,13 +169,13 @@ async fn what_is_too_old_goes_and_the_rest_stays() {
 }
 
 #[tokio::test]
-async fn novels_in_labels_are_cut_and_the_alert_is_still_found() {
+async fn a_huge_label_is_dropped_and_the_alert_is_still_found() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
     let mut long = transition(0, "Wordy", State::Inactive, State::Firing);
     long.labels.insert("novel".into(), "x".repeat(300_000));
     long.fingerprint = Fingerprint::of(&long.labels);
-    note(&log, &[long.clone()]).await;
+    record(&log, &[long.clone()]).await;
     let filter = Filter { fingerprint: Some(long.fingerprint), ..Filter::default() };
     let found = log.page(&filter, None, 1).unwrap().0;
     assert_eq!(found[0].transition.labels.get("novel"), None);
@@ -190,7 +190,7 @@ async fn firings_are_counted_by_project_and_day_the_last_day_last() {
     assert_eq!(log.fired_daily(UnixMs(T0), 7).unwrap(), BTreeMap::new());
     let today = (T0 / DAY_MS + 7) * DAY_S - T0 / 1000;
     for (n, alert) in [(0, "A"), (1, "A"), (1, "B"), (6, "A")] {
-        note(&log, &life(alert, (today - n * DAY_S) + 100 * n)).await;
+        record(&log, &full_cycle(alert, (today - n * DAY_S) + 100 * n)).await;
     }
     let daily = log.fired_daily(UnixMs(T0 + today * 1000), 7).unwrap();
     assert_eq!(daily["shop"], [1, 0, 0, 0, 0, 2, 1]);

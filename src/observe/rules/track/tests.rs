@@ -1,4 +1,4 @@
-//! Looks in order, and the transitions they bring.
+//! Tests which transitions a sequence of rounds produces.
 
 use super::*;
 use crate::{
@@ -21,8 +21,8 @@ fn at(seconds: u64) -> UnixMs {
     UnixMs(seconds * 1000)
 }
 
-/// A rule watched from look to look.
-struct Watched {
+/// One rule, tracked over several rounds.
+struct TrackedRule {
     known: Active,
     for_s: u64,
     last: u64,
@@ -31,7 +31,7 @@ struct Watched {
     log: Vec<String>,
 }
 
-impl Watched {
+impl TrackedRule {
     fn new(for_s: u64) -> Self {
         Self {
             known: Active::new(),
@@ -43,8 +43,8 @@ impl Watched {
         }
     }
 
-    /// At `now` the alert is seen as `state` since `active`, if at all.
-    fn look(&mut self, now: u64, seen: Option<(State, u64)>) -> &mut Self {
+    /// Runs a round at `now`. `seen` is the alert's state and since when it is active, if it is.
+    fn round(&mut self, now: u64, seen: Option<(State, u64)>) -> &mut Self {
         let fingerprint = Fingerprint::of(&labels());
         let alert = |(state, active)| SeenAlert {
             is_kept: false,
@@ -69,7 +69,7 @@ impl Watched {
         };
         let group = SeenGroup { interval_ms: INTERVAL * 1000, rules: vec![rule] };
         let groups = [("g".to_owned(), group)].into();
-        let rules = SeenRules { groups, answered: vec![NodeId(1)] };
+        let rules = SeenRules { groups, responders: vec![NodeId(1)] };
         let replica = Replica {
             node: NodeId(1),
             component: "prometheus",
@@ -103,104 +103,104 @@ const FIRING: State = State::Firing;
 
 #[test]
 fn an_alert_goes_through_its_states_at_the_instants_of_its_evaluations() {
-    let mut rule = Watched::new(10);
-    rule.look(101, None).look(112, Some((PENDING, 110))).look(113, Some((PENDING, 110)));
-    rule.look(121, Some((FIRING, 110))).look(129, Some((FIRING, 110))).look(143, None);
+    let mut rule = TrackedRule::new(10);
+    rule.round(101, None).round(112, Some((PENDING, 110))).round(113, Some((PENDING, 110)));
+    rule.round(121, Some((FIRING, 110))).round(129, Some((FIRING, 110))).round(143, None);
     assert_eq!(rule.log, ["110 inactive>pending", "120 pending>firing", "140 firing>resolved"]);
     assert!(rule.known.is_empty());
 }
 
 #[test]
 fn without_for_pending_is_never_written() {
-    let mut rule = Watched::new(0);
-    rule.look(101, None).look(112, Some((FIRING, 110))).look(123, None);
+    let mut rule = TrackedRule::new(0);
+    rule.round(101, None).round(112, Some((FIRING, 110))).round(123, None);
     assert_eq!(rule.log, ["110 inactive>firing", "120 firing>resolved"]);
 }
 
 #[test]
-fn a_pending_that_was_not_seen_is_written_since_prometheus_tells_of_it() {
-    let mut rule = Watched::new(15);
-    rule.look(101, None).look(300, Some((FIRING, 210)));
+fn a_missed_pending_state_is_derived_from_the_start_of_the_alert() {
+    let mut rule = TrackedRule::new(15);
+    rule.round(101, None).round(300, Some((FIRING, 210)));
     // 15 s after 210 lies between two evaluations.
     assert_eq!(rule.log, ["210 inactive>pending", "230 pending>firing"]);
 }
 
 #[test]
 fn a_pending_that_clears_never_fired() {
-    let mut rule = Watched::new(30);
-    rule.look(101, None).look(112, Some((PENDING, 110))).look(121, None);
+    let mut rule = TrackedRule::new(30);
+    rule.round(101, None).round(112, Some((PENDING, 110))).round(121, None);
     assert_eq!(rule.log, ["110 inactive>pending", "120 pending>inactive"]);
 }
 
 #[test]
-fn a_prometheus_that_just_started_does_not_resolve_what_fired() {
-    let mut rule = Watched::new(10);
-    rule.look(101, None).look(112, Some((FIRING, 90)));
+fn a_prometheus_that_just_started_does_not_resolve_a_firing() {
+    let mut rule = TrackedRule::new(10);
+    rule.round(101, None).round(112, Some((FIRING, 90)));
     rule.log.clear();
     (rule.ready_since, rule.has_caught_up) = (120, false);
-    rule.look(121, None).look(131, Some((PENDING, 130)));
+    rule.round(121, None).round(131, Some((PENDING, 130)));
     rule.has_caught_up = true;
-    rule.look(141, Some((PENDING, 130))).look(151, Some((FIRING, 130)));
+    rule.round(141, Some((PENDING, 130))).round(151, Some((FIRING, 130)));
     assert!(rule.log.is_empty(), "{:?}", rule.log);
-    rule.look(161, None);
+    rule.round(161, None);
     assert_eq!(rule.log, ["160 firing>resolved"]);
 }
 
 #[test]
-fn what_ended_and_began_again_while_nobody_watched_is_two_firings() {
-    let mut rule = Watched::new(10);
-    rule.look(101, None).look(112, Some((FIRING, 90)));
+fn an_alert_that_ended_and_began_again_in_a_gap_is_two_firings() {
+    let mut rule = TrackedRule::new(10);
+    rule.round(101, None).round(112, Some((FIRING, 90)));
     rule.log.clear();
-    rule.look(500, Some((FIRING, 400)));
+    rule.round(500, Some((FIRING, 400)));
     assert_eq!(rule.log, ["390 firing>resolved", "400 inactive>pending", "410 pending>firing"]);
 }
 
 #[test]
 fn the_other_replica_that_saw_it_later_is_no_new_firing() {
-    let mut rule = Watched::new(0);
-    rule.look(101, None).look(112, Some((FIRING, 110)));
+    let mut rule = TrackedRule::new(0);
+    rule.round(101, None).round(112, Some((FIRING, 110)));
     rule.log.clear();
     // The replica that saw it first is lost; the other one's condition holds since 115.
-    rule.look(116, Some((FIRING, 110))).look(130, Some((FIRING, 115)));
-    // The lagging one is still pending after the first resolved: it has fired already.
-    let mut lagging = Watched::new(10);
-    lagging.look(101, None).look(125, Some((FIRING, 110))).look(131, Some((PENDING, 115)));
+    rule.round(116, Some((FIRING, 110))).round(130, Some((FIRING, 115)));
+    // The lagging replica is still pending after the first has resolved; that firing is recorded already.
+    let mut lagging = TrackedRule::new(10);
+    lagging.round(101, None).round(125, Some((FIRING, 110))).round(131, Some((PENDING, 115)));
     assert_eq!((rule.log.len(), lagging.log.len()), (0, 2), "{:?} {:?}", rule.log, lagging.log);
 }
 
 #[test]
-fn a_replica_that_starts_and_ends_later_between_two_looks_adds_no_firing() {
-    let mut rule = Watched::new(0);
-    rule.look(101, None).look(112, Some((FIRING, 110))).look(122, Some((FIRING, 115)));
-    rule.look(132, None);
+fn a_replica_that_starts_and_ends_later_between_two_rounds_adds_no_firing() {
+    let mut rule = TrackedRule::new(0);
+    rule.round(101, None).round(112, Some((FIRING, 110))).round(122, Some((FIRING, 115)));
+    rule.round(132, None);
     assert_eq!(rule.log, ["110 inactive>firing", "130 firing>resolved"]);
 }
 
 #[test]
 fn a_firing_is_not_from_before_its_condition_held() {
-    let mut rule = Watched::new(0);
-    rule.look(1001, None).look(1030, None).look(1035, Some((FIRING, 1035)));
-    rule.look(1062, Some((FIRING, 1062))).look(1063, None).look(1064, Some((FIRING, 1064)));
+    let mut rule = TrackedRule::new(0);
+    rule.round(1001, None).round(1030, None).round(1035, Some((FIRING, 1035)));
+    rule.round(1062, Some((FIRING, 1062))).round(1063, None).round(1064, Some((FIRING, 1064)));
     assert_eq!(rule.log.last().map(String::as_str), Some("1064 inactive>firing"), "{:?}", rule.log);
 }
 
 proptest! {
-    /// Whatever is seen, the history is a path through the states, in order of time.
+    /// Whatever the rounds see, the history has only valid transitions, in order of time.
     #[test]
     fn histories_are_paths_through_the_states(
-        looks in prop::collection::vec((1_u64..40, 0_u8..3, 0_u64..60), 1..60),
+        rounds in prop::collection::vec((1_u64..40, 0_u8..3, 0_u64..60), 1..60),
         for_s in prop::sample::select(vec![0_u64, 10, 25]),
     ) {
-        let mut rule = Watched::new(for_s);
+        let mut rule = TrackedRule::new(for_s);
         let mut now = 1_000;
-        for (wait, kind, ago) in looks {
+        for (wait, kind, ago) in rounds {
             now += wait;
             let seen = match kind {
                 0 => None,
                 1 if for_s > 0 => Some((PENDING, now - ago.min(wait))),
                 _ => Some((FIRING, now - ago.min(wait))),
             };
-            rule.look(now, seen);
+            rule.round(now, seen);
         }
         let mut last = ("inactive".to_owned(), 0);
         for line in &rule.log {

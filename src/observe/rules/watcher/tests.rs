@@ -1,4 +1,4 @@
-//! The watcher over a real store and replicas that answer what a test says.
+//! Tests the firing tracker with a real store and fake replicas.
 
 use super::*;
 use crate::{
@@ -16,17 +16,17 @@ use watchkeep_base::{clock::now_unix_ms, http_client::RequestError};
 use watchkeep_model::label::Labels;
 use watchkeep_store::{command::Change, testing};
 
-/// Both replicas say the same.
+/// Two replicas that return the same responses.
 #[derive(Default)]
-struct Says {
+struct FakePrometheus {
     alerts: Mutex<Vec<Value>>,
     /// The series `ALERTS`: state, from, to in milliseconds, one sample a second.
     past: Mutex<Vec<(&'static str, u64, u64)>>,
-    asked: Mutex<Vec<String>>,
+    paths: Mutex<Vec<String>>,
     is_down: AtomicBool,
 }
 
-impl Says {
+impl FakePrometheus {
     fn set(&self, state: Option<(&str, u64)>) {
         let alert = |(state, active): (&str, u64)| {
             json!({"labels": {"alertname": "Down", "project": "shop"}, "annotations": {},
@@ -36,7 +36,7 @@ impl Says {
     }
 }
 
-impl Prometheus for Says {
+impl Prometheus for FakePrometheus {
     fn replicas(&self) -> Vec<Replica> {
         let replica = |node| Replica {
             node: NodeId(node),
@@ -47,22 +47,22 @@ impl Prometheus for Says {
         [1, 2].map(replica).to_vec()
     }
 
-    fn ask(
+    fn send(
         &self,
         _: Replica,
-        question: &QueryRequest,
+        request: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
         if self.is_down.load(Ordering::Relaxed) {
             return async { Err(RequestError::new("connection refused")) }.boxed();
         }
-        self.asked.lock().unwrap().push(question.path.clone());
+        self.paths.lock().unwrap().push(request.path.clone());
         let alerts = self.alerts.lock().unwrap().clone();
-        let data = if question.path.starts_with("/api/v1/rules") {
+        let data = if request.path.starts_with("/api/v1/rules") {
             let evaluated = UnixMs(now_unix_ms()).to_string();
             json!({"groups": [{"name": "g", "interval": 1, "rules": [
                 {"name": "Down", "type": "alerting", "duration": 5, "health": "ok",
                  "lastEvaluation": evaluated, "evaluationTime": 0, "alerts": alerts}]}]})
-        } else if question.path == "/api/v1/query" {
+        } else if request.path == "/api/v1/query" {
             let series = self.past.lock().unwrap().iter().map(series).collect::<Vec<_>>();
             json!({"resultType": "matrix", "result": series})
         } else {
@@ -81,27 +81,27 @@ fn series((state, from, to): &(&str, u64, u64)) -> Value {
                       "project": "shop"}, "values": values})
 }
 
-struct Stage {
+struct Fixture {
     _dir: tempfile::TempDir,
-    says: Arc<Says>,
+    prometheus: Arc<FakePrometheus>,
     watcher: FiringTracker,
     term: Term,
 }
 
-async fn stage() -> Stage {
+async fn fixture() -> Fixture {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
-    let says = Arc::new(Says::default());
+    let prometheus = Arc::new(FakePrometheus::default());
     let watcher = FiringTracker {
         node: NodeId(1),
         store,
-        prometheus: says.clone(),
+        prometheus: prometheus.clone(),
         rounds: Rounds::default(),
     };
-    Stage { _dir: dir, says, watcher, term: Term::default() }
+    Fixture { _dir: dir, prometheus, watcher, term: Term::default() }
 }
 
-impl Stage {
+impl Fixture {
     async fn declare(&self) {
         let spec = json!({"project": "shop", "rules": [{"alert": "Down", "expr": "up == 0"}]});
         let name = "g".parse().unwrap();
@@ -118,11 +118,11 @@ impl Stage {
         self.watcher.store.write(command, TIMEOUT).await.unwrap();
     }
 
-    async fn look(&mut self) {
+    async fn round(&mut self) {
         self.watcher.reconcile(&mut self.term).await.unwrap();
     }
 
-    fn told(&self) -> Vec<&'static str> {
+    fn history(&self) -> Vec<&'static str> {
         let page = self.watcher.log().page(&Filter::default(), None, 100).unwrap();
         page.0.iter().rev().map(|entry| entry.transition.to.as_str()).collect()
     }
@@ -130,53 +130,61 @@ impl Stage {
 
 #[tokio::test]
 async fn rules_are_read_only_when_an_alert_changed_and_each_change_is_written_once() {
-    let mut stage = stage().await;
-    stage.declare().await;
+    let mut fixture = fixture().await;
+    fixture.declare().await;
     let since = now_unix_ms() - 3_000;
     for state in [None, Some(("pending", since)), Some(("pending", since)), Some(("firing", since))]
     {
-        stage.says.set(state);
-        stage.look().await;
+        fixture.prometheus.set(state);
+        fixture.round().await;
     }
-    let rules = |asked: &Vec<String>| asked.iter().filter(|path| path.contains("rules")).count();
-    assert_eq!(rules(&stage.says.asked.lock().unwrap()), 4, "two changes, two replicas");
-    assert!(stage.says.asked.lock().unwrap().iter().any(|p| p.ends_with("rule%5Fname%5B%5D=Down")));
-    assert_eq!(stage.told(), ["pending", "firing"]);
-    stage.says.set(None);
-    stage.look().await;
-    assert_eq!(stage.told(), ["pending", "firing", "resolved"]);
+    let rules = |paths: &Vec<String>| paths.iter().filter(|path| path.contains("rules")).count();
+    assert_eq!(rules(&fixture.prometheus.paths.lock().unwrap()), 4, "two changes, two replicas");
+    assert!(
+        fixture
+            .prometheus
+            .paths
+            .lock()
+            .unwrap()
+            .iter()
+            .any(|p| p.ends_with("rule%5Fname%5B%5D=Down"))
+    );
+    assert_eq!(fixture.history(), ["pending", "firing"]);
+    fixture.prometheus.set(None);
+    fixture.round().await;
+    assert_eq!(fixture.history(), ["pending", "firing", "resolved"]);
 }
 
 #[tokio::test]
-async fn a_new_leader_goes_on_where_the_old_one_stopped() {
-    let mut stage = stage().await;
-    stage.declare().await;
+async fn a_new_leader_continues_where_the_old_one_stopped() {
+    let mut fixture = fixture().await;
+    fixture.declare().await;
     let since = now_unix_ms() - 30_000;
-    stage.says.set(Some(("firing", since)));
-    stage.look().await;
-    let of_the_old_leader = std::mem::take(&mut stage.term);
-    stage.look().await;
-    assert_eq!(stage.told(), ["pending", "firing"]);
-    // The alert clears; the new leader writes that, and the old one, which does not know that it
-    // leads no more, cannot write it again.
-    stage.says.set(None);
-    stage.look().await;
-    let mut stale = of_the_old_leader;
-    let refused = stage.watcher.reconcile(&mut stale).await.unwrap_err();
+    fixture.prometheus.set(Some(("firing", since)));
+    fixture.round().await;
+    let old_term = std::mem::take(&mut fixture.term);
+    fixture.round().await;
+    assert_eq!(fixture.history(), ["pending", "firing"]);
+    // The alert clears and the new leader records that. The old one, which does not know that it has been replaced,
+    // cannot record it again.
+    fixture.prometheus.set(None);
+    fixture.round().await;
+    let mut stale = old_term;
+    let refused = fixture.watcher.reconcile(&mut stale).await.unwrap_err();
     assert!(matches!(refused, RoundError::Write(WriteError::Precondition(_))), "{refused}");
-    assert_eq!(stage.told(), ["pending", "firing", "resolved"]);
-    let page = stage.watcher.log().page(&Filter::default(), None, 1).unwrap().0;
+    assert_eq!(fixture.history(), ["pending", "firing", "resolved"]);
+    let page = fixture.watcher.log().page(&Filter::default(), None, 1).unwrap().0;
     assert_eq!((page[0].transition.from, page[0].transition.to), (State::Firing, State::Resolved));
 }
 
 #[tokio::test]
-async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next_leader() {
-    let mut stage = stage().await;
-    stage.declare().await;
+async fn an_alert_that_began_and_ended_without_a_leader_is_recorded_by_the_next() {
+    let mut fixture = fixture().await;
+    fixture.declare().await;
     let now = now_unix_ms();
     let at = |seconds_ago: u64| now - seconds_ago * 1000;
-    // The last that was written before the gap is a life that is over.
-    let mut book = stage.watcher.log().load().unwrap();
+    // The last entries before the gap are of a firing that has ended.
+    let mut book = fixture.watcher.log().load().unwrap();
     for (from, to, seconds_ago) in
         [(State::Inactive, State::Firing, 100), (State::Firing, State::Resolved, 90)]
     {
@@ -194,30 +202,30 @@ async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next
             reason: None,
         };
         let (next, draft) =
-            stage.watcher.log().draft(book, &[transition], &[], UnixMs(at(80))).unwrap();
+            fixture.watcher.log().draft(book, &[transition], &[], UnixMs(at(80))).unwrap();
         book = next;
-        stage.watcher.commit(&mut book, draft).await.unwrap();
+        fixture.watcher.commit(&mut book, draft).await.unwrap();
     }
-    *stage.says.past.lock().unwrap() = vec![
+    *fixture.prometheus.past.lock().unwrap() = vec![
         ("firing", at(100), at(91)),
         ("pending", at(60), at(56)),
         ("firing", at(55), at(40)),
         ("pending", at(10), at(1)),
     ];
-    stage.says.set(Some(("pending", at(10))));
+    fixture.prometheus.set(Some(("pending", at(10))));
     // The leader is up before it reaches a Prometheus.
-    stage.says.is_down.store(true, Ordering::Relaxed);
-    stage.look().await;
-    stage.says.is_down.store(false, Ordering::Relaxed);
-    stage.look().await;
-    let whole = ["firing", "resolved", "pending", "firing", "resolved", "pending"];
-    assert_eq!(stage.told(), whole);
-    let page = stage.watcher.log().page(&Filter::default(), None, 2).unwrap().0;
+    fixture.prometheus.is_down.store(true, Ordering::Relaxed);
+    fixture.round().await;
+    fixture.prometheus.is_down.store(false, Ordering::Relaxed);
+    fixture.round().await;
+    let expected = ["firing", "resolved", "pending", "firing", "resolved", "pending"];
+    assert_eq!(fixture.history(), expected);
+    let page = fixture.watcher.log().page(&Filter::default(), None, 2).unwrap().0;
     assert_eq!((page[1].transition.at, page[0].transition.at), (UnixMs(at(39)), UnixMs(at(10))));
-    let fired = stage.watcher.log().fired(UnixMs(now), 1).unwrap();
+    let fired = fixture.watcher.log().fired(UnixMs(now), 1).unwrap();
     assert_eq!(fired[&("g".to_owned(), "Down".to_owned())].times, 2);
-    // Whoever leads next finds the same past and adds nothing.
-    stage.term = Term::default();
-    stage.look().await;
-    assert_eq!(stage.told(), whole);
+    // The next leader reads the same samples, and adds nothing.
+    fixture.term = Term::default();
+    fixture.round().await;
+    assert_eq!(fixture.history(), expected);
 }

@@ -1,4 +1,4 @@
-//! Why a firing ends, or does not: one check of one target, whose alert has gone.
+//! Tests whether a firing ends, and with which reason, once the alert of one target has disappeared.
 
 use super::*;
 use crate::rules::round::{Round, Status};
@@ -101,7 +101,7 @@ impl Site {
         let responses = vec![(replica, Some(self.active.iter().map(seen).collect()))];
         let snapshot = Snapshot::new(at(201), &self.shards, responses, &mut Gaps::default());
         let targets = [(EVALUATION, self.target.clone().into_iter().collect())].into();
-        let rules = SeenRules { groups, answered: Vec::new() };
+        let rules = SeenRules { groups, responders: Vec::new() };
         let evidence = Evidence {
             snapshot: &snapshot,
             replicas: &[ReplicaRules { replica, rules, targets }],
@@ -141,7 +141,7 @@ fn only_a_target_with_data_recovers() {
 }
 
 #[test]
-fn a_firing_without_data_goes_on_when_the_data_is_back() {
+fn a_firing_without_data_continues_when_the_data_is_back() {
     let mut site = Site::new().with_target(Some(TargetState::Down));
     site.round(false);
     let since = site.table.values().next().unwrap().since;
@@ -166,7 +166,7 @@ fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
     }
 }
 
-/// The mark keeps the later start of the same alert from counting as a recovery in between.
+/// Marking it as without data keeps a later start of the same alert from counting as a recovery in between.
 #[test]
 fn a_rule_that_fails_after_a_restart_has_no_data() {
     let mut site = Site::new();
@@ -220,7 +220,7 @@ fn another_disk_another_project_and_another_rule_are_no_successors() {
 }
 
 #[test]
-fn what_was_removed_has_not_recovered() {
+fn a_removed_target_or_rule_ends_as_removed() {
     let mut site = Site::new().with_target(Some(TargetState::Down));
     site.round(false);
     site.remove(Kind::Target);
