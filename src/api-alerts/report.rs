@@ -5,6 +5,7 @@ use axum::{extract::State, http::StatusCode};
 use serde::Deserialize;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
+use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_health::report;
 use watchkeep_model::{
     UnixMs,
@@ -51,9 +52,11 @@ async fn test_report(
     let (end, days) = (now(), if report.schedule == ReportSchedule::Weekly { 7 } else { 30 });
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();
-    let push = report::message(&deps.store, &replicas, &report, period).await;
+    let push = report::message(&deps.store, &replicas, &report, period)
+        .await
+        .map_err(|error| Problem::no_replica(ErrorChain(&error).to_string()))?;
     let sender = state.settings().brand.name.to_string();
-    let push = Push { sender, ..push.map_err(Problem::no_replica)? };
+    let push = Push { sender, ..push };
     let pushed = deps.notify.push(push).await.map_err(refused)?;
     let response = PushedMessage { id: pushed.id.to_string(), repeated: pushed.repeated };
     Ok((StatusCode::ACCEPTED, axum::Json(response)))

@@ -7,11 +7,12 @@ use super::{
 use serde::Serialize;
 use std::{collections::HashSet, time::Duration};
 use watchkeep_base::clock::now;
+use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_health::{
     alert::KnownAlert,
     alert_text::AlertTexts,
     monitor::{
-        Observation, ProbeFailure, Reason, Rules, Status, WatchingRule,
+        MetricsError, Observation, ProbeFailure, Reason, Rules, Status, WatchingRule,
         history::{Day, History},
         job_output,
         load::Usage,
@@ -216,12 +217,14 @@ pub(super) async fn monitors(
     statuses.into_iter().map(item).collect()
 }
 
-async fn optional<T>(query: impl Future<Output = Result<Vec<T>, String>>) -> Vec<T> {
-    let result = tokio::time::timeout(HISTORY_TIMEOUT, query).await;
-    result.unwrap_or_else(|elapsed| Err(elapsed.to_string())).unwrap_or_else(|error| {
-        tracing::debug!(error, "the history of monitors could not be queried");
-        Vec::new()
-    })
+async fn optional<T>(query: impl Future<Output = Result<Vec<T>, MetricsError>>) -> Vec<T> {
+    let error = match tokio::time::timeout(HISTORY_TIMEOUT, query).await {
+        Ok(Ok(results)) => return results,
+        Ok(Err(error)) => ErrorChain(&error).to_string(),
+        Err(elapsed) => elapsed.to_string(),
+    };
+    tracing::debug!(error, "the history of monitors could not be queried");
+    Vec::new()
 }
 
 fn notifies(

@@ -1,7 +1,7 @@
 //! The availability of monitors during the last day, in buckets of half an hour.
 
 use super::{
-    Catalog, Status,
+    Catalog, MetricsError, Status,
     samples::{Evaluation, Parts, Samples},
     signals::is_probe,
 };
@@ -69,7 +69,11 @@ pub struct History<'a> {
 impl History<'_> {
     /// # Errors
     /// Prometheus does not respond.
-    pub async fn day(&self, monitors: &[&Status<'_>], now: UnixMs) -> Result<Vec<Day>, String> {
+    pub async fn day(
+        &self,
+        monitors: &[&Status<'_>],
+        now: UnixMs,
+    ) -> Result<Vec<Day>, MetricsError> {
         let last = UnixMs(now.0.next_multiple_of(BUCKET_MS));
         let start = UnixMs(last.0.saturating_sub(BUCKETS * BUCKET_MS));
         let range =
@@ -94,7 +98,7 @@ impl History<'_> {
         &self,
         parts: &Parts,
         evaluation: Evaluation,
-    ) -> Result<Samples, String> {
+    ) -> Result<Samples, MetricsError> {
         Samples::query((self.replicas, self.state), parts, evaluation, TIMEOUT).await
     }
 }

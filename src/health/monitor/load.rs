@@ -1,7 +1,7 @@
 //! The CPU, memory and disk usage of machines: now, and over a period.
 
 use super::{
-    MonitorType, Status,
+    MetricsError, MonitorType, Status,
     history::{History, selector},
     samples::{Evaluation, value},
 };
@@ -37,7 +37,10 @@ impl History<'_> {
     ///
     /// # Errors
     /// Prometheus does not respond.
-    pub async fn usage(&self, monitors: &[&Status<'_>]) -> Result<Vec<Option<Usage>>, String> {
+    pub async fn usage(
+        &self,
+        monitors: &[&Status<'_>],
+    ) -> Result<Vec<Option<Usage>>, MetricsError> {
         let free = |matcher: &str| free(matcher, idle(matcher, CPU_WINDOW_MS), &|series| series);
         self.used(monitors, free, Evaluation::Now).await
     }
@@ -50,7 +53,7 @@ impl History<'_> {
         &self,
         monitors: &[&Status<'_>],
         period: Window,
-    ) -> Result<Vec<Option<Load>>, String> {
+    ) -> Result<Vec<Option<Load>>, MetricsError> {
         let range = period.end.since(period.start);
         let step = (range / MAX_CPU_POINTS).max(CPU_WINDOW_MS);
         let over = |function: &'static str| {
@@ -73,7 +76,7 @@ impl History<'_> {
         monitors: &[&Status<'_>],
         free: impl FnOnce(&str) -> [(&'static str, String); 3],
         evaluation: Evaluation,
-    ) -> Result<Vec<Option<Usage>>, String> {
+    ) -> Result<Vec<Option<Usage>>, MetricsError> {
         let is_machine = |status: &Status<'_>| status.monitor_type() == MonitorType::Machine;
         let machines: Vec<_> = monitors.iter().copied().filter(|it| is_machine(it)).collect();
         let parts = free(&selector(&machines)).into_iter().filter(|_| !machines.is_empty());

@@ -25,6 +25,7 @@ pub use catalog::{Catalog, Entry};
 pub use outages::{Measured, OutageLine, outage_lines};
 pub use reason_text::{job_output, with_detail};
 pub use rules::{Rules, WatchingRule};
+pub use samples::MetricsError;
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;

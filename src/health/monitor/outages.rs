@@ -1,7 +1,7 @@
 //! Measures the uptime of monitors for a report, and lists the outages of all of them.
 
 use super::{
-    Status,
+    MetricsError, Status,
     history::History,
     uptime::{Outage, Uptime},
 };
@@ -35,7 +35,7 @@ impl History<'_> {
         current: &'s [Status<'s>],
         removed: &'s [Status<'s>],
         period: Window,
-    ) -> Result<Vec<Measured<'s>>, String> {
+    ) -> Result<Vec<Measured<'s>>, MetricsError> {
         let all: Vec<&Status<'_>> = current.iter().chain(removed).collect();
         let uptimes = self.uptime(&all, period).await?;
         let rows = all.into_iter().zip(uptimes).enumerate().map(|(at, (status, uptime))| {

@@ -1,7 +1,10 @@
 //! Several expressions in one query to Prometheus, with the results indexed by `instance`.
 
 use super::Entry;
-use crate::{Replicas, replica};
+use crate::{
+    Replicas,
+    replica::{self, QueryError},
+};
 use bytes::Bytes;
 use http::{HeaderValue, Method, Request, header::CONTENT_TYPE};
 use serde::Deserialize;
@@ -14,6 +17,23 @@ const PART: &str = "watchkeep_part";
 
 /// Expressions by the names under which their results are found.
 pub(super) type Parts = Vec<(String, String)>;
+
+/// Why the metrics of monitors could not be queried.
+#[derive(Debug, thiserror::Error)]
+pub enum MetricsError {
+    #[error("Prometheus took longer than {0:?}")]
+    Timeout(Duration),
+    #[error(transparent)]
+    Replica(#[from] QueryError),
+    /// With Prometheus' own message.
+    #[error("Prometheus failed: {0}")]
+    Failed(String),
+    #[error("Prometheus' response cannot be read")]
+    InvalidResponse(#[from] serde_json::Error),
+    /// The task that parses the response has panicked.
+    #[error(transparent)]
+    Task(#[from] tokio::task::JoinError),
+}
 
 #[derive(Debug, Deserialize)]
 struct Response {
@@ -56,29 +76,25 @@ pub(super) enum Evaluation {
 }
 
 impl Samples {
-    /// Fails with the reason, for the log or a problem document.
     pub(super) async fn query(
         (replicas, state): (&Replicas, &DeclaredState),
         parts: &Parts,
         evaluation: Evaluation,
         timeout: Duration,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, MetricsError> {
         if parts.is_empty() {
             return Ok(Self::default());
         }
         let request = request(parts, evaluation);
         let response = replica::send(replicas, state, "prometheus", &request);
         let response = tokio::time::timeout(timeout, response).await;
-        let response = response.map_err(|_| format!("Prometheus took longer than {timeout:?}"))?;
-        let (_, response) = response.map_err(|error| error.to_string())?;
-        let parsed = tokio::task::spawn_blocking(move || Self::parse(response.body()));
-        parsed.await.map_err(|error| error.to_string())?
+        let (_, response) = response.map_err(|_| MetricsError::Timeout(timeout))??;
+        tokio::task::spawn_blocking(move || Self::parse(response.body())).await?
     }
 
-    pub(super) fn parse(body: &[u8]) -> Result<Self, String> {
-        let response: Response = serde_json::from_slice(body)
-            .map_err(|error| format!("Prometheus' response cannot be read: {error}"))?;
-        let data = response.data.ok_or_else(|| format!("Prometheus failed: {}", response.error))?;
+    pub(super) fn parse(body: &[u8]) -> Result<Self, MetricsError> {
+        let response: Response = serde_json::from_slice(body)?;
+        let data = response.data.ok_or(MetricsError::Failed(response.error))?;
         let mut samples = Self::default();
         for RawSeries { metric: mut labels, value, values } in data.result {
             let Some(part) = labels.remove(PART) else { continue };

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::Replicas;
 use std::{collections::BTreeSet, time::Duration};
+use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
     cluster::DeclaredState, job, label::Labels, maintenance::Window, monitor::MACHINE_JOBS,
     spec::HOST_EXPORTER,
@@ -90,6 +91,7 @@ impl Signals {
     ) -> Self {
         let samples = Samples::query((replicas, state), parts, at, TIMEOUT).await;
         Self(samples.unwrap_or_else(|error| {
+            let error = ErrorChain(&error).to_string();
             tracing::debug!(error, "the states of probes and exporters could not be queried");
             Samples::default()
         }))

@@ -4,7 +4,7 @@
 //! outage is as exact as the interval of its checks. Times without data, and times in maintenance, count neither way.
 
 use super::{
-    Reason, Signals, Status,
+    MetricsError, Reason, Signals, Status,
     history::{History, metrics, own_windows, selector},
     samples::{Evaluation, Parts, Samples},
 };
@@ -86,7 +86,7 @@ impl History<'_> {
         &self,
         monitors: &[&Status<'_>],
         period: Window,
-    ) -> Result<Vec<Uptime>, String> {
+    ) -> Result<Vec<Uptime>, MetricsError> {
         let length = period.end.since(period.start);
         let step_ms = (length / MIN_STEPS / 1_000 * 1_000).clamp(1_000, MAX_STEP_MS);
         let windows = self.catalog.windows(period);
@@ -104,7 +104,7 @@ impl History<'_> {
             {
                 queries.push(async move {
                     let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
-                    Ok::<_, String>((members, self.steps(&group, chunk, step_ms).await?))
+                    Ok::<_, MetricsError>((members, self.steps(&group, chunk, step_ms).await?))
                 });
             }
         }
@@ -134,7 +134,7 @@ impl History<'_> {
         monitors: &[&Status<'_>],
         chunk: Window,
         step_ms: u64,
-    ) -> Result<Vec<Steps>, String> {
+    ) -> Result<Vec<Steps>, MetricsError> {
         let length = chunk.end.since(chunk.start);
         let (matcher, mut parts) = (selector(monitors), BTreeSet::new());
         for (primary, secondary) in monitors.iter().map(|status| metrics(status)) {

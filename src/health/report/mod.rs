@@ -8,8 +8,8 @@ use crate::{
     daily::{Incident, critical_incidents},
     declared::{DeclaredProjects, Project},
     monitor::{
-        Catalog, Observation, Signals, Status, history::History, load::Load, outage_lines,
-        uptime::Uptime,
+        Catalog, MetricsError, Observation, Signals, Status, history::History, load::Load,
+        outage_lines, uptime::Uptime,
     },
     targets::observe_scrapes,
 };
@@ -23,10 +23,24 @@ use watchkeep_model::{
     duration::duration_ms,
     maintenance::Window,
     spec::{ReportGrouping, ScheduledReport, Settings},
-    wall_clock,
+    wall_clock::{self, InvalidZone},
 };
 use watchkeep_notify::sending::push::Push;
-use watchkeep_store::Store;
+use watchkeep_store::{Store, StoreError};
+
+/// Why a report could not be made.
+#[derive(Debug, thiserror::Error)]
+pub enum ReportError {
+    #[error(transparent)]
+    Metrics(#[from] MetricsError),
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    TimeZone(#[from] InvalidZone),
+    /// A blocking task has panicked.
+    #[error(transparent)]
+    Task(#[from] tokio::task::JoinError),
+}
 
 /// Sums over monitors.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -73,23 +87,23 @@ struct Report {
 /// The message for `period`, without a sender or key.
 ///
 /// # Errors
-/// Prometheus does not respond or the store cannot be read; the reason in words.
+/// Prometheus does not respond or the store cannot be read.
 pub async fn message(
     store: &Store,
     replicas: &Replicas,
     spec: &ScheduledReport,
     period: Window,
-) -> Result<Push, String> {
+) -> Result<Push, ReportError> {
     let state = store.state();
     let settings = state.settings();
     let (of, projects) = (store.clone(), spec.projects.clone());
     let incidents = move || critical_incidents(&of, period, &projects, now());
-    let incidents = tokio::task::spawn_blocking(incidents).await.map_err(|it| it.to_string())?;
+    let incidents = tokio::task::spawn_blocking(incidents).await?;
     let retention = &settings.prometheus.retention_time;
     let is_short = duration_ms(retention).is_some_and(|ms| ms < period.end.since(period.start));
     let zone = zone(spec, settings)?;
     let report = Report {
-        incidents: incidents.map_err(|error| error.to_string())?,
+        incidents: incidents?,
         retention: (is_short && settings.storage.is_none()).then(|| retention.clone()),
         ..measure((store, replicas), &state, spec, (period, &zone)).await?
     };
@@ -113,9 +127,8 @@ pub async fn message(
 }
 
 /// The report's time zone, or else the site's.
-pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZone, String> {
+pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZone, InvalidZone> {
     wall_clock::zone(if spec.location.is_empty() { &settings.time_zone } else { &spec.location })
-        .map_err(|error| error.to_string())
 }
 
 async fn measure(
@@ -123,7 +136,7 @@ async fn measure(
     state: &Arc<DeclaredState>,
     spec: &ScheduledReport,
     (period, zone): (Window, &TimeZone),
-) -> Result<Report, String> {
+) -> Result<Report, ReportError> {
     let of = Arc::clone(state);
     let (declared, scrapes, signals, past_signals) = tokio::join!(
         tokio::task::spawn_blocking(move || (Catalog::of(&of), DeclaredProjects::of(&of))),
@@ -131,7 +144,7 @@ async fn measure(
         Signals::current(replicas, state),
         Signals::past(replicas, state),
     );
-    let (catalog, declared) = declared.map_err(|error| error.to_string())?;
+    let (catalog, declared) = declared?;
     let observation = Observation {
         catalog: catalog.into(),
         scrapes: scrapes.into(),
@@ -140,7 +153,7 @@ async fn measure(
     };
     let (now, of, store) = (observation.clone(), Arc::clone(state), store.clone());
     let past = tokio::task::spawn_blocking(move || now.of_removed(&store, &of, period.start)).await;
-    let past = past.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    let past = past??;
     let [current, removed] = [&observation, &past].map(|it| {
         let mut statuses = it.statuses(None, period.end);
         statuses.retain(|status| covers(&spec.projects, status.entry.monitor.project()));
