@@ -11,13 +11,14 @@ use std::{
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Expect, Put};
 use watchkeep_base::clock::now;
-use watchkeep_health::{alert::KnownAlert, alertmanagers::gather, replica};
+use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     resource::Declared,
     spec::{self, RoleName, SilenceMatcher},
 };
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_replica as replica;
 use watchkeep_silence::{
     DeclaredSilence, RemoteSilence,
     declared::{self, Phase},

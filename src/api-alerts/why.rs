@@ -3,16 +3,14 @@
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
-use watchkeep_health::{
-    replica,
-    why::{self, Evidence, KEPT_MS, SKEW_MS, Verdict},
-};
+use watchkeep_health::why::{self, Evidence, KEPT_MS, SKEW_MS, Verdict};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::{
     receipt,
     record::{delivery::DeliveryId, handling},
 };
 use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
+use watchkeep_replica as replica;
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
     deps::Deps,

@@ -4,8 +4,8 @@ use axum::http::StatusCode;
 use bytes::Bytes;
 use std::time::Duration;
 use tokio::time::timeout;
-use watchkeep_health::replica::get;
 use watchkeep_model::NodeId;
+use watchkeep_replica::get;
 use watchkeep_telemetry::names::with_names;
 use watchkeep_web::deps::Deps;
 

@@ -19,7 +19,6 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Ownership},
 };
-use watchkeep_health::replica;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -27,6 +26,7 @@ use watchkeep_model::{
     label::{DIMENSIONS, Labels},
 };
 use watchkeep_render::ALERTMANAGER;
+use watchkeep_replica as replica;
 use watchkeep_scope::{Access, projects::LABEL as PROJECT};
 use watchkeep_web::{
     deps::Deps,

@@ -2,9 +2,9 @@
 //! mean the same: some replica can run a query.
 
 use watchkeep_access::Policy;
-use watchkeep_health::replica;
 use watchkeep_model::spec::RoleName;
 use watchkeep_render::PROMETHEUS;
+use watchkeep_replica as replica;
 use watchkeep_web::{
     deps::Deps, error::Problem, extract::ScopedDeps, router::GuardedRouter, routes,
 };

@@ -17,10 +17,10 @@ use serde::{Deserialize, de::DeserializeOwned};
 use std::{borrow::Cow, collections::BTreeMap};
 use utoipa::openapi::{HttpMethod, path::Operation};
 use watchkeep_access::Policy;
-use watchkeep_health::replica;
 use watchkeep_model::spec::RoleName;
 use watchkeep_observe::metadata::{self, Metric};
 use watchkeep_render::{ALERTMANAGER, ComponentKind, PROMETHEUS, thresholds::link};
+use watchkeep_replica as replica;
 use watchkeep_scope::{
     paths::{self, Path, ResponseFilter},
     request::{Call, Form},

@@ -10,10 +10,9 @@ use axum::{
 };
 use bytes::Bytes;
 use http::{HeaderValue, Method, StatusCode, header};
-use watchkeep_health::{
-    Replicas,
-    read::{self, ReadError},
-    replica,
+use watchkeep_replica::{
+    self as replica, Replicas,
+    remote_read::{self, ReadError},
 };
 use watchkeep_store::Store;
 
@@ -41,7 +40,7 @@ async fn series(
     Path(number): Path<usize>,
     body: Bytes,
 ) -> Response {
-    match read::respond(&replicas, &store, number, &body).await {
+    match remote_read::respond(&replicas, &store, number, &body).await {
         Ok(response) => response.map(Body::from),
         Err(why) => {
             let status = match why {

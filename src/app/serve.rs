@@ -39,7 +39,6 @@ use watchkeep_agent::service::Roll;
 use watchkeep_backup::copies::{Copies, LocalCopies};
 use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_bundle::{Item, Trust};
-use watchkeep_health::Replicas;
 use watchkeep_health::describe::AlertDescriber;
 use watchkeep_membership::Timeouts;
 use watchkeep_model::{cluster::Member, rpc::Transport};
@@ -56,6 +55,7 @@ use watchkeep_peer::{
 use watchkeep_reconcile::{caught_up::CaughtUp, checker::Checkers, status::Reports};
 use watchkeep_region::Regions;
 use watchkeep_render::{ALERTMANAGER, NodeFacts, known};
+use watchkeep_replica::Replicas;
 use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::Store;
 use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};

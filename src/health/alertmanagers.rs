@@ -1,10 +1,6 @@
 //! Fetches the alerts of all reachable Alertmanagers, and merges them into one alert per fingerprint.
 
-use super::{
-    alert::KnownAlert,
-    replica::{self, QueryError},
-    replicas::Replicas,
-};
+use super::alert::KnownAlert;
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use serde::Deserialize;
 use std::{
@@ -15,6 +11,7 @@ use tokio::time::{Instant, timeout_at};
 use watchkeep_model::{NodeId, heartbeat, label::Labels};
 use watchkeep_render::routing::NOBODY;
 use watchkeep_render::thresholds::link;
+use watchkeep_replica::{self as replica, QueryError, Replicas};
 
 /// Generous, because ten thousand alerts are megabytes.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);

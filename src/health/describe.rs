@@ -1,7 +1,6 @@
 //! Adds details to the alerts of an outgoing message: the monitor, its threshold, and the current reason for its failure.
 
 use crate::{
-    Replicas,
     alert_text::AlertTexts,
     monitor::{Catalog, Signals, history::instance_matcher, job_output, with_detail},
 };
@@ -17,6 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_notify::content::describe::Describe;
 use watchkeep_pack::{MONITOR_KINDS, PROBE_SUCCESS, Packs};
+use watchkeep_replica::Replicas;
 use watchkeep_store::Store;
 
 /// After this time the message goes without the reasons of probes.

@@ -9,8 +9,7 @@
 //! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day; reports, weekly or monthly
 //! ```
 //!
-//! `replica` chooses the instance of a program to query, and `read` the Prometheus of a shard that serves its
-//! series to the one that reads all shards. Nothing here knows the HTTP API, the caller or the caller's
+//! Programs are reached through the crate `replica`. Nothing here knows the HTTP API, the caller or the caller's
 //! permissions: `web` does, and builds its responses from these types.
 
 pub mod alert;
@@ -27,11 +26,8 @@ pub mod monitor;
 pub mod past_alert;
 pub mod pending;
 pub mod project_state;
-pub mod read;
 pub mod receivers;
 pub mod remote;
-pub mod replica;
-pub mod replicas;
 pub mod report;
 pub mod targets;
 pub mod timeline;
@@ -39,5 +35,3 @@ pub mod topology;
 pub mod unnotified;
 pub mod unrouted;
 pub mod why;
-
-pub use replicas::Replicas;

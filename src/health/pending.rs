@@ -1,6 +1,6 @@
 //! Pending alerts, whose condition has not held for long enough yet. Only Prometheus has them.
 
-use super::{alert::KnownAlert, replicas::Replicas};
+use super::alert::KnownAlert;
 use std::{collections::HashSet, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_model::cluster::DeclaredState;
@@ -8,6 +8,7 @@ use watchkeep_observe::rules::{
     State,
     observed::{self, ExternalLabels},
 };
+use watchkeep_replica::Replicas;
 
 /// A Prometheus that takes longer is left out.
 const TIMEOUT: Duration = Duration::from_secs(2);

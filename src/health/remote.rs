@@ -5,7 +5,6 @@ mod diagnosis;
 
 pub use diagnosis::Diagnosis;
 
-use super::replicas::Replicas;
 use futures_util::{StreamExt as _, future::join_all};
 use serde::Deserialize;
 use std::{collections::BTreeMap, time::Duration};
@@ -13,6 +12,7 @@ use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, label::Labels, shard
 use watchkeep_observe::prometheus::{self, QueryRequest};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::Placement;
+use watchkeep_replica::Replicas;
 
 const PENDING: &str = "prometheus_remote_storage_samples_pending";
 const SENT: &str = "prometheus_remote_storage_queue_highest_sent_timestamp_seconds";

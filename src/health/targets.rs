@@ -1,6 +1,5 @@
 //! The state of the targets according to Prometheus.
 
-use super::{replica, replicas::Replicas};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use http::{
@@ -12,6 +11,7 @@ use std::{collections::HashMap, io::BufReader, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_render::{OWN_JOB, job_of_pool};
+use watchkeep_replica::{self as replica, Replicas};
 
 /// A Prometheus that takes longer is left out.
 const TIMEOUT: Duration = Duration::from_secs(5);

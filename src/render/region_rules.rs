@@ -1,7 +1,7 @@
 //! Recording rules for the totals that a centre federates from this cluster. They are few, however much is monitored.
 //! They are the default of `federate` in the kind `region`.
 //!
-//! With several shards, no Prometheus sees all targets. `health::replica` then computes the same totals for each request
+//! With several shards, no Prometheus sees all targets. The crate `replica` then computes the same totals for each request
 //! of a centre.
 //!
 //! Rejected: an ordinary rule group, as for the built-in alerts. It aggregates across targets, and so would keep every

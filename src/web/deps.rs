@@ -10,7 +10,6 @@ use watchkeep_backup::{copies::Copies, job::BackupDeps};
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_health::Replicas;
 use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
 use watchkeep_notify::{
     Inbound,
@@ -29,6 +28,7 @@ use watchkeep_notify::{
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
+use watchkeep_replica::Replicas;
 use watchkeep_scope::{Projects, ScopeCache};
 use watchkeep_store::{
     Store, StoreError, WriteError,

@@ -12,12 +12,13 @@ use axum::{
 use watchkeep_access::AccessError;
 use watchkeep_admission::authorize::Denial;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_health::{monitor::MetricsError, replica::QueryError};
+use watchkeep_health::monitor::MetricsError;
 use watchkeep_model::{Revision, language::Language};
 use watchkeep_protocol::{
     codes,
     problem::{ProblemBody, ProblemItem},
 };
+use watchkeep_replica::QueryError;
 use watchkeep_store::{StoreError, WriteError};
 
 /// The problem code for a missing or wrong second factor.

@@ -6,7 +6,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 use std::time::Duration;
 use watchkeep_admission::{Outcome, rules::confinement::Narrowing};
-use watchkeep_health::replica;
+use watchkeep_replica as replica;
 
 /// Groups of one request that are looked up. Further ones get their warning without that.
 const MAX_QUERIES: usize = 20;

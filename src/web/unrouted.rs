@@ -3,7 +3,8 @@
 use crate::deps::Deps;
 use serde::Serialize;
 use watchkeep_admission::{Action, Outcome};
-use watchkeep_health::{replica::candidates, unrouted};
+use watchkeep_health::unrouted;
+use watchkeep_replica::candidates;
 
 /// Alerts of one project that would reach nobody.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]

@@ -3,10 +3,10 @@
 use super::{FaultLine, has_quorum};
 use std::time::Duration;
 use watchkeep_base::clock::now;
-use watchkeep_health::replica::complete;
 use watchkeep_membership::relocation;
 use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
 use watchkeep_render::{cross_target, thanos};
+use watchkeep_replica::complete;
 use watchkeep_web::deps::{Deps, ObservedNode};
 
 /// Adds to the fault of each silent node when its Prometheus moves, and a fault for shards that have none left.

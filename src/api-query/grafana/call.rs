@@ -10,9 +10,9 @@ use bytes::Bytes;
 use std::fmt::Write as _;
 use watchkeep_access::{Identity, policy};
 use watchkeep_api_accounts::session::Session;
-use watchkeep_health::replica;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_render::grafana::{NAME, PERSON_COOKIE, ROLE_HEADER, TITLE_HEADER};
+use watchkeep_replica as replica;
 use watchkeep_scope::Access;
 use watchkeep_web::{AppState, auth::delegation, error::Problem, extract::Raw};
 

@@ -2,8 +2,8 @@
 
 use axum::http::{Method, Request, Response, StatusCode, header};
 use bytes::Bytes;
-use watchkeep_health::replica;
 use watchkeep_model::{Kind, NodeId};
+use watchkeep_replica as replica;
 use watchkeep_scope::{
     Projects, Refusal,
     paths::ResponseFilter,

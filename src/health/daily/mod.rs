@@ -14,7 +14,7 @@ mod due;
 mod incidents;
 pub(crate) mod words;
 
-use crate::{Replicas, report};
+use crate::report;
 use due::{Due, due, due_period};
 pub(crate) use incidents::Incident;
 pub use incidents::taken_by;
@@ -40,6 +40,7 @@ use watchkeep_notify::{
     sending::push::{Push, PushError, Pushes},
 };
 use watchkeep_observe::rules::AlertLog;
+use watchkeep_replica::Replicas;
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task};
 

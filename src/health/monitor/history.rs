@@ -5,10 +5,10 @@ use super::{
     samples::{Evaluation, Parts, Samples},
     signals::is_probe,
 };
-use crate::Replicas;
 use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
 use watchkeep_pack::Packs;
+use watchkeep_replica::Replicas;
 
 /// The number of buckets in a day.
 const BUCKETS: u64 = 48;

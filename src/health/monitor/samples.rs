@@ -1,16 +1,13 @@
 //! Several expressions in one query to Prometheus, with the results indexed by `instance`.
 
 use super::Entry;
-use crate::{
-    Replicas,
-    replica::{self, QueryError},
-};
 use bytes::Bytes;
 use http::{HeaderValue, Method, Request, header::CONTENT_TYPE};
 use serde::Deserialize;
 use std::{collections::HashMap, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_observe::prometheus::form;
+use watchkeep_replica::{self as replica, QueryError, Replicas};
 
 /// The label that marks which expression a series is from. Without it, `or` would drop series that differ only in their names.
 const PART: &str = "watchkeep_part";

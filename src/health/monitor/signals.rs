@@ -4,7 +4,6 @@ use super::{
     Entry, ProbeFailure,
     samples::{Evaluation, Parts, Samples, value},
 };
-use crate::Replicas;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
@@ -12,6 +11,7 @@ use watchkeep_model::{
     spec::HOST_EXPORTER,
 };
 use watchkeep_pack::{PROBE_SUCCESS, Pack, Packs};
+use watchkeep_replica::Replicas;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.

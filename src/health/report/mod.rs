@@ -4,7 +4,6 @@
 mod words;
 
 use crate::{
-    Replicas,
     daily::{Incident, critical_incidents},
     declared::{DeclaredProjects, Project},
     monitor::{
@@ -26,6 +25,7 @@ use watchkeep_model::{
     wall_clock::{self, InvalidZone},
 };
 use watchkeep_notify::sending::push::Push;
+use watchkeep_replica::Replicas;
 use watchkeep_store::{Store, StoreError};
 
 /// Why a report could not be made.

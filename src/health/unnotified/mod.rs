@@ -4,9 +4,7 @@
 //! that a rule, the table of firings or the notifier has lost.
 
 use crate::{
-    Replicas,
     monitor::{Catalog, Observation, Rules, Signals, State, Status, WatchingRule},
-    replica,
     targets::observe_scrapes,
     why::{self, Evidence},
 };
@@ -29,6 +27,7 @@ use watchkeep_observe::{
     prometheus::Prometheus as _,
     rules::{AlertLog, Transition, track::Active},
 };
+use watchkeep_replica::{self as replica, Replicas};
 use watchkeep_store::{Store, StoreError};
 use watchkeep_task::{RoundResult, Task};
 

@@ -5,7 +5,7 @@
 //! 8420 /prometheus/ ─► this one ─┬► 8423 /shards/0/read ─► one Prometheus of shard 0
 //!                                └► 8423 /shards/1/read ─► one Prometheus of shard 1
 //! ```
-//! The node chooses the replica of a pair anew for each request (`health::read`), so nothing here changes when one is
+//! The node chooses the replica of a pair anew for each request (`replica::remote_read`), so nothing here changes when one is
 //! lost.
 
 use super::{api, check, config::FILE};

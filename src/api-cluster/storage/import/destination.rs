@@ -4,7 +4,6 @@ use super::sink::Sink;
 use crate::program;
 use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_health::replica;
 use watchkeep_model::{
     NodeId,
     duration::duration_ms,
@@ -13,6 +12,7 @@ use watchkeep_model::{
     spec::{RuleGroup, StorageRetention},
 };
 use watchkeep_observe::exposition::sample;
+use watchkeep_replica as replica;
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_tsdb::{owners::Owners, plan::Destination};
 use watchkeep_web::deps::Deps;

@@ -96,7 +96,7 @@ pub(super) mod tests {
     use super::*;
 
     /// A request for all series from `start` on, which accepts both response formats.
-    pub(in crate::read) fn all_series(start: u64) -> Vec<u8> {
+    pub(in crate::remote_read) fn all_series(start: u64) -> Vec<u8> {
         let query = Query { start_ms: start.cast_signed(), ..Query::default() };
         ReadRequest { queries: vec![query], accepted_response_types: vec![1, 0] }.encode_to_vec()
     }

@@ -4,9 +4,7 @@
 //! Queries for series need Thanos Query, or else the Prometheus that reads all shards. If neither responds they fail,
 //! since the response of one shard would look complete.
 
-use super::{
-    super::replicas::Replicas, QueryError, first_responding, joined, query::rewrite_warnings,
-};
+use crate::{QueryError, Replicas, first_responding, merge, thanos_query::rewrite_warnings};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
@@ -28,13 +26,13 @@ pub(super) async fn send(
     if entry::answers(path) {
         return series(replicas, state, request).await;
     }
-    if !joined::can_merge(path) {
+    if !merge::can_merge(path) {
         let detail = format!(
             "targets are spread over several shards, and no program answers {path} for all"
         );
         return Err(QueryError::Unavailable(detail));
     }
-    let lists_rules = joined::is_about_rules(path) && cross_target::has_evaluator(state);
+    let lists_rules = merge::is_about_rules(path) && cross_target::has_evaluator(state);
     let requests = Shard::all(state).map(Some).chain(lists_rules.then_some(None));
     let requests = requests.map(|shard| async move {
         (
@@ -75,7 +73,7 @@ pub(super) async fn send(
     // The lists of a large site are tens of megabytes.
     let owned_path = path.to_owned();
     let join =
-        move || joined::join(&owned_path, bodies.iter().map(|body| &body[..]), missing.into_iter());
+        move || merge::join(&owned_path, bodies.iter().map(|body| &body[..]), missing.into_iter());
     let joined = match tokio::task::spawn_blocking(join).await {
         Ok(joined) => joined.map_err(|why| why.to_string()),
         Err(why) => Err(why.to_string()),

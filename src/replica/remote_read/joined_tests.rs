@@ -1,7 +1,7 @@
 //! Merging the responses of two replicas, encoded as Prometheus does.
 
 use super::*;
-use crate::read::spans::tests::{BEGIN, END, INTERVAL, scraping, spans};
+use crate::remote_read::spans::tests::{BEGIN, END, INTERVAL, scraping, spans};
 use proptest::{prelude::*, test_runner::RngSeed};
 
 const REPLICA: &str = "watchkeep_replica";

@@ -12,10 +12,7 @@ mod request;
 mod snappy;
 mod spans;
 
-use super::{
-    Replicas,
-    replica::{self, unbroken::not_before_formation},
-};
+use crate::{Replicas, gaps::not_before_formation, get};
 use bytes::Bytes;
 use http::{
     HeaderValue, Method, Request, Response, StatusCode,
@@ -144,7 +141,7 @@ fn message(shard: Shard, body: &[u8]) -> Option<Vec<u8>> {
 }
 
 fn read_request(message: &[u8]) -> Request<Bytes> {
-    let mut request = replica::get("/api/v1/read");
+    let mut request = get("/api/v1/read");
     *request.method_mut() = Method::POST;
     *request.body_mut() = snappy::encode(message).into();
     let headers = request.headers_mut();

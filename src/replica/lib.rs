@@ -1,14 +1,31 @@
-//! Chooses the instance of a component that serves a request: this node's first, then any other that is ready.
+//! Sends a request to the right instances of Prometheus, Thanos or Alertmanager, wherever in the cluster they run.
+//!
+//! [`send`] tries this node's instance first, then any other that is ready. It makes replicas and shards look like one
+//! Prometheus:
+//!
+//! ```text
+//! request ─┬─► thanos_query   Thanos Query runs, and can serve it
+//!          ├─► federate       `/federate`, with several shards or with Thanos
+//!          ├─► sharded        several shards: one replica of each, then `merge`
+//!          ├─► gaps           a graph, and the nearest replica has a gap in it
+//!          └─► the first replica that responds
+//! ```
+//!
+//! Two modules serve the cluster's own programs: [`complete`] the queries of Thanos Rule, and [`remote_read`] the
+//! Prometheus that reads all shards. Nothing here knows the client or its permissions.
 
 pub mod complete;
-mod federated;
-mod joined;
+mod federate;
+mod gaps;
+mod merge;
 mod probe;
-mod query;
+pub mod remote_read;
+mod replicas;
 mod sharded;
-pub(crate) mod unbroken;
+mod thanos_query;
 
-use super::replicas::Replicas;
+pub use replicas::Replicas;
+
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
@@ -72,11 +89,11 @@ pub async fn send(
     if component != "prometheus" {
         return first_responding(replicas, component, request).await;
     }
-    if let Some(response) = query::send(replicas, state, request).await {
+    if let Some(response) = thanos_query::send(replicas, state, request).await {
         return Ok(response);
     }
     let (node, response) = without_thanos(replicas, state, request).await?;
-    Ok((node, query::warn_of_storage(state, request, response)))
+    Ok((node, thanos_query::warn_of_storage(state, request, response)))
 }
 
 async fn without_thanos(
@@ -86,20 +103,20 @@ async fn without_thanos(
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let is_sharded = Shard::count(state) > 1;
     let has_thanos = || !sorted(replicas, Shard::FIRST.sidecar()).is_empty();
-    if request.uri().path() == federated::PATH && (is_sharded || has_thanos()) {
-        return federated::respond(replicas, state, request).await;
+    if request.uri().path() == federate::PATH && (is_sharded || has_thanos()) {
+        return federate::respond(replicas, state, request).await;
     }
     if is_sharded {
         return sharded::send(replicas, state, request).await;
     }
-    if let Some(response) = unbroken::send(replicas, state, request).await {
+    if let Some(response) = gaps::send(replicas, state, request).await {
         return Ok(response);
     }
     first_responding(replicas, "prometheus", request).await
 }
 
 /// The response of one Prometheus of each shard, leaving out shards that take longer than `time_limit`.
-pub(crate) async fn query_each_shard(
+pub async fn query_each_shard(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
@@ -150,7 +167,7 @@ const fn is_unavailable(status: StatusCode) -> bool {
     matches!(status.as_u16(), 502..=504)
 }
 
-pub(crate) fn copy(request: &Request<Bytes>) -> Request<Bytes> {
+fn copy(request: &Request<Bytes>) -> Request<Bytes> {
     let mut copy = Request::new(request.body().clone());
     *copy.method_mut() = request.method().clone();
     *copy.uri_mut() = request.uri().clone();

@@ -1,9 +1,10 @@
 //! Serves the queries of Thanos Rule. They see at least one replica of every shard, or fail: with a shard missing, `sum`
 //! would drop and `absent` would fire. Rule keeps the state of its alerts while its queries fail.
 
-use super::{
-    super::replicas::{Replicas, has_caught_up},
-    QueryError, query, ready,
+use crate::{
+    QueryError, ready,
+    replicas::{RECENT_MS, Replicas, has_caught_up},
+    thanos_query,
 };
 use bytes::Bytes;
 use http::{Request, Response};
@@ -46,14 +47,15 @@ pub async fn query(
         .iter()
         .filter(|(it, readiness)| *readiness == Readiness::Unknown && has_ready(it.component));
     let skipped: Vec<Source<'_>> = skipped.map(|(source, _)| *source).collect();
-    let response =
-        query::hedged(replicas, state, node, request, &skipped).await.ok_or_else(no_query)?;
+    let response = thanos_query::hedged(replicas, state, node, request, &skipped)
+        .await
+        .ok_or_else(no_query)?;
     if !response.status().is_success() {
         return Ok(response);
     }
-    let (warnings, body) = query::take_warnings(response.body());
+    let (warnings, body) = thanos_query::take_warnings(response.body());
     let is_usable = |source: &Source<'_>, readiness| {
-        let name = query::name_in_warnings(source.address);
+        let name = thanos_query::name_in_warnings(source.address);
         matches!(readiness, Readiness::Ready | Readiness::Unknown)
             && !warnings.iter().any(|warning| warning.contains(&name))
     };
@@ -90,7 +92,7 @@ fn readiness<'a>(replicas: &Replicas, state: &'a DeclaredState) -> Vec<(Source<'
     let nodes = replicas.cluster.nodes();
     let of = |source: &Source<'_>| {
         let node = nodes.iter().find(|it| it.status.id == source.member.id);
-        let Some(node) = node.filter(|it| it.age_ms < crate::replicas::RECENT_MS) else {
+        let Some(node) = node.filter(|it| it.age_ms < RECENT_MS) else {
             return Readiness::Unknown;
         };
         let ready = |name: &str| {

@@ -1,10 +1,10 @@
 //! Divides a time range into spans, each served by a replica that has scraped without a gap during it. Gaps are found as
-//! in `replica::unbroken`.
+//! in `gaps`.
 //!
 //! The partner takes over three scrapes before the last point at which a replica had no gap. Both have that moment,
 //! since each point is judged by scrapes that reach further back.
 
-use crate::replica::unbroken::{
+use crate::gaps::{
     at_ms, choose_replicas, interval_ms, not_before_formation, scrape_count_query, scrape_counts,
     seconds,
 };
@@ -87,10 +87,10 @@ pub(super) mod tests {
     use super::*;
     use std::{collections::BTreeMap, time::Duration};
 
-    pub(in crate::read) const INTERVAL: u64 = 15_000;
+    pub(in crate::remote_read) const INTERVAL: u64 = 15_000;
 
     /// The spans for two replicas that have scraped at these times.
-    pub(in crate::read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
+    pub(in crate::remote_read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
         let resolution = Resolution::at(times, INTERVAL, times[1]);
         let [first, last] = resolution.points;
         let step = usize::try_from(resolution.step_ms).unwrap();
@@ -110,13 +110,13 @@ pub(super) mod tests {
     }
 
     /// The times of scrapes during an hour and the ten minutes before it, except while the replica was down.
-    pub(in crate::read) fn scraping(begin: u64, down: &[[u64; 2]]) -> Vec<u64> {
+    pub(in crate::remote_read) fn scraping(begin: u64, down: &[[u64; 2]]) -> Vec<u64> {
         let moments = (0..=280).map(|n| begin + n * INTERVAL - 40 * INTERVAL);
         moments.filter(|at| !down.iter().any(|[from, to]| (from..=to).contains(&at))).collect()
     }
 
-    pub(in crate::read) const BEGIN: u64 = 1_800_000_000_000;
-    pub(in crate::read) const END: u64 = BEGIN + 240 * INTERVAL;
+    pub(in crate::remote_read) const BEGIN: u64 = 1_800_000_000_000;
+    pub(in crate::remote_read) const END: u64 = BEGIN + 240 * INTERVAL;
 
     #[test]
     fn a_replica_serves_no_span_in_which_it_was_down_and_the_nearest_is_preferred() {

@@ -5,7 +5,7 @@
 //! The totals that a central cluster copies from this one are computed here, since each shard has only a part of them.
 //! If a shard is missing the request fails, because a partial total would look complete.
 
-use super::{super::replicas::Replicas, QueryError, first_responding, get, query, sharded};
+use crate::{QueryError, Replicas, first_responding, get, sharded, thanos_query};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::{HeaderValue, Request, Response, StatusCode, header::CONTENT_TYPE};
@@ -132,7 +132,7 @@ async fn instant(
     expression: &str,
 ) -> Result<Vec<Sample>, QueryError> {
     let request = get(&format!("/api/v1/query?{}", form(&[("query", expression)])));
-    let (node, response) = match query::send(replicas, state, &request).await {
+    let (node, response) = match thanos_query::send(replicas, state, &request).await {
         Some(response) => response,
         None if Shard::count(state) > 1 => sharded::send(replicas, state, &request).await?,
         None => first_responding(replicas, "prometheus", &request).await?,

@@ -1,7 +1,7 @@
 //! Distinguishes a slow query from one that waits for a dead machine, whose connections stay open until they time out.
 //! Nodes report their status too rarely for that.
 
-use super::{super::replicas::Replicas, get};
+use crate::{Replicas, get};
 use futures_util::future::join_all;
 use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{sleep, timeout};

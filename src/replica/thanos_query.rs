@@ -4,7 +4,7 @@
 //! to Prometheus. A response that lacks a replica says so in its `warnings`, with the name of the node instead of its
 //! address, and lists these nodes as `missing`.
 
-use super::{super::replicas::Replicas, copy, probe, ready};
+use crate::{Replicas, copy, probe, ready};
 use bytes::Bytes;
 use http::{Request, Response};
 use serde_json::{Map, Value};

@@ -327,5 +327,5 @@ fn take_list(list: &mut Value) -> Vec<Value> {
 }
 
 #[cfg(test)]
-#[path = "unbroken_tests.rs"]
+#[path = "gaps_tests.rs"]
 mod tests;

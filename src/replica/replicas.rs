@@ -1,7 +1,7 @@
 //! The instances of the programs as seen from one node. Implements `observe`'s access to the Prometheus
 //! replicas, through the cluster's forwarder.
 
-use super::replica;
+use crate::{candidates, get};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{HeaderValue, Method, header};
@@ -29,7 +29,7 @@ pub struct Replicas {
 
 impl Replicas {
     /// The instances of one component.
-    pub(super) fn of_one(&self, component: &'static str) -> Vec<Replica> {
+    pub(crate) fn of_one(&self, component: &'static str) -> Vec<Replica> {
         let nodes = self.cluster.nodes();
         let replica = |node: NodeId| {
             let observed = nodes.iter().find(|it| it.status.id == node && it.age_ms < RECENT_MS);
@@ -40,7 +40,7 @@ impl Replicas {
                 ready.is_some() && observed.is_some_and(|it| has_caught_up(&it.status, component));
             Replica { node, component, ready_since: ready.map(|it| it.since), has_caught_up }
         };
-        replica::candidates(self, component).into_iter().map(replica).collect()
+        candidates(self, component).into_iter().map(replica).collect()
     }
 }
 
@@ -77,7 +77,7 @@ impl Prometheus for Replicas {
         replica: Replica,
         query: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), RequestError>> {
-        let mut request = replica::get(&query.path);
+        let mut request = get(&query.path);
         if let Some(form) = &query.form {
             *request.method_mut() = Method::POST;
             *request.body_mut() = form.clone().into();
