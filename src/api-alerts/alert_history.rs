@@ -5,7 +5,7 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
-use watchkeep_health::daily::taken_by;
+use watchkeep_health::firings::handler_of;
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::record::handling;
 use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, Firing, State};
@@ -137,7 +137,7 @@ fn page(
         let actions = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
         Ok(AlertChange {
             started: has_start.then(|| firing.from.to_string()),
-            handled_by: taken_by(&actions.unwrap_or_default(), firing),
+            handled_by: handler_of(&actions.unwrap_or_default(), firing),
             ..entry.into()
         })
     };

@@ -6,7 +6,6 @@ use serde::Deserialize;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_health::report;
 use watchkeep_model::{
     UnixMs,
     maintenance::Window,
@@ -52,7 +51,7 @@ async fn test_report(
     let (end, days) = (now(), if report.schedule == ReportSchedule::Weekly { 7 } else { 30 });
     let period = Window { start: UnixMs(end.0.saturating_sub(days * DAY_MS)), end };
     let replicas = deps.replicas();
-    let push = report::message(&deps.store, &replicas, &report, period)
+    let push = watchkeep_report::message(&deps.store, &replicas, &report, period)
         .await
         .map_err(|error| Problem::no_replica(ErrorChain(&error).to_string()))?;
     let sender = state.settings().brand.name.to_string();

@@ -1,4 +1,4 @@
-//! Corrects the alerts that the Alertmanagers hold by the table of firings.
+//! Corrects the alerts that the Alertmanagers hold by the table of firings, and finds who handled a firing.
 //!
 //! An Alertmanager forgets its alerts when it restarts, drops those whose target has no data, and keeps for minutes those
 //! whose end it has missed.
@@ -11,8 +11,11 @@ use std::{
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, maintenance::OpenWindows,
 };
-use watchkeep_notify::record::{episode::latest_episode, handling::is_open};
-use watchkeep_observe::rules::{AlertLog, State, log::last_ends};
+use watchkeep_notify::record::{
+    episode::latest_episode,
+    handling::{ActionRecord, AlertAction, is_open},
+};
+use watchkeep_observe::rules::{AlertLog, Firing, State, log::last_ends};
 use watchkeep_render::routing::{self, Matching, is_silenced};
 use watchkeep_store::{Store, StoreError};
 
@@ -79,4 +82,53 @@ pub fn correct(
         });
     }
     Ok(())
+}
+
+/// The name of the last person who acknowledged the alert during this firing, or to whom it was assigned.
+#[must_use]
+pub fn handler_of(actions: &[ActionRecord], firing: &Firing) -> Option<String> {
+    let while_firing =
+        |it: &&ActionRecord| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
+    actions.iter().rev().filter(while_firing).find_map(|it| match it.what {
+        AlertAction::Acknowledged => Some(it.by.name.clone()),
+        AlertAction::Assigned => it.to.as_ref().map(|to| to.name.clone()),
+        AlertAction::Commented | AlertAction::Released => None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_model::label::Labels;
+    use watchkeep_notify::record::handling::Person;
+
+    fn action(at: u64, what: AlertAction, to: Option<&str>) -> ActionRecord {
+        let person = |name: &str| Person { id: name.to_lowercase(), name: name.to_owned() };
+        ActionRecord {
+            at: UnixMs(at),
+            by: person("Ann"),
+            what,
+            to: to.map(person),
+            text: String::new(),
+        }
+    }
+
+    #[test]
+    fn the_handler_is_the_last_person_who_had_the_alert_while_it_fired() {
+        let labels = Labels::new();
+        let it = Firing {
+            fingerprint: Fingerprint::of(&labels),
+            labels,
+            from: UnixMs(100),
+            to: Some(UnixMs(200)),
+        };
+        let before = action(50, AlertAction::Acknowledged, None);
+        let assigned = action(150, AlertAction::Assigned, Some("Bo"));
+        let after = action(250, AlertAction::Acknowledged, None);
+        assert_eq!(handler_of(&[before.clone(), after.clone()], &it), None);
+        let actions = [before, action(120, AlertAction::Acknowledged, None), assigned, after];
+        assert_eq!(handler_of(&actions, &it).as_deref(), Some("Bo"));
+        assert_eq!(handler_of(&actions[..2], &it).as_deref(), Some("Ann"));
+        assert_eq!(handler_of(&[action(150, AlertAction::Commented, None)], &it), None);
+    }
 }

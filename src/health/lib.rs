@@ -5,8 +5,8 @@
 //! Prometheus ── targets ───────┼─► monitor                  the state of a monitor, and why
 //!            │                 ├─► count ─► project_state   the same of a project
 //!            └─ pending ───────┤
-//! Alertmanager ─ alertmanagers ┴─► timeline                 the life of one alert
-//! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day; reports, weekly or monthly
+//! Alertmanager ─ alertmanagers ┼─► timeline                 the life of one alert
+//! notifier ── past_alert ──────┴─► why                      why it was or was not notified
 //! ```
 //!
 //! Programs are reached through the crate `replica`. Nothing here knows the HTTP API, the caller or the caller's
@@ -17,7 +17,6 @@ pub mod alert_text;
 pub mod alertmanagers;
 pub mod count;
 pub mod counts;
-pub mod daily;
 pub mod declared;
 pub mod describe;
 pub mod failing_rules;
@@ -28,7 +27,6 @@ pub mod pending;
 pub mod project_state;
 pub mod receivers;
 pub mod remote;
-pub mod report;
 pub mod targets;
 pub mod timeline;
 pub mod topology;

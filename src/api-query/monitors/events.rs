@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_health::{
-    daily::taken_by,
+    firings::handler_of,
     monitor::{Rules, State as MonitorState, history::History, uptime::Outage},
 };
 use watchkeep_model::{UnixMs, dependency, maintenance::Window, monitor::Monitor, spec::RoleName};
@@ -147,7 +147,7 @@ fn firings(
     let firings = AlertLog::new(store.clone()).firings(since, |labels| monitor.owns(labels))?;
     let with_handler = |firing: Firing| {
         let done = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
-        let by = taken_by(&done.unwrap_or_default(), &firing);
+        let by = handler_of(&done.unwrap_or_default(), &firing);
         Ok((firing, by))
     };
     firings.into_iter().map(with_handler).collect()

@@ -20,7 +20,7 @@ use watchkeep_access::{
 use watchkeep_admission::{built_in, pack_alerts};
 use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
 use watchkeep_discovery::{Finder, Puller};
-use watchkeep_health::{daily::Summaries, failing_rules, unnotified};
+use watchkeep_health::{failing_rules, unnotified};
 use watchkeep_job::JobClock;
 use watchkeep_membership::{keeper::Keeper, level::Raiser, relocation::Relocation};
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
@@ -31,6 +31,7 @@ use watchkeep_reconcile::{
     uploads::UploadProgress, virtual_ip, worker::Reconciler,
 };
 use watchkeep_region::{RegionPolling, RegionSync};
+use watchkeep_report::ScheduledMessages;
 use watchkeep_silence::sync::Syncer;
 use watchkeep_task::{Runner, TaskSpec};
 use watchkeep_upgrade::{conductor::Conductor, staging::Taker};
@@ -179,7 +180,12 @@ impl Node {
         let sender = Arc::clone(&self.state.settings().brand.name);
         runner.spawn(
             leader("summaries").round_limit(LONG_ROUND),
-            Summaries { store: store(), replicas: self.replicas(), pushes: pushes(), sender },
+            ScheduledMessages {
+                store: store(),
+                replicas: self.replicas(),
+                pushes: pushes(),
+                sender,
+            },
         );
         runner.spawn(
             every_node("metric-metadata"),

@@ -1,24 +1,13 @@
-//! Sends a receiver a daily summary of the critical alerts since the day before: how long they lasted, and who handled
-//! them. Weekly and monthly [reports](crate::report) are sent in the same way.
+//! The leader's task that sends the daily summary and the periodic reports when they are due.
 //!
-//! ```text
-//! settings ──► due ──────────┐
-//! history of alerts ─────────┼─► incidents ─► text ─► the notifier's queue, with the day as key
-//! acknowledgements ──────────┘
-//! ```
-//!
-//! The leader sends them and stores nothing. The queue accepts one message for each key, so a new leader can try again
-//! without knowing what the previous one has sent.
+//! It stores nothing. The queue accepts one message for each key, so a new leader can try again without knowing what the
+//! previous one has sent.
 
-mod due;
-mod incidents;
-pub(crate) mod words;
-
-use crate::report;
-use due::{Due, due, due_period};
-pub(crate) use incidents::Incident;
-pub use incidents::taken_by;
-use incidents::{HandledFiring, incidents};
+use crate::{
+    due::{Due, due, due_period},
+    incidents::critical_incidents,
+    periodic, summary_text,
+};
 use serde_json::json;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,21 +16,15 @@ use std::{
 };
 use watchkeep_base::clock::now;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_channel::alert::Severity;
 use watchkeep_model::{
     PRODUCT, UnixMs,
-    label::Labels,
     maintenance::Window,
     spec::{DailySummary, ScheduledReport, Settings},
     wall_clock,
 };
-use watchkeep_notify::{
-    record::handling,
-    sending::push::{Push, PushError, Pushes},
-};
-use watchkeep_observe::rules::AlertLog;
+use watchkeep_notify::sending::push::{Push, PushError, Pushes};
 use watchkeep_replica::Replicas;
-use watchkeep_store::{Store, StoreError};
+use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
 
 /// How often the task checks whether a message is due.
@@ -58,7 +41,7 @@ enum Job {
 }
 
 /// The leader's task that sends summaries and reports.
-pub struct Summaries {
+pub struct ScheduledMessages {
     pub store: Store,
     /// For the metrics in reports.
     pub replicas: Replicas,
@@ -68,7 +51,7 @@ pub struct Summaries {
     pub sender: Arc<str>,
 }
 
-impl Task for Summaries {
+impl Task for ScheduledMessages {
     type State = BTreeSet<String>;
 
     async fn wait(&mut self, _: &mut BTreeSet<String>) {
@@ -81,7 +64,7 @@ impl Task for Summaries {
     }
 }
 
-impl Summaries {
+impl ScheduledMessages {
     /// Sends the messages that are due, except those whose keys are in `sent`.
     async fn send_due(&self, now: UnixMs, sent: &mut BTreeSet<String>) {
         let state = self.store.state();
@@ -118,7 +101,7 @@ impl Summaries {
         let push = match job {
             Job::Summary(spec, due) => self.summary(&spec, due, settings, now).await?,
             Job::Report(spec, period) => {
-                Some(report::message(&self.store, &self.replicas, &spec, period).await?)
+                Some(periodic::message(&self.store, &self.replicas, &spec, period).await?)
             }
         };
         let Some(push) = push else { return Ok(()) };
@@ -150,8 +133,8 @@ impl Summaries {
         let since = format!("{} {} {zone}", due.day_before, spec.time);
         Ok((spec.always || !incidents.is_empty()).then(|| Push {
             receiver: spec.receiver.clone(),
-            title: words::title(spec.language, &incidents),
-            text: words::text(spec.language, &since, &incidents),
+            title: summary_text::title(spec.language, &incidents),
+            text: summary_text::text(spec.language, &since, &incidents),
             // The severity also decides for how long delivery is retried.
             severity: if incidents.is_empty() { "info" } else { "warning" },
             links: settings.public_url.iter().map(|url| (String::new(), url.clone())).collect(),
@@ -168,7 +151,7 @@ fn jobs(settings: &Settings, now: UnixMs) -> BTreeMap<String, Job> {
         Some((format!("daily-summary/{}", due.day), Job::Summary(spec, due)))
     });
     let reports = settings.reports.iter().filter_map(|spec| {
-        let zone = report::zone(spec, settings).ok()?;
+        let zone = periodic::zone(spec, settings).ok()?;
         let period = due_period(spec, &zone, now)?;
         let (day, _) = wall_clock::shown(&zone, period.end);
         let ScheduledReport { receiver, schedule, projects, group_by, language, .. } = spec;
@@ -188,26 +171,6 @@ fn summary_spec(settings: &Settings) -> Option<DailySummary> {
     Some(spec)
 }
 
-/// The critical incidents during `period` in `projects`. An empty list stands for all projects.
-pub(crate) fn critical_incidents(
-    store: &Store,
-    period: Window,
-    projects: &[String],
-    now: UnixMs,
-) -> Result<Vec<Incident>, StoreError> {
-    let is_critical = |labels: &Labels| {
-        let project = labels.get("project").map_or("", String::as_str);
-        Severity::of(labels) == Severity::Critical && report::covers(projects, project)
-    };
-    let firings = AlertLog::new(store.clone()).firings(period.start, is_critical)?.into_iter();
-    let in_period = firings.filter(|firing| firing.from < period.end);
-    let handled = in_period.map(|firing| -> Result<HandledFiring, StoreError> {
-        let actions = handling::read(store, firing.fingerprint)?.map(|(_, handling)| handling.done);
-        let by = taken_by(&actions.unwrap_or_default(), &firing);
-        Ok((firing, by))
-    });
-    Ok(incidents(handled.collect::<Result<_, StoreError>>()?, now))
-}
-
 #[cfg(test)]
+#[path = "schedule_tests.rs"]
 mod tests;

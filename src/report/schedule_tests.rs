@@ -5,7 +5,7 @@ use bytes::Bytes;
 use futures_util::{future::BoxFuture, stream::BoxStream};
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
-use watchkeep_model::{Kind, Name, NodeId, fingerprint::Fingerprint};
+use watchkeep_model::{Kind, Name, NodeId, fingerprint::Fingerprint, label::Labels};
 use watchkeep_notify::{OverStore, record::episode::Episode};
 use watchkeep_observe::rules::{State, track::TrackedAlert};
 use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
@@ -77,12 +77,12 @@ impl Cluster for NoPrograms {
 }
 
 /// A node that has just begun to lead.
-fn leader(store: &Store) -> Summaries {
+fn leader(store: &Store) -> ScheduledMessages {
     let transport = MemoryNetwork::default().transport(NodeId(1));
     let cluster = OverStore::new(store.clone(), transport, NodeId(1));
     let pushes = Pushes::new(cluster, Arc::default());
     let replicas = Replicas { cluster: Arc::new(NoPrograms), me: NodeId(1) };
-    Summaries { store: store.clone(), replicas, pushes, sender: "Watchkeep".into() }
+    ScheduledMessages { store: store.clone(), replicas, pushes, sender: "Watchkeep".into() }
 }
 
 fn at(text: &str) -> UnixMs {
@@ -111,7 +111,7 @@ async fn the_summary_is_sent_once_a_day_across_leader_changes() {
     assert_eq!(queued_titles(&store), ["Daily summary: nothing was critical"]);
     leader(&store).send_due(at("2030-11-05T08:01:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(queued_titles(&store).len(), 1);
-    let renamed = Summaries { sender: "Lighthouse".into(), ..leader(&store) };
+    let renamed = ScheduledMessages { sender: "Lighthouse".into(), ..leader(&store) };
     renamed.send_due(at("2030-11-05T08:02:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(queued_titles(&store).len(), 1, "whatever the product is called by then");
     leader(&store).send_due(at("2030-11-06T08:00:00Z"), &mut BTreeSet::new()).await;

@@ -1,51 +1,68 @@
-//! Groups critical firings by rule and project, with their durations and the people who handled them. Pure.
+//! Groups critical firings by rule and project, with their durations and the people who handled them.
 
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
-use watchkeep_model::{UnixMs, label::Labels, monitor};
-use watchkeep_notify::record::handling::{ActionRecord, AlertAction};
-use watchkeep_observe::rules::Firing;
+use watchkeep_channel::alert::Severity;
+use watchkeep_health::firings::handler_of;
+use watchkeep_model::{UnixMs, label::Labels, maintenance::Window, monitor};
+use watchkeep_notify::record::handling;
+use watchkeep_observe::rules::{AlertLog, Firing};
+use watchkeep_store::{Store, StoreError};
 
 /// A firing, and the name of the person who handled it.
-pub(super) type HandledFiring = (Firing, Option<String>);
+type HandledFiring = (Firing, Option<String>);
 
 /// The critical alerts of one rule in one project.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Incident {
     /// Name of the alert.
-    pub(super) alert: String,
+    pub(crate) alert: String,
     /// Name of the project; may be empty.
-    pub(super) project: String,
+    pub(crate) project: String,
     /// The monitor or node, if all firings were about the same one.
-    pub(super) instance: Option<String>,
+    pub(crate) instance: Option<String>,
     /// How often it fired.
-    pub(super) times: usize,
+    pub(crate) times: usize,
     /// The duration of the longest firing.
-    pub(super) longest_ms: u64,
+    pub(crate) longest_ms: u64,
     /// How many still fire.
-    pub(super) firing: usize,
+    pub(crate) firing: usize,
     /// The people who handled any of the firings.
-    pub(super) handlers: BTreeSet<String>,
+    pub(crate) handlers: BTreeSet<String>,
     /// The number of firings that nobody handled.
-    pub(super) unhandled: usize,
+    pub(crate) unhandled: usize,
 }
 
-/// The name of the last person who acknowledged the alert during this firing, or to whom it was assigned.
-#[must_use]
-pub fn taken_by(actions: &[ActionRecord], firing: &Firing) -> Option<String> {
-    let while_firing =
-        |it: &&ActionRecord| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
-    actions.iter().rev().filter(while_firing).find_map(|it| match it.what {
-        AlertAction::Acknowledged => Some(it.by.name.clone()),
-        AlertAction::Assigned => it.to.as_ref().map(|to| to.name.clone()),
-        AlertAction::Commented | AlertAction::Released => None,
-    })
+/// The critical incidents during `period` in `projects`. An empty list stands for all projects.
+pub(crate) fn critical_incidents(
+    store: &Store,
+    period: Window,
+    projects: &[String],
+    now: UnixMs,
+) -> Result<Vec<Incident>, StoreError> {
+    let is_critical = |labels: &Labels| {
+        let project = labels.get("project").map_or("", String::as_str);
+        Severity::of(labels) == Severity::Critical && covers(projects, project)
+    };
+    let firings = AlertLog::new(store.clone()).firings(period.start, is_critical)?.into_iter();
+    let in_period = firings.filter(|firing| firing.from < period.end);
+    let handled = in_period.map(|firing| -> Result<HandledFiring, StoreError> {
+        let actions = handling::read(store, firing.fingerprint)?.map(|(_, handling)| handling.done);
+        let by = handler_of(&actions.unwrap_or_default(), &firing);
+        Ok((firing, by))
+    });
+    Ok(incidents(handled.collect::<Result<_, StoreError>>()?, now))
+}
+
+/// Whether `projects` includes `project`. An empty list stands for all projects.
+pub(crate) fn covers(projects: &[String], project: &str) -> bool {
+    projects.is_empty() || projects.iter().any(|it| it == project)
 }
 
 /// Incidents that still fire come first, then the longest.
-pub(super) fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Incident> {
+fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Incident> {
     let mut rules: BTreeMap<(String, String), Vec<HandledFiring>> = BTreeMap::new();
     for handled in firings {
         let rule = (label(&handled.0.labels, "alertname"), label(&handled.0.labels, "project"));
@@ -81,37 +98,12 @@ fn label(labels: &Labels, name: &str) -> String {
 mod tests {
     use super::*;
     use watchkeep_model::fingerprint::Fingerprint;
-    use watchkeep_notify::record::handling::Person;
 
     fn firing(alert: &str, instance: &str, from: u64, to: Option<u64>) -> Firing {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
         let labels = Labels::from([("alertname", alert), ("instance", instance)].map(own));
         let fingerprint = Fingerprint::of(&labels);
         Firing { fingerprint, labels, from: UnixMs(from), to: to.map(UnixMs) }
-    }
-
-    fn action(at: u64, what: AlertAction, to: Option<&str>) -> ActionRecord {
-        let person = |name: &str| Person { id: name.to_lowercase(), name: name.to_owned() };
-        ActionRecord {
-            at: UnixMs(at),
-            by: person("Ann"),
-            what,
-            to: to.map(person),
-            text: String::new(),
-        }
-    }
-
-    #[test]
-    fn the_handler_is_the_last_person_who_had_the_alert_while_it_fired() {
-        let it = firing("Down", "db-1", 100, Some(200));
-        let before = action(50, AlertAction::Acknowledged, None);
-        let assigned = action(150, AlertAction::Assigned, Some("Bo"));
-        let after = action(250, AlertAction::Acknowledged, None);
-        assert_eq!(taken_by(&[before.clone(), after.clone()], &it), None);
-        let actions = [before, action(120, AlertAction::Acknowledged, None), assigned, after];
-        assert_eq!(taken_by(&actions, &it).as_deref(), Some("Bo"));
-        assert_eq!(taken_by(&actions[..2], &it).as_deref(), Some("Ann"));
-        assert_eq!(taken_by(&[action(150, AlertAction::Commented, None)], &it), None);
     }
 
     #[test]

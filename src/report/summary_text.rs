@@ -1,12 +1,12 @@
 //! The title and text of the daily summary. Pure.
 
-use super::incidents::Incident;
+use crate::incidents::Incident;
 use watchkeep_model::language::Language;
 
 /// The number of rules that a summary lists.
 const MAX_LINES: usize = 20;
 
-pub(super) fn title(language: Language, incidents: &[Incident]) -> String {
+pub(crate) fn title(language: Language, incidents: &[Incident]) -> String {
     let times: usize = incidents.iter().map(|it| it.times).sum();
     match (language, times) {
         (Language::En, 0) => "Daily summary: nothing was critical".to_owned(),
@@ -18,7 +18,7 @@ pub(super) fn title(language: Language, incidents: &[Incident]) -> String {
 }
 
 /// The start of the period, then one line for each rule.
-pub(super) fn text(language: Language, since: &str, incidents: &[Incident]) -> String {
+pub(crate) fn text(language: Language, since: &str, incidents: &[Incident]) -> String {
     let first = match language {
         Language::En => format!("Since {since}"),
         Language::Zh => format!("自 {since} 起"),

@@ -1,11 +1,9 @@
 //! The text of a report. Pure.
 
 use super::{Group, OutageRow, Report, Totals};
-use crate::{
-    daily::words::{format_duration, line, list},
-    monitor::{load::Load, uptime::Uptime},
-};
+use crate::summary_text::{format_duration, line, list};
 use jiff::civil::Date;
+use watchkeep_health::monitor::{load::Load, uptime::Uptime};
 use watchkeep_model::{
     language::Language::{self, En, Zh},
     spec::{ReportGrouping, ReportSchedule, ScheduledReport},
@@ -139,8 +137,8 @@ fn load(language: Language, Load { average, peak }: &Load) -> String {
 #[cfg(test)]
 mod tests {
     use super::{super::groups, *};
-    use crate::{declared::DeclaredProjects, monitor::load::Usage};
     use serde_json::{Value, json};
+    use watchkeep_health::{declared::DeclaredProjects, monitor::load::Usage};
     use watchkeep_model::{Kind, fixture};
 
     fn text_of(spec: Value) -> String {

@@ -1,10 +1,14 @@
 //! The report of a period as a message: availability by department or owner, outages, and the use of machines.
-//! [`crate::daily::Summaries`] sends it on schedule.
+//! [`crate::ScheduledMessages`] sends it on schedule.
 
-mod words;
+mod text;
 
-use crate::{
-    daily::{Incident, critical_incidents},
+use crate::incidents::{Incident, covers, critical_incidents};
+use jiff::tz::TimeZone;
+use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_base::clock::now;
+use watchkeep_channel::format_time;
+use watchkeep_health::{
     declared::{DeclaredProjects, Project},
     monitor::{
         Catalog, MetricsError, Observation, Signals, Status, history::History, load::Load,
@@ -12,10 +16,6 @@ use crate::{
     },
     targets::observe_scrapes,
 };
-use jiff::tz::TimeZone;
-use std::{collections::BTreeMap, sync::Arc};
-use watchkeep_base::clock::now;
-use watchkeep_channel::format_time;
 use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
@@ -116,8 +116,8 @@ pub async fn message(
     };
     Ok(Push {
         receiver: spec.receiver.clone(),
-        title: words::title(spec, first, last),
-        text: words::text(spec, &report),
+        title: text::title(spec, first, last),
+        text: text::text(spec, &report),
         // A message with `info` would be given up too soon.
         severity: "warning",
         links: settings.public_url.iter().map(link).collect(),
@@ -182,11 +182,6 @@ async fn measure(
     let mut machines: Vec<_> = machines.filter(|(_, load)| highest(load).is_some()).collect();
     machines.sort_by(|a, b| highest(&b.1).unwrap_or(0.0).total_cmp(&highest(&a.1).unwrap_or(0.0)));
     Ok(Report { groups, monitors, outages, machines, ..Report::default() })
-}
-
-/// Whether `projects` includes `project`. An empty list stands for all projects.
-pub(crate) fn covers(projects: &[String], project: &str) -> bool {
-    projects.is_empty() || projects.iter().any(|it| it == project)
 }
 
 fn highest(load: &Load) -> Option<f64> {

@@ -19,18 +19,18 @@ const MAX_REPORT_DELAY_MS: u64 = 72 * 3_600_000;
 
 /// The daily summary that is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Due {
+pub(crate) struct Due {
     /// The day on which it is sent.
-    pub(super) day: Date,
-    pub(super) at: UnixMs,
+    pub(crate) day: Date,
+    pub(crate) at: UnixMs,
     /// The summary covers the time from the same hour of this day.
-    pub(super) day_before: Date,
+    pub(crate) day_before: Date,
     /// The start of the time that it covers.
-    pub(super) since: UnixMs,
+    pub(crate) since: UnixMs,
 }
 
 /// The summary that is due at `now`, whether or not it was sent. `None` if the last one is too long ago.
-pub(super) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
+pub(crate) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
     let (time, zone) = (spec.clock().ok()?, spec.zone().ok()?);
     let time_on = |day: Date| {
         let local = day.to_datetime(time).to_zoned(zone.clone()).ok()?;
@@ -45,7 +45,7 @@ pub(super) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
 }
 
 /// The calendar week or month whose report is due at `now`, sent or not.
-pub(super) fn due_period(report: &ScheduledReport, zone: &TimeZone, now: UnixMs) -> Option<Window> {
+pub(crate) fn due_period(report: &ScheduledReport, zone: &TimeZone, now: UnixMs) -> Option<Window> {
     let (today, _) = wall_clock::shown(zone, now);
     let (day, length) = match report.schedule {
         ReportSchedule::Weekly => {
