@@ -27,7 +27,7 @@ mod start;
 mod testing;
 
 pub use cluster::{Cluster, over_store::OverStore};
-pub use heartbeat::{Lacking, Programs, lacking};
+pub use heartbeat::{Programs, RedundancyGap, redundancy_gap};
 pub use intake::{Intake, IntakeResponse, body::Inbound};
 pub use metrics::Metrics;
 pub use receipt::Receipts;
@@ -50,20 +50,19 @@ use watchkeep_task::Runner;
 
 /// The running notifier of one node.
 pub struct Notify {
-    /// Takes webhooks; its service answers `notify/…` calls of other nodes.
+    /// Accepts webhooks.
     pub intake: Intake,
     /// Reads receipts.
     pub receipts: Receipts,
-    /// Counts.
     pub metrics: Arc<Metrics>,
-    /// Sends tests.
+    /// Sends test messages.
     pub test_sender: TestSender,
     /// Seals and opens passwords.
     pub secrets: Secrets,
     /// Draws the pictures of messages, once it has a Prometheus to query.
     pub graphs: Arc<Graphs>,
     pub describer: Describer,
-    /// Takes messages of programs.
+    /// Accepts messages from programs.
     pub pushes: Pushes,
     own_replica: Arc<OwnReplica>,
     firings: Firings,
@@ -105,7 +104,7 @@ impl Notify {
         })
     }
 
-    /// Waits until everything has ended after the shutdown: what is being sent gets five seconds.
+    /// Waits for all tasks to end after the shutdown. Attempts in progress get five seconds.
     pub async fn stopped(&self) {
         self.runner.stopped().await;
     }

@@ -1,4 +1,4 @@
-//! What the notifier counts; the telemetry reads it when `/metrics` is asked.
+//! The notifier's counters, which are read for `/metrics`.
 
 use crate::record::delivery::DeliveryId;
 use std::{
@@ -31,7 +31,7 @@ pub struct Metrics {
     lost_input: Mutex<BTreeMap<String, LostInput>>,
 }
 
-/// How a webhook was answered.
+/// The result of a webhook.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum IntakeResult {
     /// 200 after commit.
@@ -46,21 +46,20 @@ pub enum IntakeResult {
     TooLarge = 4,
 }
 
-/// Alerts that did not come in because their body was over the limit.
+/// A webhook that was refused because its body was over the limit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LostInput {
-    /// For this receiver.
     pub receiver: String,
-    /// From whom.
+    /// The source of the request.
     pub sender: String,
-    /// The last time.
+    /// When it last happened.
     pub at: UnixMs,
 }
 
-/// The values now.
+/// The current values.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Snapshot {
-    /// Webhooks by answer: `committed`, `spooled`, `refused`, `unavailable`, `too_large`.
+    /// Webhooks by result: `committed`, `spooled`, `refused`, `unavailable`, `too_large`.
     pub webhooks: BTreeMap<&'static str, u64>,
     /// Alerts in which something could not be read.
     pub flagged_alerts: u64,
@@ -70,7 +69,7 @@ pub struct Snapshot {
     pub attempts: BTreeMap<(&'static str, &'static str), u64>,
     /// Deliveries that ended as failed.
     pub failed: u64,
-    /// Those of them that no fallback took over, and of which nobody could be sent a notice.
+    /// The failed deliveries that had no fallback, and whose failure could not be reported either.
     pub unreported: u64,
     /// Deliveries waiting, while this node leads.
     pub pending: u64,
@@ -83,8 +82,8 @@ const RESULT_LABELS: [&str; 5] = ["committed", "spooled", "refused", "unavailabl
 const MAX_LOST: usize = 20;
 
 impl Metrics {
-    pub(super) fn answered(&self, answered: IntakeResult) {
-        self.webhooks[answered as usize].fetch_add(1, Ordering::Relaxed);
+    pub(super) fn count_webhook(&self, result: IntakeResult) {
+        self.webhooks[result as usize].fetch_add(1, Ordering::Relaxed);
     }
 
     pub(super) fn flagged(&self, alerts: usize) {
@@ -152,15 +151,14 @@ impl Metrics {
         lost.insert(receiver.clone(), LostInput { receiver, sender, at });
     }
 
-    /// What was refused for its size since the start of this process: the last one of each
-    /// receiver, at most twenty.
+    /// The webhooks refused for their size since this process started: the last one of each receiver, at most twenty.
     #[must_use]
     pub fn lost_inputs(&self) -> Vec<LostInput> {
         let lost = self.lost_input.lock().unwrap_or_else(PoisonError::into_inner);
         lost.values().cloned().collect()
     }
 
-    /// The values now; every series is there from the start.
+    /// The current values. Every series exists from the start.
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
         let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);

@@ -1,5 +1,5 @@
-//! Values of secrets: sealed under the cluster's data key in private rows, opened only where a
-//! channel signs in. There is no way to read one back through the API.
+//! Values of secrets. They are stored in private rows, encrypted with the cluster's data key, and decrypted only where
+//! they are used. The API cannot read one back.
 //!
 //! A value belongs to one incarnation of its object: a secret that is deleted and created again under the same
 //! name has no value until one is set. Rows without an object are swept once an hour.
@@ -64,10 +64,10 @@ pub enum SecretError {
 #[derive(Debug, Serialize, Deserialize)]
 struct Row {
     v: u8,
-    /// When the object was made that this is the value of.
+    /// The creation time of the secret that this value belongs to.
     created: UnixMs,
     sealed: String,
-    /// Who set it, and of which project it was then.
+    /// Who set it, and the secret's project at that time.
     #[serde(flatten)]
     giver: Giver,
 }
@@ -92,7 +92,7 @@ impl Secrets {
     /// The write that sets a value in the name of `by`.
     ///
     /// # Errors
-    /// There is no such secret, or the value cannot be kept.
+    /// There is no such secret, or the value cannot be stored.
     pub fn put(
         &self,
         name: &str,
@@ -107,11 +107,11 @@ impl Secrets {
         Ok((Precondition::Exists(Key { kind: Kind::Secret, name }), change))
     }
 
-    /// The part of a write that gives a secret its first value, in the name of `by`: the same write declares
-    /// it, at the time `at`.
+    /// The change that gives a secret its first value, in the name of `by`. It belongs in the write that declares the
+    /// secret at the time `at`.
     ///
     /// # Errors
-    /// The value cannot be kept.
+    /// The value cannot be stored.
     pub fn first(
         &self,
         secret: &Declared,
@@ -167,7 +167,8 @@ fn purpose(name: &str) -> String {
     format!("secret/{name}")
 }
 
-/// A row of [`Space::Secret`] with the value that `reseal` makes of purpose and sealed value; `None` if it makes none.
+/// Re-encrypts a row of [`Space::Secret`] with `reseal`, which gets the purpose and the sealed value. `None` if the row
+/// is damaged, or if `reseal` returns `None`.
 ///
 /// # Errors
 /// Those of `reseal`.

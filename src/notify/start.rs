@@ -130,7 +130,7 @@ impl Common {
     /// Notices when no alerts come any more.
     fn watch(&self) -> Heartbeat {
         let heartbeat = Heartbeat::new(self.cluster.clone(), self.channels.clone());
-        let watch = heartbeat::Watch {
+        let watch = heartbeat::PeriodicCheck {
             cluster: self.cluster.clone(),
             heartbeat: heartbeat.clone(),
             prometheus: self.prometheus.clone(),

@@ -28,7 +28,7 @@ use watchkeep_health::{
     receivers::AudienceCache,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
-use watchkeep_notify::{Lacking, lacking, receipt::tally::Tally};
+use watchkeep_notify::{RedundancyGap, receipt::tally::Tally, redundancy_gap};
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
     AppState,
@@ -177,9 +177,9 @@ fn build(
         missing: missing.map(ToString::to_string).collect(),
         notified_since: inputs.past.tally.since.to_string(),
         lacking: is_unconfined
-            .then(|| lacking(&inputs.state, &deps.secret_value))
+            .then(|| redundancy_gap(&inputs.state, &deps.secret_value))
             .flatten()
-            .map(Lacking::as_str),
+            .map(RedundancyGap::as_str),
     })
 }
 

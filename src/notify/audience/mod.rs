@@ -1,4 +1,4 @@
-//! Whom a receiver reaches at a given time: its channels, who is on call, and the admins.
+//! The recipients of a receiver at a given time: its channels, the person on call, and the admins.
 
 pub(crate) mod admins;
 pub mod destination;

@@ -1,5 +1,5 @@
-//! What the notifier needs of the cluster, as a narrow trait: the store behind
-//! [`crate::cluster::over_store`], a node's own spool while there is no quorum, memory in tests.
+//! The notifier's view of the cluster, as a narrow trait. It is implemented over the store
+//! ([`crate::cluster::over_store`]), over a node's own spool while there is no quorum, and in memory for tests.
 
 pub mod over_store;
 pub mod overlay;
@@ -14,10 +14,10 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Who may send, as this node sees it.
+/// The Raft leadership as this node sees it. Only the leader sends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Leadership {
-    /// Who leads, as far as known.
+    /// The leader, if known.
     pub leader: Option<NodeId>,
     /// This node leads.
     pub is_leader: bool,
@@ -34,7 +34,7 @@ pub enum RowChange {
     Resync,
 }
 
-/// Rows as this node can read them.
+/// Read access to this node's copy of the rows.
 pub trait Rows: Send + Sync {
     /// One row as last applied here. Blocking for microseconds.
     ///
@@ -59,7 +59,7 @@ pub trait Cluster: Rows + 'static {
     /// This node.
     fn node(&self) -> NodeId;
 
-    /// Who leads, updated as it changes.
+    /// The leadership, updated as it changes.
     fn leadership(&self) -> watch::Receiver<Leadership>;
 
     /// How long this node has been without quorum; `None` = it has one.
@@ -69,8 +69,13 @@ pub trait Cluster: Rows + 'static {
     fn state(&self) -> Arc<DeclaredState>;
 
     /// On a node that works from its spool without quorum, the cluster's rows as last applied here. Otherwise `None`.
-    fn without_quorum(&self) -> Option<&dyn Rows> {
+    fn rows_under_spool(&self) -> Option<&dyn Rows> {
         None
+    }
+
+    /// Whether this is a node's spool, which it works from without quorum.
+    fn is_spool(&self) -> bool {
+        self.rows_under_spool().is_some()
     }
 
     /// Waits until everything acknowledged before is applied here.

@@ -1,4 +1,4 @@
-//! What a message says and shows: its alerts, templates, links and graph.
+//! The content of a message: its alerts, templates, links and graph.
 
 pub mod compose;
 pub mod describe;

@@ -1,7 +1,7 @@
-//! Who is warned. A stage that has stopped concerns everybody; a channel that does not deliver concerns its receivers
-//! and the admins. Pure.
+//! Chooses the recipients of a warning. Everybody is warned of a stopped stage; of a channel that does not deliver,
+//! only its receivers and the admins. Pure.
 
-use super::{probe, trouble::Trouble};
+use super::{failure::Failure, probe};
 use crate::audience::{admins, destination::Destination, on_call, recipients};
 use std::collections::BTreeSet;
 use watchkeep_model::{
@@ -14,17 +14,17 @@ use watchkeep_scope::Owner;
 /// Destinations that are tried in order until one accepts the warning.
 pub(super) type Chain = Vec<Destination>;
 
-pub(super) fn of(state: &DeclaredState, trouble: &Trouble, now: UnixMs) -> Vec<Chain> {
-    match trouble {
-        Trouble::Late { channel, .. } => concerned(state, &|name| name == channel, now),
-        Trouble::Channel { channels, .. } => {
-            concerned(state, &|name| channels.contains(&probe::title(state, name)), now)
+pub(super) fn of(state: &DeclaredState, failure: &Failure, now: UnixMs) -> Vec<Chain> {
+    match failure {
+        Failure::Late { channel, .. } => affected_by_channel(state, &|name| name == channel, now),
+        Failure::Channel { channels, .. } => {
+            affected_by_channel(state, &|name| channels.contains(&probe::title(state, name)), now)
         }
         _ => everybody(state, now),
     }
 }
 
-/// All recipients of the receivers' channels that no project owns, and whoever is on call.
+/// All recipients of the receivers' channels that no project owns, and everyone on call.
 fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
     let is_shared =
         |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
@@ -40,7 +40,11 @@ fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
     shared.map(|destination| vec![destination]).chain(ladders).filter(is_new).collect()
 }
 
-fn concerned(state: &DeclaredState, is_broken: &dyn Fn(&str) -> bool, now: UnixMs) -> Vec<Chain> {
+fn affected_by_channel(
+    state: &DeclaredState,
+    is_broken: &dyn Fn(&str) -> bool,
+    now: UnixMs,
+) -> Vec<Chain> {
     let broken = |destination: &Destination| is_broken(&destination.channel);
     let receivers = state.of(Kind::Receiver).filter(|receiver| {
         let fallback = receiver.spec::<Receiver>().map_or(&[][..], |it| &it.fallback);
@@ -77,7 +81,7 @@ fn receivers_channels(state: &DeclaredState) -> BTreeSet<String> {
     named.filter(|name| state.get(Kind::Channel, name).is_some()).collect()
 }
 
-/// Those that a receiver or a step of a policy names.
+/// The rotations that a receiver or a step of a policy names.
 fn rotations(state: &DeclaredState) -> BTreeSet<String> {
     let steps =
         state.specs::<Policy>().flat_map(|policy| &policy.lines).flat_map(|line| &line.steps);
@@ -123,11 +127,11 @@ mod tests {
         declared.state()
     }
 
-    fn channels(trouble: &Trouble) -> Vec<String> {
+    fn channels(failure: &Failure) -> Vec<String> {
         let name = |chain: Chain| {
             chain.into_iter().map(|destination| destination.channel).collect::<Vec<_>>().join(" > ")
         };
-        of(&site(), trouble, NOW).into_iter().map(name).collect()
+        of(&site(), failure, NOW).into_iter().map(name).collect()
     }
 
     const NOW: UnixMs = UnixMs(1_800_000_000_000);
@@ -135,22 +139,23 @@ mod tests {
     #[test]
     fn a_stopped_stage_reaches_the_person_on_call_whose_channels_are_probed() {
         let all = ["chat", "default", "phone", "slow", "unrelated", "first > second"];
-        assert_eq!(channels(&Trouble::Alertmanager), all);
+        assert_eq!(channels(&Failure::Alertmanager), all);
         assert!(channels_in_use(&site(), NOW).contains("second"));
     }
 
     #[test]
     fn the_person_on_call_is_warned_over_their_next_channel() {
-        let late = Trouble::Late { channel: "first".into(), title: "first".into() };
+        let late = Failure::Late { channel: "first".into(), title: "first".into() };
         assert_eq!(channels(&late), ["unrelated", "second", "admin", "default"]);
     }
 
     #[test]
-    fn a_channel_that_does_not_deliver_concerns_its_receiver_and_the_admins_and_calls_nobody() {
-        let late = Trouble::Late { channel: "slow".into(), title: "slow".into() };
-        let unreachable = Trouble::Channel { end: "x:80".into(), channels: vec!["slow".into()] };
-        for trouble in [late, unreachable] {
-            assert_eq!(channels(&trouble), ["chat", "admin", "default"]);
+    fn a_late_channel_warns_its_receiver_and_the_admins_without_a_phone_call() {
+        let late = Failure::Late { channel: "slow".into(), title: "slow".into() };
+        let unreachable =
+            Failure::Channel { endpoint: "x:80".into(), channels: vec!["slow".into()] };
+        for failure in [late, unreachable] {
+            assert_eq!(channels(&failure), ["chat", "admin", "default"]);
         }
     }
 }

@@ -10,7 +10,7 @@
 //! | any Prometheus | are silent, and one evaluates | Alertmanager does not send |
 //! | any Prometheus | are silent, and none evaluates | no Prometheus evaluates |
 
-use super::{arrivals::Report, trouble::Trouble};
+use super::{arrivals::Report, failure::Failure};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -45,9 +45,9 @@ pub(super) struct Pipeline {
 /// The result of a check. The state of anything in neither list is unknown.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Verdict {
-    /// What has stopped.
-    pub(super) stopped: Vec<Trouble>,
-    /// Keys of what works.
+    /// The stages that have stopped.
+    pub(super) stopped: Vec<Failure>,
+    /// The keys of the stages that work.
     pub(super) healthy: BTreeSet<String>,
 }
 
@@ -69,8 +69,8 @@ impl Pipeline {
         Duration::from_millis(self.silence_ms()) >= Timings::get().alertmanager_silent
     }
 
-    /// What has stopped, and what works.
-    pub(super) fn judge(&self) -> Verdict {
+    /// Decides which stages have stopped, and which work.
+    pub(super) fn evaluate(&self) -> Verdict {
         let alive = self.alive();
         let mut verdict = Verdict::default();
         for (component, nodes) in &self.expected {
@@ -78,28 +78,28 @@ impl Pipeline {
                 verdict.healthy.insert(component.clone());
             } else if self.known.contains(component) && self.is_missed(component) {
                 let (component, nodes) = (component.clone(), nodes.clone());
-                verdict.stopped.push(Trouble::Prometheus { component, nodes });
+                verdict.stopped.push(Failure::Prometheus { component, nodes });
             }
         }
         if !alive.is_empty() {
-            verdict.healthy.insert(Trouble::Alertmanager.key());
+            verdict.healthy.insert(Failure::Alertmanager.key());
         } else if !verdict.stopped.is_empty() && self.is_silent() && self.evaluates {
             verdict.stopped.clear();
             if self.silence_ms() >= self.timeout_ms(ALERTMANAGER) {
-                verdict.stopped.push(Trouble::Alertmanager);
+                verdict.stopped.push(Failure::Alertmanager);
             }
         }
         verdict
     }
 
-    /// Since the latest new evaluation of any of its replicas, on any node.
+    /// The time since the latest new evaluation of any of its replicas, as received by any node.
     fn age_ms(&self, component: &str) -> Option<u64> {
         let is_own = |source: &str| source.split_once('/').is_some_and(|(_, of)| of == component);
         let beats = self.reports.iter().flat_map(|report| &report.beats);
         beats.filter(|(source, _)| is_own(source)).map(|(_, age)| *age).min()
     }
 
-    /// Since any Alertmanager last sent a heartbeat.
+    /// The time since any Alertmanager last sent a heartbeat.
     fn silence_ms(&self) -> u64 {
         let silence = |report: &Report| report.silent_ms.unwrap_or(report.listened_ms);
         self.reports.iter().map(silence).min().unwrap_or(0)

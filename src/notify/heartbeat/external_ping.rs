@@ -1,7 +1,7 @@
 //! Pings an external URL every minute while all is well, so that an outside service notices when the whole site
 //! is down. Only the URL in the settings is ever called.
 
-use super::Watch;
+use super::PeriodicCheck;
 use std::time::{Duration, Instant};
 use watchkeep_channel::{
     ChannelDeps, {self as channel},
@@ -31,7 +31,7 @@ impl Memory {
     }
 }
 
-impl Watch {
+impl PeriodicCheck {
     /// Pings if all is well and a ping is due.
     pub(super) async fn ping(&self, state: &DeclaredState, is_healthy: bool, memory: &mut Memory) {
         let Some(declared) =

@@ -1,6 +1,6 @@
 //! From heartbeats to warnings, with an in-memory cluster and real HTTP servers.
 
-use super::{arrivals::Arrivals, state::WarningRow, trouble::Trouble, warn::Notice, *};
+use super::{arrivals::Arrivals, failure::Failure, state::WarningRow, warn::Notice, *};
 use crate::{
     flow_tests::{declared, within},
     receipt::{Filter, Receipts, State},
@@ -12,7 +12,7 @@ use watchkeep_egress::outgoing::LookupError;
 use watchkeep_model::{Kind, UnixMs, heartbeat::ALERT, secret::ReadSecretError};
 use watchkeep_store::command::Space;
 
-fn no_names() -> Lookup {
+fn failing_dns() -> Lookup {
     Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }))
 }
 
@@ -24,18 +24,19 @@ async fn inbox() -> Inbox {
     Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap()
 }
 
-/// What node `n` has of it.
+/// The heartbeat handle of node `n`.
 fn heartbeat(shared: &Arc<Shared>, n: u64, lookup: Lookup) -> Heartbeat {
     Heartbeat::new(Memory::node(shared, n), Arc::new(Channels::new(lookup, no_secrets())))
 }
 
-fn watch(shared: &Arc<Shared>, arrivals: Arrivals) -> Watch {
-    let heartbeat = Heartbeat { arrivals: Arc::new(arrivals), ..heartbeat(shared, 1, no_names()) };
-    Watch {
+fn check(shared: &Arc<Shared>, arrivals: Arrivals) -> PeriodicCheck {
+    let heartbeat =
+        Heartbeat { arrivals: Arc::new(arrivals), ..heartbeat(shared, 1, failing_dns()) };
+    PeriodicCheck {
         cluster: Memory::node(shared, 1),
         heartbeat,
         prometheus: shared.prometheus.clone(),
-        lookup: no_names(),
+        lookup: failing_dns(),
         secrets: no_secrets(),
         metrics: Arc::default(),
     }
@@ -62,29 +63,29 @@ async fn a_silent_alertmanager_is_reported_once_and_again_when_it_recovers() {
     let shared = Shared::new(declared);
     shared.prometheus.fire(NodeId(1), &[ALERT]);
     let ago = |seconds| Instant::now().checked_sub(Duration::from_secs(seconds)).unwrap();
-    let watch = watch(&shared, Arrivals::since(ago(200)));
-    watch.heartbeat.arrivals.take(&beat("1.79800001e+09"), ago(100)).unwrap();
+    let check = check(&shared, Arrivals::since(ago(200)));
+    check.heartbeat.arrivals.take(&beat("1.79800001e+09"), ago(100)).unwrap();
     let mut memory = leader::Memory::default();
     // No heartbeat is known yet, so none is missed: the programs may not be installed.
-    watch.lead(&mut memory).await.unwrap();
-    let (_, mut row) = WarningRow::read(&*watch.cluster).unwrap();
+    check.check_as_leader(&mut memory).await.unwrap();
+    let (_, mut row) = WarningRow::read(&*check.cluster).unwrap();
     row.known.insert("prometheus".to_owned());
     let (unchanged, put) = row.write(None);
-    let written = watch.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await;
+    let written = check.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await;
     written.unwrap();
 
     for _ in 0..3 {
-        watch.lead(&mut memory).await.unwrap();
+        check.check_as_leader(&mut memory).await.unwrap();
     }
     within("the message", inbox.arrived(1)).await;
-    watch.heartbeat.receive(&beat("1.79800002e+09")).unwrap();
+    check.heartbeat.receive(&beat("1.79800002e+09")).unwrap();
     for _ in 0..3 {
-        watch.lead(&mut memory).await.unwrap();
+        check.check_as_leader(&mut memory).await.unwrap();
     }
     let messages = inbox.messages(0);
     let sent: Vec<_> = messages.iter().map(|message| type_and_stage(&message.body)).collect();
     assert_eq!(sent, [("alert.firing", "alertmanager"), ("alert.resolved", "alertmanager")]);
-    let receipts = Receipts::new(watch.cluster.clone());
+    let receipts = Receipts::new(check.cluster.clone());
     let page = receipts.page(&Filter::default(), None, 10).unwrap().receipts;
     assert!(page.iter().all(|receipt| receipt.state == State::Delivered) && page.len() == 2);
     let episodes = receipts.episodes_of(page[0].alerts[0].fingerprint).unwrap();
@@ -93,36 +94,36 @@ async fn a_silent_alertmanager_is_reported_once_and_again_when_it_recovers() {
 }
 
 #[tokio::test]
-async fn nobody_misses_alerts_that_go_to_the_alertmanager_of_the_site() {
+async fn heartbeats_are_not_expected_with_an_external_alertmanager() {
     let inbox = inbox().await;
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
     let shared = Shared::new(declared);
     let an_hour_ago = Instant::now().checked_sub(Duration::from_secs(3_600)).unwrap();
-    let watch = watch(&shared, Arrivals::since(an_hour_ago));
+    let check = check(&shared, Arrivals::since(an_hour_ago));
     // It ran here before, and a warning was sent when it fell silent.
     let mut row = WarningRow::default();
     row.known.insert("prometheus".to_owned());
-    row.begin(Trouble::Alertmanager, UnixMs(1));
+    row.begin(Failure::Alertmanager, UnixMs(1));
     row.warnings.get_mut("alertmanager").unwrap().is_sent = true;
     let (unchanged, put) = row.write(None);
-    watch.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await.unwrap();
+    check.cluster.write("test", vec![unchanged], vec![put], RPC_TIMEOUT).await.unwrap();
 
-    watch.heartbeat.use_external_alertmanager();
+    check.heartbeat.use_external_alertmanager();
     let mut memory = leader::Memory::default();
     for _ in 0..2 {
-        watch.lead(&mut memory).await.unwrap();
+        check.check_as_leader(&mut memory).await.unwrap();
     }
     assert!(stages(&inbox).is_empty(), "{:?}", stages(&inbox));
     assert_eq!(
-        WarningRow::read(&*watch.cluster).unwrap().1.warnings.len(),
+        WarningRow::read(&*check.cluster).unwrap().1.warnings.len(),
         0,
         "it would be told for ever"
     );
 }
 
 #[tokio::test]
-async fn a_node_without_a_way_out_has_another_one_send_and_no_channel_of_a_project_is_used() {
+async fn a_node_without_dns_has_another_one_send_and_no_channel_of_a_project_is_used() {
     let inbox = inbox().await;
     let port = inbox.addr.port();
     let mut declared = declared(&[("own", format!("{}/hook/shop", inbox.url()))]);
@@ -140,8 +141,8 @@ async fn a_node_without_a_way_out_has_another_one_send_and_no_channel_of_a_proje
     let other = Arc::new(heartbeat(&shared, 2, names));
     shared.services.lock().unwrap().insert(NodeId(2), other);
 
-    let sender = heartbeat(&shared, 1, no_names()).sender;
-    let notice = Notice { trouble: Trouble::Queue, since: UnixMs(1_000), over: None };
+    let sender = heartbeat(&shared, 1, failing_dns()).sender;
+    let notice = Notice { failure: Failure::Queue, since: UnixMs(1_000), over: None };
     assert_eq!(sender.send_notice(&notice).await, 1);
     let messages = inbox.messages(0);
     assert_eq!(messages.iter().map(|it| &*it.receiver).collect::<Vec<_>>(), ["ops"]);
@@ -171,25 +172,25 @@ async fn a_stuck_queue_is_reported_outside_the_queue_and_again_when_it_recovers(
     let inbox = inbox().await;
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
-    let watch = watch(&Shared::new(declared), Arrivals::default());
+    let check = check(&Shared::new(declared), Arrivals::default());
     let mut memory = leader::Memory::default();
-    // Something has been due for long, and nobody has sent anything.
-    watch.metrics.next_due(Some(UnixMs(1)));
+    // A message has long been due, and nothing has been sent.
+    check.metrics.next_due(Some(UnixMs(1)));
     for _ in 0..2 {
-        watch.lead(&mut memory).await.unwrap();
+        check.check_as_leader(&mut memory).await.unwrap();
     }
     assert_eq!(stages(&inbox), [begun("queue")]);
-    watch.metrics.moved();
-    watch.lead(&mut memory).await.unwrap();
+    check.metrics.moved();
+    check.check_as_leader(&mut memory).await.unwrap();
     assert_eq!(stages(&inbox), [begun("queue"), over("queue")]);
 }
 
 /// Runs checks until the unreachable endpoints have been so for more than a minute.
-async fn check_for_a_minute(watch: &Watch) {
+async fn check_for_a_minute(check: &PeriodicCheck) {
     let mut memory = leader::Memory::default();
     for _ in 0..3 {
         memory = memory.aged(Duration::from_secs(31));
-        watch.lead(&mut memory).await.unwrap();
+        check.check_as_leader(&mut memory).await.unwrap();
     }
 }
 
@@ -199,7 +200,7 @@ async fn an_unreachable_service_is_reported_over_the_other_channels() {
     let first = ("first", "http://127.0.0.1:1/".to_owned());
     let mut declared = declared(&[first, ("second", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
-    check_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
+    check_for_a_minute(&check(&Shared::new(declared), Arrivals::default())).await;
     assert_eq!(stages(&inbox), [begun("channel")]);
     let message = &inbox.messages(0)[0].body;
     assert_eq!(message["data"]["alerts"][0]["labels"]["channel"], "first");
@@ -212,27 +213,27 @@ async fn a_dns_failure_is_reported_over_a_channel_that_needs_no_dns() {
     let [a, b] = named;
     let mut declared = declared(&[a, b, ("own", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
-    check_for_a_minute(&watch(&Shared::new(declared), Arrivals::default())).await;
+    check_for_a_minute(&check(&Shared::new(declared), Arrivals::default())).await;
     assert_eq!(stages(&inbox), [begun("dns")]);
 }
 
 #[tokio::test]
-async fn a_node_that_reaches_no_other_says_so_itself() {
+async fn a_node_that_reaches_no_other_sends_the_warning_itself() {
     let inbox = inbox().await;
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(3);
     let shared = Shared::new(declared);
-    let watch = watch(&shared, Arrivals::default());
+    let check = check(&shared, Arrivals::default());
     *shared.lost.lock().unwrap() = Some(Instant::now());
     let mut memory = without_quorum::Memory::default();
     let checks = [30, 70, 80, 90].map(Duration::from_secs);
     for lost in checks {
-        watch.check_without_quorum(&mut memory, Some(lost)).await;
+        check.check_without_quorum(&mut memory, Some(lost)).await;
     }
     assert_eq!(stages(&inbox), [begun("nodes")]);
     let text = inbox.messages(0)[0].body.to_string();
     assert!(["n1", "n2", "n3"].iter().all(|name| text.contains(name)), "{text}");
     *shared.lost.lock().unwrap() = None;
-    watch.check_without_quorum(&mut memory, None).await;
+    check.check_without_quorum(&mut memory, None).await;
     assert_eq!(stages(&inbox), [begun("nodes"), over("nodes")]);
 }

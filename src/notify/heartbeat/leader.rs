@@ -1,13 +1,14 @@
 //! The leader's periodic check: collects the heartbeat reports of all nodes and sends the warnings.
 
 use super::{
-    HeartbeatRequest, METHOD, RPC_TIMEOUT, Watch,
+    HeartbeatRequest, METHOD, PeriodicCheck, RPC_TIMEOUT,
     arrivals::{Report, millis},
     evaluate::{Pipeline, Verdict},
-    external_ping, overdue,
+    external_ping,
+    failure::Failure,
+    overdue,
     probe::{self, ProbeFailures},
-    state::{News, WarningRow, WarningState},
-    trouble::Trouble,
+    state::{Transition, WarningRow, WarningState},
     warn::Notice,
 };
 use crate::cluster::encode;
@@ -30,14 +31,13 @@ use watchkeep_render::{
 };
 use watchkeep_store::{StoreError, WriteError};
 
-/// For a write.
-const DEADLINE: Duration = Duration::from_secs(5);
+const WRITE_DEADLINE: Duration = Duration::from_secs(5);
 /// How often the services behind the channels are probed.
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// The queue is stuck if something is due and nothing was sent for this long: more than a service may take.
 const STUCK_MS: u64 = 75_000;
-/// After the end of a silence the heartbeats need so long to come in again.
-const FRESH_MS: u64 = 60_000;
+/// After a silence has ended, the heartbeats need this long to arrive again.
+const AFTER_SILENCE_MS: u64 = 60_000;
 /// A warning that reached nobody is retried after this.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -54,8 +54,8 @@ pub(crate) struct Memory {
     /// The keys of the endpoints in that probe.
     known_endpoints: BTreeSet<String>,
     /// When each warning that reached nobody was last tried.
-    tried: BTreeMap<String, Instant>,
-    pub(super) outside: external_ping::Memory,
+    last_tried: BTreeMap<String, Instant>,
+    pub(super) ping: external_ping::Memory,
 }
 
 impl Default for Memory {
@@ -67,8 +67,8 @@ impl Default for Memory {
             failing: ProbeFailures::default(),
             endpoints: Verdict::default(),
             known_endpoints: BTreeSet::new(),
-            tried: BTreeMap::new(),
-            outside: external_ping::Memory::default(),
+            last_tried: BTreeMap::new(),
+            ping: external_ping::Memory::default(),
         }
     }
 }
@@ -105,56 +105,56 @@ pub(super) enum CheckError {
     Write(#[from] WriteError),
 }
 
-impl Watch {
+impl PeriodicCheck {
     /// Runs one check.
-    pub(super) async fn lead(&self, memory: &mut Memory) -> Result<(), CheckError> {
-        // What the last leader wrote must be here.
-        self.cluster.barrier(DEADLINE).await?;
+    pub(super) async fn check_as_leader(&self, memory: &mut Memory) -> Result<(), CheckError> {
+        // Wait until the previous leader's writes are applied here.
+        self.cluster.barrier(WRITE_DEADLINE).await?;
         let state = self.cluster.state();
         let (revision, mut row) = WarningRow::read(&*self.cluster)?;
         let pipeline = self.pipeline(&state, &row.known, memory).await;
         let alive: BTreeSet<String> = pipeline.alive().into_iter().map(str::to_owned).collect();
-        let mut now = if is_muted(&state) { Verdict::default() } else { pipeline.judge() };
-        now.add(self.queue());
-        now.add(overdue::check(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
+        let mut verdict = if is_muted(&state) { Verdict::default() } else { pipeline.evaluate() };
+        verdict.add(self.queue());
+        verdict.add(overdue::check(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
         self.probe_endpoints(&state, memory).await;
-        now.add(memory.endpoints.clone());
+        verdict.add(memory.endpoints.clone());
 
-        // A Thanos Rule that returns with the next rule across targets is not missed before its first heartbeat.
+        // When Thanos Rule is no longer needed, forget it, so that it is not missed while it starts again later.
         let has_left = !pipeline.is_external()
             && !pipeline.expected.contains_key(thanos::RULE)
             && row.known.remove(thanos::RULE);
         let is_known = alive.is_subset(&row.known) && !has_left;
         row.known.extend(alive.iter().cloned());
         let is_external = pipeline.is_external();
-        let is_gone = |warning: &WarningState| match &warning.trouble {
-            Trouble::Channel { end, .. } => {
-                !memory.known_endpoints.is_empty() && !memory.known_endpoints.contains(end)
+        let is_gone = |warning: &WarningState| match &warning.failure {
+            Failure::Channel { endpoint, .. } => {
+                !memory.known_endpoints.is_empty() && !memory.known_endpoints.contains(endpoint)
             }
-            Trouble::Late { channel, .. } => state.get(Kind::Channel, channel).is_none(),
-            Trouble::Prometheus { component, .. } => {
+            Failure::Late { channel, .. } => state.get(Kind::Channel, channel).is_none(),
+            Failure::Prometheus { component, .. } => {
                 is_external || !pipeline.expected.contains_key(component)
             }
-            Trouble::Alertmanager => is_external,
+            Failure::Alertmanager => is_external,
             _ => false,
         };
         let gone = row.warnings.iter().filter(|(_, warning)| is_gone(warning));
         let gone: Vec<String> = gone.map(|(key, _)| key.clone()).collect();
-        let mut news = row.news(&now);
-        news.retain(|news| match news {
-            News::Begun(trouble) => memory
-                .tried
-                .get(&trouble.key())
+        let mut transitions = row.transitions(&verdict);
+        transitions.retain(|transition| match transition {
+            Transition::Failed(failure) => memory
+                .last_tried
+                .get(&failure.key())
                 .is_none_or(|tried| tried.elapsed() >= RETRY_INTERVAL),
-            News::Over(_) => true,
+            Transition::Recovered(_) => true,
         });
-        if news.is_empty() && gone.is_empty() && is_known {
+        if transitions.is_empty() && gone.is_empty() && is_known {
             let arrives = is_external || !alive.is_empty();
-            let is_healthy = row.warnings.is_empty() && now.stopped.is_empty() && arrives;
-            self.ping(&state, is_healthy, &mut memory.outside).await;
+            let is_healthy = row.warnings.is_empty() && verdict.stopped.is_empty() && arrives;
+            self.ping(&state, is_healthy, &mut memory.ping).await;
             return Ok(());
         }
-        self.send_warnings(row, revision, news, &gone, memory).await
+        self.send_warnings(row, revision, transitions, &gone, memory).await
     }
 
     /// Sends the warnings, and writes their state before and after.
@@ -162,44 +162,44 @@ impl Watch {
         &self,
         mut row: WarningRow,
         revision: Option<Revision>,
-        news: Vec<News>,
+        transitions: Vec<Transition>,
         gone: &[String],
         memory: &mut Memory,
     ) -> Result<(), CheckError> {
         let now = UnixMs(now_unix_ms());
         let notice = |warning: &WarningState, over| {
-            let (trouble, since) = (warning.trouble.clone(), warning.since);
-            Notice { trouble, since, over }
+            let (failure, since) = (warning.failure.clone(), warning.since);
+            Notice { failure, since, over }
         };
-        for news in &news {
-            if let News::Begun(trouble) = news {
-                row.begin(trouble.clone(), now);
+        for transition in &transitions {
+            if let Transition::Failed(failure) = transition {
+                row.begin(failure.clone(), now);
             }
         }
         for warning in gone.iter().filter_map(|key| row.warnings.remove(key)) {
             self.heartbeat.sender.close(&notice(&warning, Some(now))).await;
         }
         let revision = self.write(&row, revision).await?;
-        for news in news {
-            match news {
-                News::Begun(trouble) => {
-                    let key = trouble.key();
+        for transition in transitions {
+            match transition {
+                Transition::Failed(failure) => {
+                    let key = failure.key();
                     let Some(warning) = row.warnings.get(&key) else { continue };
                     tracing::error!(stage = key, "alerts may not reach anybody");
                     let n_accepted =
                         self.heartbeat.sender.send_notice(&notice(warning, None)).await;
                     if n_accepted == 0 {
-                        memory.tried.insert(key, Instant::now());
+                        memory.last_tried.insert(key, Instant::now());
                     } else if let Some(warning) = row.warnings.get_mut(&key) {
                         warning.is_sent = true;
                     }
                 }
-                News::Over(warning) => {
-                    let key = warning.trouble.key();
+                Transition::Recovered(warning) => {
+                    let key = warning.failure.key();
                     tracing::info!(stage = key, "this stage of alerting works again");
                     self.heartbeat.sender.send_notice(&notice(&warning, Some(now))).await;
                     row.warnings.remove(&key);
-                    memory.tried.remove(&key);
+                    memory.last_tried.remove(&key);
                 }
             }
         }
@@ -213,7 +213,7 @@ impl Watch {
     ) -> Result<Revision, CheckError> {
         let (unchanged, put) = row.write(read);
         let why = "what is known of the heartbeats";
-        Ok(self.cluster.write(why, vec![unchanged], vec![put], DEADLINE).await?)
+        Ok(self.cluster.write(why, vec![unchanged], vec![put], WRITE_DEADLINE).await?)
     }
 
     /// Collects the state of the pipeline from rules to the intakes.
@@ -230,13 +230,13 @@ impl Watch {
         let away_ms = memory.away_ms(&others, &responses);
         let own = self.heartbeat.report();
         let responded = others.into_iter().zip(responses).chain([(me, Some(own))]);
-        let (elsewhere, reports): (Vec<_>, Vec<_>) = responded
+        let (external, reports): (Vec<_>, Vec<_>) = responded
             .filter_map(|(node, report)| Some((node, report?)))
             .partition(|(_, report)| report.is_external);
 
         let mut expected: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for Source { component, member, .. } in thanos::sources(state) {
-            if !elsewhere.iter().any(|(it, _)| *it == member.id) {
+            if !external.iter().any(|(it, _)| *it == member.id) {
                 expected.entry(component.to_owned()).or_default().push(member.name.clone());
             }
         }
@@ -265,20 +265,21 @@ impl Watch {
         let queries = self.prometheus.replicas().into_iter().map(|replica| {
             tokio::time::timeout(RPC_TIMEOUT, self.prometheus.send(replica, &request))
         });
-        let has_it = |body: &[u8]| body.windows(ALERT.len()).any(|part| part == ALERT.as_bytes());
+        let has_heartbeat =
+            |body: &[u8]| body.windows(ALERT.len()).any(|part| part == ALERT.as_bytes());
         let responses = join_all(queries).await;
         responses
             .into_iter()
-            .any(|response| matches!(response, Ok(Ok((200, body))) if has_it(&body)))
+            .any(|response| matches!(response, Ok(Ok((200, body))) if has_heartbeat(&body)))
     }
 
     fn queue(&self) -> Verdict {
         let is_stuck = self.metrics.stuck_ms(UnixMs(now_unix_ms())) >= STUCK_MS;
         let mut verdict = Verdict::default();
         if is_stuck {
-            verdict.stopped.push(Trouble::Queue);
+            verdict.stopped.push(Failure::Queue);
         } else {
-            verdict.healthy.insert(Trouble::Queue.key());
+            verdict.healthy.insert(Failure::Queue.key());
         }
         verdict
     }
@@ -291,7 +292,7 @@ impl Watch {
         let endpoints = probe::endpoints(state, &self.secrets, &probe::used(state));
         memory.known_endpoints = endpoints.keys().cloned().collect();
         let results = probe::run(state, &self.lookup, endpoints).await;
-        memory.endpoints = memory.failing.judge(&results, Instant::now());
+        memory.endpoints = memory.failing.evaluate(&results, Instant::now());
     }
 }
 
@@ -314,6 +315,6 @@ fn is_muted(state: &DeclaredState) -> bool {
     let labels: Labels =
         labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into_iter().collect();
     let now = now_unix_ms();
-    let at = [now, now.saturating_sub(FRESH_MS)];
+    let at = [now, now.saturating_sub(AFTER_SILENCE_MS)];
     at.iter().any(|at| routing::is_silenced(state, &labels, UnixMs(*at)))
 }

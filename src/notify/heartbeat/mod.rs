@@ -3,7 +3,7 @@
 //! ```text
 //! each Prometheus ─► each Alertmanager ─► arrivals (each node) ─┐
 //!                            the queue ─► Metrics, overdue ─────┼─► evaluate ─► state ─► warn ─► channels
-//!                  where channels lead ─► probe ────────────────┘   (on the leader)
+//!                    channel endpoints ─► probe ────────────────┘   (on the leader)
 //! ```
 //!
 //! | file | what |
@@ -12,30 +12,30 @@
 //! | `evaluate` | which stage has stopped, by what all nodes have received: pure |
 //! | `probe` | whether the services behind the channels can be reached |
 //! | `overdue` | critical alerts that a channel does not accept |
-//! | `trouble` | what can have stopped, in plain words |
+//! | `failure` | the stages that can stop, and the texts of their warnings |
 //! | `state` | which warnings were sent |
 //! | `audience` | who gets a warning |
-//! | `warn` | sends it past the queue, from a node that can |
+//! | `warn` | sends a warning, bypassing the queue, from a node that reaches the channel |
 //! | `leader`, `without_quorum` | the periodic check of the leader, and of a node that is cut off |
 //! | `external_ping` | the external address that is called while all is well |
-//! | `reserve` | whether people can be warned when one channel is lost |
+//! | `redundancy` | whether people can be warned when one channel is lost |
 
 mod arrivals;
 mod audience;
 mod evaluate;
 mod external_ping;
+mod failure;
 mod leader;
 mod overdue;
 mod probe;
+mod redundancy;
 pub(crate) mod replicas;
-mod reserve;
 mod state;
-mod trouble;
 mod warn;
 mod without_quorum;
 
 pub use arrivals::Programs;
-pub use reserve::{Lacking, lacking};
+pub use redundancy::{RedundancyGap, redundancy_gap};
 
 use crate::{
     cluster::{Cluster, encode},
@@ -87,7 +87,7 @@ impl Heartbeat {
         Self { arrivals: Arc::default(), sender: WarningSender { cluster, channels } }
     }
 
-    /// Takes Alertmanager's webhook.
+    /// Records the heartbeats in a webhook of Alertmanager.
     ///
     /// # Errors
     /// The body is not a webhook.
@@ -136,8 +136,8 @@ impl Service for Heartbeat {
     }
 }
 
-/// The periodic check.
-pub(super) struct Watch {
+/// The background task that checks the pipeline, as the leader or as a node without quorum.
+pub(super) struct PeriodicCheck {
     pub(super) cluster: Arc<dyn Cluster>,
     pub(super) heartbeat: Heartbeat,
     pub(super) prometheus: Arc<dyn Prometheus>,
@@ -146,7 +146,7 @@ pub(super) struct Watch {
     pub(super) metrics: Arc<Metrics>,
 }
 
-impl Task for Watch {
+impl Task for PeriodicCheck {
     type State = (leader::Memory, without_quorum::Memory);
 
     async fn wait(&mut self, _: &mut (leader::Memory, without_quorum::Memory)) {
@@ -163,7 +163,7 @@ impl Task for Watch {
         if lost.is_some() || !self.cluster.leadership().borrow().is_leader {
             *leading = leader::Memory::default();
         } else {
-            self.lead(leading).await?;
+            self.check_as_leader(leading).await?;
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
-//! Critical alerts that a channel has not taken for two minutes. Its receivers and the admins are warned once for each
+//! Critical alerts that a channel has not accepted for two minutes. Its receivers and the admins are warned once for each
 //! channel. A service that accepts no connection is reported by [`super::probe`], and sooner.
 
-use super::{evaluate::Verdict, probe::title, trouble::Trouble};
+use super::{evaluate::Verdict, failure::Failure, probe::title};
 use crate::{
     cluster::{Rows, decode},
     receipt::episodes,
@@ -31,10 +31,10 @@ pub(super) fn check(
     now: UnixMs,
 ) -> Result<Verdict, StoreError> {
     let mut late = BTreeSet::new();
-    let mut is_whole = true;
+    let mut is_complete = true;
     if state.meta.feature_level >= LEVEL {
         let waiting = rows.rows(Space::Delivery, &[], MAX_SCANNED)?;
-        is_whole = waiting.len() < MAX_SCANNED;
+        is_complete = waiting.len() < MAX_SCANNED;
         for (.., row) in waiting {
             let Some(delivery) = decode::<Delivery>(&row, "delivery") else { continue };
             let is_late = can_be_overdue(&delivery) && now.since(delivery.created) >= OVERDUE_MS;
@@ -47,10 +47,10 @@ pub(super) fn check(
     for name in state.of(Kind::Channel).map(|channel| channel.name.as_str()) {
         if late.contains(name) {
             let (channel, title) = (name.to_owned(), title(state, name));
-            verdict.stopped.push(Trouble::Late { channel, title });
-        } else if is_whole {
+            verdict.stopped.push(Failure::Late { channel, title });
+        } else if is_complete {
             // If the scan was cut off, an overdue delivery may still be behind it.
-            verdict.healthy.insert(Trouble::late(name));
+            verdict.healthy.insert(Failure::late(name));
         }
     }
     Ok(verdict)
@@ -76,11 +76,11 @@ fn can_be_overdue(delivery: &Delivery) -> bool {
 }
 
 fn is_critical(rows: &dyn Rows, delivery: &Delivery) -> Result<bool, StoreError> {
-    let is_bad = |episode: &Episode| {
+    let is_open_and_critical = |episode: &Episode| {
         let severity = Severity::of(&episode.alert.labels);
         episode.span.ends_at.is_none() && severity == Severity::Critical
     };
-    Ok(episodes(rows, delivery)?.iter().any(is_bad))
+    Ok(episodes(rows, delivery)?.iter().any(is_open_and_critical))
 }
 
 #[cfg(test)]
@@ -89,7 +89,7 @@ mod tests {
     use crate::{
         cluster::{Cluster as _, encode},
         flow_tests::declared,
-        heartbeat::state::{News, WarningRow},
+        heartbeat::state::{Transition, WarningRow},
         testing::decisions::{Decisions, at},
     };
     use serde_json::json;
@@ -98,8 +98,8 @@ mod tests {
     use watchkeep_model::NodeId;
     use watchkeep_store::command::Change;
 
-    fn hook(name: &str) -> Trouble {
-        Trouble::Late { channel: name.to_owned(), title: name.to_owned() }
+    fn hook(name: &str) -> Failure {
+        Failure::Late { channel: name.to_owned(), title: name.to_owned() }
     }
 
     #[tokio::test]
@@ -113,23 +113,26 @@ mod tests {
             let rows = decisions.0.rows(Space::Delivery, &[], 10).unwrap();
             rows.iter().map(|(.., row)| serde_json::from_slice(row).unwrap()).collect()
         };
-        // What waits for the second one came in later.
+        // The delivery for the second channel is newer.
         let mut later = deliveries().into_iter().find(|it| it.channel == "second").unwrap();
         later.created = at(4);
         decisions.0.shared.put(Change::PutRow(Space::Delivery, later.id.key(), encode(&later)));
         let check = |minute| check(&*decisions.0, &decisions.0.state(), at(minute)).unwrap();
 
-        let mut kept = WarningRow::default();
+        let mut warnings = WarningRow::default();
         for (minute, name) in [(3, "first"), (6, "second")] {
-            assert_eq!(kept.news(&check(minute)), [News::Begun(hook(name))]);
-            kept.begin(hook(name), at(minute));
-            kept.warnings.get_mut(&hook(name).key()).unwrap().is_sent = true;
+            assert_eq!(warnings.transitions(&check(minute)), [Transition::Failed(hook(name))]);
+            warnings.begin(hook(name), at(minute));
+            warnings.warnings.get_mut(&hook(name).key()).unwrap().is_sent = true;
         }
-        assert_eq!(kept.news(&check(7)), []);
+        assert_eq!(warnings.transitions(&check(7)), []);
         let taken = deliveries().into_iter().find(|it| it.channel == "first").unwrap();
         let gone = vec![Change::DeleteRow(Space::Delivery, taken.id.key())];
         decisions.0.write("test", Vec::new(), gone, Duration::from_secs(1)).await.unwrap();
-        assert_eq!(kept.news(&check(8)), [News::Over(kept.warnings[&hook("first").key()].clone())]);
+        assert_eq!(
+            warnings.transitions(&check(8)),
+            [Transition::Recovered(warnings.warnings[&hook("first").key()].clone())]
+        );
     }
 
     #[tokio::test]

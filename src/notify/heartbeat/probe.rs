@@ -1,7 +1,7 @@
 //! Checks from the sending node that the channels' endpoints accept connections. Nothing is sent. So an
 //! unreachable service is known before an alert has to go there.
 
-use super::{audience, evaluate::Verdict, trouble::Trouble};
+use super::{audience, evaluate::Verdict, failure::Failure};
 use crate::local::reachability::{self, Reach};
 use futures_util::future::join_all;
 use std::{
@@ -20,7 +20,7 @@ const GRACE: Duration = Duration::from_secs(55);
 pub(super) struct Endpoint {
     host: String,
     port: u16,
-    /// What people call the channels.
+    /// The display names of the channels.
     pub(super) channels: Vec<String>,
 }
 
@@ -36,7 +36,7 @@ pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
     audience::channels_in_use(state, UnixMs(now_unix_ms()))
 }
 
-/// What people call a channel.
+/// A channel's display name.
 pub(super) fn title(state: &DeclaredState, name: &str) -> String {
     let title = state.spec::<Channel>(name).map(|channel| channel.common().title.to_owned());
     title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.to_owned())
@@ -50,26 +50,30 @@ pub(super) fn endpoints(
 ) -> BTreeMap<String, Endpoint> {
     let mut endpoints: BTreeMap<String, Endpoint> = BTreeMap::new();
     for name in channels {
-        let Some((host, port)) = reachability::end(state, secrets, name) else { continue };
+        let Some((host, port)) = reachability::endpoint(state, secrets, name) else { continue };
         let title = title(state, name);
-        let end = Endpoint { host, port, channels: Vec::new() };
-        endpoints.entry(format!("{}:{}", end.host, end.port)).or_insert(end).channels.push(title);
+        let endpoint = Endpoint { host, port, channels: Vec::new() };
+        endpoints
+            .entry(format!("{}:{}", endpoint.host, endpoint.port))
+            .or_insert(endpoint)
+            .channels
+            .push(title);
     }
     endpoints
 }
 
-/// Tries all of them at once.
+/// Probes all endpoints concurrently.
 pub(super) async fn run(
     state: &DeclaredState,
     lookup: &Lookup,
     endpoints: BTreeMap<String, Endpoint>,
 ) -> ProbeResult {
     let guard = Guard::of(state);
-    let probes = endpoints.into_iter().map(|(key, end)| {
+    let probes = endpoints.into_iter().map(|(key, endpoint)| {
         let guard = &guard;
         async move {
-            let reach = reachability::reach(guard, lookup, &end.host, end.port).await;
-            (key, (end, reach))
+            let reach = reachability::reach(guard, lookup, &endpoint.host, endpoint.port).await;
+            (key, (endpoint, reach))
         }
     });
     join_all(probes).await.into_iter().collect()
@@ -91,34 +95,39 @@ impl ProbeFailures {
     }
 
     /// Records a probe's results, and returns which endpoints have stopped.
-    pub(super) fn judge(&mut self, results: &ProbeResult, now: Instant) -> Verdict {
+    pub(super) fn evaluate(&mut self, results: &ProbeResult, now: Instant) -> Verdict {
         self.0.retain(|key, _| results.get(key).is_some_and(|(_, reach)| *reach != Reach::Open));
         for (key, _) in results.iter().filter(|(_, (_, reach))| *reach != Reach::Open) {
             self.0.entry(key.clone()).or_insert(now);
         }
-        let lasts = |key: &String| {
+        let is_past_grace = |key: &String| {
             let since = self.0.get(key);
             since.is_some_and(|since| now.saturating_duration_since(*since) >= GRACE)
         };
-        let names: Vec<_> = results.iter().filter(|(_, (end, _))| end.is_name()).collect();
+        let names: Vec<_> =
+            results.iter().filter(|(_, (endpoint, _))| endpoint.is_name()).collect();
         // One name that does not resolve may be misspelt. If none does, DNS is down.
         let no_dns =
             !names.is_empty() && names.iter().all(|(_, (_, reach))| *reach == Reach::NoName);
         let mut verdict = Verdict::default();
         if !no_dns {
-            verdict.healthy.insert(Trouble::Names { channels: Vec::new() }.key());
-        } else if names.iter().all(|(key, _)| lasts(key)) {
-            let channels = names.iter().flat_map(|(_, (end, _))| end.channels.clone()).collect();
-            verdict.stopped.push(Trouble::Names { channels });
+            verdict.healthy.insert(Failure::Names { channels: Vec::new() }.key());
+        } else if names.iter().all(|(key, _)| is_past_grace(key)) {
+            let channels =
+                names.iter().flat_map(|(_, (endpoint, _))| endpoint.channels.clone()).collect();
+            verdict.stopped.push(Failure::Names { channels });
         }
-        for (key, (end, reach)) in results {
-            let trouble = Trouble::Channel { end: key.clone(), channels: end.channels.clone() };
+        for (key, (endpoint, reach)) in results {
+            let failure =
+                Failure::Channel { endpoint: key.clone(), channels: endpoint.channels.clone() };
             match reach {
                 Reach::Open => {
-                    verdict.healthy.insert(trouble.key());
+                    verdict.healthy.insert(failure.key());
                 }
                 Reach::NoName if no_dns => {}
-                Reach::NoName | Reach::Closed if lasts(key) => verdict.stopped.push(trouble),
+                Reach::NoName | Reach::Closed if is_past_grace(key) => {
+                    verdict.stopped.push(failure)
+                }
                 Reach::NoName | Reach::Closed => {}
             }
         }
@@ -137,9 +146,9 @@ mod tests {
 
     fn results(reaches: &[(&str, Reach)]) -> ProbeResult {
         let one = |(host, reach): &(&str, Reach)| {
-            let end =
+            let endpoint =
                 Endpoint { host: (*host).into(), port: 443, channels: vec![(*host).to_owned()] };
-            (format!("{host}:443"), (end, *reach))
+            (format!("{host}:443"), (endpoint, *reach))
         };
         reaches.iter().map(one).collect()
     }
@@ -157,9 +166,9 @@ mod tests {
         ] {
             let (mut failing, began) = (ProbeFailures::default(), Instant::now());
             let results = results(reaches);
-            assert_eq!(failing.judge(&results, began).stopped, [], "a hiccup");
-            let verdict = failing.judge(&results, began + GRACE);
-            let keys: Vec<String> = verdict.stopped.iter().map(Trouble::key).collect();
+            assert_eq!(failing.evaluate(&results, began).stopped, [], "a hiccup");
+            let verdict = failing.evaluate(&results, began + GRACE);
+            let keys: Vec<String> = verdict.stopped.iter().map(Failure::key).collect();
             assert_eq!(keys, stopped, "{reaches:?}");
             assert_eq!(verdict.healthy.len(), healthy, "{reaches:?}");
         }
@@ -169,10 +178,10 @@ mod tests {
     fn a_recovery_restarts_the_grace_period() {
         let (mut failing, began) = (ProbeFailures::default(), Instant::now());
         let closed = results(&[("a.example", Reach::Closed)]);
-        failing.judge(&closed, began);
-        failing.judge(&results(&[("a.example", Reach::Open)]), began + GRACE / 2);
-        assert_eq!(failing.judge(&closed, began + GRACE).stopped, []);
-        assert_eq!(failing.judge(&closed, began + GRACE * 2).stopped.len(), 1);
+        failing.evaluate(&closed, began);
+        failing.evaluate(&results(&[("a.example", Reach::Open)]), began + GRACE / 2);
+        assert_eq!(failing.evaluate(&closed, began + GRACE).stopped, []);
+        assert_eq!(failing.evaluate(&closed, began + GRACE * 2).stopped.len(), 1);
     }
 
     #[test]
@@ -191,7 +200,8 @@ mod tests {
         let state = declared.state();
         let secrets: SecretValue = Arc::new(|_| Ok(Secret::new(String::new())));
         let endpoints = endpoints(&state, &secrets, &used(&state));
-        let found: Vec<_> = endpoints.iter().map(|(key, end)| (&**key, end.is_name())).collect();
+        let found: Vec<_> =
+            endpoints.iter().map(|(key, endpoint)| (&**key, endpoint.is_name())).collect();
         assert_eq!(found, [("10.0.0.9:587", false), ("chat.example:443", true)]);
         assert_eq!(endpoints["chat.example:443"].channels, ["Shop chat", "b"]);
     }

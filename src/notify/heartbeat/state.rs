@@ -7,7 +7,7 @@
 //!                    └──────────── healthy ──────────────▲
 //! ```
 
-use super::{evaluate::Verdict, trouble::Trouble};
+use super::{evaluate::Verdict, failure::Failure};
 use crate::cluster::{Rows, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -18,25 +18,26 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Among the leases, where a binary that does not know it leaves it alone.
+/// The row is stored among the leases, where an older binary that does not know it leaves it alone.
 const KEY: &[u8] = b"notify/heartbeat";
 
-/// The row.
+/// The stored state of all warnings.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct WarningRow {
     v: u8,
-    /// Each Prometheus whose heartbeat has arrived at any time.
+    /// Each Prometheus whose heartbeat has ever arrived.
     pub(super) known: BTreeSet<String>,
-    /// By [`Trouble::key`].
+    /// By [`Failure::key`].
     #[serde(rename = "told")]
     pub(super) warnings: BTreeMap<String, WarningState>,
 }
 
-/// One trouble.
+/// The state of the warning about one failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct WarningState {
-    pub(super) trouble: Trouble,
-    /// When it was found.
+    #[serde(rename = "trouble")]
+    pub(super) failure: Failure,
+    /// When it was detected.
     pub(super) since: UnixMs,
     /// At least one destination has accepted the warning.
     #[serde(rename = "is_told")]
@@ -45,15 +46,15 @@ pub(super) struct WarningState {
 
 /// A change that must be reported.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum News {
-    /// It has stopped.
-    Begun(Trouble),
-    /// It works again.
-    Over(WarningState),
+pub(super) enum Transition {
+    /// A stage has stopped.
+    Failed(Failure),
+    /// The stage works again.
+    Recovered(WarningState),
 }
 
 impl WarningRow {
-    /// As it is now, for [`Self::write`].
+    /// Reads the row, and the revision to pass to [`Self::write`].
     pub(super) fn read(rows: &dyn Rows) -> Result<(Option<Revision>, Self), StoreError> {
         let Some((revision, bytes)) = rows.row(Space::Lease, KEY)? else {
             return Ok((None, Self::default()));
@@ -62,7 +63,7 @@ impl WarningRow {
         Ok((Some(revision), decode(&bytes, "heartbeat").unwrap_or_default()))
     }
 
-    /// The write of it, if nobody else wrote meanwhile.
+    /// The write that stores the row, provided that it still has the revision `read`.
     pub(super) fn write(&self, read: Option<Revision>) -> (Precondition, Change) {
         let key = Bytes::from_static(KEY);
         let row = Self { v: 1, ..self.clone() };
@@ -73,18 +74,18 @@ impl WarningRow {
     }
 
     /// The changes to report, given the current verdict.
-    pub(super) fn news(&self, now: &Verdict) -> Vec<News> {
+    pub(super) fn transitions(&self, verdict: &Verdict) -> Vec<Transition> {
         let is_new =
-            |trouble: &&Trouble| self.warnings.get(&trouble.key()).is_none_or(|it| !it.is_sent);
-        let begun = now.stopped.iter().filter(is_new).cloned().map(News::Begun);
-        let over = self.warnings.iter().filter(|(key, _)| now.healthy.contains(*key));
-        begun.chain(over.map(|(_, warning)| News::Over(warning.clone()))).collect()
+            |failure: &&Failure| self.warnings.get(&failure.key()).is_none_or(|it| !it.is_sent);
+        let begun = verdict.stopped.iter().filter(is_new).cloned().map(Transition::Failed);
+        let over = self.warnings.iter().filter(|(key, _)| verdict.healthy.contains(*key));
+        begun.chain(over.map(|(_, warning)| Transition::Recovered(warning.clone()))).collect()
     }
 
-    /// Records a trouble before its warning is sent. One that is already recorded keeps its time.
-    pub(super) fn begin(&mut self, trouble: Trouble, now: UnixMs) -> WarningState {
-        let new = WarningState { trouble, since: now, is_sent: false };
-        self.warnings.entry(new.trouble.key()).or_insert(new).clone()
+    /// Records a failure before its warning is sent. One that is already recorded keeps its time.
+    pub(super) fn begin(&mut self, failure: Failure, now: UnixMs) -> WarningState {
+        let new = WarningState { failure, since: now, is_sent: false };
+        self.warnings.entry(new.failure.key()).or_insert(new).clone()
     }
 }
 
@@ -93,7 +94,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn verdict(stopped: &[Trouble], healthy: &[&str]) -> Verdict {
+    fn verdict(stopped: &[Failure], healthy: &[&str]) -> Verdict {
         Verdict {
             stopped: stopped.to_vec(),
             healthy: healthy.iter().map(|key| (*key).to_owned()).collect(),
@@ -101,43 +102,43 @@ mod tests {
     }
 
     #[test]
-    fn a_trouble_is_reported_only_when_it_begins_and_when_it_ends() {
-        let stopped = verdict(&[Trouble::Queue], &[]);
+    fn a_failure_is_reported_only_when_it_begins_and_when_it_ends() {
+        let stopped = verdict(&[Failure::Queue], &[]);
         let mut row = WarningRow::default();
-        assert_eq!(row.news(&stopped), [News::Begun(Trouble::Queue)]);
-        let first = row.begin(Trouble::Queue, UnixMs(5));
+        assert_eq!(row.transitions(&stopped), [Transition::Failed(Failure::Queue)]);
+        let first = row.begin(Failure::Queue, UnixMs(5));
         // The leader that recorded it has died, perhaps before sending.
-        assert_eq!(row.news(&stopped), [News::Begun(Trouble::Queue)]);
-        assert_eq!(row.begin(Trouble::Queue, UnixMs(9)), first);
+        assert_eq!(row.transitions(&stopped), [Transition::Failed(Failure::Queue)]);
+        assert_eq!(row.begin(Failure::Queue, UnixMs(9)), first);
         row.warnings.get_mut("queue").unwrap().is_sent = true;
-        assert_eq!(row.news(&stopped), []);
-        assert_eq!(row.news(&verdict(&[], &["alertmanager"])), [], "nobody knows");
+        assert_eq!(row.transitions(&stopped), []);
+        assert_eq!(row.transitions(&verdict(&[], &["alertmanager"])), [], "nobody knows");
         let over = WarningState { is_sent: true, ..first };
-        assert_eq!(row.news(&verdict(&[], &["queue"])), [News::Over(over)]);
+        assert_eq!(row.transitions(&verdict(&[], &["queue"])), [Transition::Recovered(over)]);
     }
 
     proptest! {
-        /// Whatever comes and goes: beginnings and ends of a trouble take turns.
+        /// For any sequence of verdicts, warnings and recoveries alternate.
         #[test]
-        fn beginnings_and_ends_take_turns(steps in prop::collection::vec(0..3_u8, 0..40)) {
+        fn warnings_and_recoveries_alternate(steps in prop::collection::vec(0..3_u8, 0..40)) {
             let mut row = WarningRow::default();
             let mut sent = Vec::new();
             for step in steps {
                 let now = match step {
-                    0 => verdict(&[Trouble::Alertmanager], &[]),
+                    0 => verdict(&[Failure::Alertmanager], &[]),
                     1 => verdict(&[], &["alertmanager"]),
                     _ => verdict(&[], &[]),
                 };
-                for news in row.news(&now) {
-                    match news {
-                        News::Begun(trouble) => {
-                            let key = trouble.key();
-                            row.begin(trouble, UnixMs(1));
+                for transition in row.transitions(&now) {
+                    match transition {
+                        Transition::Failed(failure) => {
+                            let key = failure.key();
+                            row.begin(failure, UnixMs(1));
                             row.warnings.get_mut(&key).unwrap().is_sent = true;
                             sent.push(true);
                         }
-                        News::Over(over) => {
-                            row.warnings.remove(&over.trouble.key());
+                        Transition::Recovered(over) => {
+                            row.warnings.remove(&over.failure.key());
                             sent.push(false);
                         }
                     }

@@ -1,10 +1,10 @@
-//! Sends a warning at once and past the queue, which may be what has stopped. Where this node cannot reach a service,
-//! another one sends.
+//! Sends a warning at once, bypassing the queue, which may be the stage that has stopped. If this node cannot reach a
+//! service, another node sends.
 
 use super::{
     METHOD,
     audience::{self, Chain},
-    trouble::Trouble,
+    failure::Failure,
 };
 use crate::{
     audience::destination::Destination,
@@ -45,18 +45,19 @@ const DEADLINE: Duration = Duration::from_secs(5);
 /// A warning, or its recovery.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Notice {
-    pub(super) trouble: Trouble,
-    /// When it was found.
+    #[serde(rename = "trouble")]
+    pub(super) failure: Failure,
+    /// When it was detected.
     pub(super) since: UnixMs,
-    /// When it was over.
+    /// When it recovered.
     pub(super) over: Option<UnixMs>,
 }
 
-/// What another node is asked to send.
+/// A warning that another node is to send.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct WarningRequest {
     notice: Notice,
-    /// Of the episode.
+    /// The episode's number.
     number: u32,
     id: DeliveryId,
     channel: String,
@@ -71,9 +72,9 @@ pub(super) struct WarningSender {
 }
 
 impl Notice {
-    /// As an alert of the episode `number`.
+    /// The notice as an alert, in the episode with this number.
     fn episode(&self, number: u32, language: Language) -> Episode {
-        let warning = self.trouble.text(language, self.over.is_some());
+        let warning = self.failure.text(language, self.over.is_some());
         let texts = [("summary", warning.summary), ("description", warning.description)];
         let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
         let labels = self.labels();
@@ -107,14 +108,14 @@ impl Notice {
         let mut labels = Labels::from(
             [
                 ("alertname", ALERT),
-                ("severity", self.trouble.severity()),
-                ("stage", self.trouble.stage()),
+                ("severity", self.failure.severity()),
+                ("stage", self.failure.stage()),
             ]
             .map(|(name, value)| (name.to_owned(), value.to_owned())),
         );
-        let channel = match &self.trouble {
-            Trouble::Channel { channels, .. } => Some(channels.join(", ")),
-            Trouble::Late { channel, .. } => Some(channel.clone()),
+        let channel = match &self.failure {
+            Failure::Channel { channels, .. } => Some(channels.join(", ")),
+            Failure::Late { channel, .. } => Some(channel.clone()),
             _ => None,
         };
         labels.extend(channel.map(|channel| ("channel".to_owned(), channel)));
@@ -127,7 +128,7 @@ impl WarningSender {
     pub(super) async fn send_notice(&self, notice: &Notice) -> usize {
         let state = self.cluster.state();
         let number = self.number(notice);
-        let mut chains = audience::of(&state, &notice.trouble, UnixMs(now_unix_ms()));
+        let mut chains = audience::of(&state, &notice.failure, UnixMs(now_unix_ms()));
         if notice.over.is_some() {
             // A recovery is not worth waking a second person.
             for chain in &mut chains {
@@ -151,9 +152,9 @@ impl WarningSender {
 
     /// The episode number for `notice`.
     fn number(&self, notice: &Notice) -> u32 {
-        let known = latest_episode(&*self.cluster, Fingerprint::of(&notice.labels()));
-        let known = known.ok().flatten().map(|episode| episode.span);
-        match known {
+        let latest = latest_episode(&*self.cluster, Fingerprint::of(&notice.labels()));
+        let latest = latest.ok().flatten().map(|episode| episode.span);
+        match latest {
             Some(span) if span.starts_at == notice.since => span.number,
             Some(span) => span.number.saturating_add(1),
             None => 1,
@@ -196,7 +197,7 @@ impl WarningSender {
         delivery.begin(now, me, term);
         delivery.end(self.run(&request).await);
         for node in state.members.keys().filter(|node| **node != me) {
-            if !is_out_of_reach(&delivery) {
+            if !is_network_failure(&delivery) {
                 break;
             }
             delivery.begin(UnixMs(now_unix_ms()), *node, term);
@@ -282,7 +283,7 @@ fn is_accepted(delivery: &Delivery) -> bool {
 }
 
 /// Whether nothing was sent because of the network, so that another node may succeed.
-fn is_out_of_reach(delivery: &Delivery) -> bool {
+fn is_network_failure(delivery: &Delivery) -> bool {
     let cause = delivery.last_outcome().and_then(|outcome| outcome.cause);
     matches!(cause, Some(Cause::NoName | Cause::NoConnection))
 }

@@ -4,7 +4,7 @@
 //!
 //! No warning is sent if the built-in rule already reports the same from this node.
 
-use super::{RPC_TIMEOUT, Watch, probe, trouble::Trouble, warn::Notice};
+use super::{PeriodicCheck, RPC_TIMEOUT, failure::Failure, probe, warn::Notice};
 use crate::{
     audience::recipients,
     local::reachability::{self, Reach},
@@ -36,7 +36,7 @@ pub(crate) struct Memory {
     sent: Option<Notice>,
 }
 
-impl Watch {
+impl PeriodicCheck {
     /// Runs one check. `lost` is how long the quorum has been lost.
     pub(super) async fn check_without_quorum(&self, memory: &mut Memory, lost: Option<Duration>) {
         let Some(lost) = lost else {
@@ -68,8 +68,8 @@ impl Watch {
         let name = |node: &NodeId| {
             state.members.get(node).map_or_else(|| node.to_string(), |member| member.name.clone())
         };
-        let trouble = Trouble::Nodes { from: name(&me), to: missing.iter().map(name).collect() };
-        let notice = Notice { trouble, since: UnixMs(now_unix_ms()), over: None };
+        let failure = Failure::Nodes { from: name(&me), to: missing.iter().map(name).collect() };
+        let notice = Notice { failure, since: UnixMs(now_unix_ms()), over: None };
         tracing::error!("this node reaches too few of the others");
         if self.heartbeat.sender.send_notice(&notice).await > 0 {
             memory.sent = Some(notice);
@@ -77,7 +77,7 @@ impl Watch {
         memory.n_reached = 0;
     }
 
-    /// Members that do not answer.
+    /// The members that do not respond.
     async fn missing(&self, state: &DeclaredState) -> BTreeSet<NodeId> {
         let me = self.cluster.node();
         let others = state.members.keys().filter(|node| **node != me);
@@ -98,7 +98,7 @@ impl Watch {
     }
 }
 
-/// Whether a Prometheus on this node has the rule, and its alert would lead to somebody.
+/// Whether a Prometheus on this node has the rule, and its alert would have a recipient.
 fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
     if Placement::of(state).on(me).next().is_none() {
         return false;
@@ -107,7 +107,7 @@ fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
     let Ok(matching) = routing::Matching::of(&tree) else { return false };
     let now = UnixMs(now_unix_ms());
     let mut groups = state.specs::<RuleGroup>();
-    let leads_to_somebody = |group: &RuleGroup, rule: &Rule| {
+    let has_recipient = |group: &RuleGroup, rule: &Rule| {
         let mut labels = group.labels.clone();
         labels.extend(state.project_labels(&group.project));
         labels.extend(rule.labels.clone());
@@ -117,8 +117,8 @@ fn is_reported_by_rule(state: &DeclaredState, me: NodeId) -> bool {
         receivers.any(|receiver| !recipients::destinations(state, receiver, now).is_empty())
     };
     groups.any(|group| {
-        let is_it = |rule: &&Rule| rule.alert.as_deref() == Some(RULE) && !rule.disabled;
-        group.rules.iter().filter(is_it).any(|rule| leads_to_somebody(group, rule))
+        let is_quorum_rule = |rule: &&Rule| rule.alert.as_deref() == Some(RULE) && !rule.disabled;
+        group.rules.iter().filter(is_quorum_rule).any(|rule| has_recipient(group, rule))
     })
 }
 

@@ -1,7 +1,6 @@
-//! The intake of Alertmanager's webhooks, on every node. Answers 200 only once the alerts are
-//! durable: committed by the cluster or, after a time without quorum, synced to this node's
-//! spool. 503 is the only other answer to a good webhook, since Alertmanager tries nothing again
-//! but 5xx.
+//! The intake of Alertmanager's webhooks, on every node. It responds with 200 only once the alerts are durable:
+//! committed by the cluster or, after some time without quorum, synced to this node's spool. The only other response
+//! to a valid webhook is 503, since Alertmanager retries nothing but 5xx.
 
 pub(crate) mod alert_json;
 pub mod body;
@@ -33,10 +32,10 @@ use watchkeep_model::{UnixMs, firing::CatchUp, rpc::Service};
 
 /// Bodies above this are refused with 413.
 pub const MAX_BODY_BYTES: usize = 64 << 20;
-/// Wait before another try while the hold lasts.
+/// The pause between attempts to commit, until `hold` has passed.
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
-/// What to answer the sender.
+/// The HTTP response to a webhook.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IntakeResponse {
     /// HTTP status: 200, 400, 413, 415 or 503.
@@ -45,7 +44,7 @@ pub struct IntakeResponse {
     pub text: String,
 }
 
-/// Takes webhooks. Cheap to clone.
+/// Accepts webhooks. Cheap to clone.
 #[derive(Clone)]
 pub struct Intake {
     pub(super) cluster: Arc<dyn Cluster>,
@@ -60,22 +59,22 @@ pub struct Intake {
 }
 
 impl Intake {
-    /// Reads a webhook as it comes and takes it, as [`Intake::accept`] does.
+    /// Reads a webhook's body within the memory budget, and passes it to [`Intake::accept`].
     pub async fn receive(&self, mut inbound: Inbound) -> IntakeResponse {
         let error = match self.budget.read(&mut inbound).await {
             Ok(body) => return self.accept(&inbound.receiver, &body.bytes).await,
             Err(error) => error,
         };
-        let (status, answered) = match error {
+        let (status, result) = match error {
             BodyError::TooLarge => (413, IntakeResult::TooLarge),
             BodyError::Encoding(_) => (415, IntakeResult::Refused),
             BodyError::Damaged(_) => (400, IntakeResult::Refused),
             BodyError::Busy => (503, IntakeResult::Unavailable),
         };
-        self.metrics.answered(answered);
+        self.metrics.count_webhook(result);
         let Inbound { receiver, sender, .. } = inbound;
         tracing::warn!(receiver, sender, status, %error, "webhook not accepted");
-        if answered == IntakeResult::TooLarge {
+        if result == IntakeResult::TooLarge {
             self.metrics.lost_input(receiver, sender, UnixMs(now_unix_ms()));
         }
         IntakeResponse { status, text: format!("{error}\n") }
@@ -96,12 +95,12 @@ impl Intake {
         }
     }
 
-    /// Takes one webhook for `receiver` (last part of the path). Each part takes seconds at most.
-    /// Dropping it leaves open whether the alerts were taken; they are never taken in half.
+    /// Stores one webhook for `receiver`, the last part of the path. Each part of a large webhook takes seconds at
+    /// most. If the future is dropped, the alerts may or may not be stored, but no part is ever half stored.
     pub async fn accept(&self, receiver: &str, body: &[u8]) -> IntakeResponse {
-        let (answered, text) = self.take(receiver, body).await;
-        self.metrics.answered(answered);
-        let status = match answered {
+        let (result, text) = self.parse_and_store(receiver, body).await;
+        self.metrics.count_webhook(result);
+        let status = match result {
             IntakeResult::Committed | IntakeResult::Spooled => 200,
             IntakeResult::TooLarge => 413,
             IntakeResult::Refused => 400,
@@ -113,7 +112,7 @@ impl Intake {
         IntakeResponse { status, text: text + "\n" }
     }
 
-    async fn take(&self, receiver: &str, body: &[u8]) -> (IntakeResult, String) {
+    async fn parse_and_store(&self, receiver: &str, body: &[u8]) -> (IntakeResult, String) {
         if body.len() > MAX_BODY_BYTES {
             return (IntakeResult::TooLarge, BodyError::TooLarge.to_string());
         }
@@ -126,16 +125,16 @@ impl Intake {
         let flagged = webhook.alerts.iter().filter(|alert| !alert.flags.is_empty()).count();
         self.metrics.flagged(flagged);
         let mut until = Instant::now() + self.hold;
-        let mut answered = IntakeResult::Committed;
+        let mut result = IntakeResult::Committed;
         for part in split(receiver, webhook, received) {
             match self.store(part, until).await {
                 // A cluster that commits has a quorum, however long a large webhook takes.
                 Ok(IntakeResult::Committed) => until = Instant::now() + self.hold,
-                Ok(other) => answered = other,
+                Ok(other) => result = other,
                 Err(error) => return (IntakeResult::Unavailable, error.to_string()),
             }
         }
-        (answered, "ok".to_owned())
+        (result, "ok".to_owned())
     }
 
     /// Makes one part durable, in the cluster or else in the spool.
@@ -164,12 +163,12 @@ impl Intake {
         }
     }
 
-    /// Has the leader commit it.
+    /// Submits the part to the leader, which commits it.
     pub(super) async fn replicate(&self, part: &Submission) -> Result<(), SubmitError> {
         let doubt = (!self.may_spread()).then(|| Doubt::of(self.cluster.node()));
         let mut part = Submission { doubt: doubt.or(part.doubt), ..part.clone() };
-        let now = *self.cluster.leadership().borrow();
-        if now.is_leader {
+        let leadership = *self.cluster.leadership().borrow();
+        if leadership.is_leader {
             return self.submitter.submit(part).await;
         }
         let unavailable = |reason: String| SubmitError::Unavailable(reason);
@@ -179,7 +178,7 @@ impl Intake {
                 part.webhook.reason.clear();
             }
         }
-        if now.leader.is_none() {
+        if leadership.leader.is_none() {
             return Err(unavailable("there is no leader".to_owned()));
         }
         self.to_leader.submit(&part).await
@@ -193,7 +192,7 @@ impl Intake {
             && self.replicas.catch_up() != CatchUp::AfterCut
     }
 
-    /// Takes what other nodes hand to the leader.
+    /// The RPC service for alerts that other nodes forward to the leader.
     #[must_use]
     pub fn service(&self) -> Arc<dyn Service> {
         let (cluster, submitter) = (self.cluster.clone(), self.submitter.clone());

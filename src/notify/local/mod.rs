@@ -173,7 +173,7 @@ impl Cluster for Local {
         self.main.state()
     }
 
-    fn without_quorum(&self) -> Option<&dyn Rows> {
+    fn rows_under_spool(&self) -> Option<&dyn Rows> {
         Some(&*self.main)
     }
 

@@ -24,7 +24,7 @@ const TIMEOUT: Duration = Duration::from_secs(2);
 /// An RPC with an empty response. An older binary refuses it, which also shows that it is reachable.
 pub(crate) const METHOD: &str = "notify/here";
 
-/// Whether so many of the others answer that there should be a quorum in a moment.
+/// Whether enough other nodes respond for a quorum to be expected in a moment.
 pub(crate) async fn reaches_majority(cluster: &dyn Cluster) -> bool {
     let (state, me) = (cluster.state(), cluster.node());
     let others = state.members.keys().filter(|node| **node != me);
@@ -90,13 +90,13 @@ pub(crate) async fn reach(guard: &Guard, lookup: &Lookup, host: &str, port: u16)
     Reach::Closed
 }
 
-/// The address that a host is written as; `None` = it is a name.
+/// Parses `host` as an IP address; `None` for a name.
 pub(crate) fn literal(host: &str) -> Option<IpAddr> {
     host.trim_matches(['[', ']']).parse().ok()
 }
 
-/// Host and port where a channel leads, or the proxy on the way there; `None` = it cannot be read.
-pub(crate) fn end(
+/// The host and port of a channel's service, or of its proxy. `None` if they cannot be determined.
+pub(crate) fn endpoint(
     state: &DeclaredState,
     secrets: &SecretValue,
     channel: &str,

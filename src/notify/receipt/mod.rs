@@ -1,5 +1,4 @@
-//! Receipts: the record of what became of each delivery, newest first, and the one place that
-//! reads them.
+//! Receipts: the stored outcome of each delivery, and the queries that read them, newest first.
 
 pub mod tally;
 
@@ -28,15 +27,15 @@ use watchkeep_store::{StoreError, command::Space};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// Not yet.
+    /// It has not ended yet.
     Pending,
-    /// The other side has it.
+    /// The service has delivered it.
     Delivered,
-    /// The other side queued it.
+    /// The service has queued it.
     Accepted,
-    /// Refused for good, or tried until its time was up.
+    /// Rejected permanently, or retried until it expired.
     Failed,
-    /// Another message said it too.
+    /// It was merged into another message.
     Merged,
 }
 
@@ -55,13 +54,13 @@ pub struct Named {
     pub fingerprint: Fingerprint,
     /// Which firing of it.
     pub episode: u32,
-    /// What was said of it.
+    /// Its status in the message.
     pub status: Status,
     /// `alertname`, `severity`, `instance` and the dimensions, each cut to 128 bytes.
     pub labels: Labels,
 }
 
-/// What became of one delivery.
+/// The outcome of one delivery.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Receipt {
     /// Format of this row.
@@ -87,10 +86,10 @@ pub struct Receipt {
     pub about: NotificationKind,
     /// How it ended.
     pub state: State,
-    /// Why, in words; empty where `state` says it.
+    /// The reason, for people; empty if `state` is enough.
     #[serde(default)]
     pub reason: String,
-    /// The delivery whose message said it.
+    /// The delivery that it was merged into.
     #[serde(default)]
     pub merged_into: Option<DeliveryId>,
     /// The alerts, as far as there is room.
@@ -98,9 +97,9 @@ pub struct Receipt {
     /// Alerts not named here.
     #[serde(default)]
     pub more: u64,
-    /// All of them.
+    /// The number of all attempts.
     pub n_attempts: u32,
-    /// The latest ones.
+    /// The latest attempts.
     pub attempts: Vec<Attempt>,
     /// Delivered by a node without quorum.
     #[serde(default)]
@@ -113,11 +112,11 @@ pub struct Receipt {
     pub person: Option<Box<InPerson>>,
 }
 
-/// Room for the names of alerts.
+/// The most bytes of a receipt that its alerts may take.
 const NAMED_BYTES: usize = 96 << 10;
 
 impl Receipt {
-    /// Of `delivery` that ended, or is on its way, with the episodes it is about.
+    /// The receipt of a finished or pending delivery, given the episodes of its alerts.
     #[must_use]
     pub fn of(delivery: &Delivery, episodes: &[Episode], state: State, reason: String) -> Self {
         let mut room = NAMED_BYTES;
@@ -171,27 +170,23 @@ fn name(episode: &Episode) -> Named {
     }
 }
 
-/// Which receipts; all conditions must hold.
+/// Selects receipts. All conditions must hold.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Filter {
-    /// That name this alert.
+    /// It names this alert.
     pub fingerprint: Option<Fingerprint>,
-    /// To this receiver.
     pub receiver: Option<String>,
-    /// Over this channel.
     pub channel: Option<String>,
-    /// In this state.
     pub state: Option<State>,
-    /// That name an alert with all of these labels.
+    /// It names an alert with all of these labels.
     pub labels: Labels,
-    /// That name an alert of one of these projects.
+    /// It names an alert of one of these projects.
     pub projects: Option<Arc<BTreeSet<String>>>,
 }
 
 impl Filter {
-    /// Whether a receipt is one of those.
     #[must_use]
-    pub fn takes(&self, receipt: &Receipt) -> bool {
+    pub fn matches(&self, receipt: &Receipt) -> bool {
         let is = |wanted: &Option<String>, have: &str| wanted.as_deref().is_none_or(|w| w == have);
         let named = |alert: &Named| {
             self.fingerprint.is_none_or(|wanted| alert.fingerprint == wanted)
@@ -212,7 +207,7 @@ impl Filter {
 /// A page of receipts, newest first.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Page {
-    /// At most as many as asked for; may be empty although there are more further on.
+    /// At most `limit`; may be empty although later pages have more.
     pub receipts: Vec<Receipt>,
     /// Pass as `before` for the next page; `None` = that was all.
     pub next: Option<DeliveryId>,
@@ -225,14 +220,13 @@ const EPISODES: usize = 10;
 /// Rows read at once.
 const PAGE_ROWS: usize = 256;
 
-/// Reads receipts and the deliveries still on their way.
+/// Reads receipts, including those of pending deliveries.
 #[derive(Clone)]
 pub struct Receipts {
     cluster: Arc<dyn Cluster>,
 }
 
 impl Receipts {
-    /// Over this cluster's rows.
     #[must_use]
     pub fn new(cluster: Arc<dyn Cluster>) -> Self {
         Self { cluster }
@@ -255,20 +249,20 @@ impl Receipts {
         let mut scanned = 0;
         loop {
             let rows = self.cluster.rows(Space::Receipt, &start, PAGE_ROWS)?;
-            let last = rows.len() < PAGE_ROWS;
+            let is_last_page = rows.len() < PAGE_ROWS;
             for (key, _, bytes) in rows {
                 start = after(&key);
                 scanned += 1;
                 let Some(receipt) = decode::<Receipt>(&bytes, "receipt") else { continue };
                 while let Some(newer) = pending.pop_if(|waiting| waiting.id > receipt.id) {
-                    if page.take(filter, newer, limit) {
+                    if page.add(filter, newer, limit) {
                         return Ok(page);
                     }
                 }
                 // It has ended between the two reads.
                 pending.pop_if(|waiting| waiting.id == receipt.id);
                 let id = receipt.id;
-                if page.take(filter, receipt, limit) {
+                if page.add(filter, receipt, limit) {
                     return Ok(page);
                 }
                 if scanned >= SCANNED {
@@ -276,12 +270,12 @@ impl Receipts {
                     return Ok(page);
                 }
             }
-            if last {
+            if is_last_page {
                 break;
             }
         }
         while let Some(oldest) = pending.pop() {
-            if page.take(filter, oldest, limit) {
+            if page.add(filter, oldest, limit) {
                 return Ok(page);
             }
         }
@@ -320,7 +314,7 @@ impl Receipts {
         Ok(own.filter_map(|(_, _, bytes)| decode(bytes, "episode")).collect())
     }
 
-    /// Deliveries on their way, oldest first, so that the newest is popped first.
+    /// Pending deliveries, oldest first, so that the newest is popped first.
     fn pending(&self, before: Option<DeliveryId>) -> Result<Vec<Receipt>, StoreError> {
         let rows = self.cluster.rows(Space::Delivery, &[], SCANNED)?;
         let deliveries = rows
@@ -342,9 +336,9 @@ impl Receipts {
 }
 
 impl Page {
-    /// Adds a receipt the filter takes; true when the page is full.
-    fn take(&mut self, filter: &Filter, receipt: Receipt, limit: usize) -> bool {
-        if !filter.takes(&receipt) {
+    /// Adds the receipt if it matches the filter. Returns whether the page is full.
+    fn add(&mut self, filter: &Filter, receipt: Receipt, limit: usize) -> bool {
+        if !filter.matches(&receipt) {
             return false;
         }
         let id = receipt.id;
@@ -357,7 +351,7 @@ impl Page {
     }
 }
 
-/// The episodes a delivery is about, without those that retention has taken.
+/// The episodes of a delivery's alerts, except those that retention has deleted.
 pub(super) fn episodes(rows: &dyn Rows, delivery: &Delivery) -> Result<Vec<Episode>, StoreError> {
     let read = |item: &_| crate::record::episode::read_episode(rows, *item).transpose();
     delivery.items.iter().filter_map(read).collect()

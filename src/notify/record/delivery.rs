@@ -1,7 +1,7 @@
-//! A delivery: one notification on its way over one channel, as it lies in the queue.
+//! A delivery: one queued notification for one channel.
 //!
 //! ```text
-//!            claim (durable)          answer
+//!            claim (durable)          response
 //! waiting ───────────────────► sending ──────► delivered │ rejected ──► receipt, row removed
 //!    ▲                           │ retry, limited, unknown
 //!    └───────────────────────────┘ until `expires_at`; then receipt `failed`
@@ -20,17 +20,17 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{NodeId, UnixMs, label::Labels};
 
-/// In place of a Raft term, of a node without quorum.
+/// Stands in for the Raft term in the attempts of a node without quorum.
 pub const ALONE: u64 = 0;
 
-/// One try to send.
+/// One attempt to send.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     /// From 1.
     pub n: u32,
     /// When it began.
     pub at: UnixMs,
-    /// Who sent.
+    /// The node that sent.
     pub node: NodeId,
     /// In which Raft term; [`ALONE`] from a local spool.
     pub term: u64,
@@ -67,12 +67,12 @@ pub struct Delivery {
     /// Notifications merged into this one.
     #[serde(default)]
     pub merged: u32,
-    /// Alerts of merged notifications that had no room any more.
+    /// Alerts of merged notifications that did not fit.
     #[serde(default)]
     pub omitted: u64,
-    /// The schedule ends here.
+    /// No attempt is made after this time.
     pub expires_at: UnixMs,
-    /// Not before.
+    /// The earliest time of the next attempt.
     pub next_at: UnixMs,
     /// Attempts so far.
     #[serde(default)]
@@ -83,7 +83,7 @@ pub struct Delivery {
     /// From the spool of a node that had no quorum.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub local: bool,
-    /// Who it is for, where a channel reaches them in person. Level 3.
+    /// The person it is for, if the channel addresses individuals. Level 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person: Option<Box<InPerson>>,
     /// If set, this delivery edits the service's existing message with this id and sends no new one.
@@ -96,7 +96,7 @@ pub struct Delivery {
 pub const KEPT_ATTEMPTS: usize = 30;
 
 impl Delivery {
-    /// What shares limits, order and merging: a channel, and a recipient where it has several.
+    /// The channel and the recipient, if it has several. Deliveries of one lane share limits, order and merging.
     #[must_use]
     pub fn lane(&self) -> (&str, &str) {
         (&self.channel, &self.to)
@@ -111,33 +111,33 @@ impl Delivery {
         self.attempts.push(Attempt { n: self.n_attempts, at, node, term, outcome: None });
     }
 
-    /// Takes back the latest attempt, which was not made (yet).
+    /// Removes the latest attempt, which has not been made yet.
     pub fn withdraw(&mut self) -> Option<Attempt> {
         let attempt = self.attempts.pop()?;
         self.n_attempts = self.n_attempts.saturating_sub(1);
         Some(attempt)
     }
 
-    /// Goes on with an attempt that was taken back.
+    /// Puts back an attempt that [`Self::withdraw`] removed.
     pub fn resume(&mut self, attempt: Attempt) {
         self.n_attempts = attempt.n;
         self.attempts.push(attempt);
     }
 
-    /// Notes how the latest attempt ended.
+    /// Records the outcome of the latest attempt.
     pub fn end(&mut self, outcome: Outcome) {
         if let Some(attempt) = self.attempts.last_mut() {
             attempt.outcome = Some(outcome);
         }
     }
 
-    /// The latest attempt began and nobody knows how it ended.
+    /// Whether the latest attempt began, but its outcome is unknown.
     #[must_use]
     pub fn is_uncertain(&self) -> bool {
         self.attempts.last().is_some_and(|attempt| attempt.outcome.is_none())
     }
 
-    /// Why the latest attempt was refused for good, as the service has said after it had taken the message.
+    /// The outcome of the latest attempt if it is a final rejection, which a service may report after accepting.
     #[must_use]
     pub fn refusal(&self) -> Option<&Outcome> {
         self.last_outcome().filter(|outcome| outcome.class == Class::Rejected)
@@ -156,7 +156,7 @@ impl Delivery {
         outcomes.filter(|outcome| outcome.is_soft_refusal()).count()
     }
 
-    /// It is still retried, but nothing counts on it any more: its fallback has begun.
+    /// Whether it had a soft refusal. It is still retried then, but its fallback has begun.
     #[must_use]
     pub fn was_soft_refused(&self) -> bool {
         self.soft_refusals() > 0
@@ -170,7 +170,7 @@ impl Delivery {
         (until.is_some() || is_muted) && self.n_attempts == 0
     }
 
-    /// The status a message about this has while nothing changed since.
+    /// The status of its alerts at the time it was queued.
     #[must_use]
     pub const fn status(&self) -> Status {
         match self.about {

@@ -1,10 +1,10 @@
-//! Who handles an alert: it can be taken, assigned, commented on and released.
+//! Who handles an alert: it can be acknowledged, assigned, commented on and released.
 //!
 //! ```text
-//!            take, give                    take over, give
-//! nobody's ─────────────► somebody's ─────────────────────► somebody else's
-//!     ▲                       │ given back, or it fires anew       │
-//!     └───────────────────────┴────────────────────────────────────┘
+//!          acknowledge, assign            take over, assign
+//! unassigned ───────────────► held ─────────────────────► held by another person
+//!     ▲                        │ released, or it fires again      │
+//!     └────────────────────────┴──────────────────────────────────┘
 //! ```
 //!
 //! There is one row per alert, separate from its episodes, so that code which rewrites those need not know of it.
@@ -32,46 +32,45 @@ const ROW_BYTES: usize = 128 << 10;
 /// Rows read at once.
 const PAGE_ROWS: usize = 500;
 
-/// Somebody who does something about an alert.
+/// A person who acts on an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     /// As in the audit: an account, `token/NAME`; else `contact/NAME`, `channel/NAME` or the address
     /// to which a message went.
     pub id: String,
-    /// For people.
+    /// The display name.
     pub name: String,
 }
 
-/// Who has an alert.
+/// The person who currently handles an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
     #[serde(flatten)]
     pub person: Person,
-    /// Since when.
     pub since: UnixMs,
 }
 
-/// What was done.
+/// The kinds of action on an alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AlertAction {
-    /// Somebody took it.
+    /// A person took it.
     Acknowledged,
     /// It was given to another person.
     Assigned,
-    /// Something was said about it.
+    /// A comment was added.
     Commented,
-    /// It was given back: it is nobody's.
+    /// It has no holder any more.
     Released,
 }
 
-/// One thing that somebody did.
+/// One action in the history of an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionRecord {
     pub at: UnixMs,
     pub by: Person,
     pub what: AlertAction,
-    /// To whom it was given.
+    /// The assignee.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<Person>,
     /// The comment; may be empty.
@@ -84,12 +83,11 @@ pub struct ActionRecord {
 pub struct Handling {
     /// Format of this row.
     v: u8,
-    /// It counts for a firing that began by then.
+    /// The row applies to a firing that began at or before this time.
     until: UnixMs,
-    /// Who has it; `None` = nobody.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holder: Option<Holder>,
-    /// Oldest first, also of firings before this one; the oldest may be missing.
+    /// The actions, oldest first, including those of earlier firings. The oldest may have been dropped.
     #[serde(default)]
     pub done: Vec<ActionRecord>,
 }
@@ -97,16 +95,16 @@ pub struct Handling {
 /// A requested action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ActionRequest {
-    /// Take it.
+    /// Acknowledge it.
     Take {
-        /// Also from somebody else.
+        /// Even if another person holds it.
         over: bool,
     },
-    /// Give it to this person.
+    /// Assign it to this person.
     Give(Person),
     /// Add a comment.
     Comment,
-    /// Give it back.
+    /// Remove its holder.
     Release,
 }
 
@@ -120,14 +118,14 @@ pub struct Act {
     pub text: String,
 }
 
-/// Somebody else has it already.
+/// Another person already holds the alert.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} has been handling this alert since {}", .0.person.name, .0.since)]
 pub struct AlreadyHandled(pub Holder);
 
 impl Handling {
-    /// For the firing that began at `firing`. Of a row for an earlier one what was done is kept, and
-    /// the alert is nobody's.
+    /// The state for the firing that began at `firing`. A row of an earlier firing keeps its history, but loses its
+    /// holder.
     #[must_use]
     pub fn of(row: Option<Self>, firing: UnixMs, now: UnixMs) -> Self {
         match row {
@@ -146,23 +144,23 @@ impl Handling {
         firing <= self.until
     }
 
-    /// Does it; false when everything is so already.
+    /// Applies the action. Returns false if it changes nothing.
     ///
     /// # Errors
-    /// [`AlreadyHandled`]: it would be taken from somebody.
+    /// [`AlreadyHandled`]: another person holds the alert.
     pub fn act(&mut self, act: &Act) -> Result<bool, AlreadyHandled> {
-        let has = |person: &Person| {
+        let is_holder = |person: &Person| {
             self.holder.as_ref().is_some_and(|holder| holder.person.id == person.id)
         };
         let (what, to) = match &act.request {
-            ActionRequest::Take { .. } if has(&act.by) => return Ok(false),
+            ActionRequest::Take { .. } if is_holder(&act.by) => return Ok(false),
             ActionRequest::Take { over } => {
                 if let (Some(holder), false) = (&self.holder, over) {
                     return Err(AlreadyHandled(holder.clone()));
                 }
                 (AlertAction::Acknowledged, None)
             }
-            ActionRequest::Give(to) if has(to) => return Ok(false),
+            ActionRequest::Give(to) if is_holder(to) => return Ok(false),
             ActionRequest::Give(to) => (AlertAction::Assigned, Some(to.clone())),
             ActionRequest::Comment => (AlertAction::Commented, None),
             ActionRequest::Release if self.holder.is_none() => return Ok(false),
@@ -180,7 +178,7 @@ impl Handling {
         Ok(true)
     }
 
-    /// The write that keeps it, if the row is still as it was when it was read.
+    /// The write that stores the row, provided that it still has the revision `read`.
     #[must_use]
     pub fn write(
         mut self,
@@ -201,7 +199,7 @@ fn key(fingerprint: Fingerprint) -> Bytes {
     Bytes::copy_from_slice(&fingerprint.0.to_be_bytes())
 }
 
-/// What is kept of an alert, for whichever firing, and when it was last written.
+/// Reads an alert's row, which may be of an earlier firing, and its revision.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -213,7 +211,7 @@ pub fn read(
     Ok(row.and_then(|(revision, bytes)| Some((revision, decode(&bytes, "who has an alert")?))))
 }
 
-/// When the present firing of an alert began: as its open episode or the table of firings says, else `starts_at`.
+/// When the current firing of an alert began: from its open episode, else the table of firings, else `starts_at`.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -231,14 +229,14 @@ pub fn firing(
     Ok(tracked.filter(|it| it.state == State::Firing).map_or(starts_at, |it| it.since))
 }
 
-/// A Prometheus that was cut off comes back with the start of a firing that was over: the one that it
-/// opens begins after that end.
+/// When an episode began. A Prometheus that was cut off can report the start time of a firing that has ended
+/// since, so the result is never before the end of the previous episode.
 #[must_use]
 pub fn began(span: &Span) -> UnixMs {
     span.floor.map_or(span.starts_at, |floor| span.starts_at.max(UnixMs(floor.0.saturating_add(1))))
 }
 
-/// Who has the alert that fires since `starts_at`.
+/// The holder of the alert that fires since `starts_at`.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -280,8 +278,8 @@ pub fn comment(
     Ok(latest.map(|done| format!("{}: {}", done.by.name, done.text.trim())))
 }
 
-/// Who has which of these alerts, each with the start of its firing. One pass over all rows: there are
-/// as many as people have had alerts lately.
+/// The holders of these alerts, which are given with the starts of their firings. It scans all rows once; there is
+/// one for each alert that was handled recently.
 ///
 /// # Errors
 /// The store cannot be read.
@@ -329,8 +327,8 @@ pub(crate) fn is_held(rows: &dyn Rows, fingerprint: Fingerprint) -> bool {
     }
 }
 
-/// Whether nothing was done since `oldest`, and nobody has the alert while it fires.
-pub(crate) fn is_past(
+/// Whether the row can be deleted: it has no action since `oldest`, and no current holder.
+pub(crate) fn is_expired(
     rows: &dyn Rows,
     key: &[u8],
     row: &[u8],
@@ -345,7 +343,7 @@ pub(crate) fn is_past(
     Ok(held_at(rows, fingerprint, UnixMs(u64::MAX), handling)?.is_none())
 }
 
-/// Whether somebody can still take what this episode is about.
+/// Whether the episode's alert can still be acknowledged.
 #[must_use]
 pub fn is_open(episode: &Episode) -> bool {
     episode.span.ends_at.is_none() && episode.span.closed_at.is_none()

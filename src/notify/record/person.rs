@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use watchkeep_channel::alert::Severity;
 use watchkeep_model::UnixMs;
 
-/// Kept with a delivery and its receipt.
+/// The person that a delivery is for. Stored with the delivery and its receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct InPerson {
     /// Name of the contact. Level 3.
@@ -25,7 +25,7 @@ pub struct InPerson {
 pub struct NotNotified {
     /// Name of the contact. Level 3.
     pub contact: String,
-    /// What kept them from it. Level 3.
+    /// The reason. Level 3.
     pub why: WhyNot,
 }
 
@@ -33,11 +33,11 @@ pub struct NotNotified {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WhyNot {
-    /// It is another one's turn. Level 3.
+    /// Another member is on call. Level 3.
     NotOnCall,
-    /// They said that they cannot. Level 3.
+    /// They are marked as away. Level 3.
     Away,
-    /// It would have been theirs, but none of their channels worked. Level 3.
+    /// They are on call, but none of their channels worked. Level 3.
     Unreachable,
 }
 

@@ -65,7 +65,7 @@ impl DailyCounts {
         now: UnixMs,
     ) -> Result<Option<Change>, StoreError> {
         let key = Bytes::from(format!("{PREFIX}{channel}"));
-        let stored = match (cluster.row(Space::Lease, &key)?, cluster.without_quorum()) {
+        let stored = match (cluster.row(Space::Lease, &key)?, cluster.rows_under_spool()) {
             // A node without quorum goes on from the cluster's count.
             (None, Some(cluster_rows)) => cluster_rows.row(Space::Lease, &key)?,
             (own, _) => own,

@@ -131,7 +131,7 @@ pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &Templ
     let state = cluster.state();
     let is_declared = declared(&state, failed.kind, &failed.name) == Some(failed.template.as_str());
     // A node without quorum leaves this to the cluster, where templates are changed.
-    if cluster.without_quorum().is_some() || !is_declared {
+    if cluster.is_spool() || !is_declared {
         return;
     }
     let object = failed.object();

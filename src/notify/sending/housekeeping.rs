@@ -1,5 +1,5 @@
-//! Retention: closed episodes, receipts and who had which alert go after a time, values of deleted
-//! secrets and what is known of former templates at once. Done by the leader once an hour.
+//! Retention, run by the leader once an hour. Closed episodes, receipts and acknowledgements are deleted after a time;
+//! values of deleted secrets and errors of replaced templates at once.
 
 use super::{failing_template, term::SendingTerm};
 use crate::{
@@ -15,7 +15,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// Receipts are kept this long, and what people did about alerts.
+/// Receipts and actions on alerts are kept this long.
 const RECEIPTS_MS: u64 = 30 * 86_400_000;
 /// Closed episodes are kept this long; longer than any delivery of theirs is tried.
 const EPISODES_MS: u64 = 7 * 86_400_000;
@@ -26,7 +26,7 @@ const UNDECIDED: &[u8] = b"notify/waiting/";
 /// Rows read, and deleted, at once.
 const PAGE_ROWS: usize = 500;
 
-/// Removes what is too old. What fails is tried again next time.
+/// Deletes expired rows. After a failure the next sweep tries again.
 pub(super) async fn sweep(sending: &SendingTerm) {
     let now = UnixMs(now_unix_ms());
     if let Err(error) = sweep_at(sending, now).await {
@@ -61,13 +61,13 @@ async fn sweep_at(sending: &SendingTerm, now: UnixMs) -> Result<(), StoreError> 
     sweep_secrets(sending).await
 }
 
-/// Who had alerts that are long over.
+/// Deletes acknowledgements and comments of alerts that ended long ago.
 async fn sweep_handling(sending: &SendingTerm, oldest: UnixMs) -> Result<(), StoreError> {
     let mut start = Vec::new();
     while let Some((rows, next)) = page(sending, Space::Care, &start)? {
         let mut past = Vec::new();
         for (key, revision, row) in &rows {
-            if handling::is_past(&*sending.cluster, key, row, oldest)? {
+            if handling::is_expired(&*sending.cluster, key, row, oldest)? {
                 past.push((key, *revision));
             }
         }
@@ -77,18 +77,18 @@ async fn sweep_handling(sending: &SendingTerm, oldest: UnixMs) -> Result<(), Sto
     Ok(())
 }
 
-/// What was kept of templates that failed, and were changed since.
+/// Deletes the recorded errors of templates that have been changed since.
 async fn sweep_templates(sending: &SendingTerm) -> Result<(), StoreError> {
     let past = failing_template::past(&*sending.cluster, &sending.cluster.state())?;
     delete(sending, Space::Lease, past.iter().map(|(key, revision)| (key, *revision))).await;
     Ok(())
 }
 
-/// Values of secrets that were deleted.
+/// Deletes the values of deleted secrets.
 async fn sweep_secrets(sending: &SendingTerm) -> Result<(), StoreError> {
     let mut start = Vec::new();
     while let Some((rows, next)) = page(sending, Space::Secret, &start)? {
-        // Read after the rows: it knows every object they belong to.
+        // Read the state after the rows, so that it has the secret of every row.
         let state = sending.cluster.state();
         let orphans = rows.iter().filter(|(key, _, row)| is_orphan(&state, key, row));
         delete(sending, Space::Secret, orphans.map(|(key, revision, _)| (key, *revision))).await;
@@ -99,7 +99,7 @@ async fn sweep_secrets(sending: &SendingTerm) -> Result<(), StoreError> {
 
 type Rows = Vec<(Bytes, Revision, Bytes)>;
 
-/// The next rows, and where those after them begin.
+/// One page of rows, and the key at which the next page starts.
 fn page(
     sending: &SendingTerm,
     space: Space,

@@ -1,7 +1,7 @@
 //! Merges what a channel could not take into one message that counts it: nothing is dropped and
 //! nobody is flooded when the channel comes back.
 
-use super::{ending::merged_into, schedule::is_followed, term::SendingTerm};
+use super::{ending::merged_into, schedule::has_fallback, term::SendingTerm};
 use crate::{
     cluster::encode,
     receipt::episodes,
@@ -71,7 +71,7 @@ fn add(into: &mut Delivery, other: &Delivery) {
         // They read the same chat.
         into.person = None;
     }
-    into.expires_at = match is_followed(into) && is_followed(other) {
+    into.expires_at = match has_fallback(into) && has_fallback(other) {
         // Otherwise new alerts would keep postponing the fallback.
         true => into.expires_at.min(other.expires_at),
         false => into.expires_at.max(other.expires_at),

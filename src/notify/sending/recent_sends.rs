@@ -1,6 +1,5 @@
-//! What was sent in the last minute to services that take only so many messages, read from the
-//! attempts that were written down before they were made. Each side of a cluster that came apart counts its
-//! own ones: see [`watchkeep_channel::rate_limit`].
+//! The messages sent in the last minute to rate-limited services, read from the attempts, which are stored before
+//! they are made. Each side of a partitioned cluster counts only its own: see [`watchkeep_channel::rate_limit`].
 
 use super::queue::{LaneKey, lane_of};
 use crate::{
@@ -16,19 +15,19 @@ use watchkeep_channel::{
 use watchkeep_model::UnixMs;
 use watchkeep_store::{StoreError, command::Space};
 
-/// Receipts are in the order in which the alerts came in: what was tried just now may be as old as
-/// this.
+/// How far back receipts are scanned. They are ordered by the arrival of their alerts, so a recent attempt can belong
+/// to a receipt of this age.
 const LOOKBACK_MS: u64 = 3_600_000;
 /// Rows read at once.
 const PAGE_ROWS: usize = 500;
 
-/// By lane.
+/// The rate limit and the recent sends of each lane.
 pub(crate) type RecentSends = HashMap<LaneKey, (RateLimit, SendWindow)>;
 
-/// Reads it: what the cluster's leaders have sent, or what this node has on its own.
+/// Reads what the cluster's leaders have sent or, without quorum, what this node has sent on its own.
 pub(crate) fn sent(cluster: &dyn Cluster, now: UnixMs) -> Result<RecentSends, StoreError> {
     let (mut recent, me) = (RecentSends::new(), cluster.node());
-    let Some(cluster_rows) = cluster.without_quorum() else {
+    let Some(cluster_rows) = cluster.rows_under_spool() else {
         add(&mut recent, cluster, now, |attempt| attempt.term != ALONE)?;
         return Ok(recent);
     };
@@ -39,7 +38,7 @@ pub(crate) fn sent(cluster: &dyn Cluster, now: UnixMs) -> Result<RecentSends, St
     Ok(recent)
 }
 
-/// Adds the attempts of `rows` that `counts`.
+/// Adds the recent attempts in `rows` for which `counts` is true.
 fn add(
     recent: &mut RecentSends,
     rows: &dyn Rows,

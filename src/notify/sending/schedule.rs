@@ -1,4 +1,4 @@
-//! When to try again.
+//! The retry schedule of deliveries, and the notifier's other time limits.
 
 use crate::{
     audience::recipients::FALLBACK_AFTER_MS, content::graph::DEADLINE, record::delivery::Delivery,
@@ -15,23 +15,22 @@ use watchkeep_model::UnixMs;
 /// The notifier's time limits and bounds; tests use shorter ones.
 #[derive(Debug, Clone)]
 pub struct Tuning {
-    /// Longest wait after the first failed attempt, the second, …; the last goes on. Each wait is
-    /// drawn between nothing and this.
+    /// The longest wait after the first failed attempt, the second, and so on; the last one repeats. The actual wait is
+    /// a random fraction of it.
     pub waits: Vec<Duration>,
-    /// A new leader leaves what the last one was sending alone for this long.
+    /// A new leader waits this long before it retries what the previous one was sending.
     pub grace: Duration,
     /// Longest time for one write of the queue.
     pub write_deadline: Duration,
-    /// Without quorum for this long, a node answers from its spool.
+    /// After this long without quorum, a node stores incoming alerts in its spool.
     pub hold: Duration,
-    /// A message waits so long for its picture, and half as long for each replica of Prometheus that is asked for it.
+    /// How long a message waits for its picture. Each query to a replica of Prometheus gets half of it.
     pub picture: Duration,
     /// Attempts at once over one channel.
     pub per_channel: usize,
     /// Attempts at once.
     pub in_flight: usize,
-    /// Where a service takes only so many messages, the last ones of a minute wait this long for
-    /// more to tell.
+    /// Near a service's rate limit, messages are spaced by this, so that each can carry more alerts.
     pub gather: Duration,
     /// Due deliveries of a failing channel that are merged into one.
     pub merge_failing: usize,
@@ -56,12 +55,12 @@ impl Default for Tuning {
     }
 }
 
-/// What follows from an attempt.
+/// What to do after an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Next {
     /// It was delivered.
     Done,
-    /// Try again, not before.
+    /// Retry at this time.
     Again(UnixMs),
     /// Give up.
     Fail,
@@ -93,22 +92,22 @@ fn is_exhausted(delivery: &Delivery) -> bool {
         || channel::is_paid(&delivery.kind) && billed.count() >= MAX_PAID_ATTEMPTS
 }
 
-/// For how long its attempts have ended because there is no such name.
-fn nameless_ms(delivery: &Delivery, now: UnixMs) -> u64 {
-    let is_nameless =
+/// For how long its attempts have failed because the host name does not exist.
+fn unresolved_ms(delivery: &Delivery, now: UnixMs) -> u64 {
+    let is_unknown_name =
         |outcome: &Outcome| outcome.cause == Some(Cause::NoName) && outcome.detail == NO_SUCH_NAME;
     let latest = delivery.attempts.iter().rev();
-    let nameless = latest.take_while(|it| it.outcome.as_ref().is_some_and(is_nameless));
-    nameless.last().map_or(0, |first| now.since(first.at))
+    let failed = latest.take_while(|it| it.outcome.as_ref().is_some_and(is_unknown_name));
+    failed.last().map_or(0, |first| now.since(first.at))
 }
 
-/// Whether it has a fallback, judged by its short lifetime. A digest's lifetime may be a few minutes longer.
-pub(crate) fn is_followed(delivery: &Delivery) -> bool {
+/// Whether it has a fallback, which shows in its short lifetime. A digest's lifetime may be a few minutes longer.
+pub(crate) fn has_fallback(delivery: &Delivery) -> bool {
     delivery.expires_at.since(delivery.created) <= 2 * FALLBACK_AFTER_MS
 }
 
-/// What follows from `outcome` of the latest attempt; `random` is in `[0, 1)`. A limit's wait
-/// moves the end of the schedule by as much, so that limits never use it up, unless another way follows.
+/// Decides what to do after the latest attempt; `random` is in `[0, 1)`. Waiting for a rate limit postpones the expiry
+/// by as much, so that limits never make a delivery fail, unless it has a fallback.
 pub(crate) fn next(
     delivery: &mut Delivery,
     outcome: &Outcome,
@@ -120,7 +119,7 @@ pub(crate) fn next(
     match outcome.class {
         Class::Delivered | Class::Accepted => Next::Done,
         Class::Rejected => Next::Fail,
-        Class::Limited if is_followed(delivery) => {
+        Class::Limited if has_fallback(delivery) => {
             let at = UnixMs(now.0.saturating_add(requested_wait));
             if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
         }
@@ -128,7 +127,7 @@ pub(crate) fn next(
             delivery.expires_at = UnixMs(delivery.expires_at.0.saturating_add(requested_wait));
             Next::Again(UnixMs(now.0.saturating_add(requested_wait)))
         }
-        Class::Retry if nameless_ms(delivery, now) >= NO_NAME_MS => Next::Fail,
+        Class::Retry if unresolved_ms(delivery, now) >= NO_NAME_MS => Next::Fail,
         Class::Retry | Class::Unknown if is_exhausted(delivery) => Next::Fail,
         Class::Retry | Class::Unknown => {
             let step = usize::try_from(delivery.n_attempts.saturating_sub(1)).unwrap_or(usize::MAX);
@@ -198,7 +197,7 @@ mod tests {
         assert_eq!((attempts, now), (12, UnixMs(3_530_000)));
     }
 
-    /// Minutes until it is given up, when every attempt ends so and the schedule lasts a day.
+    /// Minutes until a delivery with a lifetime of a day is given up, if every attempt has this outcome.
     fn lasts(outcome: &Outcome) -> u64 {
         let waits = Tuning::default().waits;
         let mut delivery = Delivery { expires_at: UnixMs(24 * 3_600_000), ..delivery() };
@@ -220,7 +219,7 @@ mod tests {
         assert!(lasts(&unresolved("no answer within 5 s")) > 23 * 60);
     }
 
-    /// How many attempts are made over a channel of `kind` that all end so, and the seconds they span at the least.
+    /// The number of attempts over a channel of `kind` if all have this outcome, and the least seconds that they span.
     fn attempts(kind: &str, outcome: &Outcome) -> (u32, u64) {
         let waits = Tuning::default().waits;
         let (mut delivery, mut now) = (Delivery { kind: kind.into(), ..delivery() }, UnixMs(0));
@@ -250,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn asked_for_wait_is_kept_and_a_limit_does_not_use_up_the_schedule() {
+    fn a_requested_wait_is_kept_and_a_rate_limit_postpones_the_expiry() {
         let mut delivery = delivery();
         delivery.begin(UnixMs(0), NodeId(1), 1);
         let retry = outcome(Class::Retry, Some(70_000));
@@ -268,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_for_a_limit_where_another_way_follows() {
+    fn a_delivery_with_a_fallback_does_not_wait_for_a_long_rate_limit() {
         let after = |wait_ms| {
             let mut delivery = Delivery { expires_at: UnixMs(FALLBACK_AFTER_MS), ..delivery() };
             delivery.begin(UnixMs(0), NodeId(1), 1);

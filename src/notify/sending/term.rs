@@ -1,4 +1,4 @@
-//! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
+//! The sender's state during one term of leadership: the in-memory queue, and the attempts that were begun.
 
 use super::{
     daily_limit::DailyCounts, dead_host::SharedHosts, group_commit::GroupCommit, queue::Queue,
@@ -34,7 +34,7 @@ use watchkeep_store::{
 /// Rows read at once.
 const PAGE_ROWS: usize = 500;
 
-/// What the attempts of one term share.
+/// The state that all attempts of one term share.
 pub(crate) struct SendingTerm {
     pub(crate) cluster: Arc<dyn Cluster>,
     pub(crate) channels: Arc<Channels>,
@@ -53,12 +53,12 @@ pub(crate) struct SendingTerm {
     queue: Mutex<Queue>,
     /// Deliveries whose first attempt was written with them and not made yet.
     begun: Mutex<HashSet<DeliveryId>>,
-    /// Something new is in the queue.
+    /// Signalled when a delivery is added to the queue.
     pub(crate) fresh: Notify,
 }
 
 impl SendingTerm {
-    /// What `sender` does in `term`, as long as `fence` holds.
+    /// The state of `sender` for `term`. Its writes succeed only while `fence` holds.
     pub(crate) fn new(sender: &Sender, term: u64, fence: Precondition) -> Self {
         Self {
             cluster: sender.cluster.clone(),
@@ -112,16 +112,16 @@ impl SendingTerm {
         }
     }
 
-    /// Takes the attempt out of `delivery` that was written with it and not made yet, once.
+    /// Removes and returns the attempt that was written together with `delivery` but not made yet. Only the first call
+    /// returns it.
     pub(crate) fn withdraw(&self, delivery: &mut Delivery) -> Option<Attempt> {
         let is_begun = self.begun().remove(&delivery.id);
         is_begun.then(|| delivery.withdraw()).flatten()
     }
 
-    /// Which part of each service's limit is this sender's.
+    /// This sender's share of each service's rate limit.
     pub(crate) fn quota(&self) -> Quota {
-        let side =
-            if self.cluster.without_quorum().is_some() { Side::Alone } else { Side::Together };
+        let side = if self.cluster.is_spool() { Side::Alone } else { Side::Together };
         Quota { side, n_nodes: self.cluster.state().members.len() }
     }
 
@@ -166,16 +166,16 @@ impl SendingTerm {
         Ok(wait_ms.map(|ms| UnixMs(delivery.created.0.saturating_add(ms))))
     }
 
-    /// What another leader began just before this one took over may still be on its way.
-    fn leave_to_others(&self, delivery: &mut Delivery) {
-        let is_theirs = |it: &&Attempt| it.outcome.is_none() && it.term != self.term;
-        if let Some(begun) = delivery.attempts.last().filter(is_theirs) {
+    /// Delays a delivery whose attempt a previous leader began just now, since that may still be in progress.
+    fn wait_for_previous_leader(&self, delivery: &mut Delivery) {
+        let is_of_other_term = |it: &&Attempt| it.outcome.is_none() && it.term != self.term;
+        if let Some(begun) = delivery.attempts.last().filter(is_of_other_term) {
             let grace = u64::try_from(self.tuning.grace.as_millis()).unwrap_or(u64::MAX);
             delivery.next_at = delivery.next_at.max(UnixMs(begun.at.0.saturating_add(grace)));
         }
     }
 
-    /// Takes the row as it is now into the queue. One that is being sent is read when that is over.
+    /// Reloads one row into the queue. A delivery that is being sent is reloaded after its attempt instead.
     pub(crate) fn reload(&self, key: &[u8]) -> Result<(), StoreError> {
         let Some(id) = DeliveryId::from_key(key).filter(|id| !self.queue().is_busy(*id)) else {
             return Ok(());
@@ -183,7 +183,7 @@ impl SendingTerm {
         let row = self.cluster.row(Space::Delivery, key)?;
         match row.and_then(|(rev, bytes)| Some((rev, decode::<Delivery>(&bytes, "delivery")?))) {
             Some((revision, mut delivery)) => {
-                self.leave_to_others(&mut delivery);
+                self.wait_for_previous_leader(&mut delivery);
                 self.enqueue(delivery, revision)?;
             }
             None => self.queue().remove(id),
@@ -191,7 +191,7 @@ impl SendingTerm {
         Ok(())
     }
 
-    /// Reads the whole queue. What somebody else was sending is left alone for a while.
+    /// Loads the whole queue. Deliveries with an unfinished attempt wait for `grace`.
     pub(crate) fn reload_all(&self, grace: Duration) -> Result<(), StoreError> {
         let wait = u64::try_from(grace.as_millis()).unwrap_or(u64::MAX);
         let not_before = UnixMs(now_unix_ms().saturating_add(wait));

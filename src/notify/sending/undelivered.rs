@@ -76,7 +76,7 @@ fn notice_destinations(state: &DeclaredState, failed: &Delivery, now: UnixMs) ->
 /// Whether [`report`] reaches anyone, or has done so today.
 pub(super) fn can_report(cluster: &dyn Cluster, failed: &Delivery) -> bool {
     failed.receiver != ADMINS
-        && cluster.without_quorum().is_none()
+        && !cluster.is_spool()
         && !notice_destinations(&cluster.state(), failed, UnixMs(now_unix_ms())).is_empty()
 }
 
@@ -89,7 +89,7 @@ pub(super) fn report(
     write: &mut Write,
 ) -> Result<(), StoreError> {
     // Episodes are the cluster's: a node without quorum cannot write them.
-    if cluster.without_quorum().is_some() {
+    if cluster.is_spool() {
         return Ok(());
     }
     let (state, now) = (cluster.state(), UnixMs(now_unix_ms()));

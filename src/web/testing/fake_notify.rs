@@ -62,7 +62,7 @@ impl Notify for FakeNotify {
         let fingerprint = filter.fingerprint.map(|fingerprint| fingerprint.to_string());
         let receipt = a_receipt(&fingerprint.unwrap_or_default());
         let is_any = filter.projects.is_none() && filter.labels.is_empty();
-        let is_visible = is_any || filter.takes(&receipt);
+        let is_visible = is_any || filter.matches(&receipt);
         Ok(receipt::Page {
             receipts: if is_visible { vec![receipt] } else { Vec::new() },
             next: None,

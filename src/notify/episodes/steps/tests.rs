@@ -13,13 +13,13 @@ use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{NodeId, fixture::Declared};
 use watchkeep_observe::rules::snapshot::Coverage;
 
-const WAYS: [&str; 3] = ["ops", "lead", "boss"];
+const RECEIVERS: [&str; 3] = ["ops", "lead", "boss"];
 
-/// Of `ops` alerts go to `lead` and then to `boss`, each with a channel of its own below `url`.
-fn ladder(url: &str, after: &str) -> Declared {
-    let channels = WAYS.map(|name| (name, format!("{url}/hook/{name}")));
+/// Alerts escalate from `ops` to `lead` and then to `boss`, each with a channel of its own below `url`.
+fn escalation_policy(url: &str, after: &str) -> Declared {
+    let channels = RECEIVERS.map(|name| (name, format!("{url}/hook/{name}")));
     let mut declared = declared(&channels);
-    for name in WAYS {
+    for name in RECEIVERS {
         declared.put(Kind::Receiver, name, json!({"channels": [name]}));
     }
     let step = |receiver: &str| json!({"after": after, "receiver": receiver});
@@ -29,8 +29,8 @@ fn ladder(url: &str, after: &str) -> Declared {
 }
 
 impl Decisions {
-    /// What the leader does at `minute`; who is to be told what since the first minute.
-    async fn look(&self, minute: u64) -> Vec<(String, NotificationKind)> {
+    /// Runs the steps that are due at `minute`. Returns the receiver and kind of everything queued so far.
+    async fn escalate_at(&self, minute: u64) -> Vec<(String, NotificationKind)> {
         for step in due(&*self.0, at(minute)).unwrap() {
             take(&*self.0, &Table::default(), step, at(minute)).await.unwrap();
         }
@@ -45,30 +45,30 @@ fn expected(all: &[(&str, NotificationKind)]) -> Vec<(String, NotificationKind)>
 #[tokio::test]
 async fn an_untaken_alert_escalates_and_every_step_gets_its_resolution() {
     use NotificationKind::{Firing, Resolved};
-    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+    let decisions = Decisions::new(escalation_policy("http://127.0.0.1:1", "10m"));
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(10).await, expected(&[("ops", Firing)]));
+    assert_eq!(decisions.escalate_at(10).await, expected(&[("ops", Firing)]));
     let second = expected(&[("lead", Firing), ("ops", Firing)]);
-    assert_eq!(decisions.look(11).await, second);
-    assert_eq!(decisions.look(20).await, second, "once");
+    assert_eq!(decisions.escalate_at(11).await, second);
+    assert_eq!(decisions.escalate_at(20).await, second, "once");
     decisions.act(act("ann", 20, TAKE), 0).await;
-    assert_eq!(decisions.look(21).await, second, "somebody has it");
-    // Given back: ten minutes from then on.
+    assert_eq!(decisions.escalate_at(21).await, second, "somebody has it");
+    // After a release, the next step waits ten minutes again.
     decisions.act(act("ann", 25, ActionRequest::Release), 0).await;
-    assert_eq!(decisions.look(34).await, second);
+    assert_eq!(decisions.escalate_at(34).await, second);
     let third = expected(&[("boss", Firing), ("lead", Firing), ("ops", Firing)]);
-    assert_eq!(decisions.look(35).await, third);
-    assert_eq!(decisions.look(500).await, third);
+    assert_eq!(decisions.escalate_at(35).await, third);
+    assert_eq!(decisions.escalate_at(500).await, third);
     decisions.post("resolved", 0, 501).await;
-    let both = WAYS.map(|name| [(name, Firing), (name, Resolved)]).concat();
+    let both = RECEIVERS.map(|name| [(name, Firing), (name, Resolved)]).concat();
     let mut both = expected(&both);
     both.sort();
-    assert_eq!(decisions.look(502).await, both);
+    assert_eq!(decisions.escalate_at(502).await, both);
 }
 
 #[tokio::test]
 async fn a_step_notifies_the_person_on_call_of_the_alert_and_its_resolution() {
-    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    let mut declared = escalation_policy("http://127.0.0.1:1", "10m");
     declared.put(Kind::Contact, "ann", json!({"channels": ["boss"]}));
     declared.put(Kind::Rotation, "night", json!({"contacts": ["ann"], "starts": "2027-01-15"}));
     let steps = json!([{"after": "10m", "rotation": "night"}]);
@@ -77,17 +77,17 @@ async fn a_step_notifies_the_person_on_call_of_the_alert_and_its_resolution() {
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
     let both = |about| [("ops", about), ("rotation/night", about)];
-    assert_eq!(decisions.look(11).await, expected(&both(NotificationKind::Firing)));
+    assert_eq!(decisions.escalate_at(11).await, expected(&both(NotificationKind::Firing)));
     decisions.post("resolved", 0, 12).await;
     let mut all =
         expected(&[both(NotificationKind::Firing), both(NotificationKind::Resolved)].concat());
     all.sort();
-    assert_eq!(decisions.look(13).await, all);
+    assert_eq!(decisions.escalate_at(13).await, all);
 }
 
 #[tokio::test]
 async fn a_parent_that_is_back_is_not_escalated_unless_it_fails_again() {
-    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+    let decisions = Decisions::new(escalation_policy("http://127.0.0.1:1", "10m"));
     decisions.post("firing", 0, 1).await;
     let alert = due(&*decisions.0, at(11)).unwrap()[0].2.as_ref().unwrap().items[0].fingerprint;
     for (minute, recovering, n_messages) in [(11, vec![alert], 1), (12, vec![], 2)] {
@@ -100,18 +100,18 @@ async fn a_parent_that_is_back_is_not_escalated_unless_it_fails_again() {
 }
 
 #[tokio::test]
-async fn what_is_over_goes_no_further() {
-    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+async fn a_resolved_alert_is_not_escalated() {
+    let decisions = Decisions::new(escalation_policy("http://127.0.0.1:1", "10m"));
     decisions.post("firing", 0, 1).await;
     decisions.post("resolved", 0, 5).await;
     let all = expected(&[("ops", NotificationKind::Firing), ("ops", NotificationKind::Resolved)]);
-    assert_eq!(decisions.look(60).await, all);
+    assert_eq!(decisions.escalate_at(60).await, all);
     assert!(due(&*decisions.0, UnixMs(u64::MAX)).unwrap().is_empty());
 }
 
 #[tokio::test]
 async fn silenced_alerts_and_receivers_that_are_gone_wake_nobody() {
-    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    let mut declared = escalation_policy("http://127.0.0.1:1", "10m");
     declared.put(
         Kind::Silence,
         "work",
@@ -120,17 +120,17 @@ async fn silenced_alerts_and_receivers_that_are_gone_wake_nobody() {
     );
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(11).await, expected(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.escalate_at(11).await, expected(&[("ops", NotificationKind::Firing)]));
     decisions.0.shared.declared.lock().unwrap().remove(Kind::Channel, "lead");
-    assert_eq!(decisions.look(21).await, expected(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.escalate_at(21).await, expected(&[("ops", NotificationKind::Firing)]));
     assert_eq!(decisions.0.shared.count(Space::Receipt), 1, "it says why `lead` was not told");
     let after = expected(&[("boss", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
-    assert_eq!(decisions.look(31).await, after);
+    assert_eq!(decisions.escalate_at(31).await, after);
 }
 
 #[tokio::test]
 async fn steps_wait_for_the_end_of_a_maintenance() {
-    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    let mut declared = escalation_policy("http://127.0.0.1:1", "10m");
     // The alerts of these tests have neither a project nor an instance.
     let target =
         json!({"job": "node", "project": "", "targets": ["a:1"], "labels": {"instance": ""}});
@@ -143,15 +143,15 @@ async fn steps_wait_for_the_end_of_a_maintenance() {
     );
     let decisions = Decisions::new(declared);
     decisions.post("firing", 0, 1).await;
-    assert_eq!(decisions.look(11).await, expected(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.escalate_at(11).await, expected(&[("ops", NotificationKind::Firing)]));
     let after = expected(&[("lead", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
-    assert_eq!(decisions.look(21).await, after);
+    assert_eq!(decisions.escalate_at(21).await, after);
 }
 
 #[tokio::test]
-async fn a_leader_that_dies_at_each_step_loses_none_and_doubles_none() {
+async fn no_step_is_lost_or_repeated_when_the_leader_dies_at_each() {
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
-    let shared = Shared::new(ladder(&inbox.url(), "2s"));
+    let shared = Shared::new(escalation_policy(&inbox.url(), "2s"));
     let mut leader = Node::start(&shared, 1).await;
     assert_eq!(leader.post(&[("X", "firing", 1_000)], "").await, 200);
     for step in 1..=3 {

@@ -27,9 +27,9 @@ fn pipeline(reports: Vec<Report>, evaluates: bool) -> Pipeline {
     }
 }
 
-/// Keys of what has stopped.
+/// The keys of the stopped stages.
 fn stopped(pipeline: &Pipeline) -> Vec<String> {
-    pipeline.judge().stopped.iter().map(Trouble::key).collect()
+    pipeline.evaluate().stopped.iter().map(Failure::key).collect()
 }
 
 #[test]
@@ -38,18 +38,18 @@ fn each_stage_is_identified_by_the_heartbeats_that_remain() {
     let fresh = [("1/prometheus", 12), ("2/prometheus_1", 20)];
     let half = [("1/prometheus", 70), ("2/prometheus", 90), ("2/prometheus_1", 20)];
     let old = [("1/prometheus", 70), ("2/prometheus_1", 75)];
-    for (what, silent, beats, evaluates, wanted) in [
+    for (what, silent, beats, evaluates, expected) in [
         ("all is well", 5, &fresh[..], true, &[][..]),
         ("one shard", 5, &half[..], true, &BOTH[..1]),
         ("Alertmanager repeats what it knows", 20, &old[..], true, &BOTH[..]),
         ("Alertmanager has nothing to repeat any more", 400, &old[..], false, &BOTH[..]),
         ("Alertmanager is silent", 65, &old[..], true, &["alertmanager"]),
-        // It fell silent a moment before there was nothing new for too long.
+        // It went silent recently: the evaluations have timed out, but its own timeout has not passed yet.
         ("not certain yet", 45, &old[..], true, &[]),
     ] {
         assert_eq!(
             stopped(&pipeline(vec![report(Some(silent), beats)], evaluates)),
-            wanted,
+            expected,
             "{what}"
         );
     }
@@ -72,13 +72,14 @@ fn with_the_real_timers_a_stage_is_named_after_one_minute_and_within_two() {
 
 #[test]
 fn one_replica_one_alertmanager_and_one_node_are_enough() {
-    let hears = |sources: &[&str]| {
+    let receiving = |sources: &[&str]| {
         let beats: Vec<(&str, u64)> = sources.iter().map(|source| (*source, 10)).collect();
         report(Some(5), &beats)
     };
-    let deaf = report(None, &[]);
-    let one = pipeline(vec![deaf.clone(), hears(&["2/prometheus", "3/prometheus_1"]), deaf], true);
-    let Verdict { stopped, healthy } = one.judge();
+    let empty = report(None, &[]);
+    let one =
+        pipeline(vec![empty.clone(), receiving(&["2/prometheus", "3/prometheus_1"]), empty], true);
+    let Verdict { stopped, healthy } = one.evaluate();
     assert_eq!(stopped, []);
     assert_eq!(healthy, ["alertmanager", "prometheus", "prometheus_1"].map(str::to_owned).into());
 }
@@ -87,7 +88,7 @@ fn one_replica_one_alertmanager_and_one_node_are_enough() {
 fn a_deliberate_restart_gets_a_longer_timeout() {
     let mut restarting = report(Some(20), &[("1/prometheus", 200), ("1/prometheus_1", 5)]);
     restarting.restarting = ["prometheus".to_owned()].into();
-    let verdict = pipeline(vec![restarting.clone()], true).judge();
+    let verdict = pipeline(vec![restarting.clone()], true).evaluate();
     assert_eq!(verdict.stopped, []);
     assert!(!verdict.healthy.contains("prometheus"));
     restarting.beats.insert("1/prometheus".to_owned(), 300_000);
@@ -95,20 +96,20 @@ fn a_deliberate_restart_gets_a_longer_timeout() {
 }
 
 #[test]
-fn what_was_never_there_is_not_missed_and_a_node_that_has_just_started_misses_nothing() {
+fn nothing_is_missed_before_its_first_heartbeat_or_just_after_a_start() {
     let nothing = report(None, &[]);
     let new = Pipeline { known: BTreeSet::new(), ..pipeline(vec![nothing.clone()], false) };
-    assert_eq!(new.judge(), Verdict::default());
+    assert_eq!(new.evaluate(), Verdict::default());
     let young = Report { listened_ms: 59_000, ..nothing };
-    assert_eq!(pipeline(vec![young], false).judge(), Verdict::default());
+    assert_eq!(pipeline(vec![young], false).evaluate(), Verdict::default());
 }
 
 #[test]
-fn what_only_a_node_has_heard_that_went_away_is_missed_a_minute_later() {
+fn a_heartbeat_that_only_a_lost_node_received_is_missed_a_minute_later() {
     let others = report(Some(5), &[("1/prometheus", 85), ("1/prometheus_1", 5)]);
     let after =
         |away_ms| Pipeline { away_ms: Some(away_ms), ..pipeline(vec![others.clone()], true) };
-    assert_eq!(after(10_000).judge().stopped, []);
+    assert_eq!(after(10_000).evaluate().stopped, []);
     assert_eq!(stopped(&after(60_000)), ["prometheus"]);
 }
 
@@ -142,9 +143,9 @@ proptest! {
         evaluates in any::<bool>(),
     ) {
         let pipeline = pipeline(reports, evaluates);
-        let Verdict { stopped, healthy } = pipeline.judge();
-        for trouble in &stopped {
-            prop_assert!(!healthy.contains(&trouble.key()), "{trouble:?}");
+        let Verdict { stopped, healthy } = pipeline.evaluate();
+        for failure in &stopped {
+            prop_assert!(!healthy.contains(&failure.key()), "{failure:?}");
             prop_assert!(pipeline.reports.iter().any(|report| report.listened_ms >= missing_ms()));
         }
         for report in &pipeline.reports {
@@ -157,7 +158,7 @@ proptest! {
         // An empty report does not change the result.
         let mut more = pipeline.clone();
         more.reports.push(Report::default());
-        prop_assert_eq!(more.judge().healthy, healthy);
+        prop_assert_eq!(more.evaluate().healthy, healthy);
     }
 }
 

@@ -1,4 +1,4 @@
-//! What a robot or account still accepts. All lanes that lead there draw on the same budget.
+//! How many messages a robot or account still accepts. All lanes that use it share one budget.
 
 use super::choice::DIGESTS;
 use crate::sending::schedule::Tuning;
@@ -12,7 +12,7 @@ pub(super) type BudgetKey = (String, String);
 pub(super) struct Budget {
     pub(super) rate_limit: Option<RateLimit>,
     pub(super) sent: SendWindow,
-    /// The service has asked to wait until then.
+    /// The service told us to wait until this time.
     pub(super) blocked_until: UnixMs,
     /// Our own rate limit allows nothing until then.
     pub(super) full_until: UnixMs,

@@ -4,7 +4,7 @@ use super::{Entry, Lane, LaneKey, Queue, Task};
 use crate::{
     audience::admins::ADMINS,
     record::delivery::{Delivery, DeliveryId},
-    sending::schedule::{Tuning, is_followed},
+    sending::schedule::{Tuning, has_fallback},
 };
 use watchkeep_channel::{
     alert::Status,
@@ -141,7 +141,7 @@ impl Queue {
     fn overdue(&self, key: &LaneKey, now: UnixMs) -> Option<DeliveryId> {
         let lane = self.lanes.get(key)?;
         self.budgets.get(&lane.budget).filter(|budget| budget.blocked_until > now)?;
-        let is_overdue = |it: &Delivery| it.expires_at <= now && is_followed(it);
+        let is_overdue = |it: &Delivery| it.expires_at <= now && has_fallback(it);
         let mut waiting = lane.due.iter().map(|(_, id)| *id);
         waiting.find(|id| self.entries.get(id).is_some_and(|entry| is_overdue(&entry.delivery)))
     }
@@ -170,7 +170,7 @@ impl Queue {
         let belongs = |id: &DeliveryId| {
             let new = self.entries.get(id).map(|entry| &entry.delivery);
             new.filter(|it| it.changes.is_none()).is_some_and(|it| {
-                let followed = is_followed(it).then_some(it.receiver.as_str());
+                let followed = has_fallback(it).then_some(it.receiver.as_str());
                 // A paid message has few attempts, and is dropped when its alerts end: no other shares that.
                 let is_paid_retry = channel::is_paid(&it.kind) && it.n_attempts > 0;
                 let paid_retry = is_paid_retry.then(|| it.status());

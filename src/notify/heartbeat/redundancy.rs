@@ -6,32 +6,32 @@ use watchkeep_egress::outgoing::SecretValue;
 use watchkeep_model::{Kind, cluster::DeclaredState};
 use watchkeep_scope::Owner;
 
-/// What is missing.
+/// Why the loss of a channel could not be reported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Lacking {
+pub enum RedundancyGap {
     /// Every channel belongs to a project, so site-wide warnings reach nobody.
-    Shared,
-    /// All lead to one service.
-    Second,
-    /// All are found by a name, so none works without DNS.
-    Address,
+    NoSharedChannel,
+    /// All shared channels use the same service.
+    OneService,
+    /// All shared channels have a host name, so none works without DNS.
+    NeedsDns,
 }
 
-impl Lacking {
-    /// For programs.
+impl RedundancyGap {
+    /// The value in the API.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
-            Self::Shared => "no_channel",
-            Self::Second => "one_channel",
-            Self::Address => "dns",
+            Self::NoSharedChannel => "no_channel",
+            Self::OneService => "one_channel",
+            Self::NeedsDns => "dns",
         }
     }
 }
 
-/// What is missing first of all; `None` also where nobody is notified of anything yet.
+/// The most serious gap. `None` if there is none, or if no channel is in use yet.
 #[must_use]
-pub fn lacking(state: &DeclaredState, secrets: &SecretValue) -> Option<Lacking> {
+pub fn redundancy_gap(state: &DeclaredState, secrets: &SecretValue) -> Option<RedundancyGap> {
     let used = used(state);
     let is_shared =
         |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
@@ -39,9 +39,9 @@ pub fn lacking(state: &DeclaredState, secrets: &SecretValue) -> Option<Lacking> 
     let endpoints = endpoints(state, secrets, &shared);
     match endpoints.len() {
         _ if used.is_empty() => None,
-        _ if shared.is_empty() => Some(Lacking::Shared),
-        0 | 1 => Some(Lacking::Second),
-        _ => endpoints.values().all(Endpoint::is_name).then_some(Lacking::Address),
+        _ if shared.is_empty() => Some(RedundancyGap::NoSharedChannel),
+        0 | 1 => Some(RedundancyGap::OneService),
+        _ => endpoints.values().all(Endpoint::is_name).then_some(RedundancyGap::NeedsDns),
     }
 }
 
@@ -53,22 +53,25 @@ mod tests {
     use watchkeep_model::{fixture::Declared, secret::ReadSecretError};
 
     #[test]
-    fn two_services_of_which_one_needs_no_name_are_enough() {
+    fn two_services_of_which_one_needs_no_dns_are_enough() {
         let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
         let mut declared = Declared::new();
-        let mut now = |name: &str, spec: serde_json::Value, used: &[&str]| {
+        let mut gap_after = |name: &str, spec: serde_json::Value, used: &[&str]| {
             declared.put(Kind::Channel, name, spec);
             declared.put(Kind::Receiver, "ops", json!({"channels": used}));
-            lacking(&declared.state(), &secrets)
+            redundancy_gap(&declared.state(), &secrets)
         };
         let hook = |host: &str| json!({"type": "webhook", "url": format!("https://{host}/x")});
-        assert_eq!(now("a", hook("chat.example"), &[]), None, "nobody is notified yet");
+        assert_eq!(gap_after("a", hook("chat.example"), &[]), None, "nobody is notified yet");
         let mut own = hook("shop.example");
         own["project"] = "shop".into();
-        assert_eq!(now("own", own, &["own"]), Some(Lacking::Shared));
-        assert_eq!(now("b", hook("chat.example"), &["a", "b", "own"]), Some(Lacking::Second));
-        let names = now("c", hook("push.example"), &["a", "c"]);
-        assert_eq!(names, Some(Lacking::Address));
-        assert_eq!(now("d", hook("10.0.0.9"), &["a", "d"]), None);
+        assert_eq!(gap_after("own", own, &["own"]), Some(RedundancyGap::NoSharedChannel));
+        assert_eq!(
+            gap_after("b", hook("chat.example"), &["a", "b", "own"]),
+            Some(RedundancyGap::OneService)
+        );
+        let names = gap_after("c", hook("push.example"), &["a", "c"]);
+        assert_eq!(names, Some(RedundancyGap::NeedsDns));
+        assert_eq!(gap_after("d", hook("10.0.0.9"), &["a", "d"]), None);
     }
 }

@@ -6,34 +6,35 @@ use watchkeep_model::{language::Language, shard::RULE};
 /// A stage that has stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "stage", rename_all = "snake_case")]
-pub(super) enum Trouble {
+pub(super) enum Failure {
     /// No Prometheus of a shard evaluates its rules, or none reaches an Alertmanager.
     Prometheus {
-        /// What it is called as a component.
+        /// The component's name.
         component: String,
         /// Names of the nodes where it should run.
         nodes: Vec<String>,
     },
     /// No Alertmanager sends anything.
     Alertmanager,
-    /// Messages are due, and nobody sends them.
+    /// Messages are due, but none is being sent.
     Queue,
     /// No name can be resolved.
     Names {
-        /// Channels that need it.
+        /// The channels that need DNS.
         channels: Vec<String>,
     },
     /// The endpoint of some channels accepts no connection.
     Channel {
-        /// Where: `host:port`.
-        end: String,
-        /// Which of them.
+        /// `host:port`
+        #[serde(rename = "end")]
+        endpoint: String,
+        /// The channels that use it.
         channels: Vec<String>,
     },
-    /// Critical alerts wait for a channel that does not take them.
+    /// Critical alerts wait for a channel that does not accept them.
     Late {
         channel: String,
-        /// What people call it.
+        /// The channel's display name.
         title: String,
     },
     /// A node reaches too few of the others.
@@ -47,18 +48,18 @@ pub(super) enum Trouble {
 /// The text of a warning.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct WarningText {
-    /// What is wrong, or that it is so no more.
+    /// What is wrong, or that it has recovered.
     pub(super) summary: String,
-    /// What follows from it, and what to do; empty once it is over.
+    /// The consequences, and what to do; empty for a recovery.
     pub(super) description: String,
 }
 
-impl Trouble {
-    /// Identifies a trouble across checks and nodes.
+impl Failure {
+    /// Identifies a failure across checks and nodes.
     pub(super) fn key(&self) -> String {
         match self {
             Self::Prometheus { component, .. } => component.clone(),
-            Self::Channel { end, .. } => format!("{}{end}", Self::CHANNEL),
+            Self::Channel { endpoint, .. } => format!("{}{endpoint}", Self::CHANNEL),
             Self::Alertmanager => "alertmanager".to_owned(),
             Self::Queue => "queue".to_owned(),
             Self::Names { .. } => "dns".to_owned(),
@@ -67,7 +68,7 @@ impl Trouble {
         }
     }
 
-    /// Begins the keys of services that cannot be reached.
+    /// The prefix of the keys of unreachable endpoints.
     pub(super) const CHANNEL: &str = "channel/";
 
     /// The key for one channel's overdue alerts. It is per channel, so that one warning does not hide another.
@@ -75,7 +76,7 @@ impl Trouble {
         format!("late/{channel}")
     }
 
-    /// The stage, for programs.
+    /// The value of the label `stage`.
     pub(super) const fn stage(&self) -> &'static str {
         match self {
             Self::Prometheus { .. } => "prometheus",
@@ -88,7 +89,7 @@ impl Trouble {
         }
     }
 
-    /// Other channels still work where one does not.
+    /// One unreachable service is only a warning, since other channels still work.
     pub(super) const fn severity(&self) -> &'static str {
         match self {
             Self::Channel { .. } => "warning",
@@ -96,21 +97,21 @@ impl Trouble {
         }
     }
 
-    /// In plain words.
+    /// The text of the warning, or of its recovery if `is_over`.
     pub(super) fn text(&self, language: Language, is_over: bool) -> WarningText {
         match (language, is_over) {
             (Language::En, true) => {
-                WarningText { summary: self.over_en(), description: String::new() }
+                WarningText { summary: self.recovery_en(), description: String::new() }
             }
             (Language::Zh, true) => {
-                WarningText { summary: self.over_zh(), description: String::new() }
+                WarningText { summary: self.recovery_zh(), description: String::new() }
             }
-            (Language::En, false) => self.begun_en(),
-            (Language::Zh, false) => self.begun_zh(),
+            (Language::En, false) => self.warning_en(),
+            (Language::Zh, false) => self.warning_zh(),
         }
     }
 
-    fn begun_en(&self) -> WarningText {
+    fn warning_en(&self) -> WarningText {
         let (summary, description) = match self {
             Self::Prometheus { component, nodes } if component == RULE => (
                 "Rules across targets are not evaluated: their alerts neither fire nor resolve".to_owned(),
@@ -165,7 +166,7 @@ impl Trouble {
         WarningText { summary, description }
     }
 
-    fn over_en(&self) -> String {
+    fn recovery_en(&self) -> String {
         match self {
             Self::Prometheus { component, .. } if component == RULE => {
                 "Rules across targets are evaluated again".to_owned()
@@ -177,13 +178,13 @@ impl Trouble {
             Self::Channel { channels, .. } => {
                 format!("{} can be reached again", list(channels, " and "))
             }
-            // What waited may have gone another way.
+            // The waiting alerts may have been sent over a fallback.
             Self::Late { title, .. } => format!("No critical alert waits for {title} any more"),
             Self::Nodes { from, .. } => format!("Node {from} reaches the others again"),
         }
     }
 
-    fn begun_zh(&self) -> WarningText {
+    fn warning_zh(&self) -> WarningText {
         let (summary, description) = match self {
             Self::Prometheus { component, nodes } if component == RULE => (
                 "跨目标的规则没有在评估，其告警既不会触发也不会恢复".to_owned(),
@@ -234,7 +235,7 @@ impl Trouble {
         WarningText { summary, description }
     }
 
-    fn over_zh(&self) -> String {
+    fn recovery_zh(&self) -> String {
         match self {
             Self::Prometheus { component, .. } if component == RULE => {
                 "跨目标的规则已恢复评估".to_owned()
@@ -253,7 +254,7 @@ impl Trouble {
 /// The most names that are listed.
 const MAX_LISTED: usize = 5;
 
-/// `a, b and c`; of many the first ones.
+/// `a, b and c`; a long list is cut off.
 fn list(names: &[String], and: &str) -> String {
     let comma = if and == " and " { ", " } else { and };
     match names {
@@ -274,46 +275,46 @@ mod tests {
         names.iter().map(|name| (*name).to_owned()).collect()
     }
 
-    fn all() -> Vec<Trouble> {
+    fn all() -> Vec<Failure> {
         let (nodes, channels) = (names(&["vm1", "vm2"]), names(&["chat"]));
         vec![
-            Trouble::Prometheus { component: "prometheus".into(), nodes: nodes.clone() },
-            Trouble::Alertmanager,
-            Trouble::Queue,
-            Trouble::Names { channels: channels.clone() },
-            Trouble::Channel { end: "chat.example:443".into(), channels },
-            Trouble::Late { channel: "shop-chat".into(), title: "chat".into() },
-            Trouble::Nodes { from: "vm3".into(), to: nodes },
+            Failure::Prometheus { component: "prometheus".into(), nodes: nodes.clone() },
+            Failure::Alertmanager,
+            Failure::Queue,
+            Failure::Names { channels: channels.clone() },
+            Failure::Channel { endpoint: "chat.example:443".into(), channels },
+            Failure::Late { channel: "shop-chat".into(), title: "chat".into() },
+            Failure::Nodes { from: "vm3".into(), to: nodes },
         ]
     }
 
     #[test]
-    fn every_stage_is_named_in_both_languages_and_its_end_is_another_sentence() {
+    fn every_stage_has_a_warning_and_a_recovery_in_both_languages() {
         let words = ["Prometheus", "Alertmanager", "queue", "DNS", "chat", "chat", "vm3"];
-        for (trouble, word) in all().iter().zip(words) {
+        for (failure, word) in all().iter().zip(words) {
             for language in [Language::En, Language::Zh] {
-                let begun = trouble.text(language, false);
-                let over = trouble.text(language, true);
+                let begun = failure.text(language, false);
+                let over = failure.text(language, true);
                 assert_ne!(begun.summary, over.summary);
                 assert!(!begun.description.is_empty() && over.description.is_empty());
                 let named = begun.summary.contains(word) || word == "queue";
                 assert!(named, "{}", begun.summary);
-                // An address may be a secret's.
+                // The address may come from a secret.
                 assert!(!begun.summary.contains(":443") && !begun.description.contains(":443"));
             }
         }
     }
 
     #[test]
-    fn what_is_kept_of_it_is_read_again() {
-        for trouble in all() {
-            let text = serde_json::to_string(&trouble).unwrap();
-            assert_eq!(serde_json::from_str::<Trouble>(&text).unwrap(), trouble);
+    fn failures_survive_a_json_round_trip() {
+        for failure in all() {
+            let text = serde_json::to_string(&failure).unwrap();
+            assert_eq!(serde_json::from_str::<Failure>(&text).unwrap(), failure);
         }
     }
 
     #[test]
-    fn many_names_are_a_few_and_a_number() {
+    fn a_long_list_shows_the_first_names_and_the_count() {
         assert_eq!(list(&names(&["a", "b", "c"]), " and "), "a, b and c");
         assert_eq!(list(&names(&["a", "b"]), "、"), "a、b");
         assert_eq!(list(&names(&["a"; 9]), " and "), "a, a, a, a, a … (9)");
