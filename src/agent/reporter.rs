@@ -62,7 +62,7 @@ impl Reporter {
             };
             let mut report = self.collect().await;
             let is_new = |(known, at): &(Report, Instant)| {
-                report.is_news_after(known) || at.elapsed() >= RESEND_INTERVAL
+                report.differs_significantly_from(known) || at.elapsed() >= RESEND_INTERVAL
             };
             if last_sent.as_ref().is_none_or(is_new) {
                 match self.send(&nodes, &mut report).await {

@@ -194,7 +194,7 @@ async fn preview_message(
     let status = if resolved { "resolved" } else { "firing" };
     // In the site's time zone, as in messages.
     let since = match UnixMs::parse(&since) {
-        Ok(at) => wall_clock::written(at, zone(&deps.unconfined_state()).as_ref()),
+        Ok(at) => wall_clock::rfc3339(at, zone(&deps.unconfined_state()).as_ref()),
         Err(_) => since,
     };
     let about = TemplateAlert { status, since: &since, labels: &labels, annotations: &annotations };

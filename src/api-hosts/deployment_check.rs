@@ -59,7 +59,7 @@ pub(super) async fn check_hosts(
         let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let report = stored.map(|stored| stored.report).unwrap_or_default();
         let obstacle = |it: &Obstacle| DeploymentObstacle {
-            what: it.word().to_owned(),
+            what: it.code().to_owned(),
             about: it.about(),
             message: it.to_string(),
         };

@@ -123,9 +123,9 @@ fn observed(
         let exporter_reports: Vec<&ExporterReport> =
             exporters.iter().filter_map(report_of).collect();
         match outcome_of(&exporter_reports, &version) {
-            Outcome::Runs => running += 1,
-            Outcome::Comes => {}
-            Outcome::Fails => {
+            Outcome::Running => running += 1,
+            Outcome::Pending => {}
+            Outcome::Failing => {
                 let error = exporter_reports.iter().find_map(|one| one.error.clone());
                 failed.insert(name.to_string(), error.unwrap_or_default());
             }

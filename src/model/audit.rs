@@ -43,7 +43,7 @@ pub enum Verb {
     FactorSet,
     /// A second factor was turned off, by its owner or an admin.
     FactorRemove,
-    /// An API token was made.
+    /// An API token was created.
     TokenMake,
     /// An API token was revoked.
     TokenRevoke,
@@ -51,9 +51,9 @@ pub enum Verb {
     TokenNewAddress,
     /// The value of a secret was set.
     SecretSet,
-    /// A token that lets machines join was made.
+    /// A token that lets machines join was created.
     JoinTokenMake,
-    /// Such a token was revoked.
+    /// A join token was revoked.
     JoinTokenRevoke,
     /// The feature level was raised, or the wait before that was set.
     LevelRaise,
@@ -98,7 +98,7 @@ pub enum Verb {
     Other,
 }
 
-/// How it ended.
+/// The outcome of an action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ending {
@@ -116,7 +116,6 @@ pub struct Note {
     /// Account, `token/NAME`, `local/UID`, `node/ID` or `system`; empty if unknown.
     pub actor: String,
     pub verb: Verb,
-    /// How it ended.
     pub outcome: Ending,
     /// Code of the refusal.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -56,12 +56,12 @@ pub enum Phase {
 /// The state of the exporter on one host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// It responds.
-    Runs,
+    /// The exporter responds.
+    Running,
     /// Not known yet.
-    Comes,
+    Pending,
     /// It does not work.
-    Fails,
+    Failing,
 }
 
 /// The next action of a deployment.
@@ -86,7 +86,7 @@ impl Deployment {
         }
         let outcomes: Vec<Outcome> = self.hosts.iter().take(self.reached).map(outcome).collect();
         let count = |wanted| outcomes.iter().filter(|outcome| **outcome == wanted).count();
-        let (failing, pending) = (count(Outcome::Fails), count(Outcome::Comes));
+        let (failing, pending) = (count(Outcome::Failing), count(Outcome::Pending));
         if failing > self.tolerated {
             return Step::Stop;
         }
@@ -157,9 +157,9 @@ mod tests {
 
     fn next(reached: usize, outcomes: &str, after_ms: u64) -> Step {
         let of = |name: &Name| match outcomes.chars().nth(name.as_str()[1..].parse().unwrap()) {
-            Some('r') => Outcome::Runs,
-            Some('f') => Outcome::Fails,
-            _ => Outcome::Comes,
+            Some('r') => Outcome::Running,
+            Some('f') => Outcome::Failing,
+            _ => Outcome::Pending,
         };
         deployment(reached).next(of, UnixMs(1_000 + after_ms))
     }
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn it_stops_where_more_fail_than_may() {
+    fn it_stops_when_more_hosts_fail_than_are_tolerated() {
         assert_eq!(next(5, "rfrrr", STEADY_MS), Step::Reach(9));
         assert_eq!(next(5, "rfrrf", STEADY_MS), Step::Stop);
         // A host that stays silent for long has failed, too.
@@ -182,11 +182,11 @@ mod tests {
         assert_eq!(next(5, "rfrr.", START_TIMEOUT_MS), Step::Stop);
         assert_eq!(next(5, "rrrr.", START_TIMEOUT_MS), Step::Reach(9));
         let stopped = Deployment { phase: Phase::Stopped, ..deployment(5) };
-        assert_eq!(stopped.next(|_| Outcome::Runs, UnixMs(u64::MAX)), Step::Wait);
+        assert_eq!(stopped.next(|_| Outcome::Running, UnixMs(u64::MAX)), Step::Wait);
     }
 
     #[test]
-    fn hosts_are_added_once_and_taken_away_again() {
+    fn hosts_are_added_once_and_removed_again() {
         let before = json!({"program": "x", "hosts": ["h1"], "of_tomorrow": 1});
         let hosts = deployment(0).hosts;
         let after = with_hosts(&before, hosts.iter().take(3));
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_of_few_is_one() {
+    fn a_share_is_at_least_one_host() {
         let shares = [(200, 5), (10, 5), (3, 50), (7, 0), (7, 250), (0, 5)];
         assert_eq!(shares.map(|(all, percent)| share(all, percent)), [10, 1, 2, 1, 7, 1]);
     }

@@ -1,4 +1,5 @@
-//! Values that are computed from a state, and kept with it until one of the kinds that they read changes.
+//! A cache for values that are computed from the declared state, such as the list of monitors. Each value is kept
+//! with the state, and is recomputed only when one of the kinds that it reads has changed.
 
 use crate::{Kind, Name, Resource, cluster::DeclaredState};
 use imbl::{OrdMap, ordmap::DiffItem};
@@ -10,7 +11,8 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// The objects of one kind. The map is persistent, so holding it makes every change a new map.
+/// The objects of one kind. The map is persistent: while the cache holds a clone, any change makes a new map, so
+/// comparing pointers detects it.
 type Objects = OrdMap<Name, Arc<Resource>>;
 
 /// The cache of one state, with one entry for each type. A copy of the state starts with the same contents.
@@ -55,8 +57,9 @@ pub struct PerObject<T> {
 }
 
 impl DeclaredState {
-    /// The value of type `T` for this state. `compute` may read only these kinds, and no project's title; all callers with
-    /// one `T` must compute the same. It gets the outdated value, if there is one, to reuse its parts.
+    /// The cached value of type `T`, computed first if one of `kinds` has changed. `compute` may read only these kinds,
+    /// and no project's title. The type is the cache's key, so all callers with one `T` must compute the same value.
+    /// `compute` gets the outdated value, if there is one, to reuse its parts.
     pub fn cached<T: Any + Send + Sync>(
         &self,
         kinds: &[Kind],
@@ -67,10 +70,11 @@ impl DeclaredState {
         value
     }
 
-    /// The same for a value that has other inputs, too: `is_valid` says whether it was computed from the present ones.
+    /// Like [`Self::cached`], for a value that has further inputs. `is_valid` says whether the cached value was
+    /// computed from their current values.
     ///
     /// # Errors
-    /// Those of `compute`; they are not kept.
+    /// Those of `compute`, which are not cached.
     pub fn cached_if<T: Any + Send + Sync, E>(
         &self,
         kinds: &[Kind],
@@ -80,7 +84,7 @@ impl DeclaredState {
         let last = self.derived.lock().get(&TypeId::of::<T>()).cloned();
         let last = last.and_then(|it| Some((it.sources, it.value.downcast::<T>().ok()?)));
         let is_current = |(kind, old): (&Kind, &Option<Objects>)| {
-            reads_alike(*kind, old.as_ref(), self.resources.get(kind))
+            is_unchanged(*kind, old.as_ref(), self.resources.get(kind))
         };
         let value = match last {
             Some((sources, value))
@@ -88,7 +92,7 @@ impl DeclaredState {
             {
                 value
             }
-            // Without the lock: the store copies the state for every write, and must not wait.
+            // Compute without holding the lock: the store copies the state for every write, and must not wait.
             last => Arc::new(compute(last.as_ref().map(|(_, value)| &**value))?),
         };
         let sources = kinds.iter().map(|kind| self.resources.get(kind).cloned()).collect();
@@ -96,15 +100,17 @@ impl DeclaredState {
         Ok(value)
     }
 
-    /// Whether both have the very same objects of these kinds, the titles of projects aside. `false` says nothing.
+    /// Whether both states have identical objects of these kinds, ignoring the titles of projects. It compares
+    /// pointers, so it may return `false` for equal objects.
     #[must_use]
     pub fn shares(&self, other: &Self, kinds: &[Kind]) -> bool {
         kinds
             .iter()
-            .all(|kind| reads_alike(*kind, self.resources.get(kind), other.resources.get(kind)))
+            .all(|kind| is_unchanged(*kind, self.resources.get(kind), other.resources.get(kind)))
     }
 
-    /// `compute` of each object of a kind. It runs only for objects that have changed since the last call with `T`.
+    /// Applies `compute` to each object of a kind. It runs only for objects that have changed since the last call
+    /// with `T`.
     pub fn per_object<T: Any + Send + Sync>(
         &self,
         kind: Kind,
@@ -125,8 +131,9 @@ impl DeclaredState {
     }
 }
 
-/// Nearly everything is computed from projects, and only what shows one to people reads its title.
-fn reads_alike(kind: Kind, old: Option<&Objects>, new: Option<&Objects>) -> bool {
+/// A new title of a project does not count as a change: nearly everything is computed from projects, and only
+/// displays read the title.
+fn is_unchanged(kind: Kind, old: Option<&Objects>, new: Option<&Objects>) -> bool {
     fn untitled(project: &Resource) -> impl Iterator<Item = (&String, &serde_json::Value)> {
         project.spec.as_object().into_iter().flatten().filter(|(field, _)| *field != "title")
     }
@@ -169,7 +176,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn monitors_outlast_other_changes_and_follow_their_own() {
+    fn monitors_are_recomputed_only_when_their_sources_change() {
         let mut state = fixture::empty();
         let target = |address: &str| json!({"job": "app", "project": "shop", "targets": [address]});
         fixture::put(&mut state, Kind::Project, "shop", json!({}));

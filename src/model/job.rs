@@ -206,7 +206,7 @@ fn cron(text: &str) -> Result<Cron, String> {
 
 /// A time in the hour that clocks skip moves an hour later. One in the hour that comes twice counts once.
 fn next_match(cron: &Cron, zone: &TimeZone, after: UnixMs) -> Option<UnixMs> {
-    let (date, time) = wall_clock::shown(zone, after);
+    let (date, time) = wall_clock::to_local(zone, after);
     let unsigned = |number: i8| u32::from(number.unsigned_abs());
     let mut civil =
         NaiveDate::from_ymd_opt(date.year().into(), unsigned(date.month()), unsigned(date.day()))?
@@ -217,7 +217,7 @@ fn next_match(cron: &Cron, zone: &TimeZone, after: UnixMs) -> Option<UnixMs> {
             .map(|it| i8::try_from(it).unwrap_or(0));
         let local =
             DateTime::new(civil.year().try_into().ok()?, month, day, hour, minute, 0, 0).ok()?;
-        let at = wall_clock::when(zone, local.date(), local.time());
+        let at = wall_clock::to_instant(zone, local.date(), local.time());
         if at > after {
             return Some(at);
         }

@@ -90,12 +90,12 @@ impl Schedule {
     pub fn windows(&self, from: UnixMs, to: UnixMs) -> impl Iterator<Item = Window> + '_ {
         // A day earlier, since a skipped hour can move a start into the next day.
         let earliest = UnixMs(from.0.saturating_sub(self.duration_ms + DAY_MS));
-        let first_day = wall_clock::shown(&self.zone, earliest).0.max(self.starts.date());
+        let first_day = wall_clock::to_local(&self.zone, earliest).0.max(self.starts.date());
         std::iter::successors(Some(first_day), |day| day.tomorrow().ok())
             .take_while(|day| *day <= self.last_day)
             .filter(|day| self.repeat.as_ref().is_none_or(|repeat| recurs_on(repeat, *day)))
             .map(|day| {
-                let start = wall_clock::when(&self.zone, day, self.starts.time());
+                let start = wall_clock::to_instant(&self.zone, day, self.starts.time());
                 let planned =
                     Window { start, end: UnixMs(start.0.saturating_add(self.duration_ms)) };
                 let early = self.ended_early.iter().copied().filter(|at| planned.contains(*at));
@@ -113,7 +113,7 @@ impl Schedule {
     /// The window that is open at `now`, or else the next one; `None` after the last.
     #[must_use]
     pub fn next(&self, now: UnixMs) -> Option<Window> {
-        let first = wall_clock::when(&self.zone, self.starts.date(), self.starts.time());
+        let first = wall_clock::to_instant(&self.zone, self.starts.date(), self.starts.time());
         self.windows(now, UnixMs(now.max(first).0.saturating_add(LONGEST_GAP_MS))).next()
     }
 }

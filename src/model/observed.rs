@@ -3,7 +3,7 @@
 use super::{NodeId, UnixMs};
 use serde::{Deserialize, Serialize};
 
-/// Life of a supervised process.
+/// The state of a supervised process.
 ///
 /// ```text
 /// starting ──ready──► ready ◄──► unhealthy
@@ -22,9 +22,9 @@ pub enum ProcessState {
     Unhealthy,
     /// Ended by itself; waiting to start again.
     BackOff,
-    /// It was told to stop.
+    /// A stop was requested.
     Stopping,
-    /// It has stopped, as it was told to.
+    /// It has stopped on request.
     Stopped,
 }
 
@@ -169,8 +169,10 @@ impl StateHash {
     #[must_use]
     pub fn differ(one: &[Self], other: &[Self]) -> Option<u64> {
         let differs = |hash: &&Self| {
-            let twin = |twin: &&Self| (twin.index, twin.since) == (hash.index, hash.since);
-            other.iter().find(twin).is_some_and(|twin| twin.hash != hash.hash)
+            let counterpart = |counterpart: &&Self| {
+                (counterpart.index, counterpart.since) == (hash.index, hash.since)
+            };
+            other.iter().find(counterpart).is_some_and(|counterpart| counterpart.hash != hash.hash)
         };
         one.iter().find(differs).map(|hash| hash.index)
     }
@@ -207,7 +209,7 @@ pub struct NodeStatus {
     /// The members that it cannot connect to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached: Vec<UnreachableMember>,
-    /// What it downloads from upstream, or could.
+    /// Programs that it is downloading from upstream, or could download.
     #[serde(default)]
     pub downloads: Downloads,
 }
@@ -216,7 +218,7 @@ pub struct NodeStatus {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Downloads {
-    /// Under way now.
+    /// In progress.
     pub active: Vec<Download>,
     /// Optional programs that the cluster lacks and has not decided about.
     pub offered: Vec<String>,
@@ -230,9 +232,9 @@ pub struct Download {
     pub version: String,
     /// `amd64` or `arm64`
     pub arch: String,
-    /// So far.
+    /// Received so far.
     pub bytes: u64,
-    /// Where the server states it.
+    /// If the server reports it.
     pub total_bytes: Option<u64>,
 }
 
@@ -242,7 +244,7 @@ pub struct UnreachableMember {
     pub node: NodeId,
     /// Where it was tried, `address:port`.
     pub address: String,
-    /// Since when without a break.
+    /// Since when all attempts have failed.
     pub since: UnixMs,
     pub reason: String,
 }

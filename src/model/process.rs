@@ -16,7 +16,7 @@ pub struct ProcessSpec {
     pub env: BTreeMap<String, String>,
     /// Working directory; exists and belongs to the child's user.
     pub cwd: PathBuf,
-    /// User and group to run as; `None` = ours.
+    /// User and group to run as; `None` = those of Watchkeep.
     pub run_as: Option<RunAs>,
     /// Paths shown to the child at other places, in a mount namespace of its own.
     pub binds: Vec<Bind>,
@@ -83,7 +83,7 @@ pub enum Probe {
     Http {
         /// Whole URL, with a numeric address.
         url: String,
-        /// File with the password of [`LOGIN_USER`] that the program asks for; read each time.
+        /// The file with the password of [`LOGIN_USER`], if the program requires one. It is read for each probe.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         login: Option<PathBuf>,
     },

@@ -26,13 +26,13 @@ pub fn end(quiet: &QuietHours, at: UnixMs) -> Option<UnixMs> {
 }
 
 fn end_in(zone: &TimeZone, from: Time, to: Time, at: UnixMs) -> Option<UnixMs> {
-    let (day, now) = wall_clock::shown(zone, at);
+    let (day, now) = wall_clock::to_local(zone, at);
     let is_quiet = match from < to {
         true => from <= now && now < to,
         false => from <= now || now < to,
     };
     let last = if now < to { day } else { day.tomorrow().ok()? };
-    let end = wall_clock::when(zone, last, to);
+    let end = wall_clock::to_instant(zone, last, to);
     // In the hour that comes twice, the end may have passed already.
     (is_quiet && end > at).then_some(end)
 }

@@ -13,7 +13,7 @@ mod translate;
 use std::fmt;
 use translate::{Last, Reader, Translator, translate};
 
-/// Why a pattern is invalid, in the words of Go's errors.
+/// Why a pattern is invalid, with Go's error message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{shown}` is not a regular expression: {reason}")]
 pub struct PatternError {
@@ -23,7 +23,7 @@ pub struct PatternError {
     pub reason: String,
 }
 
-/// A pattern that is compared with whole texts, as label matchers do.
+/// A compiled pattern that must match the whole text, as in label matchers.
 #[derive(Debug, Clone)]
 pub struct Pattern(regex::bytes::Regex);
 
@@ -59,7 +59,7 @@ pub fn anchored(pattern: &str) -> Result<Pattern, PatternError> {
     })
 }
 
-/// A text that matches exactly `literal`: every special character escaped.
+/// Escapes all special characters, so that the pattern matches exactly `literal`.
 #[must_use]
 pub fn quote(literal: &str) -> String {
     let mut quoted = String::with_capacity(literal.len());
@@ -74,8 +74,7 @@ pub fn quote(literal: &str) -> String {
 
 const SPECIAL: &str = r"\.+*?()|[]{}^$";
 
-/// The plain texts of a pattern that is nothing but a list of them (`critical|page`); `None` for
-/// any other.
+/// The literals of a pattern that is just a list of alternatives (`critical|page`); `None` for any other pattern.
 #[must_use]
 pub fn alternatives(pattern: &str) -> Option<Vec<String>> {
     let mut found = vec![String::new()];

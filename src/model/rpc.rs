@@ -23,7 +23,6 @@ pub enum CallError {
     /// No connection, or it broke. The call may have been executed when `sent` is true.
     #[error("node {to} is unreachable: {reason}")]
     Unreachable {
-        /// Who was called.
         to: NodeId,
         reason: String,
         /// The request had been sent, so its outcome is unknown.
@@ -31,27 +30,13 @@ pub enum CallError {
     },
     /// No response in time, so the outcome is unknown.
     #[error("node {to} did not answer {method} within {millis} ms")]
-    Timeout {
-        /// Who was called.
-        to: NodeId,
-        method: String,
-        /// The limit.
-        millis: u128,
-    },
+    Timeout { to: NodeId, method: String, millis: u128 },
     /// The other node says that we are no longer a member (410).
     #[error("node {to} says that this node was removed from the cluster")]
-    Removed {
-        /// Who said so.
-        to: NodeId,
-    },
+    Removed { to: NodeId },
     /// The other node responded with an error.
     #[error("node {to} refused {method}: {message}")]
-    Refused {
-        /// Who was called.
-        to: NodeId,
-        method: String,
-        message: String,
-    },
+    Refused { to: NodeId, method: String, message: String },
 }
 
 /// Calls other members. Implemented by `peer`, and in memory by tests.

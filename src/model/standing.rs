@@ -70,7 +70,7 @@ pub struct TokenRefused {
 
 impl JoinToken {
     /// Verifies a presented token, given as id and hash of its secret, against the record `known` under that id.
-    pub fn shown<'t>(
+    pub fn verify<'t>(
         known: Option<&'t Self>,
         (id, hash): (&str, &str),
         role: &str,

@@ -49,7 +49,7 @@ pub struct Failed {
 pub struct Next {
     /// In the upstream project's spelling.
     pub version: String,
-    /// Its hosts and waves. Hosts that are added later get the version when the rollout ends.
+    /// The deployment: its hosts and waves. Hosts that are added later get the version when the rollout ends.
     pub way: Deployment,
 }
 
@@ -127,25 +127,25 @@ pub fn outcome_of(reports: &[&ExporterReport], version: &str) -> Outcome {
     let runs =
         |report: &ExporterReport| has_version(report) && report.state == ExporterState::Running;
     if reports.iter().any(|report| fails(report)) {
-        Outcome::Fails
+        Outcome::Failing
     } else if !reports.is_empty() && reports.iter().all(|report| runs(report)) {
-        Outcome::Runs
+        Outcome::Running
     } else {
-        Outcome::Comes
+        Outcome::Pending
     }
 }
 
-/// The progress of a host that was assigned `version` at `since` and does not run it. `reports` and `has_trouble`
+/// The progress of a host that was assigned `version` at `since` and does not run it. `reports` and `has_error`
 /// (it could not apply its assignment) are from its latest report, made at `at`.
 #[must_use]
 pub fn progress_of(
-    (reports, has_trouble): (&[&ExporterReport], bool),
+    (reports, has_error): (&[&ExporterReport], bool),
     version: &str,
     (since, at, now): (UnixMs, UnixMs, UnixMs),
 ) -> Progress {
     let is_relevant =
         |report: &&ExporterReport| report.version == version || report.error.is_some();
-    match at > since && (has_trouble || reports.iter().any(is_relevant)) {
+    match at > since && (has_error || reports.iter().any(is_relevant)) {
         false => Progress::None,
         true if now.since(at) < SILENT_MS => Progress::Starting,
         true => Progress::Stuck,
@@ -185,7 +185,7 @@ pub fn decide(
     let of = |wanted| reached().filter(move |host: &&Name| outcome(host, newest) == wanted);
     let is_silent = now.since(next.way.since) >= SILENT_MS;
     let effective_outcome = |host: &Name| match outcome(host, newest) {
-        Outcome::Comes if is_silent => Outcome::Runs,
+        Outcome::Pending if is_silent => Outcome::Running,
         other => other,
     };
     let keep = |way| {
@@ -194,8 +194,8 @@ pub fn decide(
     };
     match next.way.next(effective_outcome, now) {
         Step::Wait => Decision::Wait,
-        Step::Stop => Decision::RollBack(of(Outcome::Fails).cloned().collect()),
-        Step::Reach(_) | Step::Finish if of(Outcome::Runs).next().is_none() => {
+        Step::Stop => Decision::RollBack(of(Outcome::Failing).cloned().collect()),
+        Step::Reach(_) | Step::Finish if of(Outcome::Running).next().is_none() => {
             let statuses: Vec<(&Name, Progress)> =
                 reached().map(|host| (host, progress(host, newest, next.way.since))).collect();
             let of = |wanted| statuses.iter().filter(move |(_, progress)| *progress == wanted);
@@ -255,7 +255,7 @@ mod tests {
         let mut now = VersionRollout::settled("1".into());
         let mut reached = Vec::new();
         for minute in 1..10 {
-            now = stored(after(Some(&now), Outcome::Runs, minute));
+            now = stored(after(Some(&now), Outcome::Running, minute));
             if now.next.is_none() {
                 break;
             }
@@ -264,38 +264,40 @@ mod tests {
         let waves = vec![(1, (1, 5)), (6, (2, 5)), (11, (3, 5)), (16, (4, 5)), (20, (5, 5))];
         assert_eq!((reached, now), (waves, VersionRollout::settled("2".into())));
         assert_eq!(
-            after(Some(&VersionRollout::settled("2".into())), Outcome::Runs, 99),
+            after(Some(&VersionRollout::settled("2".into())), Outcome::Running, 99),
             Decision::Wait
         );
     }
 
     #[test]
     fn a_failing_version_is_rolled_back() {
-        let started = stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
-        assert_eq!(after(Some(&started), Outcome::Comes, 2), Decision::Wait);
+        let started =
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Running, 1));
+        assert_eq!(after(Some(&started), Outcome::Pending, 2), Decision::Wait);
         let first = Decision::RollBack(hosts()[..1].to_vec());
-        assert_eq!(after(Some(&started), Outcome::Fails, 2), first);
+        assert_eq!(after(Some(&started), Outcome::Failing, 2), first);
         assert_eq!(
-            after_progress(Some(&started), Outcome::Comes, Progress::Starting, 9),
+            after_progress(Some(&started), Outcome::Pending, Progress::Starting, 9),
             Decision::Wait
         );
-        assert_eq!(after_progress(Some(&started), Outcome::Comes, Progress::Stuck, 9), first);
+        assert_eq!(after_progress(Some(&started), Outcome::Pending, Progress::Stuck, 9), first);
     }
 
     #[test]
     fn another_host_replaces_an_offline_canary() {
-        let mut now = stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+        let mut now =
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Running, 1));
         for (minute, name) in [(6, "h1"), (11, "h2")] {
-            assert_eq!(after(Some(&now), Outcome::Comes, minute - 2), Decision::Wait);
-            now = stored(after(Some(&now), Outcome::Comes, minute));
+            assert_eq!(after(Some(&now), Outcome::Pending, minute - 2), Decision::Wait);
+            now = stored(after(Some(&now), Outcome::Pending, minute));
             assert_eq!(now.reached().map(|(host, _)| host.as_str()).collect::<Vec<_>>(), [name]);
         }
-        assert_eq!(stored(after(Some(&now), Outcome::Runs, 12)).reached().count(), 6);
+        assert_eq!(stored(after(Some(&now), Outcome::Running, 12)).reached().count(), 6);
         // No other host is left to try.
         now.next.as_mut().unwrap().way.hosts.truncate(1);
-        assert_eq!(after(Some(&now), Outcome::Comes, 99), Decision::Wait);
+        assert_eq!(after(Some(&now), Outcome::Pending, 99), Decision::Wait);
         assert_eq!(
-            stored(after(Some(&now), Outcome::Runs, 99)),
+            stored(after(Some(&now), Outcome::Running, 99)),
             VersionRollout::settled("2".into())
         );
     }
@@ -310,7 +312,7 @@ mod tests {
         };
         let (before, new) = (report("1", None), report("2", None));
         let unfetched = report("1", Some("no node has it"));
-        for (reported, has_trouble, at, wanted) in [
+        for (reported, has_error, at, wanted) in [
             (&new, false, 9, Progress::None),
             (&before, false, 11, Progress::None),
             (&new, false, 11, Progress::Stuck),
@@ -320,7 +322,7 @@ mod tests {
         ] {
             let times = (assigned, UnixMs(at * MINUTE), UnixMs(16 * MINUTE));
             assert_eq!(
-                progress_of((&[reported][..], has_trouble), "2", times),
+                progress_of((&[reported][..], has_error), "2", times),
                 wanted,
                 "{reported:?} at {at}"
             );
@@ -330,23 +332,23 @@ mod tests {
     #[test]
     fn a_stopped_rollout_waits_until_it_is_resumed() {
         let mut started =
-            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Running, 1));
         started.next.as_mut().unwrap().way.phase = Phase::Stopped;
-        for outcome in [Outcome::Runs, Outcome::Fails] {
+        for outcome in [Outcome::Running, Outcome::Failing] {
             assert_eq!(after(Some(&started), outcome, 99), Decision::Wait);
         }
         started.next.as_mut().unwrap().way.phase = Phase::Going;
-        assert_eq!(stored(after(Some(&started), Outcome::Runs, 99)).reached().count(), 6);
+        assert_eq!(stored(after(Some(&started), Outcome::Running, 99)).reached().count(), 6);
     }
 
     #[test]
     fn an_offline_host_does_not_block_the_rollout() {
         let mut started =
-            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
+            stored(after(Some(&VersionRollout::settled("1".into())), Outcome::Running, 1));
         started.next.as_mut().unwrap().way.reached = 6;
         let off = |host: &Name, _: &str| match host.as_str() {
-            "h3" => Outcome::Comes,
-            _ => Outcome::Runs,
+            "h3" => Outcome::Pending,
+            _ => Outcome::Running,
         };
         let at = |minutes: u64| {
             let now = UnixMs(minutes * MINUTE);
@@ -360,11 +362,11 @@ mod tests {
     fn without_a_version_to_roll_back_to_all_hosts_get_the_newest() {
         let settled = |version: &str| Decision::Store(VersionRollout::settled(version.into()));
         let gone = VersionRollout::settled("0".into());
-        assert_eq!(after(None, Outcome::Runs, 1), settled("2"));
-        assert_eq!(after(Some(&gone), Outcome::Runs, 1), settled("2"));
+        assert_eq!(after(None, Outcome::Running, 1), settled("2"));
+        assert_eq!(after(Some(&gone), Outcome::Running, 1), settled("2"));
         let known = VersionRollout::settled("1".into());
         let without_hosts = |versions: &[&str]| {
-            let runs = |_: &Name, _: &str| Outcome::Runs;
+            let runs = |_: &Name, _: &str| Outcome::Running;
             decide(
                 Some(&known),
                 versions,

@@ -52,7 +52,7 @@ pub fn zone(name: &str) -> Result<TimeZone, InvalidZone> {
 /// The instant of a local date and time. A time skipped by a clock change moves forward by the gap; of a
 /// repeated time the first is used.
 #[must_use]
-pub fn when(zone: &TimeZone, date: Date, time: Time) -> UnixMs {
+pub fn to_instant(zone: &TimeZone, date: Date, time: Time) -> UnixMs {
     let local = zone.to_zoned(date.to_datetime(time));
     local.map_or(UnixMs(u64::MAX), |local| {
         UnixMs(u64::try_from(local.timestamp().as_millisecond()).unwrap_or(0))
@@ -61,14 +61,14 @@ pub fn when(zone: &TimeZone, date: Date, time: Time) -> UnixMs {
 
 /// The local date and time in `zone` at `at`.
 #[must_use]
-pub fn shown(zone: &TimeZone, at: UnixMs) -> (Date, Time) {
+pub fn to_local(zone: &TimeZone, at: UnixMs) -> (Date, Time) {
     let local = instant(at).to_zoned(zone.clone());
     (local.date(), local.time())
 }
 
 /// `at` in RFC 3339, to the second; in UTC without a zone.
 #[must_use]
-pub fn written(at: UnixMs, zone: Option<&TimeZone>) -> String {
+pub fn rfc3339(at: UnixMs, zone: Option<&TimeZone>) -> String {
     match zone.filter(|zone| **zone != TimeZone::UTC) {
         Some(zone) => {
             let local = instant(at).to_zoned(zone.clone());
@@ -109,10 +109,10 @@ mod tests {
             ("2026-03-29", "02:30", "2026-03-29T01:30:00Z"),
             ("2026-10-25", "02:30", "2026-10-25T00:30:00Z"),
         ] {
-            let at = when(&berlin, date(day).unwrap(), time(hour).unwrap());
+            let at = to_instant(&berlin, date(day).unwrap(), time(hour).unwrap());
             assert_eq!(at, UnixMs::parse(instant).unwrap(), "{day}");
         }
-        let (day, hour) = shown(&berlin, UnixMs::parse("2026-03-29T01:30:00Z").unwrap());
+        let (day, hour) = to_local(&berlin, UnixMs::parse("2026-03-29T01:30:00Z").unwrap());
         assert_eq!((day.to_string().as_str(), hour.hour()), ("2026-03-29", 3));
     }
 
@@ -126,7 +126,7 @@ mod tests {
             (Some("Europe/Berlin"), "2026-07-02T00:15:30+02:00"),
         ] {
             let zone = name.map(|name| zone(name).unwrap());
-            assert_eq!(written(at, zone.as_ref()), expected);
+            assert_eq!(rfc3339(at, zone.as_ref()), expected);
         }
     }
 }

@@ -46,15 +46,15 @@ pub(crate) fn due(spec: &DailySummary, now: UnixMs) -> Option<Due> {
 
 /// The calendar week or month whose report is due at `now`, sent or not.
 pub(crate) fn due_period(report: &ScheduledReport, zone: &TimeZone, now: UnixMs) -> Option<Window> {
-    let (today, _) = wall_clock::shown(zone, now);
+    let (today, _) = wall_clock::to_local(zone, now);
     let (day, length) = match report.schedule {
         ReportSchedule::Weekly => {
             (today.checked_sub(today.weekday().to_monday_zero_offset().days()).ok()?, 1.week())
         }
         ReportSchedule::Monthly => (today.first_of_month(), 1.month()),
     };
-    let at = wall_clock::when(zone, day, wall_clock::time(&report.time)?);
-    let midnight = |day| wall_clock::when(zone, day, Time::midnight());
+    let at = wall_clock::to_instant(zone, day, wall_clock::time(&report.time)?);
+    let midnight = |day| wall_clock::to_instant(zone, day, Time::midnight());
     let period = Window { start: midnight(day.checked_sub(length).ok()?), end: midnight(day) };
     (at <= now && now.since(at) < MAX_REPORT_DELAY_MS).then_some(period)
 }

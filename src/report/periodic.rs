@@ -108,7 +108,7 @@ pub async fn message(
         ..measure((store, replicas), &state, spec, (period, &zone)).await?
     };
     let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
-        .map(|at| wall_clock::shown(&zone, at).0);
+        .map(|at| wall_clock::to_local(&zone, at).0);
     let by = if spec.group_by == ReportGrouping::Owner { "&by=owner" } else { "" };
     let link = |portal: &String| {
         let portal = portal.trim_end_matches('/');

@@ -153,7 +153,7 @@ fn jobs(settings: &Settings, now: UnixMs) -> BTreeMap<String, Job> {
     let reports = settings.reports.iter().filter_map(|spec| {
         let zone = periodic::zone(spec, settings).ok()?;
         let period = due_period(spec, &zone, now)?;
-        let (day, _) = wall_clock::shown(&zone, period.end);
+        let (day, _) = wall_clock::to_local(&zone, period.end);
         let ScheduledReport { receiver, schedule, projects, group_by, language, .. } = spec;
         let key =
             json!(["report", day.to_string(), receiver, schedule, projects, group_by, language]);

@@ -44,10 +44,10 @@ pub(crate) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<BlockedChannel> {
     let guard = Guard::of(&state);
     let blocked = |declared: &Declared| {
         let channel: Channel = serde_json::from_value(declared.spec.clone()).ok()?;
-        let (host, port) = match channel.end() {
+        let (host, port) = match channel.endpoint() {
             Endpoint::Url(url) => parts(url)?,
-            Endpoint::Server(host, port) | Endpoint::Silent(host, port) => (host.to_owned(), port),
-            Endpoint::Secret(_) | Endpoint::Here => return None,
+            Endpoint::Server(host, port) | Endpoint::Udp(host, port) => (host.to_owned(), port),
+            Endpoint::Secret(_) | Endpoint::Local => return None,
         };
         let ip =
             numeric(&host).or_else(|| is_loopback(&host).then(|| Ipv4Addr::LOCALHOST.into()))?;

@@ -20,7 +20,7 @@ const SECRET_HEADERS: [&str; 4] = ["authorization", "proxy-authorization", "cook
 const CA_MAX_BYTES: usize = 64 * 1024;
 
 pub(super) fn channel(channel: &Channel, state: &DeclaredState, findings: &mut Findings) {
-    if let Endpoint::Url(url) = channel.end() {
+    if let Endpoint::Url(url) = channel.endpoint() {
         findings.check("url", Code::Url, check_url(url));
     }
     for (path, hint) in channel.faults() {

@@ -118,14 +118,14 @@ fn step(
 }
 
 fn outcome(store: &Store, state: &DeclaredState, host: &Name, exporter: &str) -> Outcome {
-    let Some(host) = state.spec::<Host>(host.as_str()) else { return Outcome::Fails };
+    let Some(host) = state.spec::<Host>(host.as_str()) else { return Outcome::Failing };
     let row = store.row(Space::Host, host.agent.as_bytes()).ok().flatten();
     let stored: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
     match stored.and_then(|stored| Some(stored.report.exporters.get(exporter)?.state)) {
-        Some(ExporterState::Running) => Outcome::Runs,
-        Some(ExporterState::Failing) => Outcome::Fails,
+        Some(ExporterState::Running) => Outcome::Running,
+        Some(ExporterState::Failing) => Outcome::Failing,
         // Whatever it waits for may still arrive.
-        Some(ExporterState::Starting | ExporterState::Waiting) | None => Outcome::Comes,
+        Some(ExporterState::Starting | ExporterState::Waiting) | None => Outcome::Pending,
     }
 }
 

@@ -32,7 +32,7 @@ pub(super) enum Verdict {
 }
 
 pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
-    let token = match JoinToken::shown(facts.token, facts.shown, HOST_ROLE) {
+    let token = match JoinToken::verify(facts.token, facts.shown, HOST_ROLE) {
         Ok(token) => token,
         Err(error) => return Verdict::Refuse(error.to_string()),
     };

@@ -164,7 +164,7 @@ impl Program<'_> {
         };
         let on = |host: &Name, version: &str| {
             let host = self.state.get(Kind::Host, host.as_str());
-            host.map_or(Outcome::Comes, |host| self.outcome(host, version))
+            host.map_or(Outcome::Pending, |host| self.outcome(host, version))
         };
         let with = |version: &str| -> Vec<Name> {
             // A host that is off would stay first forever, without ever showing the version run.
@@ -172,7 +172,7 @@ impl Program<'_> {
                 self.stored(host).is_some_and(|it| it.may_be_on(now) && fits(&it.report))
             };
             let hosts = self.state.of(Kind::Host).filter(may_show);
-            let run_it = hosts.filter(|host| self.outcome(host, version) == Outcome::Runs);
+            let run_it = hosts.filter(|host| self.outcome(host, version) == Outcome::Running);
             run_it.map(|host| host.name.clone()).collect()
         };
         let progress = |host: &Name, version: &str, since: UnixMs| {

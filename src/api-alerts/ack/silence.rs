@@ -60,9 +60,9 @@ impl Length {
             Self::Hour => UnixMs(now.0 + HOUR_MS),
             Self::FourHours => UnixMs(now.0 + 4 * HOUR_MS),
             Self::Tomorrow => {
-                let (today, _) = wall_clock::shown(zone, now);
+                let (today, _) = wall_clock::to_local(zone, now);
                 let tomorrow = today.tomorrow().unwrap_or(today);
-                wall_clock::when(zone, tomorrow, time(MORNING, 0, 0, 0))
+                wall_clock::to_instant(zone, tomorrow, time(MORNING, 0, 0, 0))
             }
         }
     }

@@ -132,10 +132,10 @@ fn reached_by(state: &DeclaredState, destination: Destination) -> Option<Reached
 }
 
 fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedChannel {
-    let to = match (channel.people(), channel.end()) {
+    let to = match (channel.people(), channel.endpoint()) {
         (Some(people), _) => masked_recipients(state, &people),
         (_, Endpoint::Url(url)) => vec![masked_url(url)],
-        (_, Endpoint::Server(host, port) | Endpoint::Silent(host, port)) => {
+        (_, Endpoint::Server(host, port) | Endpoint::Udp(host, port)) => {
             vec![format!("{host}:{port}")]
         }
         // An address that is a secret is not shown.

@@ -161,7 +161,7 @@ impl AddArgs {
     fn spec(&self) -> Result<Maintenance, Stop> {
         let zone = wall_clock::zone(&self.zone).map_err(|error| Stop::Usage(error.to_string()))?;
         let starts = match wall_clock::time(&self.at) {
-            Some(_) => format!("{}T{}", wall_clock::shown(&zone, now()).0, self.at),
+            Some(_) => format!("{}T{}", wall_clock::to_local(&zone, now()).0, self.at),
             None => self.at.clone(),
         };
         let repeat = self.weekly.clone().or_else(|| self.monthly.clone());
@@ -171,7 +171,7 @@ impl AddArgs {
 }
 
 async fn start(client: &Client, scope: &Scope) -> Result<String, Stop> {
-    let starts = wall_clock::written(now(), None).trim_end_matches('Z').to_owned();
+    let starts = wall_clock::rfc3339(now(), None).trim_end_matches('Z').to_owned();
     let name = create(client, scope, scope.spec(starts)).await?;
     let deadline = Instant::now() + EFFECT_TIMEOUT;
     while client.get(LIST, &[("name", name.as_str())]).await?["items"][0]["in_effect"] != true {

@@ -1,6 +1,6 @@
 //! What a host reports about one of its exporters.
 
-use super::{TEXT_MAX, WORDS_MAX, cut};
+use super::{ERROR_MAX, TEXT_MAX, truncate_text};
 use crate::UnixMs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -51,17 +51,17 @@ impl ExporterReport {
     }
 
     pub(super) fn bound(&mut self) {
-        self.version = cut(&self.version, TEXT_MAX);
-        self.error = self.error.take().map(|text| cut(&text, WORDS_MAX));
+        self.version = truncate_text(&self.version, TEXT_MAX);
+        self.error = self.error.take().map(|text| truncate_text(&text, ERROR_MAX));
         self.log.truncate(LOG_LINES);
-        self.log.iter_mut().for_each(|line| *line = cut(line, TEXT_MAX));
+        self.log.iter_mut().for_each(|line| *line = truncate_text(line, TEXT_MAX));
     }
 
     /// The part in which a change is worth storing. The log grows all the time, and a repeated error differs in its
     /// numbers, so these are left out.
     pub(super) fn stable_part(&self) -> Self {
-        let words = |text: &String| text.chars().filter(|c| c.is_alphabetic()).collect();
-        let error = self.error.as_ref().map(words);
+        let letters = |text: &String| text.chars().filter(|c| c.is_alphabetic()).collect();
+        let error = self.error.as_ref().map(letters);
         Self { error, since: UnixMs(0), log: Vec::new(), ..self.clone() }
     }
 }
@@ -96,7 +96,7 @@ mod tests {
             ..ExporterReport::default()
         };
         sent.bound();
-        assert_eq!((sent.error.unwrap().len(), sent.log.len()), (WORDS_MAX, LOG_LINES));
+        assert_eq!((sent.error.unwrap().len(), sent.log.len()), (ERROR_MAX, LOG_LINES));
         assert_eq!(sent.log[0].len(), TEXT_MAX);
     }
 }

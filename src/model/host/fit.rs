@@ -23,9 +23,9 @@ pub struct Needs<'a> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Obstacle {
     /// Its agent has not reported yet.
-    Silent,
+    NoReport,
     /// There is no program for this architecture.
-    Machine(String),
+    Architecture(String),
     /// The port is taken, by the program of this name.
     Port(u16, String),
     /// Only this many bytes are free where programs are kept; 0 if the disk is read-only.
@@ -33,12 +33,12 @@ pub enum Obstacle {
 }
 
 impl Obstacle {
-    /// In one word, for programs.
+    /// Its code in the API.
     #[must_use]
-    pub const fn word(&self) -> &'static str {
+    pub const fn code(&self) -> &'static str {
         match self {
-            Self::Silent => "silent",
-            Self::Machine(_) => "machine",
+            Self::NoReport => "silent",
+            Self::Architecture(_) => "machine",
             Self::Port(..) => "port",
             Self::Disk(_) => "disk",
         }
@@ -50,8 +50,8 @@ impl Obstacle {
     #[must_use]
     pub fn about(&self) -> String {
         match self {
-            Self::Silent => String::new(),
-            Self::Machine(arch) => arch.clone(),
+            Self::NoReport => String::new(),
+            Self::Architecture(arch) => arch.clone(),
             Self::Port(port, process) if process.is_empty() => port.to_string(),
             Self::Port(port, process) => format!("{port} ({process})"),
             Self::Disk(free) => format!("{} MB", free >> 20),
@@ -63,8 +63,8 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let about = self.about();
         match self {
-            Self::Silent => f.write_str("its agent has not reported yet"),
-            Self::Machine(_) => write!(f, "there is no program for {about}"),
+            Self::NoReport => f.write_str("its agent has not reported yet"),
+            Self::Architecture(_) => write!(f, "there is no program for {about}"),
             Self::Port(..) => write!(f, "port {about} is taken"),
             Self::Disk(_) => write!(f, "only {about} of disk can be used"),
         }
@@ -87,17 +87,18 @@ impl Report {
     #[must_use]
     pub fn obstacles(&self, needs: &Needs<'_>) -> Vec<Obstacle> {
         if self.version.is_empty() {
-            return vec![Obstacle::Silent];
+            return vec![Obstacle::NoReport];
         }
         let has_program = needs.machines.iter().any(|it| self.runs(it));
         let mut found = Vec::new();
-        found.extend((!has_program).then(|| Obstacle::Machine(self.arch.clone())));
+        found.extend((!has_program).then(|| Obstacle::Architecture(self.arch.clone())));
         // What listens there may be the exporter itself.
         let port = needs.port.filter(|_| !self.exporters.contains_key(needs.exporter));
         let taken = port.and_then(|port| self.listening.iter().find(|it| it.port == port));
         found.extend(taken.map(|it| Obstacle::Port(it.port, it.process.clone())));
-        let holds = |mount: &str| mount == "/" || PROGRAMS_DIR.starts_with(&format!("{mount}/"));
-        let disks = self.disks.iter().filter(|disk| holds(&disk.mount));
+        let contains_programs =
+            |mount: &str| mount == "/" || PROGRAMS_DIR.starts_with(&format!("{mount}/"));
+        let disks = self.disks.iter().filter(|disk| contains_programs(&disk.mount));
         let disk = disks.max_by_key(|disk| disk.mount.len());
         let free = disk.map(|disk| if disk.read_only { 0 } else { disk.free_bytes });
         found.extend(free.filter(|free| *free < MIN_FREE_BYTES).map(Obstacle::Disk));
@@ -128,16 +129,16 @@ mod tests {
         }
     }
 
-    fn words(report: &Report) -> Vec<&'static str> {
+    fn codes(report: &Report) -> Vec<&'static str> {
         let machines = ["amd64".to_owned()];
         let needs = Needs { exporter: "mysql", port: Some(9104), machines: &machines };
-        report.obstacles(&needs).iter().map(Obstacle::word).collect()
+        report.obstacles(&needs).iter().map(Obstacle::code).collect()
     }
 
     #[test]
     fn a_suitable_host_has_no_obstacles() {
-        assert_eq!(words(&report()), [""; 0]);
-        assert_eq!(words(&Report::default()), ["silent"]);
+        assert_eq!(codes(&report()), [""; 0]);
+        assert_eq!(codes(&Report::default()), ["silent"]);
     }
 
     #[test]
@@ -154,12 +155,12 @@ mod tests {
             listening: vec![listening],
             ..report()
         };
-        assert_eq!(words(&full), ["machine", "port", "disk"]);
+        assert_eq!(codes(&full), ["machine", "port", "disk"]);
         let read_only = Disk { read_only: true, ..disk("/", 5_000) };
-        assert_eq!(words(&Report { disks: vec![read_only], ..report() }), ["disk"]);
+        assert_eq!(codes(&Report { disks: vec![read_only], ..report() }), ["disk"]);
         // It runs there already.
         let exporters = [("mysql".to_owned(), ExporterReport::default())].into();
         let again = Report { disks: Vec::new(), arch: "x86_64".into(), exporters, ..full };
-        assert_eq!(words(&again), [""; 0]);
+        assert_eq!(codes(&again), [""; 0]);
     }
 }

@@ -22,12 +22,12 @@ use std::{collections::BTreeMap, net::IpAddr};
 
 /// An unchanged report is stored again after this time, as a sign of life.
 const REFRESH_MS: u64 = 60 * 60 * 1000;
-/// A second machine with the same key is reported for this long after it was last heard.
+/// A second machine with the same key counts as a fault for this long after its last report.
 const TWIN_MS: u64 = 30 * 60 * 1000;
 /// A smaller clock offset is not a fault.
-const CLOCK_MS: u64 = 10_000;
+const MAX_CLOCK_OFFSET_MS: u64 = 10_000;
 const TEXT_MAX: usize = 200;
-const WORDS_MAX: usize = 1000;
+const ERROR_MAX: usize = 1000;
 const ITEMS_MAX: usize = 32;
 const PORTS_MAX: usize = 100;
 
@@ -109,8 +109,8 @@ impl Disk {
 }
 
 /// Whether a clock offset is large enough to be a fault.
-const fn is_off(ahead_ms: i64) -> bool {
-    ahead_ms.unsigned_abs() >= CLOCK_MS
+const fn is_clock_off(ahead_ms: i64) -> bool {
+    ahead_ms.unsigned_abs() >= MAX_CLOCK_OFFSET_MS
 }
 
 impl Report {
@@ -125,17 +125,17 @@ impl Report {
             &mut self.kernel,
             &mut self.arch,
         ] {
-            *text = cut(text, TEXT_MAX);
+            *text = truncate_text(text, TEXT_MAX);
         }
-        self.trouble = self.trouble.map(|text| cut(&text, WORDS_MAX));
+        self.trouble = self.trouble.map(|text| truncate_text(&text, ERROR_MAX));
         self.addresses.truncate(ITEMS_MAX);
         self.disks.truncate(ITEMS_MAX);
-        self.disks.iter_mut().for_each(|disk| disk.mount = cut(&disk.mount, TEXT_MAX));
+        self.disks.iter_mut().for_each(|disk| disk.mount = truncate_text(&disk.mount, TEXT_MAX));
         self.listening.truncate(PORTS_MAX);
         for it in &mut self.listening {
-            it.process = cut(&it.process, TEXT_MAX);
+            it.process = truncate_text(&it.process, TEXT_MAX);
             for text in it.package.iter_mut().flat_map(|it| [&mut it.name, &mut it.version]) {
-                *text = cut(text, TEXT_MAX);
+                *text = truncate_text(text, TEXT_MAX);
             }
         }
         // Only valid object names are ever looked up, so others are dropped.
@@ -146,7 +146,7 @@ impl Report {
     }
 
     /// Keeps the time of each exporter's first scrape, which an agent forgets when it restarts.
-    fn remember(&mut self, known: &Self) {
+    fn keep_first_scrapes(&mut self, known: &Self) {
         for (name, it) in &mut self.exporters {
             let before = known.exporters.get(name).and_then(|known| known.scraped);
             it.scraped = before.or(it.scraped);
@@ -156,9 +156,11 @@ impl Report {
     /// Whether it differs from `known` enough to be stored. Free space and the clock offset change all the time, so they
     /// count only beyond a margin.
     #[must_use]
-    pub fn is_news_after(&self, known: &Self) -> bool {
+    pub fn differs_significantly_from(&self, known: &Self) -> bool {
         let clock = match (self.clock_ahead_ms, known.clock_ahead_ms) {
-            (Some(now), Some(then)) => now.abs_diff(then) > 2_000 || is_off(now) != is_off(then),
+            (Some(now), Some(then)) => {
+                now.abs_diff(then) > 2_000 || is_clock_off(now) != is_clock_off(then)
+            }
             (now, then) => now != then,
         };
         let disk = |(now, then): (&Disk, &Disk)| {
@@ -181,7 +183,7 @@ impl Report {
 }
 
 /// At most `max` characters, without control characters except newlines.
-fn cut(text: &str, max: usize) -> String {
+fn truncate_text(text: &str, max: usize) -> String {
     text.chars().filter(|c| !c.is_control() || *c == '\n').take(max).collect()
 }
 
@@ -191,7 +193,7 @@ pub fn node_row(node: NodeId) -> String {
     format!("node/{node}")
 }
 
-/// What the store keeps of a host, under its id.
+/// The stored row of a host, keyed by its id.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct StoredHost {
     /// When the report arrived.
@@ -218,14 +220,14 @@ pub fn is_outbound(host: &Resource) -> bool {
     host.spec["outbound"] == true
 }
 
-/// One start of an agent.
+/// One run of an agent, from its start to its exit.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Life {
     /// As in [`Report::life`].
     pub life: String,
     /// Its source address.
     pub from: IpAddr,
-    /// When it was heard last.
+    /// When it last reported.
     pub at: UnixMs,
 }
 
@@ -247,10 +249,10 @@ impl StoredHost {
         let Some(known) = known else {
             return Some(Self { at: now, from, report, before: None, twin: None });
         };
-        report.remember(&known.report);
+        report.keep_first_scrapes(&known.report);
         if known.report.life == report.life {
             let twin = known.twin.clone().filter(|twin| now.since(twin.at) < TWIN_MS);
-            let has_changed = report.is_news_after(&known.report)
+            let has_changed = report.differs_significantly_from(&known.report)
                 || from != known.from
                 || twin != known.twin
                 || now.since(known.at) >= REFRESH_MS;
@@ -277,21 +279,21 @@ mod tests {
     #[test]
     fn only_significant_changes_count() {
         let known = Report { clock_ahead_ms: Some(0), ..report("a", 500) };
-        let news = |change: fn(&mut Report)| {
+        let is_significant = |change: fn(&mut Report)| {
             let mut now = known.clone();
             change(&mut now);
-            now.is_news_after(&known)
+            now.differs_significantly_from(&known)
         };
-        assert!(!news(|_| {}));
-        assert!(!news(|now| now.disks[0].free_bytes = 490));
-        assert!(!news(|now| now.clock_ahead_ms = Some(-1_500)));
-        assert!(news(|now| now.disks[0].free_bytes = 470));
-        assert!(news(|now| now.disks.clear()));
-        assert!(news(|now| now.clock_ahead_ms = None));
-        assert!(news(|now| now.clock_ahead_ms = Some(86_400_000)));
-        assert!(news(|now| now.kernel = "7.0".into()));
-        assert!(news(|now| now.trouble = Some("no space".into())));
-        assert!(news(|now| {
+        assert!(!is_significant(|_| {}));
+        assert!(!is_significant(|now| now.disks[0].free_bytes = 490));
+        assert!(!is_significant(|now| now.clock_ahead_ms = Some(-1_500)));
+        assert!(is_significant(|now| now.disks[0].free_bytes = 470));
+        assert!(is_significant(|now| now.disks.clear()));
+        assert!(is_significant(|now| now.clock_ahead_ms = None));
+        assert!(is_significant(|now| now.clock_ahead_ms = Some(86_400_000)));
+        assert!(is_significant(|now| now.kernel = "7.0".into()));
+        assert!(is_significant(|now| now.trouble = Some("no space".into())));
+        assert!(is_significant(|now| {
             let address = [127, 0, 0, 1].into();
             let (process, package) = ("mysqld".into(), None);
             now.listening.push(Listening { port: 3306, address, process, package });
@@ -305,36 +307,38 @@ mod tests {
             let one = ExporterReport { scraped: scraped.map(UnixMs), ..ExporterReport::default() };
             Report { exporters: [("mysql".to_owned(), one)].into(), ..report(life, 500) }
         };
-        let mut kept = StoredHost::after(None, report("a", None), from, UnixMs(1)).unwrap();
+        let mut stored = StoredHost::after(None, report("a", None), from, UnixMs(1)).unwrap();
         for (life, reported, known) in [("a", Some(5), 5), ("b", None, 5), ("b", Some(9), 5)] {
             if let Some(now) =
-                StoredHost::after(Some(&kept), report(life, reported), from, UnixMs(10))
+                StoredHost::after(Some(&stored), report(life, reported), from, UnixMs(10))
             {
-                kept = now;
+                stored = now;
             }
-            assert_eq!(kept.report.exporters["mysql"].scraped, Some(UnixMs(known)));
+            assert_eq!(stored.report.exporters["mysql"].scraped, Some(UnixMs(known)));
         }
     }
 
     #[test]
     fn a_quiet_host_is_written_once_an_hour() {
         let from = [10, 0, 0, 1].into();
-        let kept = |known: Option<&StoredHost>, ms| {
+        let stored = |known: Option<&StoredHost>, ms| {
             StoredHost::after(known, report("a", 500), from, UnixMs(ms))
         };
-        let first = kept(None, 1).unwrap();
-        assert_eq!(kept(Some(&first), REFRESH_MS), None);
-        assert_eq!(kept(Some(&first), REFRESH_MS + 1).unwrap().at.0, REFRESH_MS + 1);
+        let first = stored(None, 1).unwrap();
+        assert_eq!(stored(Some(&first), REFRESH_MS), None);
+        assert_eq!(stored(Some(&first), REFRESH_MS + 1).unwrap().at.0, REFRESH_MS + 1);
     }
 
     #[test]
-    fn two_machines_with_one_key_are_noticed_and_a_restart_is_none() {
-        let mut kept = None;
+    fn two_machines_with_one_key_are_noticed_and_a_restart_is_not_mistaken_for_that() {
+        let mut stored = None;
         let mut receive = |life: &str, at: u64| {
             let from = [10, 0, 0, u8::from(life == "b")].into();
-            let next = StoredHost::after(kept.as_ref(), report(life, 500), from, UnixMs(at));
-            kept = next.or(kept.take());
-            kept.as_ref().and_then(|kept: &StoredHost| kept.twin.as_ref().map(|it| it.life.clone()))
+            let next = StoredHost::after(stored.as_ref(), report(life, 500), from, UnixMs(at));
+            stored = next.or(stored.take());
+            stored
+                .as_ref()
+                .and_then(|stored: &StoredHost| stored.twin.as_ref().map(|it| it.life.clone()))
         };
         assert_eq!(receive("0", 0), None);
         assert_eq!(receive("a", 1), None, "it was started again");
@@ -353,10 +357,10 @@ mod tests {
             disks: vec![Disk { mount: long, ..Disk::default() }; 100],
             ..Report::default()
         };
-        let kept = sent.bounded();
-        assert_eq!((kept.os.len(), kept.disks.len()), (TEXT_MAX, ITEMS_MAX));
-        assert_eq!(kept.disks[0].mount.len(), TEXT_MAX);
-        assert!(kept.trouble.unwrap().starts_with("one\ntwo xxx"));
+        let stored = sent.bounded();
+        assert_eq!((stored.os.len(), stored.disks.len()), (TEXT_MAX, ITEMS_MAX));
+        assert_eq!(stored.disks[0].mount.len(), TEXT_MAX);
+        assert!(stored.trouble.unwrap().starts_with("one\ntwo xxx"));
     }
 
     #[test]

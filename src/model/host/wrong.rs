@@ -1,6 +1,6 @@
 //! The faults of a host, derived from its agent's report.
 
-use super::{Disk, StoredHost, is_off};
+use super::{Disk, StoredHost, is_clock_off};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -70,8 +70,8 @@ pub fn wrong(stored: &StoredHost, same: &[&str]) -> Vec<Wrong> {
     {
         let message = format!(
             "{mount} is almost full: {} of {} left",
-            bytes(*free_bytes),
-            bytes(*size_bytes)
+            format_bytes(*free_bytes),
+            format_bytes(*size_bytes)
         );
         add(HostFault::DiskFull, mount, i64::try_from(*free_bytes).ok(), message);
     }
@@ -79,11 +79,11 @@ pub fn wrong(stored: &StoredHost, same: &[&str]) -> Vec<Wrong> {
         let message = format!("{mount} is read-only: the kernel does this after a disk error");
         add(HostFault::DiskReadOnly, mount, None, message);
     }
-    if let Some(ahead) = report.clock_ahead_ms.filter(|ahead| is_off(*ahead)) {
+    if let Some(ahead) = report.clock_ahead_ms.filter(|ahead| is_clock_off(*ahead)) {
         let direction = if ahead < 0 { "behind" } else { "ahead" };
         let message = format!(
             "its clock is {} {direction}: check its time synchronisation",
-            span(ahead.unsigned_abs())
+            format_duration(ahead.unsigned_abs())
         );
         add(HostFault::Clock, "", Some(ahead), message);
     }
@@ -99,7 +99,7 @@ pub fn wrong(stored: &StoredHost, same: &[&str]) -> Vec<Wrong> {
 }
 
 /// A duration in the largest unit of which it has at least two.
-fn span(ms: u64) -> String {
+fn format_duration(ms: u64) -> String {
     let seconds = ms / 1000;
     let units = [("days", 86_400), ("hours", 3_600), ("minutes", 60)];
     let (unit, size) =
@@ -107,7 +107,7 @@ fn span(ms: u64) -> String {
     format!("{} {unit}", seconds / size)
 }
 
-fn bytes(n: u64) -> String {
+fn format_bytes(n: u64) -> String {
     let units = [("TiB", 40), ("GiB", 30), ("MiB", 20)];
     let (unit, power) = units.into_iter().find(|(_, power)| n >> power > 0).unwrap_or(("KiB", 10));
     let tenths = (u128::from(n) * 10) >> power;
@@ -118,12 +118,12 @@ fn bytes(n: u64) -> String {
 mod tests {
     use super::{super::*, *};
 
-    fn kept(report: Report) -> StoredHost {
+    fn stored(report: Report) -> StoredHost {
         StoredHost { at: UnixMs(1), from: [10, 0, 0, 1].into(), report, before: None, twin: None }
     }
 
-    fn faults(kept: &StoredHost, same: &[&str]) -> Vec<(HostFault, String)> {
-        wrong(kept, same).into_iter().map(|it| (it.what, it.message)).collect()
+    fn faults(stored: &StoredHost, same: &[&str]) -> Vec<(HostFault, String)> {
+        wrong(stored, same).into_iter().map(|it| (it.what, it.message)).collect()
     }
 
     #[test]
@@ -132,7 +132,7 @@ mod tests {
             |free_bytes| Disk { mount: "/".into(), size_bytes: 100, free_bytes, ..Disk::default() };
         let report =
             Report { disks: vec![disk(5)], clock_ahead_ms: Some(-900), ..Report::default() };
-        assert_eq!(faults(&kept(report), &[]), []);
+        assert_eq!(faults(&stored(report), &[]), []);
     }
 
     #[test]
@@ -151,7 +151,7 @@ mod tests {
             ..Report::default()
         };
         let twin = Life { life: "x".into(), from: [10, 0, 0, 9].into(), at: UnixMs(1) };
-        let found = faults(&StoredHost { twin: Some(twin), ..kept(report) }, &["db-2", "db-3"]);
+        let found = faults(&StoredHost { twin: Some(twin), ..stored(report) }, &["db-2", "db-3"]);
         let wanted = [
             (HostFault::Agent, "no space left"),
             (HostFault::SameKey, "10.0.0.9"),
@@ -167,8 +167,8 @@ mod tests {
     }
 
     #[test]
-    fn a_span_is_in_the_largest_unit_that_says_enough() {
-        let spans = [11_000, 119_000, 7_199_000, 172_800_000].map(span);
+    fn a_duration_uses_the_largest_unit_of_which_it_has_two() {
+        let spans = [11_000, 119_000, 7_199_000, 172_800_000].map(format_duration);
         assert_eq!(spans, ["11 seconds", "119 seconds", "119 minutes", "2 days"]);
     }
 }

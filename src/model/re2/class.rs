@@ -1,4 +1,5 @@
-//! Character classes: `[a-z[:digit:]\d]`. A `[` inside means itself, as do `&&`, `--` and `~~`.
+//! Translates character classes: `[a-z[:digit:]\d]`. Inside one, `[`, `&&`, `--` and `~~` are literals, unlike in the
+//! `regex` crate.
 
 use super::{Reader, Reason, escape};
 
@@ -7,7 +8,7 @@ const NAMES: [&str; 14] = [
     "space", "upper", "word", "xdigit",
 ];
 
-/// Reads a class whose `[` is read already and writes it anew.
+/// Translates a class whose `[` has been consumed.
 pub(super) fn read(reader: &mut Reader<'_>) -> Result<String, Reason> {
     let mut out = String::from("[");
     if reader.take("^") {

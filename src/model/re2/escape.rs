@@ -1,9 +1,9 @@
-//! What follows a backslash.
+//! Translates escape sequences.
 
 use super::{Reader, Reason};
 use std::fmt::Write as _;
 
-/// Writes one character so that it means itself, in and outside of classes.
+/// Writes a character as a literal, in a form that is valid inside and outside of classes.
 pub(super) fn write(out: &mut String, c: char) {
     if c.is_ascii_alphanumeric() || !c.is_ascii() {
         out.push(c);
@@ -12,10 +12,10 @@ pub(super) fn write(out: &mut String, c: char) {
     }
 }
 
-/// `\d`, `\pL` and the like as the inside of a class; `None` if it is no class. The backslash is
-/// read already, `start` stands at it.
+/// Translates `\d`, `\pL` and the like for use inside a class; `None` if the escape is not a class. The backslash
+/// has been consumed, and `start` begins with it.
 pub(super) fn class(reader: &mut Reader<'_>, start: &str) -> Result<Option<String>, Reason> {
-    let written = match reader.peek() {
+    let translated = match reader.peek() {
         Some('d') => r"0-9",
         Some('D') => r"[^0-9]",
         Some('s') => r"\t\n\f\r\x20",
@@ -26,7 +26,7 @@ pub(super) fn class(reader: &mut Reader<'_>, start: &str) -> Result<Option<Strin
         _ => return Ok(None),
     };
     reader.next();
-    Ok(Some(written.to_owned()))
+    Ok(Some(translated.to_owned()))
 }
 
 /// `\pL`, `\p{Greek}`, `\p{^Greek}`, `\P…`.
@@ -54,17 +54,17 @@ fn unicode(reader: &mut Reader<'_>, start: &str) -> Result<String, Reason> {
         name => format!("sc={name}"),
     };
     let letter = if negated { 'P' } else { 'p' };
-    let written = format!("\\{letter}{{{property}}}");
+    let translated = format!("\\{letter}{{{property}}}");
     // The names are those of the regex crate's tables, which are Unicode's, as Go's are.
-    let known = regex::Regex::new(&written).is_ok();
-    if known { Ok(written) } else { Err(range(start, reader)) }
+    let known = regex::Regex::new(&translated).is_ok();
+    if known { Ok(translated) } else { Err(range(start, reader)) }
 }
 
 fn range(start: &str, reader: &Reader<'_>) -> Reason {
     Reason::ClassRange(start[..start.len() - reader.rest.len()].to_owned())
 }
 
-/// One escaped character. The backslash is read already, `start` stands at it.
+/// Parses one escaped character. The backslash has been consumed, and `start` begins with it.
 pub(super) fn character(reader: &mut Reader<'_>, start: &str) -> Result<char, Reason> {
     let c = reader.next().ok_or(Reason::TrailingBackslash)?;
     let number = match c {

@@ -1,8 +1,8 @@
-//! What follows an opening parenthesis or brace.
+//! Translates the start of a group, its flags, and repeat counts in braces.
 
 use super::{Last, Reader, Reason, Translator};
 
-/// Opens a group, named or not, or switches flags. `start` stands at the parenthesis.
+/// Opens a group, named or not, or sets flags. `start` begins with the parenthesis.
 pub(super) fn open(translator: &mut Translator<'_>, start: &str) -> Result<(), Reason> {
     let reader = &mut translator.reader;
     if !reader.take("?") {
@@ -26,20 +26,20 @@ pub(super) fn open(translator: &mut Translator<'_>, start: &str) -> Result<(), R
         begin(translator, &format!("(?{flags}:"));
     } else if !flags.is_empty() {
         translator.out.push_str(&format!("(?{flags})"));
-        // Go would repeat what stands before the flags; nobody means that.
+        // Go would let a repetition apply to the atom before the flags. That is never intended, so it is refused.
         translator.last = Last::Nothing;
     }
     Ok(())
 }
 
-fn begin(translator: &mut Translator<'_>, written: &str) {
-    translator.out.push_str(written);
+fn begin(translator: &mut Translator<'_>, translated: &str) {
+    translator.out.push_str(translated);
     translator.open.push(translator.heaviest);
     translator.heaviest = 1;
     translator.last = Last::Nothing;
 }
 
-/// Flags as the regex crate writes them, each at most once, and whether they open a group.
+/// Returns the flags in the syntax of the `regex` crate, each at most once, and whether they open a group.
 fn flags(reader: &mut Reader<'_>) -> Option<(String, bool)> {
     let (mut on, mut off) = (String::new(), String::new());
     let (mut negative, mut seen) = (false, false);
@@ -61,8 +61,8 @@ fn flags(reader: &mut Reader<'_>) -> Option<(String, bool)> {
     }
 }
 
-/// `{2}`, `{2,}` or `{2,5}` whose `{` is read already; `None`, and nothing is read, where the
-/// brace means itself.
+/// Parses `{2}`, `{2,}` or `{2,5}`, whose `{` has been consumed. If the brace is a literal, it returns `None` and
+/// consumes nothing.
 pub(super) fn counts(reader: &mut Reader<'_>) -> Option<(u32, Option<u32>)> {
     let (inside, rest) = reader.rest.split_once('}')?;
     let counts = match inside.split_once(',') {
@@ -70,14 +70,14 @@ pub(super) fn counts(reader: &mut Reader<'_>) -> Option<(u32, Option<u32>)> {
             let exactly = number(inside)?;
             (exactly, Some(exactly))
         }
-        Some((least, "")) => (number(least)?, None),
-        Some((least, most)) => (number(least)?, Some(number(most)?)),
+        Some((min, "")) => (number(min)?, None),
+        Some((min, max)) => (number(min)?, Some(number(max)?)),
     };
     reader.rest = rest;
     Some(counts)
 }
 
-/// Too large a number is one all the same: it is refused as a count.
+/// A number that overflows becomes `u32::MAX`, which is then refused as a count.
 fn number(text: &str) -> Option<u32> {
     let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let leading_zero = text.len() > 1 && text.starts_with('0');

@@ -1,4 +1,4 @@
-//! Patterns as Go reads them, with Go's own words where it refuses.
+//! Tests that patterns match as in Go, and are refused with Go's messages.
 
 use super::*;
 use proptest::prelude::*;
@@ -19,7 +19,7 @@ fn classes_are_ascii_as_in_go() {
 }
 
 #[test]
-fn brackets_and_braces_mean_themselves_where_go_says_so() {
+fn brackets_and_braces_are_literals_where_they_are_in_go() {
     assert!(matches("[a[b]", "[") && matches("[]a]", "]") && matches("[^]a]", "b"));
     assert!(matches("[a&&b]+", "a&b") && matches("[+--]+", "+,-") && matches("[~~]", "~"));
     assert!(matches("a{,5}", "a{,5}") && matches("{", "{") && matches("x{01}", "x{01}"));
@@ -40,7 +40,7 @@ fn patterns_are_compared_with_the_whole_text_and_flags_hold() {
 }
 
 #[test]
-fn what_go_refuses_is_refused_in_its_words() {
+fn invalid_patterns_are_refused_with_the_messages_of_go() {
     for (bad, words) in [
         ("(", "missing closing )"),
         (")(", "unexpected )"),

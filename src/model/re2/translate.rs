@@ -1,11 +1,11 @@
-//! Reads a pattern from its front and writes it anew.
+//! Translates an RE2 pattern into the syntax of the `regex` crate, in one pass.
 
 use super::{Reason, class, escape, group};
 
-/// Largest count of a repetition, also multiplied over nested ones.
+/// Go's limit on a repeat count, and on the product of nested counts, which is called the weight here.
 const MAX_REPEAT: u32 = 1000;
 
-/// A text that is read from its front.
+/// A cursor in the pattern.
 pub(super) struct Reader<'a> {
     pub(super) rest: &'a str,
 }
@@ -33,12 +33,12 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// What stands before a repetition.
+/// The last item, which a repetition would apply to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Last {
-    /// Nothing: the begin of the pattern, a group or an alternative.
+    /// The start of the pattern, of a group or of an alternative.
     Nothing,
-    /// Something with this product of nested counts.
+    /// An item that can be repeated, with its weight.
     Atom(u32),
     /// A repetition, which cannot be repeated.
     Repeat(u32),
@@ -53,14 +53,13 @@ impl Last {
     }
 }
 
-/// Reads a pattern and writes it anew.
 pub(super) struct Translator<'a> {
     pub(super) reader: Reader<'a>,
     pub(super) out: String,
     pub(super) last: Last,
-    /// Heaviest part of the group that is being read.
+    /// The highest weight in the current group.
     pub(super) heaviest: u32,
-    /// Heaviest parts of the groups around it.
+    /// The same for each enclosing group.
     pub(super) open: Vec<u32>,
 }
 
@@ -101,7 +100,7 @@ impl Translator<'_> {
             }
             '*' | '+' | '?' => self.repeat(start, 1, c.into())?,
             '{' => match group::counts(&mut self.reader) {
-                Some((least, most)) => self.counted(start, least, most)?,
+                Some((min, max)) => self.counted(start, min, max)?,
                 None => self.literal('{'),
             },
             '\\' => self.escaped(start)?,
@@ -121,21 +120,21 @@ impl Translator<'_> {
         self.last = Last::Atom(1);
     }
 
-    fn counted(&mut self, start: &str, least: u32, most: Option<u32>) -> Result<(), Reason> {
+    fn counted(&mut self, start: &str, min: u32, max: Option<u32>) -> Result<(), Reason> {
         let part = start[..start.len() - self.reader.rest.len()].to_owned();
-        let backwards = most.is_some_and(|most| least > most);
-        if least > MAX_REPEAT || most.is_some_and(|most| most > MAX_REPEAT) || backwards {
+        let backwards = max.is_some_and(|max| min > max);
+        if min > MAX_REPEAT || max.is_some_and(|max| max > MAX_REPEAT) || backwards {
             return Err(Reason::RepeatCount(part));
         }
-        let times = most.unwrap_or(least).max(1);
+        let times = max.unwrap_or(min).max(1);
         if self.last.weight().saturating_mul(times) > MAX_REPEAT {
             return Err(Reason::RepeatCount(part));
         }
-        let most = most.map(|most| most.to_string()).unwrap_or_default();
-        self.repeat(start, times, format!("{{{least},{most}}}"))
+        let max = max.map(|max| max.to_string()).unwrap_or_default();
+        self.repeat(start, times, format!("{{{min},{max}}}"))
     }
 
-    fn repeat(&mut self, start: &str, times: u32, written: String) -> Result<(), Reason> {
+    fn repeat(&mut self, start: &str, times: u32, translated: String) -> Result<(), Reason> {
         let lazy = self.reader.take("?");
         let part = start[..start.len() - self.reader.rest.len()].to_owned();
         match self.last {
@@ -147,7 +146,7 @@ impl Translator<'_> {
                 self.heaviest = self.heaviest.max(weight);
             }
         }
-        self.out.push_str(&written);
+        self.out.push_str(&translated);
         if lazy {
             self.out.push('?');
         }
@@ -162,10 +161,11 @@ impl Translator<'_> {
             literal.chars().for_each(|c| self.literal(c));
             return Ok(());
         }
-        for (name, written) in [("A", r"\A"), ("z", r"\z"), ("b", r"(?-u:\b)"), ("B", r"(?-u:\B)")]
+        for (name, translated) in
+            [("A", r"\A"), ("z", r"\z"), ("b", r"(?-u:\b)"), ("B", r"(?-u:\B)")]
         {
             if self.reader.take(name) {
-                self.atom(written, 1);
+                self.atom(translated, 1);
                 return Ok(());
             }
         }

@@ -173,8 +173,10 @@ fn window(
         Some(time) if (last, time) > (first, from_time) => (last, time),
         Some(_) => return Err(("to_time", "must be after the start")),
     };
-    let (start, end) =
-        (wall_clock::when(zone, first, from_time), wall_clock::when(zone, end.0, end.1));
+    let (start, end) = (
+        wall_clock::to_instant(zone, first, from_time),
+        wall_clock::to_instant(zone, end.0, end.1),
+    );
     Ok(Window { start, end })
 }
 
@@ -270,7 +272,7 @@ impl Rotation {
     /// The day in which `at` lies: it begins at its handover.
     #[must_use]
     pub fn date(&self, at: UnixMs) -> Date {
-        let mut date = wall_clock::shown(&self.zone, at).0;
+        let mut date = wall_clock::to_local(&self.zone, at).0;
         while self.begins(date) > at {
             let Ok(before) = date.yesterday() else { break };
             date = before;
@@ -279,7 +281,7 @@ impl Rotation {
     }
 
     fn begins(&self, date: Date) -> UnixMs {
-        wall_clock::when(&self.zone, date, self.handover)
+        wall_clock::to_instant(&self.zone, date, self.handover)
     }
 
     fn contact(&self, at: UnixMs) -> &str {

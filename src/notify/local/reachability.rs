@@ -47,7 +47,7 @@ pub(crate) async fn is_open(
     channel: &str,
 ) -> bool {
     let declared = state.spec::<Channel>(channel);
-    if matches!(declared.map(Channel::end), Some(Endpoint::Silent(..))) {
+    if matches!(declared.map(Channel::endpoint), Some(Endpoint::Udp(..))) {
         return false;
     }
     let guard = Guard::of(state);
@@ -110,10 +110,10 @@ fn endpoint_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Optio
         let url = guard.proxy_settings.proxy(&url).unwrap_or(&url);
         Some((url.host_str()?.to_owned(), url.port_or_known_default()?))
     };
-    match channel.end() {
+    match channel.endpoint() {
         Endpoint::Url(url) => of_url(url),
         Endpoint::Secret(name) => of_url(secrets(name).ok()?.expose()),
         Endpoint::Server(host, port) => Some((host.to_owned(), port)),
-        Endpoint::Silent(..) | Endpoint::Here => None,
+        Endpoint::Udp(..) | Endpoint::Local => None,
     }
 }

@@ -342,7 +342,7 @@ async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_
         put(Kind::Target, name, json!({"job": job, "project": project, "targets": targets})).await;
     }
     let days = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-    let starts = wall_clock::written(UnixMs(now_unix_ms()), None).replace('Z', "");
+    let starts = wall_clock::rfc3339(UnixMs(now_unix_ms()), None).replace('Z', "");
     let mut spec = json!({"project": "shop", "monitors": ["a:9100"], "starts": starts,
         "duration": "1h", "repeat": {"weekdays": days}});
     put(Kind::Maintenance, "nightly", spec.clone()).await;

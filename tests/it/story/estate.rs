@@ -218,7 +218,7 @@ impl<'a> Estate<'a> {
         let (project, (_, label, value)) = (self.project(monitor), self.alert(monitor));
         let (plural, spec) = match by {
             Suppression::Maintenance => {
-                let starts = wall_clock::written(now(), None);
+                let starts = wall_clock::rfc3339(now(), None);
                 let spec = json!({"project": project, "monitors": [self.ids[monitor]],
                     "starts": starts.trim_end_matches('Z'), "duration": "12h"});
                 ("maintenances", spec)

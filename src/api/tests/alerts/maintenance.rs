@@ -26,7 +26,7 @@ async fn seeded() -> Site {
 
 /// Open from now on, and again in a week.
 fn weekly(project: Option<&str>) -> Value {
-    let (date, _) = wall_clock::shown(&wall_clock::zone("").unwrap(), now());
+    let (date, _) = wall_clock::to_local(&wall_clock::zone("").unwrap(), now());
     let weekday = date.strftime("%A").to_string().to_lowercase();
     json!({"title": "Patch night", "project": project, "monitors": ["web:9100"],
         "starts": format!("{date}T00:00"), "duration": "2d", "repeat": {"weekdays": [weekday]}})

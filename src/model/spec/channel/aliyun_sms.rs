@@ -38,7 +38,7 @@ fn is_aliyun(url: &String) -> bool {
 }
 
 impl AliyunSms {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

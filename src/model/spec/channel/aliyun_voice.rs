@@ -39,7 +39,7 @@ fn is_aliyun(url: &String) -> bool {
 }
 
 impl AliyunVoice {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

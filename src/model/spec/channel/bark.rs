@@ -26,7 +26,7 @@ fn is_bark(url: &String) -> bool {
 }
 
 impl Bark {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -36,7 +36,7 @@ impl DingtalkApp {
         self.url.as_deref().unwrap_or(usual)
     }
 
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(self.server())
     }
 

@@ -33,7 +33,7 @@ fn is_dingtalk(url: &String) -> bool {
 }
 
 impl DingtalkRobot {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

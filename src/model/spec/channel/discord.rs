@@ -15,7 +15,7 @@ settings! {
 }
 
 impl Discord {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Secret(&self.address_secret)
     }
 

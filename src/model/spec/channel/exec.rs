@@ -11,8 +11,8 @@ settings! {
 }
 
 impl Exec {
-    pub(super) const fn end(&self) -> Endpoint<'_> {
-        Endpoint::Here
+    pub(super) const fn endpoint(&self) -> Endpoint<'_> {
+        Endpoint::Local
     }
 
     pub(super) fn faults(&self) -> Faults {

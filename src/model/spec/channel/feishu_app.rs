@@ -31,7 +31,7 @@ fn is_feishu(url: &String) -> bool {
 }
 
 impl FeishuApp {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

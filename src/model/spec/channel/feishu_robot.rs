@@ -20,7 +20,7 @@ settings! {
 }
 
 impl FeishuRobot {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Secret(&self.address_secret)
     }
 

@@ -13,7 +13,7 @@ settings! {
 }
 
 impl Gotify {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

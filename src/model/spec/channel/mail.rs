@@ -71,7 +71,7 @@ const fn submission() -> u16 {
 }
 
 impl Mail {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Server(&self.host, self.port)
     }
 

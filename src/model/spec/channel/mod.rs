@@ -66,7 +66,7 @@ use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Makes [`Channel`] and [`ChannelKind`] of the list below.
+/// Generates [`Channel`] and [`ChannelKind`] from the list below.
 macro_rules! kinds {
     ($($(#[$about:meta])* $Kind:ident = $name:tt,)*) => {
         /// Spec of a `channel`.
@@ -83,7 +83,6 @@ macro_rules! kinds {
         }
 
         impl ChannelKind {
-            /// All of them.
             pub const ALL: &[Self] = &[$(Self::$Kind,)*];
 
             /// As in `spec.type`.
@@ -96,7 +95,6 @@ macro_rules! kinds {
         }
 
         impl Channel {
-            /// Of which kind it is.
             #[must_use]
             pub const fn kind(&self) -> ChannelKind {
                 match self {
@@ -114,9 +112,9 @@ macro_rules! kinds {
 
             /// Where it sends to.
             #[must_use]
-            pub fn end(&self) -> Endpoint<'_> {
+            pub fn endpoint(&self) -> Endpoint<'_> {
                 match self {
-                    $(Self::$Kind(settings) => settings.end(),)*
+                    $(Self::$Kind(settings) => settings.endpoint(),)*
                 }
             }
 
@@ -227,7 +225,7 @@ pub struct Common<'a> {
     pub project: Option<&'a str>,
     /// Whether it sends a message when an alert ends.
     pub send_resolved: bool,
-    /// For a whole request with its response.
+    /// For a whole request, including its response.
     pub timeout_seconds: u32,
     /// The most messages or calls in 24 hours; `None` = the default of its kind.
     pub daily_limit: Option<u32>,
@@ -240,12 +238,12 @@ pub enum Endpoint<'a> {
     Url(&'a str),
     /// To the address that this secret holds.
     Secret(&'a str),
-    /// To a server that connections are made to: its host and port.
+    /// To a TCP server: its host and port.
     Server(&'a str, u16),
-    /// To a server that never responds (UDP), so its reachability cannot be checked.
-    Silent(&'a str, u16),
-    /// To a program of the node itself.
-    Here,
+    /// To a UDP server. It never responds, so its reachability cannot be checked.
+    Udp(&'a str, u16),
+    /// To a program on the node itself.
+    Local,
 }
 
 /// Invalid fields: each with its path in the spec, and a hint.

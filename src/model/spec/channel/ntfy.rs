@@ -25,7 +25,7 @@ fn is_ntfy(url: &String) -> bool {
 }
 
 impl Ntfy {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

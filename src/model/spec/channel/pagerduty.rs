@@ -26,7 +26,7 @@ fn is_pagerduty(url: &String) -> bool {
 }
 
 impl Pagerduty {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

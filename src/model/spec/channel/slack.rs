@@ -38,7 +38,7 @@ fn is_slack(url: &String) -> bool {
 }
 
 impl Slack {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         match self.token_secret {
             Some(_) => Endpoint::Url(&self.url),
             None => Endpoint::Secret(&self.address_secret),

@@ -90,9 +90,9 @@ impl Syslog {
         self.port.unwrap_or(usual)
     }
 
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         match self.transport {
-            SyslogTransport::Udp => Endpoint::Silent(&self.host, self.port()),
+            SyslogTransport::Udp => Endpoint::Udp(&self.host, self.port()),
             SyslogTransport::Tcp | SyslogTransport::Tls => {
                 Endpoint::Server(&self.host, self.port())
             }

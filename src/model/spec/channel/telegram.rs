@@ -35,7 +35,7 @@ fn is_telegram(url: &String) -> bool {
 }
 
 impl Telegram {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -50,7 +50,7 @@ fn is_tencent(url: &String) -> bool {
 }
 
 impl TencentSms {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

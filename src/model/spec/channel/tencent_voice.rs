@@ -47,7 +47,7 @@ fn is_tencent(url: &String) -> bool {
 }
 
 impl TencentVoice {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -43,7 +43,7 @@ pub(super) fn account(id: &str) -> Faults {
 }
 
 impl TwilioSms {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -30,7 +30,7 @@ settings! {
 }
 
 impl TwilioVoice {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -69,7 +69,7 @@ pub enum WebhookValue {
 }
 
 impl Webhook {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -36,7 +36,7 @@ fn is_wechat(url: &String) -> bool {
 }
 
 impl Wechat {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -40,7 +40,7 @@ fn is_wecom(url: &String) -> bool {
 }
 
 impl WecomApp {
-    pub(super) fn end(&self) -> Endpoint<'_> {
+    pub(super) fn endpoint(&self) -> Endpoint<'_> {
         Endpoint::Url(&self.url)
     }
 

@@ -135,7 +135,7 @@ async fn steps_wait_for_the_end_of_a_maintenance() {
     let target =
         json!({"job": "node", "project": "", "targets": ["a:1"], "labels": {"instance": ""}});
     declared.put(Kind::Target, "a", target);
-    let starts = watchkeep_model::wall_clock::written(at(5), None).replace('Z', "");
+    let starts = watchkeep_model::wall_clock::rfc3339(at(5), None).replace('Z', "");
     declared.put(
         Kind::Maintenance,
         "work",
