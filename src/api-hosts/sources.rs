@@ -258,7 +258,7 @@ impl Comparison {
         let state = deps.unconfined_state();
         let scope_suffix = confine(own, kind, &state, &mut known, &list)?;
         let changes = changes(kind, &state, &known, &list, prune);
-        let rows = rows::learnt(&prefix, &changes.known);
+        let rows = rows::record_changes(&prefix, &changes.known);
         let rows = rows.map_err(|error| Problem::internal(error.to_string()))?;
         let jobs = plain_jobs::missing(&state, &changes.puts);
         Ok(Self { scope_suffix, total: known.len() - changes.gone, changes, rows, jobs })

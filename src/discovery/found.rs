@@ -48,13 +48,13 @@ impl Task for Finder {
     }
 
     async fn round(&mut self, refused: &mut RefusalCache) -> RoundResult {
-        self.look(refused).await
+        self.declare_detected(refused).await
     }
 }
 
 impl Finder {
     /// Declares monitoring for newly detected services.
-    pub async fn look(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
+    pub async fn declare_detected(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
         let settings = self.store.state().settings().clone();
         let language = settings.language.unwrap_or_default();
         let mut missing = Vec::new();

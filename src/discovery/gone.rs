@@ -47,7 +47,7 @@ async fn forget_one(store: &Store, name: &Name, limit: usize) -> Result<(), Fail
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rows::{Pull, PullRequest, known, learnt, prefix};
+    use crate::rows::{Pull, PullRequest, known, prefix, record_changes};
     use std::collections::BTreeMap;
     use watchkeep_admission::sync::{SourceObject, SyncRecord};
     use watchkeep_membership::command;
@@ -69,7 +69,7 @@ mod tests {
                 )
             };
             let known: BTreeMap<_, _> = (0..5).map(of).collect();
-            changes.extend(learnt(&prefix(&name(source), Kind::Target), &known).unwrap());
+            changes.extend(record_changes(&prefix(&name(source), Kind::Target), &known).unwrap());
         }
         // Sources that push their lists are never cleaned up.
         for source in ["gone", "there"] {

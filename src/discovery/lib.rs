@@ -23,7 +23,7 @@ mod writes;
 mod tests;
 
 pub use found::Finder;
-pub use list::{SOURCE_LABEL, fitting};
+pub use list::{SOURCE_LABEL, remove_reserved_labels};
 pub use refused::REFUSED;
 pub use refused::RefusalCache;
 

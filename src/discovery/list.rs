@@ -227,14 +227,14 @@ fn apply_overrides(mut target: Target, source: &Source, state: &DeclaredState) -
         // As in Prometheus, the job's relabelling then decides which metadata become labels.
         target.labels.clear();
     }
-    fitting(&mut target.labels, &state.project_labels(&target.project));
+    remove_reserved_labels(&mut target.labels, &state.project_labels(&target.project));
     target.labels.append(&mut meta);
     target
 }
 
 /// Removes labels that a target may not set: its project's dimensions and those that Prometheus sets. Other systems
 /// choose label names without regard to these.
-pub fn fitting(labels: &mut Labels, dimensions: &Labels) {
+pub fn remove_reserved_labels(labels: &mut Labels, dimensions: &Labels) {
     labels.retain(|name, _| {
         let is_taken = dimensions.contains_key(name) || name == "replica" || name == "job";
         is_label_name(name) && !is_taken && (!name.starts_with("__") || steers_scrape(name))

@@ -225,7 +225,7 @@ impl Puller {
         mut pull: Pull,
     ) -> Result<Option<Pull>, Failure> {
         pull.stays = changes.stays.len();
-        let mut records = rows::learnt(&rows::prefix(name, Kind::Target), &changes.known)?;
+        let mut records = rows::record_changes(&rows::prefix(name, Kind::Target), &changes.known)?;
         if !records.is_empty() {
             // The records are found through this row once the source is deleted.
             let at = UnixMs(now_unix_ms());

@@ -105,7 +105,7 @@ fn known_in(
 }
 
 /// The changes that store these sync records.
-pub fn learnt(
+pub fn record_changes(
     prefix: &str,
     known: &BTreeMap<Name, Option<SyncRecord>>,
 ) -> Result<Vec<Change>, serde_json::Error> {
@@ -198,7 +198,7 @@ mod tests {
             let known = (0..n).map(|n| (name(n), Some(known.clone())));
             let known: BTreeMap<Name, Option<SyncRecord>> = known.collect();
             let source: Name = source.parse().unwrap();
-            changes.extend(learnt(&prefix(&source, Kind::Target), &known).unwrap());
+            changes.extend(record_changes(&prefix(&source, Kind::Target), &known).unwrap());
         }
         let write = command("test".into(), String::new(), Vec::new(), changes).unwrap();
         store.write(write, PATIENCE).await.unwrap();

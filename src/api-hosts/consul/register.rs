@@ -20,7 +20,7 @@ use watchkeep_access::{
 };
 use watchkeep_admission::{Delete, Expect, Put, Request, authorize::plain_jobs};
 use watchkeep_base::clock::now;
-use watchkeep_discovery::fitting;
+use watchkeep_discovery::remove_reserved_labels;
 use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
     Kind, Name, UnixMs, cluster::DeclaredState, label::Labels, resource::Declared, spec::Target,
@@ -223,7 +223,7 @@ pub(super) fn service(
         })?,
     };
     let mut labels = meta;
-    fitting(&mut labels, &state.project_labels(&project));
+    remove_reserved_labels(&mut labels, &state.project_labels(&project));
     let targets = vec![format!("{host}:{port}")];
     let existing =
         registered(state, &id, own).min_by_key(|existing| existing.spec["project"] != project);

@@ -177,7 +177,7 @@ async fn packs_in_the_settings_monitor_found_services_until_a_user_removes_them(
     let admission = site.state.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     let exporters = async || {
-        finder.look(&mut RefusalCache::default()).await.unwrap();
+        finder.declare_detected(&mut RefusalCache::default()).await.unwrap();
         let state = site.store.state();
         let all = state.of(Kind::Exporter);
         all.map(|it| (it.name.to_string(), it.spec["hosts"].clone())).collect::<Vec<_>>()
@@ -210,7 +210,7 @@ async fn a_found_service_that_is_refused_is_a_problem_of_its_host_until_it_is_mo
     let finder = Finder { store: site.store.clone(), admission };
     let mut refused = RefusalCache::default();
     let mut problems = async || {
-        finder.look(&mut refused).await.unwrap();
+        finder.declare_detected(&mut refused).await.unwrap();
         let host = site.call(&admin, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();
         let problems = host["observed"]["wrong"].as_array().unwrap().iter();
         problems.map(|it| it["message"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
