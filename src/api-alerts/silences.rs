@@ -219,7 +219,7 @@ pub(super) fn missing(
     let has = |remote: &&RemoteSilence| {
         remote.is_alive()
             && remote.object() == Some(silence.name.as_str())
-            && remote.says(silence, now)
+            && remote.matches(silence, now)
     };
     let without = remote.iter().filter(|(_, all)| !all.iter().any(|remote| has(&remote)));
     without.map(|(node, _)| *node).collect()

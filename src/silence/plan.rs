@@ -76,7 +76,7 @@ fn plan_one(
             |held: &&RemoteSilence| held.is_alive() && held.object() == Some(wanted.name.as_str());
         let mut ours: Vec<RemoteSilence> = instance.held.iter().filter(ours).cloned().collect();
         ours.sort_by(|a, b| a.id.cmp(&b.id));
-        ours.into_iter().partition(|held| held.says(wanted, now))
+        ours.into_iter().partition(|held| held.matches(wanted, now))
     };
     let covered_somewhere = instances.iter().any(|instance| !copies(instance).0.is_empty());
     let mut posted = false;

@@ -53,7 +53,7 @@ impl RemoteSilence {
 
     /// Whether it matches the declared silence. Alertmanager moves a start in the past to the time of posting.
     #[must_use]
-    pub fn says(&self, wanted: &DeclaredSilence, now: UnixMs) -> bool {
+    pub fn matches(&self, wanted: &DeclaredSilence, now: UnixMs) -> bool {
         let begins = if wanted.starts > now {
             self.starts_at == wanted.starts
         } else {

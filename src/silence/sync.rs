@@ -28,7 +28,7 @@ pub trait Alertmanagers: Send + Sync + 'static {
     fn nodes(&self) -> Vec<NodeId>;
 
     /// Calls a node's Alertmanager API.
-    fn ask(
+    fn send(
         &self,
         node: NodeId,
         request: Request<Bytes>,
@@ -100,7 +100,7 @@ impl Syncer {
                 (node, format!("end silence {id}"), request)
             }
         };
-        let result = tokio::time::timeout(TIMEOUT, self.alertmanagers.ask(node, request)).await;
+        let result = tokio::time::timeout(TIMEOUT, self.alertmanagers.send(node, request)).await;
         match result {
             Ok(Ok(response)) if response.status().is_success() => {
                 tracing::info!(%node, what, "alertmanager's silences brought up to date");
@@ -120,7 +120,7 @@ impl Syncer {
 pub async fn read(alertmanagers: &dyn Alertmanagers) -> Vec<Instance> {
     let nodes = alertmanagers.nodes();
     let requests = nodes.into_iter().map(|node| async move {
-        let call = alertmanagers.ask(node, request(Method::GET, PATH, Bytes::new()));
+        let call = alertmanagers.send(node, request(Method::GET, PATH, Bytes::new()));
         let response = tokio::time::timeout(TIMEOUT, call).await.ok()?.ok()?;
         if !response.status().is_success() {
             return None;

@@ -130,7 +130,7 @@ impl Alertmanagers for ClusterView {
         nodes
     }
 
-    fn ask(
+    fn send(
         &self,
         node: NodeId,
         request: Request<Bytes>,

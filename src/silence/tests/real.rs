@@ -154,7 +154,7 @@ impl Alertmanagers for Handle {
         (1..=self.web.len() as u64).map(NodeId).collect()
     }
 
-    fn ask(
+    fn send(
         &self,
         node: NodeId,
         request: Request<Bytes>,
@@ -242,7 +242,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     let held = all_have(&handle, &[("work", "takes longer", later)]).await;
     let path = super::super::remote::path_of(&held[0].id);
     let end = Request::delete(path).body(Bytes::new()).unwrap();
-    assert!(handle.ask(NodeId(2), end).await.unwrap().status().is_success());
+    assert!(handle.send(NodeId(2), end).await.unwrap().status().is_success());
     // One may still show the old silence until gossip reaches it.
     let is_back = async {
         while all_have(&handle, &[("work", "takes longer", later)]).await[0].id == held[0].id {
@@ -267,7 +267,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
         .header("content-type", "application/json")
         .body(serde_json::to_vec(&foreign).unwrap().into())
         .unwrap();
-    assert!(handle.ask(NodeId(1), post).await.unwrap().status().is_success());
+    assert!(handle.send(NodeId(1), post).await.unwrap().status().is_success());
     let key = Key { kind: Kind::Silence, name: "work".parse().unwrap() };
     write(&store, Change::Delete(key)).await;
     all_have(&handle, &[]).await;
@@ -288,10 +288,15 @@ async fn unsilenced(handle: &Handle, alerts: &[&str]) -> Vec<String> {
     let body = serde_json::to_vec(&alerts.iter().map(alert).collect::<Vec<_>>()).unwrap();
     let post = Request::post("/api/v2/alerts").header("content-type", "application/json");
     assert!(
-        handle.ask(NodeId(1), post.body(body.into()).unwrap()).await.unwrap().status().is_success()
+        handle
+            .send(NodeId(1), post.body(body.into()).unwrap())
+            .await
+            .unwrap()
+            .status()
+            .is_success()
     );
     let get = Request::get("/api/v2/alerts?silenced=false").body(Bytes::new()).unwrap();
-    let response = handle.ask(NodeId(1), get).await.unwrap();
+    let response = handle.send(NodeId(1), get).await.unwrap();
     let active: Vec<serde_json::Value> = serde_json::from_slice(response.body()).unwrap();
     let name =
         |alert: &serde_json::Value| alert["labels"]["alertname"].as_str().unwrap().to_owned();
