@@ -109,7 +109,7 @@ pub fn verdict(mark: &Path) -> Option<Verdict> {
 ///
 /// # Errors
 /// The mark cannot be removed, and the watchdog keeps running.
-pub fn call_off(mark: &Path) -> io::Result<()> {
+pub fn cancel(mark: &Path) -> io::Result<()> {
     for path in [mark, &verdict_path(mark)] {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),

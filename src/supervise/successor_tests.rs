@@ -52,9 +52,9 @@ fn a_running_successor_is_late_and_an_exited_one_has_died() {
 #[test]
 fn a_successor_that_has_proven_itself_is_left_alone() {
     let watched = Watched::new(Duration::from_secs(1000));
-    call_off(&watched.arguments.mark).unwrap();
+    cancel(&watched.arguments.mark).unwrap();
     assert_eq!(watched.outcome(), None);
-    call_off(&watched.arguments.mark).unwrap();
+    cancel(&watched.arguments.mark).unwrap();
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn the_verdict_is_read_from_a_file_beside_the_mark() {
         atomic_file::write(&verdict_path(mark), text.as_bytes(), 0o600).unwrap();
         assert_eq!(verdict(mark), Some(read));
     }
-    call_off(mark).unwrap();
+    cancel(mark).unwrap();
     assert!(verdict(mark).is_none() && !mark.exists());
 }
 

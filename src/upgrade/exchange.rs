@@ -68,7 +68,7 @@ impl Taker {
                 self.files.unstage(Staged::Next);
                 return self.forget_exchange();
             }
-            successor::call_off(&before.mark)?;
+            successor::cancel(&before.mark)?;
         }
         let staged = match self.stage(&plan.to).await? {
             Ok(staged) => staged,

@@ -144,7 +144,7 @@ impl Follower {
         let plan: String = build.sha256.chars().take(16).collect();
         let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan);
         if let Some(before) = &before {
-            successor::call_off(&before.mark)?;
+            successor::cancel(&before.mark)?;
         }
         let tries = before.map_or(0, |before| before.tries) + 1;
         let trial = Probation {

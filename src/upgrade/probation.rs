@@ -77,7 +77,7 @@ impl Probation {
 
     /// Removes the marker, which ends the watchdog, and the record. Idempotent. Blocking.
     pub fn end(&self, data_dir: &Path) -> io::Result<()> {
-        successor::call_off(&self.mark)?;
+        successor::cancel(&self.mark)?;
         match fs::remove_file(data_dir.join(FILE)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
@@ -110,7 +110,7 @@ impl Probation {
 /// Cancels the watchdog on a requested shutdown, so that it does not restart the node. Blocking.
 pub fn call_off(data_dir: &Path) {
     if let Some(trial) = Probation::read(data_dir)
-        && let Err(error) = successor::call_off(&trial.mark)
+        && let Err(error) = successor::cancel(&trial.mark)
     {
         tracing::warn!(%error, "the watch over the new binary goes on");
     }
