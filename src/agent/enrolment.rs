@@ -14,7 +14,7 @@ use watchkeep_peer::{
 
 /// The name and address that a machine enrols with.
 #[derive(Debug, Clone)]
-pub struct Who {
+pub struct HostSettings {
     pub name: Name,
     /// Address of its scrape port.
     pub listen: IpAddr,
@@ -28,17 +28,18 @@ pub struct Who {
 /// Tries the nodes in turn until one accepts or refuses.
 pub(super) async fn enrol(
     stored: &mut IdentityFile,
-    who: &Who,
+    host_settings: &HostSettings,
     nodes: &[Endpoint],
     token: NodeToken,
 ) -> anyhow::Result<HostCertificates> {
-    let client = EnrolClient::new(token)?.through(who.proxy.clone());
+    let client = EnrolClient::new(token)?.through(host_settings.proxy.clone());
     let request = Enrol {
-        name: who.name.to_string(),
-        address: Some(who.listen).filter(|listen| !listen.is_unspecified() && !who.outbound),
-        port: who.port,
+        name: host_settings.name.to_string(),
+        address: Some(host_settings.listen)
+            .filter(|listen| !listen.is_unspecified() && !host_settings.outbound),
+        port: host_settings.port,
         key: stored.key.public(),
-        outbound: who.outbound,
+        outbound: host_settings.outbound,
     };
     let mut backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(15));
     loop {
@@ -65,7 +66,7 @@ pub(super) async fn enrol(
 /// Fails if it is refused, or if no node decides within `limit`.
 pub async fn ensure_enrolled(
     data_dir: &Path,
-    who: &Who,
+    host_settings: &HostSettings,
     nodes: &[Endpoint],
     token: impl FnOnce() -> anyhow::Result<NodeToken>,
     limit: Duration,
@@ -75,7 +76,7 @@ pub async fn ensure_enrolled(
         return Ok(());
     }
     let token = token()?;
-    let enrolled = timeout(limit, enrol(&mut stored, who, nodes, token)).await;
+    let enrolled = timeout(limit, enrol(&mut stored, host_settings, nodes, token)).await;
     let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
     let timed_out =
         |_| anyhow!("no node accepts this host at the moment; tried {}", names.join(", "));

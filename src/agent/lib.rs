@@ -32,6 +32,6 @@ pub mod run;
 pub mod service;
 mod states;
 
-pub use enrolment::{Who, ensure_enrolled};
+pub use enrolment::{HostSettings, ensure_enrolled};
 pub use reporter::Addresses;
 pub use run::{Options, end_all, run};

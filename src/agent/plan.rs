@@ -21,7 +21,7 @@ pub(super) const REPORT: &str = "/host/v1/report";
 /// `GET`: the node's time, for comparing clocks.
 pub(super) const CLOCK: &str = "/host/v1/clock";
 
-/// All that a host runs.
+/// Everything that a host must run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Plan {
     /// By name. `None` if the responding node has no build for this machine; the running one is then kept.
@@ -53,17 +53,19 @@ pub(super) struct Assignment {
     /// Secrets in variables.
     pub(super) variables: BTreeMap<String, SecretValue>,
     /// The path at which it probes other machines, if it does.
-    pub(super) asks: Option<String>,
+    #[serde(rename = "asks")]
+    pub(super) probe_path: Option<String>,
     /// Why it cannot run as declared; the running process is then kept.
-    pub(super) trouble: Option<String>,
+    #[serde(rename = "trouble")]
+    pub(super) error: Option<String>,
 }
 
 impl Assignment {
     /// The assignment that takes effect: if this one cannot be followed, the host keeps the previous one.
-    pub(super) fn after(self, known: Option<&Self>) -> Self {
-        let previous = known.filter(|known| known.item.is_some() && known.program == self.program);
-        match (self.trouble.is_some(), previous) {
-            (true, Some(known)) => Self { trouble: self.trouble, ..known.clone() },
+    pub(super) fn or_previous(self, previous: Option<&Self>) -> Self {
+        let previous = previous.filter(|it| it.item.is_some() && it.program == self.program);
+        match (self.error.is_some(), previous) {
+            (true, Some(previous)) => Self { error: self.error, ..previous.clone() },
             (true, None) => Self { item: None, ..self },
             (false, _) => self,
         }
@@ -130,8 +132,8 @@ impl Plan {
                 )
             };
             let is_missing = item.is_none() && assignment.check().is_none();
-            let trouble = assignment.trouble.clone().or_else(|| is_missing.then(missing));
-            (name.clone(), Assignment { item, trouble, ..Assignment::clone(assignment) })
+            let error = assignment.error.clone().or_else(|| is_missing.then(missing));
+            (name.clone(), Assignment { item, error, ..Assignment::clone(assignment) })
         };
         Self {
             exporters: BTreeMap::from([(HOST_EXPORTER.to_owned(), build(HOST_EXPORTER))]),
@@ -140,7 +142,7 @@ impl Plan {
         }
     }
 
-    /// For a deleted host.
+    /// The plan of a deleted host, which runs nothing.
     pub(super) fn nothing() -> Self {
         Self { declared: Some(BTreeMap::new()), ..Self::default() }
     }
@@ -157,10 +159,10 @@ mod tests {
     use super::*;
     use watchkeep_bundle::manifest::{Install, ItemKind, Source};
 
-    fn assignment(variable: &str, trouble: Option<&str>) -> Assignment {
+    fn assignment(variable: &str, error: Option<&str>) -> Assignment {
         let variables = BTreeMap::from([("REDIS_PASSWORD".to_owned(), variable.to_owned().into())]);
-        let trouble = trouble.map(str::to_owned);
-        Assignment { program: "redis_exporter".into(), variables, trouble, ..Assignment::default() }
+        let error = error.map(str::to_owned);
+        Assignment { program: "redis_exporter".into(), variables, error, ..Assignment::default() }
     }
 
     #[test]
@@ -182,8 +184,8 @@ mod tests {
         let sent = serde_json::to_string(&plan).unwrap();
         assert_eq!(serde_json::from_str::<Plan>(&sent).unwrap(), plan);
         assert!(sent.contains("hunter2") && !format!("{plan:?}").contains("hunter2"));
-        let trouble = plan.declared.unwrap()["redis"].trouble.clone().unwrap();
-        assert!(trouble.starts_with("no bundle contains redis_exporter for amd64; import one"));
+        let error = plan.declared.unwrap()["redis"].error.clone().unwrap();
+        assert!(error.starts_with("no bundle contains redis_exporter for amd64; import one"));
     }
 
     fn item(version: &str) -> Item {
@@ -219,16 +221,16 @@ mod tests {
     #[test]
     fn a_broken_assignment_keeps_the_previous_one() {
         let item = item("1");
-        let known = Assignment { item: Some(item), ..assignment("old", None) };
+        let previous_assignment = Assignment { item: Some(item), ..assignment("old", None) };
         let (bad, good) = (assignment("", Some("no value")), assignment("new", None));
-        let after = bad.clone().after(Some(&known));
+        let kept = bad.clone().or_previous(Some(&previous_assignment));
         assert_eq!(
-            (&after.variables, after.trouble.as_deref()),
-            (&known.variables, Some("no value"))
+            (&kept.variables, kept.error.as_deref()),
+            (&previous_assignment.variables, Some("no value"))
         );
-        assert_eq!(bad.clone().after(None), bad);
-        assert_eq!(good.clone().after(Some(&known)), good);
+        assert_eq!(bad.clone().or_previous(None), bad);
+        assert_eq!(good.clone().or_previous(Some(&previous_assignment)), good);
         let other = Assignment { program: "own_exporter".into(), ..bad.clone() };
-        assert_eq!(other.clone().after(Some(&known)), other);
+        assert_eq!(other.clone().or_previous(Some(&previous_assignment)), other);
     }
 }

@@ -52,7 +52,7 @@ pub(super) struct Instance {
     /// The folder that holds all programs.
     pub(super) programs: PathBuf,
     /// Why it does not run as declared.
-    pub(super) trouble: Option<String>,
+    pub(super) error: Option<String>,
     /// Scrubbed from its output.
     pub(super) secrets: Vec<SecretValue>,
     /// It runs within the agent.
@@ -145,9 +145,8 @@ impl Programs {
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
             if let Some(obstacle) = self.obstacle(name).await? {
-                let (version, trouble) = (item.version.clone(), Some(obstacle));
-                instances
-                    .insert(name.clone(), Instance { version, trouble, ..Instance::default() });
+                let (version, error) = (item.version.clone(), Some(obstacle));
+                instances.insert(name.clone(), Instance { version, error, ..Instance::default() });
                 continue;
             }
             let installed = self.installed(item).await?;
@@ -171,7 +170,7 @@ impl Programs {
             let mut instance = Instance {
                 port,
                 programs: self.programs_dir.clone(),
-                trouble: assignment.trouble.clone(),
+                error: assignment.error.clone(),
                 secrets: assignment.secrets().cloned().collect(),
                 is_check: assignment.check().is_some(),
                 ..Instance::default()
@@ -182,7 +181,7 @@ impl Programs {
                 spec = match self.prepare(name, assignment, item, port).await {
                     Ok(spec) => Some(spec),
                     Err(error) => {
-                        instance.trouble = Some(format!("{error:#}"));
+                        instance.error = Some(format!("{error:#}"));
                         self.started.remove(name)
                     }
                 };
@@ -311,7 +310,7 @@ pub(super) fn table(plan: &Plan, ports: &BTreeMap<String, u16>) -> ScrapeTable {
         let path = assignment.parameters.get("web.telemetry-path");
         let path = path.map_or("/metrics", |path| path.trim_end_matches('/'));
         exporters.extend(target(name, path).map(|target| (name.clone(), target)));
-        let probe_target = assignment.asks.as_ref().and_then(|path| target(name, path));
+        let probe_target = assignment.probe_path.as_ref().and_then(|path| target(name, path));
         exporters.extend(probe_target.map(|target| (RemoteTargets::place(name), target)));
     }
     ScrapeTable { exporters, ..ScrapeTable::default() }
@@ -323,7 +322,8 @@ mod tests {
 
     #[test]
     fn a_probing_exporter_has_two_scrape_targets() {
-        let assignment = Assignment { asks: Some("/snmp".to_owned()), ..Assignment::default() };
+        let assignment =
+            Assignment { probe_path: Some("/snmp".to_owned()), ..Assignment::default() };
         let declared = Some(BTreeMap::from([("switches".to_owned(), assignment)]));
         let plan = Plan { declared, ..Plan::default() };
         let ports = BTreeMap::from([("switches".to_owned(), 9116)]);

@@ -29,8 +29,8 @@ fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
     certificate
 }
 
-fn who(listen: IpAddr) -> Who {
-    Who { name: "db-1".parse().unwrap(), listen, port: PORT, outbound: false, proxy: None }
+fn host_settings(listen: IpAddr) -> HostSettings {
+    HostSettings { name: "db-1".parse().unwrap(), listen, port: PORT, outbound: false, proxy: None }
 }
 
 async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
@@ -43,7 +43,7 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         secrets_dir,
         nodes: vec![node],
         token: None,
-        who: who(listen),
+        host_settings: host_settings(listen),
         run_as: None,
         check_user: None,
         metrics: Arc::new(String::new),
@@ -109,8 +109,8 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
     };
     let old = enrolled(dir.path(), &authority, 100);
     let before = IdentityFile::open(dir.path()).unwrap().key.id();
-    let who = who(own_loopback());
-    enrolment::ensure_enrolled(dir.path(), &who, &nodes, token, PATIENCE).await.unwrap();
+    let host_settings = host_settings(own_loopback());
+    enrolment::ensure_enrolled(dir.path(), &host_settings, &nodes, token, PATIENCE).await.unwrap();
     let stored = IdentityFile::open(dir.path()).unwrap();
     let certificates = stored.certificates.unwrap();
     assert!(stored.key.id() == before && certificates.certificate != old && !certificates.is_due());

@@ -96,8 +96,7 @@ impl Reporter {
     }
 
     async fn collect(&mut self) -> Report {
-        let PlanStatus { instances, trouble, .. } =
-            self.from.plan_status.borrow_and_update().clone();
+        let PlanStatus { instances, error, .. } = self.from.plan_status.borrow_and_update().clone();
         let processes = self.from.processes.borrow_and_update().clone();
         let scraped = self.from.port.borrow().as_ref().map(ScrapePort::first_scrapes);
         let mut states = std::mem::take(&mut self.states);
@@ -106,7 +105,7 @@ impl Reporter {
             let mut exporters = states.reports(&instances, &processes);
             states::add_scrapes(&mut exporters, &scraped.unwrap_or_default());
             let listening = sockets.scan();
-            let trouble = trouble.map(|error| selinux::advised(error, Path::new("/")));
+            let trouble = error.map(|error| selinux::advised(error, Path::new("/")));
             (states, sockets, Report { exporters, listening, trouble, ..facts::gather() })
         });
         let (states, sockets, facts) = collected.await.unwrap_or_default();

@@ -6,7 +6,7 @@ mod tunnels;
 
 use super::{
     checks::Checks,
-    enrolment::{self, Who},
+    enrolment::{self, HostSettings},
     identity_file::IdentityFile,
     plan::{CERTIFICATE, Plan},
     programs::{self, Instances, Programs},
@@ -44,7 +44,7 @@ pub struct Options {
     pub nodes: Vec<Endpoint>,
     /// Needed until the host has enrolled.
     pub token: Option<NodeToken>,
-    pub who: Who,
+    pub host_settings: HostSettings,
     /// User of the exporters; `None` = ours.
     pub run_as: Option<RunAs>,
     /// User of the checks whose files specify none; `None` = ours.
@@ -152,7 +152,7 @@ struct Agent {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct PlanStatus {
     /// Why it could not be applied.
-    pub(super) trouble: Option<String>,
+    pub(super) error: Option<String>,
     pub(super) instances: Instances,
     pub(super) outbound: bool,
 }
@@ -193,7 +193,8 @@ impl Agent {
 
     /// Opens the scrape port and creates the client for the nodes.
     async fn begin(&mut self, shutdown: &Shutdown) -> anyhow::Result<Session> {
-        let address = SocketAddr::new(self.options.who.listen, self.options.who.port);
+        let address =
+            SocketAddr::new(self.options.host_settings.listen, self.options.host_settings.port);
         let listener = listen(address).await?;
         self.listeners.send_replace(
             PersistentListeners::of(&[&listener]).context("cannot keep the port open")?,
@@ -236,13 +237,14 @@ impl Agent {
             "this host has not enrolled yet: create a token with `watchkeep token new \
              --role host` on a node, and pass its file with --token-file",
         )?;
-        enrolment::enrol(&mut self.stored, &self.options.who, &self.options.nodes, token).await
+        enrolment::enrol(&mut self.stored, &self.options.host_settings, &self.options.nodes, token)
+            .await
     }
 
     /// Creates the client for `identity` and shares it with the other tasks.
     fn connect(&self, identity: &Identity, ca_hash: &str) -> anyhow::Result<Arc<HostClient>> {
         let nodes = HostClient::new(identity, ca_hash, self.options.nodes.clone())?;
-        let nodes = Arc::new(nodes.through(self.options.who.proxy.clone()));
+        let nodes = Arc::new(nodes.through(self.options.host_settings.proxy.clone()));
         self.nodes.send_replace(Some(Arc::clone(&nodes)));
         Ok(nodes)
     }

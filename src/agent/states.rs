@@ -43,7 +43,7 @@ impl States {
             // For a running process, the error belongs to an earlier start.
             let is_over = state == ExporterState::Running;
             let failed = || process?.error.clone().filter(|_| !is_over);
-            let error = instance.trouble.clone().or_else(failed);
+            let error = instance.error.clone().or_else(failed);
             let error = error.map(|error| explained(error, instance, Path::new("/")));
             let report = ExporterReport {
                 state,
@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn one_that_cannot_be_started_says_why() {
-        let instance = Instance { trouble: Some("no bundle has it".into()), ..Instance::default() };
+        let instance = Instance { error: Some("no bundle has it".into()), ..Instance::default() };
         let instances: Instances = [("mysql".to_owned(), instance)].into();
         let report =
             States::default().reports(&instances, &Processes::new()).remove("mysql").unwrap();

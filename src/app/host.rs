@@ -16,7 +16,7 @@ use std::{
 };
 use tokio::sync::watch;
 use watchkeep_agent::{
-    self as agent, Who,
+    self as agent, HostSettings,
     install::{Machine, PROGRAM},
 };
 use watchkeep_base::{redact::Secret, selinux, text_file};
@@ -40,7 +40,7 @@ pub(super) struct AgentSettings {
     proxy_login_file: Option<PathBuf>,
     data_dir: PathBuf,
     nodes: Vec<Endpoint>,
-    who: Who,
+    host_settings: HostSettings,
 }
 
 impl AgentSettings {
@@ -69,16 +69,16 @@ impl AgentSettings {
         let proxy_login_file = proxy_login_file.map_err(failed)?;
         let proxy = args.proxy.map(|url| proxy(&url, proxy_login_file.as_deref())).transpose()?;
         let outbound = args.outbound || proxy.is_some();
-        let who = Who { name, listen, port: args.port, outbound, proxy };
+        let host_settings = HostSettings { name, listen, port: args.port, outbound, proxy };
         let (token_file, data_dir) = (args.token_file, data_dir_of(data_dir)?);
-        Ok(Self { token_file, proxy_login_file, data_dir, nodes, who })
+        Ok(Self { token_file, proxy_login_file, data_dir, nodes, host_settings })
     }
 
     pub(super) async fn run(self, stop_signal: StopSignal) -> anyhow::Result<()> {
-        let Self { token_file, data_dir, nodes, who, .. } = self;
+        let Self { token_file, data_dir, nodes, host_settings, .. } = self;
         let data = DataDir::take(&data_dir)?;
         let token = token_file.as_deref().map(NodeToken::read_for_host).transpose()?;
-        let (listen, run_as) = (who.listen, machine::component_user(&data.path));
+        let (listen, run_as) = (host_settings.listen, machine::component_user(&data.path));
         machine::ping::permit(run_as);
         let options = agent::Options {
             run_as,
@@ -87,7 +87,7 @@ impl AgentSettings {
             data_dir: data.path.clone(),
             nodes,
             token,
-            who,
+            host_settings,
             metrics: metrics::of_agent(),
             addresses: Arc::new(move || machine::address::candidates(listen)),
         };
@@ -138,7 +138,7 @@ impl AgentSettings {
                  be labelled as programs: {error:#}"
             )),
         }
-        let name = &self.who.name;
+        let name = &self.host_settings.name;
         let Some(manager) = machine.manager() else {
             bail!(
                 "{name} has enrolled and the program is installed, but there is neither systemd \
@@ -160,7 +160,7 @@ impl AgentSettings {
     }
 
     async fn enrol(&self, data: &DataDir) -> anyhow::Result<()> {
-        let Who { listen, port, .. } = self.who;
+        let HostSettings { listen, port, .. } = self.host_settings;
         let address = SocketAddr::new(listen, port);
         if let Err(BindError::InUse { holder, .. }) = port_clash::bind(address, "scrape").await {
             bail!(
@@ -171,7 +171,7 @@ impl AgentSettings {
             Some(file) => Ok(NodeToken::read_for_host(file)?),
             None => ask_token(),
         };
-        agent::ensure_enrolled(&data.path, &self.who, &self.nodes, token, TIMEOUT).await
+        agent::ensure_enrolled(&data.path, &self.host_settings, &self.nodes, token, TIMEOUT).await
     }
 
     /// The flags as environment variables.
@@ -179,13 +179,14 @@ impl AgentSettings {
         let nodes: Vec<String> = self.nodes.iter().map(ToString::to_string).collect();
         let mut settings = vec![
             ("WATCHKEEP_SERVER", nodes.join(",")),
-            ("WATCHKEEP_NAME", self.who.name.to_string()),
-            ("WATCHKEEP_LISTEN", self.who.listen.to_string()),
-            ("WATCHKEEP_PORT", self.who.port.to_string()),
+            ("WATCHKEEP_NAME", self.host_settings.name.to_string()),
+            ("WATCHKEEP_LISTEN", self.host_settings.listen.to_string()),
+            ("WATCHKEEP_PORT", self.host_settings.port.to_string()),
             ("WATCHKEEP_DATA_DIR", self.data_dir.display().to_string()),
         ];
-        settings
-            .extend(self.who.proxy.iter().map(|it| ("WATCHKEEP_PROXY", it.address.to_string())));
+        settings.extend(
+            self.host_settings.proxy.iter().map(|it| ("WATCHKEEP_PROXY", it.address.to_string())),
+        );
         let login_file = self.proxy_login_file.iter().map(|file| file.display().to_string());
         settings.extend(login_file.map(|file| ("WATCHKEEP_PROXY_LOGIN_FILE", file)));
         settings
@@ -201,7 +202,7 @@ impl AgentSettings {
 
     /// Whether the scrape port opens in time.
     async fn wait_until_listening(&self) -> bool {
-        let Who { listen, port, .. } = self.who;
+        let HostSettings { listen, port, .. } = self.host_settings;
         let own = if listen.is_unspecified() { Ipv4Addr::LOCALHOST.into() } else { listen };
         let listening = async {
             while tokio::net::TcpStream::connect((own, port)).await.is_err() {

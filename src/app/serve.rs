@@ -35,7 +35,7 @@ use tokio::{
     sync::{Notify as Wake, watch},
 };
 use watchkeep_admission::Admission;
-use watchkeep_agent::service::Roll;
+use watchkeep_agent::service::HostTable;
 use watchkeep_backup::copies::{Copies, LocalCopies};
 use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_bundle::{Item, Trust};
@@ -78,7 +78,7 @@ pub(super) struct Node {
     reconciler_runner: Runner,
     public_side: PublicSide,
     /// The hosts, with what each has to run.
-    roll: watch::Sender<Roll>,
+    host_table: watch::Sender<HostTable>,
     me: Member,
     /// As of the start.
     formed: FormedNode,
@@ -165,7 +165,7 @@ impl Node {
             runner,
             reconciler_runner,
             public_side,
-            roll: watch::Sender::default(),
+            host_table: watch::Sender::default(),
             me,
             current: watch::Sender::new(Arc::new(current)),
             shown_step: watch::Sender::new(formed.record.replacement.step),

@@ -12,10 +12,10 @@ use watchkeep_peer::host::HostClient;
 impl Agent {
     /// Applies a plan and records any error for the next report. Returns whether nothing needs a retry.
     pub(super) async fn apply(&mut self, plan: Plan, nodes: &HostClient) -> anyhow::Result<bool> {
-        let done = self.follow(plan, nodes).await;
-        let trouble = done.as_ref().err().map(|error| format!("{error:#}"));
-        self.update_status(|status| status.trouble = trouble);
-        done
+        let result = self.fetch_and_run(plan, nodes).await;
+        let error = result.as_ref().err().map(|error| format!("{error:#}"));
+        self.update_status(|status| status.error = error);
+        result
     }
 
     fn update_status(&self, change: impl FnOnce(&mut PlanStatus)) {
@@ -27,7 +27,7 @@ impl Agent {
     }
 
     /// Fetches what the plan needs and runs it. The plan is saved only after that has succeeded.
-    async fn follow(&mut self, mut plan: Plan, nodes: &HostClient) -> anyhow::Result<bool> {
+    async fn fetch_and_run(&mut self, mut plan: Plan, nodes: &HostClient) -> anyhow::Result<bool> {
         // If nothing can be written, as on a full disk, fail before any running process is replaced.
         self.stored.save()?;
         for (name, item) in &mut plan.exporters {
@@ -40,17 +40,17 @@ impl Agent {
         let mut is_complete = true;
         match &mut plan.declared {
             Some(assignments) => {
-                let known = self.stored.plan.declared.as_ref();
+                let previous = self.stored.plan.declared.as_ref();
                 for (name, assignment) in assignments {
-                    let wanted = assignment.item.as_ref().filter(|_| assignment.trouble.is_none());
+                    let wanted = assignment.item.as_ref().filter(|_| assignment.error.is_none());
                     if let Some(item) = wanted
                         && let Err(error) = self.programs.fetch(item, nodes).await
                     {
-                        assignment.trouble = Some(format!("{error:#}"));
+                        assignment.error = Some(format!("{error:#}"));
                         is_complete = false;
                     }
-                    let known = known.and_then(|known| known.get(name));
-                    *assignment = std::mem::take(assignment).after(known);
+                    let previous = previous.and_then(|previous| previous.get(name));
+                    *assignment = std::mem::take(assignment).or_previous(previous);
                 }
             }
             None => {
@@ -84,9 +84,9 @@ impl Agent {
         self.checks.follow(&self.stored.plan);
         let instances = self.programs.run(&self.stored.plan, &self.stored.ports).await?;
         let planned_error =
-            |name: &str| self.stored.plan.declared.as_ref()?.get(name)?.trouble.as_ref();
+            |name: &str| self.stored.plan.declared.as_ref()?.get(name)?.error.as_ref();
         let is_complete =
-            instances.iter().all(|(name, place)| place.trouble.as_ref() == planned_error(name));
+            instances.iter().all(|(name, instance)| instance.error.as_ref() == planned_error(name));
         self.update_status(|status| status.instances = instances);
         Ok(is_complete)
     }

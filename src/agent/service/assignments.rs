@@ -26,7 +26,7 @@ pub(super) fn assignment(
         port: spec.port,
         parameters: spec.parameters.clone(),
         environment: spec.environment.clone(),
-        asks: spec.asks.as_ref().map(|asked| asked.path.clone()),
+        probe_path: spec.asks.as_ref().map(|probes| probes.path.clone()),
         ..Assignment::default()
     };
     let owner = Owner::of(Kind::Exporter, resource.name.as_str(), &resource.spec, state);
@@ -45,7 +45,7 @@ pub(super) fn assignment(
                     target.extend(name.iter().map(|name| (name.clone(), value.clone().into())));
                 }
             }
-            Err(reason) => assignment.trouble = Some(reason),
+            Err(reason) => assignment.error = Some(reason),
         }
     }
     assignment
@@ -77,12 +77,12 @@ mod tests {
             let assignment = assignment(resource, resource.spec().unwrap(), &state, &open);
             (
                 assignment.files.get("config.my-cnf").map(|it| it.0.expose().clone()),
-                assignment.trouble,
+                assignment.error,
             )
         };
         assert_eq!(of("shop"), (Some("value of shop".into()), None));
         assert_eq!(of("new"), (None, Some("secret `new` has no value yet".into())));
-        let (value, trouble) = of("bank");
-        assert!(value.is_none() && trouble.unwrap().contains("cannot be used by this exporter"));
+        let (value, error) = of("bank");
+        assert!(value.is_none() && error.unwrap().contains("cannot be used by this exporter"));
     }
 }

@@ -215,7 +215,7 @@ impl Central {
         let plan = Plan::of(items, Arch::current(), &BTreeMap::new(), Some(assignments));
         let known = before.and_then(|plan| plan.declared.as_ref());
         let declared = plan.declared.into_iter().flatten().map(|(name, assignment)| {
-            let assignment = assignment.after(known.and_then(|known| known.get(&name)));
+            let assignment = assignment.or_previous(known.and_then(|known| known.get(&name)));
             (name, assignment)
         });
         Plan { declared: Some(declared.collect()), ..Plan::default() }

@@ -1,6 +1,6 @@
 //! Enrols machines as hosts, on any node: checks the request, declares the host and issues its certificate.
 
-use super::judge::{Facts, Verdict, judge};
+use super::enrol_check::{Facts, Verdict, check};
 use futures_util::future::BoxFuture;
 use std::{net::IpAddr, sync::Arc, time::Duration};
 use tokio::sync::watch;
@@ -68,11 +68,11 @@ impl Registry {
         loop {
             let state = self.store.state();
             let token = rows::token(&self.store, shown.0)?;
-            let verdict = judge(&Facts {
+            let verdict = check(&Facts {
                 request,
                 from,
                 host,
-                shown,
+                presented: shown,
                 token: token.as_ref().map(|(_, token)| token),
                 state: &state,
                 now: UnixMs(now_unix_ms()),

@@ -1,6 +1,6 @@
 //! The routes for hosts that have enrolled.
 
-use super::{Registry, Roll, reports, roster};
+use super::{HostTable, Registry, reports, roster};
 use crate::plan::{CERTIFICATE, CLOCK, CLUSTER_HEADER, PLAN, Plan, REPORT, TRUST_HEADER};
 use axum::{
     Extension, Json, Router,
@@ -34,7 +34,7 @@ const MAX_REPORT_BYTES: usize = 192 << 10;
 pub struct HostService {
     pub store: Store,
     /// All hosts, and what each must run.
-    pub roll: watch::Receiver<Roll>,
+    pub host_table: watch::Receiver<HostTable>,
     /// This node's programs; the preferred version of each comes first.
     pub programs: watch::Receiver<Vec<Item>>,
     pub registry: Arc<Registry>,
@@ -75,7 +75,7 @@ impl HostService {
     /// The status with which to refuse this host, if any. A node that may be lagging never reports a host as deleted,
     /// because the host would stop its exporters.
     async fn is_gone(&self, host: HostId) -> Option<StatusCode> {
-        if self.roll.borrow().contains_key(&host) {
+        if self.host_table.borrow().contains_key(&host) {
             return None;
         }
         if self.store.barrier(BARRIER_TIMEOUT).await.is_err() {
@@ -102,12 +102,12 @@ async fn plan(
 ) -> Response {
     let known = headers.get(header::IF_NONE_MATCH).and_then(|tag| tag.to_str().ok());
     let until = Instant::now() + HOLD;
-    let (mut roll, mut programs) = (service.roll.clone(), service.programs.clone());
+    let (mut host_table, mut programs) = (service.host_table.clone(), service.programs.clone());
     let mut keys = service.registry.current.clone();
     keys.mark_unchanged();
     let (mut checked, no_versions) = (None, BTreeMap::new());
     loop {
-        let wanted = roll.borrow_and_update().get(&host).cloned();
+        let wanted = host_table.borrow_and_update().get(&host).cloned();
         // A change to one host wakes the polls of all, and nearly all of them find nothing new.
         if checked.as_ref() != Some(&wanted) {
             let assignments = wanted.as_ref().map(|entry| &entry.assignments);
@@ -126,7 +126,7 @@ async fn plan(
             return refusal.into_response();
         }
         let more = tokio::select! {
-            changed = roll.changed() => changed.is_ok(),
+            changed = host_table.changed() => changed.is_ok(),
             changed = programs.changed() => {
                 checked = None;
                 changed.is_ok()
@@ -147,7 +147,7 @@ async fn certificate(
     key: String,
 ) -> Result<Json<HostCertificates>, StatusCode> {
     let (key, id) = received(&key).ok_or(StatusCode::BAD_REQUEST)?;
-    let address = service.roll.borrow().get(&host).map(|entry| entry.address);
+    let address = service.host_table.borrow().get(&host).map(|entry| entry.address);
     let address = address.filter(|_| id == host).ok_or(StatusCode::FORBIDDEN)?;
     let certificates = service.registry.certify(host, address, &key);
     certificates.map(Json).map_err(|error| {

@@ -22,7 +22,7 @@ use watchkeep_store::{Event, Store, command::Space};
 use watchkeep_task::{RoundResult, Task};
 
 /// All hosts, by the id of their agent.
-pub type Roll = Arc<BTreeMap<HostId, Entry>>;
+pub type HostTable = Arc<BTreeMap<HostId, Entry>>;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Entry {
@@ -41,11 +41,11 @@ pub(super) fn hosts(state: &DeclaredState) -> BTreeSet<HostId> {
     state.specs::<Host>().filter_map(|host| host.agent.parse().ok()).collect()
 }
 
-fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> Roll {
-    let mut ahead: BTreeMap<&Name, BTreeMap<String, String>> = BTreeMap::new();
+fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> HostTable {
+    let mut upgraded: BTreeMap<&Name, BTreeMap<String, String>> = BTreeMap::new();
     for (program, rollout) in rollouts {
         for (host, version) in rollout.reached() {
-            ahead.entry(host).or_default().insert(program.clone(), version.to_owned());
+            upgraded.entry(host).or_default().insert(program.clone(), version.to_owned());
         }
     }
     let steady = rollouts.iter().map(|(program, it)| (program.clone(), it.steady.clone()));
@@ -62,7 +62,7 @@ fn of(state: &DeclaredState, rollouts: &Rollouts, open: &OpenSecret) -> Roll {
         let assignments =
             chosen.map(|(name, _, assignment)| (name.clone(), Arc::clone(assignment))).collect();
         let mut versions = steady.clone();
-        versions.extend(ahead.get(&resource.name).cloned().unwrap_or_default());
+        versions.extend(upgraded.get(&resource.name).cloned().unwrap_or_default());
         let entry = Entry {
             address: host.address.parse().ok()?,
             outbound: host.outbound,
@@ -85,11 +85,11 @@ pub(super) fn is_relevant(event: &Event) -> bool {
     }
 }
 
-/// On every node, keeps `roll` equal to the declared hosts.
+/// On every node, keeps `host_table` equal to the declared hosts.
 pub struct Roster {
     pub store: Store,
     pub open: OpenSecret,
-    pub roll: watch::Sender<Roll>,
+    pub host_table: watch::Sender<HostTable>,
 }
 
 impl Task for Roster {
@@ -115,10 +115,13 @@ impl Task for Roster {
         events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
         // Hosts get their plans even if the versions cannot be read.
         let rollouts = renew::all(&self.store);
-        let now =
+        let current =
             of(&self.store.state(), rollouts.as_ref().unwrap_or(&Rollouts::new()), &self.open);
-        let has_lost_hosts = self.roll.borrow().keys().any(|host| !now.contains_key(host));
-        self.roll.send_if_modified(|known| std::mem::replace(known, Arc::clone(&now)) != now);
+        let has_lost_hosts =
+            self.host_table.borrow().keys().any(|host| !current.contains_key(host));
+        self.host_table.send_if_modified(|previous| {
+            std::mem::replace(previous, Arc::clone(&current)) != current
+        });
         if self.store.raft().borrow().is_leader && (is_first || has_lost_hosts) {
             reports::sweep(&self.store).await?;
         }
@@ -149,7 +152,7 @@ mod tests {
         let exporter = json!({"program": "mysqld_exporter", "matchers": ["host=~\"db-.*\""]});
         fixture::put(&mut state, Kind::Exporter, "mysql", exporter);
         let open: OpenSecret = Arc::new(|_| Ok(Secret::default()));
-        let way = Deployment {
+        let deployment = Deployment {
             hosts: vec!["web-1".parse().unwrap(), "db-1".parse().unwrap()],
             reached: 1,
             wave: 1,
@@ -158,14 +161,14 @@ mod tests {
             since: UnixMs(0),
             by: "system".into(),
         };
-        let next = Some(Next { version: "2".into(), way });
+        let next = Some(Next { version: "2".into(), way: deployment });
         let rollouts: Rollouts =
             [("x".to_owned(), VersionRollout { next, ..VersionRollout::settled("1".into()) })]
                 .into();
-        let roll = of(&state, &rollouts, &open);
-        let assigned = |id| roll[&HostId(id)].assignments.keys().cloned().collect::<Vec<_>>();
+        let host_table = of(&state, &rollouts, &open);
+        let assigned = |id| host_table[&HostId(id)].assignments.keys().cloned().collect::<Vec<_>>();
         assert_eq!((assigned(1), assigned(2)), (vec!["mysql".to_owned()], vec![]));
-        let version = |id| roll[&HostId(id)].versions["x"].as_str();
+        let version = |id| host_table[&HostId(id)].versions["x"].as_str();
         assert_eq!((version(1), version(2)), ("1", "2"));
         assert_eq!(hosts(&state).len(), 2);
     }

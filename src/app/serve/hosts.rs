@@ -27,7 +27,7 @@ impl Node {
         });
         let service = HostService {
             store: self.store.clone(),
-            roll: self.roll.subscribe(),
+            host_table: self.host_table.subscribe(),
             programs: self.host_programs.subscribe(),
             registry: Arc::clone(&registry),
         };

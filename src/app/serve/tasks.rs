@@ -94,7 +94,7 @@ impl Node {
         let roster = Roster {
             store: self.store.clone(),
             open: self.notify.secrets.source(),
-            roll: self.roll.clone(),
+            host_table: self.host_table.clone(),
         };
         self.runner.spawn(every_node("host-roster").vital(), roster);
     }

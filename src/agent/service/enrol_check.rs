@@ -16,7 +16,7 @@ pub(super) struct Facts<'a> {
     /// Derived from its key.
     pub(super) host: HostId,
     /// Id of the presented token, and the hash of its secret.
-    pub(super) shown: (&'a str, &'a str),
+    pub(super) presented: (&'a str, &'a str),
     pub(super) token: Option<&'a JoinToken>,
     pub(super) state: &'a DeclaredState,
     pub(super) now: UnixMs,
@@ -31,19 +31,19 @@ pub(super) enum Verdict {
     Refuse(String),
 }
 
-pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
-    let token = match JoinToken::verify(facts.token, facts.shown, HOST_ROLE) {
+pub(super) fn check(facts: &Facts<'_>) -> Verdict {
+    let token = match JoinToken::verify(facts.token, facts.presented, HOST_ROLE) {
         Ok(token) => token,
         Err(error) => return Verdict::Refuse(error.to_string()),
     };
-    let own = facts.host.to_string();
-    let known = facts.state.specs::<Host>().find(|host| host.agent == own);
-    let known = known.and_then(|host| host.address.parse().ok());
-    if let Some(address) = known {
+    let agent_id = facts.host.to_string();
+    let enrolled = facts.state.specs::<Host>().find(|host| host.agent == agent_id);
+    let enrolled = enrolled.and_then(|host| host.address.parse().ok());
+    if let Some(address) = enrolled {
         return Verdict::AlreadyEnrolled(address);
     }
     let address = facts.request.address.unwrap_or(facts.from);
-    if let Err(error) = token.admits(facts.shown.0, facts.now, address, facts.from) {
+    if let Err(error) = token.admits(facts.presented.0, facts.now, address, facts.from) {
         return Verdict::Refuse(error.to_string());
     }
     let Ok(name) = facts.request.name.parse::<Name>() else {
@@ -83,7 +83,7 @@ mod tests {
         }
     }
 
-    fn judged(
+    fn verdict_for(
         request: &Enrol,
         host: u128,
         token: Option<&JoinToken>,
@@ -91,12 +91,12 @@ mod tests {
         now: u64,
     ) -> Verdict {
         let mut state = fixture::empty();
-        let known = serde_json::json!({"agent": HostId(7).to_string(), "address": "10.0.0.7"});
-        fixture::put(&mut state, Kind::Host, "db-1", known);
+        let enrolled = serde_json::json!({"agent": HostId(7).to_string(), "address": "10.0.0.7"});
+        fixture::put(&mut state, Kind::Host, "db-1", enrolled);
         assert!(state.get(Kind::Host, "db-1").is_some_and(|it: &Resource| it.kind == Kind::Host));
         let (host, now) = (HostId(host), UnixMs(now));
         let from = [10, 0, 0, 8].into();
-        judge(&Facts { request, from, host, shown: ("t", secret), token, state: &state, now })
+        check(&Facts { request, from, host, presented: ("t", secret), token, state: &state, now })
     }
 
     fn refusal(verdict: Verdict) -> String {
@@ -109,37 +109,44 @@ mod tests {
     #[test]
     fn a_token_is_limited_by_uses_and_expiry() {
         let (request, token) = (request("db-2"), token());
-        let Verdict::Admit(name, after) = judged(&request, 8, Some(&token), "h", 99) else {
+        let Verdict::Admit(name, after) = verdict_for(&request, 8, Some(&token), "h", 99) else {
             panic!()
         };
         assert_eq!((name.as_str(), after.uses_left), ("db-2", Some(0)));
-        assert!(refusal(judged(&request, 8, Some(&after), "h", 99)).contains("used up"));
-        assert!(refusal(judged(&request, 8, Some(&token), "h", 100)).contains("expired"));
-        assert!(refusal(judged(&request, 8, Some(&token), "x", 99)).contains("secret is wrong"));
-        assert!(refusal(judged(&request, 8, None, "h", 99)).contains("unknown"));
+        assert!(refusal(verdict_for(&request, 8, Some(&after), "h", 99)).contains("used up"));
+        assert!(refusal(verdict_for(&request, 8, Some(&token), "h", 100)).contains("expired"));
+        assert!(
+            refusal(verdict_for(&request, 8, Some(&token), "x", 99)).contains("secret is wrong")
+        );
+        assert!(refusal(verdict_for(&request, 8, None, "h", 99)).contains("unknown"));
         let node = JoinToken { role: "node".into(), ..token };
-        assert!(refusal(judged(&request, 8, Some(&node), "h", 99)).contains("for role node"));
+        assert!(refusal(verdict_for(&request, 8, Some(&node), "h", 99)).contains("for role node"));
     }
 
     #[test]
     fn a_token_for_certain_addresses_is_of_no_use_elsewhere() {
         let only_for = |last: u8| JoinToken { addresses: vec![[10, 0, 0, last].into()], ..token() };
-        let judged = |request: &Enrol, last| judged(request, 8, Some(&only_for(last)), "h", 1);
-        assert!(matches!(judged(&request("db-2"), 8), Verdict::Admit(..)));
-        let stolen = refusal(judged(&request("db-2"), 9));
+        let verdict_for =
+            |request: &Enrol, last| verdict_for(request, 8, Some(&only_for(last)), "h", 1);
+        assert!(matches!(verdict_for(&request("db-2"), 8), Verdict::Admit(..)));
+        let stolen = refusal(verdict_for(&request("db-2"), 9));
         assert!(stolen.contains("only for 10.0.0.9, not for 10.0.0.8"), "{stolen}");
         // Claiming an allowed address is not enough.
         let claimed = Enrol { address: Some([10, 0, 0, 9].into()), ..request("db-2") };
-        let stolen = refusal(judged(&claimed, 9));
+        let stolen = refusal(verdict_for(&claimed, 9));
         assert!(stolen.contains("connects from 10.0.0.8"), "{stolen}");
     }
 
     #[test]
-    fn a_host_that_asks_again_is_known_by_its_key_and_nobody_takes_its_name() {
+    fn a_host_that_enrols_again_is_recognised_by_its_key_and_its_name_stays_taken() {
         let used = JoinToken { uses_left: Some(0), ..token() };
-        let again = judged(&request("renamed"), 7, Some(&used), "h", 500);
+        let again = verdict_for(&request("renamed"), 7, Some(&used), "h", 500);
         assert_eq!(again, Verdict::AlreadyEnrolled([10, 0, 0, 7].into()));
-        assert!(refusal(judged(&request("db-1"), 8, Some(&token()), "h", 1)).contains("--name"));
-        assert!(refusal(judged(&request("no name"), 8, Some(&token()), "h", 1)).contains("--name"));
+        assert!(
+            refusal(verdict_for(&request("db-1"), 8, Some(&token()), "h", 1)).contains("--name")
+        );
+        assert!(
+            refusal(verdict_for(&request("no name"), 8, Some(&token()), "h", 1)).contains("--name")
+        );
     }
 }
