@@ -42,7 +42,8 @@ async fn check_sign_in(
 /// A step of the test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Tried {
+#[schema(as = Tried)]
+pub(crate) enum StepKind {
     /// Reading the OpenID provider's discovery document.
     Document,
     /// Reading its signing keys.
@@ -76,29 +77,29 @@ pub(crate) struct Step {
     /// `oidc` or `ldap`.
     #[schema(value_type = String)]
     provider: Provider,
-    step: Tried,
+    step: StepKind,
     went: Went,
     /// Why it failed; holds no secret.
     why: String,
 }
 
 impl Step {
-    fn of<T>(provider: Provider, step: Tried, result: Result<T, impl ToString>) -> Self {
+    fn of<T>(provider: Provider, step: StepKind, result: Result<T, impl ToString>) -> Self {
         match result {
             Ok(_) => Self::good(provider, step),
             Err(error) => Self::bad(provider, step, &error),
         }
     }
 
-    const fn good(provider: Provider, step: Tried) -> Self {
+    const fn good(provider: Provider, step: StepKind) -> Self {
         Self { provider, step, went: Went::Good, why: String::new() }
     }
 
-    fn bad(provider: Provider, step: Tried, why: &impl ToString) -> Self {
+    fn bad(provider: Provider, step: StepKind, why: &impl ToString) -> Self {
         Self { provider, step, went: Went::Bad, why: why.to_string() }
     }
 
-    const fn later(provider: Provider, step: Tried) -> Self {
+    const fn later(provider: Provider, step: StepKind) -> Self {
         Self { provider, step, went: Went::Later, why: String::new() }
     }
 }
@@ -118,10 +119,10 @@ async fn test_providers(deps: &Deps, settings: &SignInSettings) -> Vec<Step> {
 async fn test_ldap(deps: &Deps, settings: &LdapSettings) -> Vec<Step> {
     let step = |(stage, outcome)| {
         let step = match stage {
-            Stage::Secret => Tried::Secret,
-            Stage::Connect => Tried::Connect,
-            Stage::Bind => Tried::Bind,
-            Stage::Search => Tried::Search,
+            Stage::Secret => StepKind::Secret,
+            Stage::Connect => StepKind::Connect,
+            Stage::Bind => StepKind::Bind,
+            Stage::Search => StepKind::Search,
         };
         match outcome {
             Outcome::Passed => Step::good(Provider::Ldap, step),
@@ -137,14 +138,14 @@ async fn test_oidc(deps: &Deps, settings: &OidcSettings) -> Vec<Step> {
     let discovered =
         match watchkeep_oidc::connection_test::discover(settings, guard, &deps.lookup).await {
             Ok(discovered) => discovered,
-            Err(error) => return vec![Step::bad(Provider::Oidc, Tried::Document, &error)],
+            Err(error) => return vec![Step::bad(Provider::Oidc, StepKind::Document, &error)],
         };
     let mut steps = vec![
-        Step::good(Provider::Oidc, Tried::Document),
-        Step::of(Provider::Oidc, Tried::Keys, discovered.check_keys().await),
+        Step::good(Provider::Oidc, StepKind::Document),
+        Step::of(Provider::Oidc, StepKind::Keys, discovered.check_keys().await),
     ];
     if let Some(name) = &settings.client_secret {
-        steps.push(Step::of(Provider::Oidc, Tried::Secret, (deps.secret_value)(name)));
+        steps.push(Step::of(Provider::Oidc, StepKind::Secret, (deps.secret_value)(name)));
     }
     steps
 }
