@@ -134,36 +134,36 @@ async fn on_call_list(
     let days = query.days()?;
     let state = deps.visibility(&identity).state_for(Kind::Rotation);
     let rotation = |object: &Resource| {
-        let read = on_call::read(&state, object.name.as_str())?;
+        let schedule = on_call::read(&state, object.name.as_str())?;
         let Rotation { title, project, .. } = object.spec()?;
-        let now = read.turn(at);
-        let listed = read.days(first.unwrap_or_else(|| read.date(at)), days);
-        let gaps = read.gaps(at, UnixMs(at.0.saturating_add(GAPS_AHEAD_MS)));
+        let now = schedule.turn(at);
+        let listed = schedule.days(first.unwrap_or_else(|| schedule.date(at)), days);
+        let gaps = schedule.gaps(at, UnixMs(at.0.saturating_add(GAPS_AHEAD_MS)));
         Some(OnCallRotation {
             name: object.name.to_string(),
             title: if title.is_empty() { object.name.to_string() } else { title.clone() },
             project: project.clone().unwrap_or_default(),
-            next: now.until.map(|until| turn(&state, &read.turn(until))),
-            now: turn(&state, &now),
+            next: now.until.map(|until| shift_view(&state, &schedule.turn(until))),
+            now: shift_view(&state, &now),
             unreachable: on_call::unreachable(&deps.unconfined_state(), object.name.as_str(), at)
                 .is_some(),
             gaps: gaps.into_iter().map(TimeWindow::from).collect(),
-            days: listed.map(|it| day(&state, &read, &it)).collect(),
+            days: listed.map(|it| day_view(&state, &schedule, &it)).collect(),
         })
     };
     let items = state.of(Kind::Rotation).filter_map(rotation).collect();
     Ok(axum::Json(OnCallList { at: at.to_string(), items }))
 }
 
-fn turn(state: &DeclaredState, turn: &OnCallShift<'_>) -> OnCallTurn {
+fn shift_view(state: &DeclaredState, shift: &OnCallShift<'_>) -> OnCallTurn {
     OnCallTurn {
-        contact: turn.contact.to_owned(),
-        title: contact_title(state, turn.contact),
-        until: turn.until.map(|until| until.to_string()),
+        contact: shift.contact.to_owned(),
+        title: contact_title(state, shift.contact),
+        until: shift.until.map(|until| until.to_string()),
     }
 }
 
-fn day(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> OnCallDay {
+fn day_view(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> OnCallDay {
     let shifts = rotation.shifts(day.from, day.until).into_iter();
     let shifts = shifts.map(|(contact, window)| OnCallShift { contact, until: Some(window.end) });
     let is_replaced = day.regular != day.contact && !day.regular.is_empty();
@@ -174,7 +174,7 @@ fn day(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> O
         contact: day.contact.to_owned(),
         title: contact_title(state, day.contact),
         instead_of: is_replaced.then(|| contact_title(state, day.regular)),
-        shifts: shifts.map(|shift| turn(state, &shift)).collect(),
+        shifts: shifts.map(|shift| shift_view(state, &shift)).collect(),
     }
 }
 

@@ -83,30 +83,35 @@ pub(crate) struct WhyStep {
     responses((status = 200, description = "One explanation, in order", body = WhyAnswer)))]
 async fn alert_why(
     ScopedDeps(deps): ScopedDeps,
-    Json(question): Json<WhyQuestion>,
+    Json(request): Json<WhyQuestion>,
 ) -> Result<axum::Json<WhyAnswer>, Problem> {
-    if !deps.visible.holds_labels(&question.labels) {
+    if !deps.visible.holds_labels(&request.labels) {
         return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
     }
     let now = now();
-    let at = match question.at.as_deref().filter(|text| !text.is_empty()) {
+    let at = match request.at.as_deref().filter(|text| !text.is_empty()) {
         None => now,
         Some(text) => UnixMs::parse(text)
             .map_err(|_| Problem::malformed("`at` must be an instant like 2026-01-31T15:00:00Z"))?,
     };
     let reading = deps.clone();
     let result =
-        tokio::task::spawn_blocking(move || explain(&reading, question.labels, at, now)).await;
+        tokio::task::spawn_blocking(move || explain(&reading, request.labels, at, now)).await;
     result.map_err(|error| Problem::internal(error.to_string()))?.map(axum::Json)
 }
 
 /// Reads all stored evidence. Blocking.
-fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<WhyAnswer, Problem> {
+fn explain(
+    deps: &Deps,
+    mut requested: Labels,
+    at: UnixMs,
+    now: UnixMs,
+) -> Result<WhyAnswer, Problem> {
     // All routes decide who is notified, including those that the client may not see.
     let (state, visible) = (deps.unconfined_state(), deps.state());
     if !deps.visible.is_all() {
         // Another project's dimensions would reveal who is notified there.
-        given.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
+        requested.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
     }
     let log = AlertLog::new(deps.store.clone());
     let table = log.active()?;
@@ -115,15 +120,15 @@ fn explain(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Wh
     history.extend(
         table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
     );
-    let matched = why::find_alert(&history, &given);
-    // Without a time, the question is about its last firing.
+    let matched = why::find_alert(&history, &requested);
+    // Without a time, the request is about its last firing.
     if let Some(end) = matched.filter(|it| at == now && it.to == State::Resolved) {
         return explain(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
     }
     let matched = matched.map(|transition| transition.labels.clone());
     let is_known = matched.is_some();
     let labels = matched.unwrap_or_else(|| {
-        let mut labels = given;
+        let mut labels = requested;
         let project = labels.get("project").cloned().unwrap_or_default();
         for (name, value) in state.project_labels(&project) {
             labels.entry(name).or_insert(value);
@@ -182,9 +187,10 @@ fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, Uni
     let filter = Filter { to, projects: deps.visible.names(), ..Filter::default() };
     let log = AlertLog::new(deps.store.clone());
     let (mut entries, more) = log.page(&filter, None, MAX_TRANSITIONS)?;
-    let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.unconfined_state().meta.formed);
+    let retained_since =
+        UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.unconfined_state().meta.formed);
     let oldest = entries.last().filter(|_| more).map(|entry| entry.transition.at);
-    let since = oldest.unwrap_or_default().max(kept);
+    let since = oldest.unwrap_or_default().max(retained_since);
     if !deps.visible.is_all() {
         // An alert of another project may have held this one back. It is not named.
         entries.extend(log.page(&Filter { projects: None, ..filter }, None, MAX_TRANSITIONS)?.0);

@@ -2,7 +2,7 @@
 
 use super::{
     part::{From, Part},
-    reach::{OnCall, Person, Reach, ReachedChannel},
+    recipients::{OnCall, Person, ReachedChannel, Recipients},
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -239,9 +239,10 @@ fn explained(
 
 fn matched_route(state: &DeclaredState, route: &MatchedRoute<'_>, at: UnixMs) -> ToldWay {
     let branch = route.branch();
-    let reach = Reach::of(state, branch.receiver.as_deref().unwrap_or_default(), at);
+    let recipients = Recipients::of(state, branch.receiver.as_deref().unwrap_or_default(), at);
     let step = |step: &spec::PolicyStep| {
-        let Reach { title, people, on_call, .. } = Reach::of_step(state, step.names(), at);
+        let Recipients { title, people, on_call, .. } =
+            Recipients::of_step(state, step.names(), at);
         let (after, receiver) = (step.after.clone(), step.addressee());
         ToldStep { after, receiver, receiver_title: title, people, on_call }
     };
@@ -252,10 +253,10 @@ fn matched_route(state: &DeclaredState, route: &MatchedRoute<'_>, at: UnixMs) ->
         words: route.words(),
         from: From::of(branch),
         receiver: branch.receiver.clone(),
-        receiver_title: reach.title,
-        channels: reach.channels,
-        people: reach.people,
-        on_call: reach.on_call,
+        receiver_title: recipients.title,
+        channels: recipients.channels,
+        people: recipients.people,
+        on_call: recipients.on_call,
         steps: branch.steps.iter().map(step).collect(),
         group_by: timing.group_by.unwrap_or_default(),
         group_wait: timing.group_wait.unwrap_or_default(),

@@ -2,7 +2,7 @@
 
 mod explain;
 mod part;
-mod reach;
+mod recipients;
 mod tree;
 
 use watchkeep_access::Policy;

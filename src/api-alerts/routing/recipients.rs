@@ -50,15 +50,15 @@ pub(crate) struct OnCall {
 
 /// The channels and contacts of a receiver.
 #[derive(Default)]
-pub(super) struct Reach {
+pub(super) struct Recipients {
     pub(super) title: String,
     pub(super) channels: Vec<ReachedChannel>,
-    /// Contacts of its mail channels, members of the teams it is the receiver of, and whoever is on call.
+    /// The contacts of its mail channels, the members of the teams that use it, and the contact on call.
     pub(super) people: Vec<Person>,
     pub(super) on_call: Option<OnCall>,
 }
 
-impl Reach {
+impl Recipients {
     /// For a step of a policy: a receiver, or the contact on call at `at`.
     pub(super) fn of_step(state: &DeclaredState, (kind, name): (Kind, &str), at: UnixMs) -> Self {
         if kind != Kind::Rotation {
@@ -66,9 +66,10 @@ impl Reach {
         }
         let declared = state.get(Kind::Rotation, name);
         let title = declared.and_then(|rotation| rotation.spec.get("title")?.as_str());
-        let mut reach = Self { title: title.unwrap_or_default().to_owned(), ..Self::default() };
-        reach.add_on_call(state, name, at);
-        reach
+        let mut recipients =
+            Self { title: title.unwrap_or_default().to_owned(), ..Self::default() };
+        recipients.add_on_call(state, name, at);
+        recipients
     }
 
     /// Adds the contact who would be notified for the rotation.
@@ -77,45 +78,45 @@ impl Reach {
         let Some(person) = destination.on_call().and_then(|name| person(state, name)) else {
             return;
         };
-        let read = on_call::read(state, rotation);
-        let turn = read.as_ref().map(|read| read.turn(at));
-        let turn = turn.filter(|turn| turn.contact == person.name);
+        let schedule = on_call::read(state, rotation);
+        let shift = schedule.as_ref().map(|schedule| schedule.turn(at));
+        let shift = shift.filter(|shift| shift.contact == person.name);
         self.on_call = Some(OnCall {
             rotation: rotation.to_owned(),
             name: person.name.clone(),
             title: person.title.clone(),
-            until: turn.and_then(|turn| turn.until).map(|until| until.to_string()),
+            until: shift.and_then(|shift| shift.until).map(|until| until.to_string()),
         });
         if !self.people.contains(&person) {
             self.people.push(person);
         }
-        self.channels.extend(reached_by(state, destination));
+        self.channels.extend(contact_channel(state, destination));
     }
 
     pub(super) fn of(state: &DeclaredState, receiver: &str, at: UnixMs) -> Self {
-        let mut reach = Self::default();
+        let mut recipients = Self::default();
         let Some(Receiver { title, channels, rotation, .. }) = state.spec(receiver) else {
-            return reach;
+            return recipients;
         };
-        reach.title.clone_from(title);
+        recipients.title.clone_from(title);
         let mut people = BTreeSet::new();
         for name in channels {
             let Some(channel) = state.spec::<Channel>(name) else { continue };
-            if let Some(recipients) = channel.people() {
-                people.extend(recipients.contacts.iter().filter_map(|name| person(state, name)));
+            if let Some(addressed) = channel.people() {
+                people.extend(addressed.contacts.iter().filter_map(|name| person(state, name)));
             }
-            reach.channels.push(reached(state, name.clone(), channel));
+            recipients.channels.push(masked_channel(state, name.clone(), channel));
         }
         for team in state.specs::<Team>() {
             if team.receiver.as_deref() == Some(receiver) {
                 people.extend(team.members.iter().filter_map(|name| person(state, name)));
             }
         }
-        reach.people = people.into_iter().collect();
+        recipients.people = people.into_iter().collect();
         if let Some(rotation) = rotation {
-            reach.add_on_call(state, rotation, at);
+            recipients.add_on_call(state, rotation, at);
         }
-        reach
+        recipients
     }
 }
 
@@ -124,14 +125,14 @@ fn person(state: &DeclaredState, name: &str) -> Option<Person> {
 }
 
 /// The channel of one contact, with only that contact's address.
-fn reached_by(state: &DeclaredState, destination: Destination) -> Option<ReachedChannel> {
+fn contact_channel(state: &DeclaredState, destination: Destination) -> Option<ReachedChannel> {
     let channel: &Channel = state.spec(&destination.channel)?;
     let to = if destination.to.is_empty() { Vec::new() } else { vec![masked(&destination.to)] };
-    let reached = reached(state, destination.channel, channel);
-    Some(if to.is_empty() { reached } else { ReachedChannel { to, ..reached } })
+    let shown = masked_channel(state, destination.channel, channel);
+    Some(if to.is_empty() { shown } else { ReachedChannel { to, ..shown } })
 }
 
-fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedChannel {
+fn masked_channel(state: &DeclaredState, name: String, channel: &Channel) -> ReachedChannel {
     let to = match (channel.people(), channel.endpoint()) {
         (Some(people), _) => masked_recipients(state, &people),
         (_, Endpoint::Url(url)) => vec![masked_url(url)],
