@@ -1,4 +1,4 @@
-//! `/api/v1/faults`: dismisses the faults that stay until somebody acts on them.
+//! `/api/v1/faults`: dismisses the faults that stay until a user acts on them.
 
 use axum::http::StatusCode;
 use serde::Deserialize;
@@ -23,7 +23,7 @@ pub(crate) struct Dismissed {
     object: String,
 }
 
-/// Dismiss a fault that is kept until somebody acts on it (WK-3018). Others go with their cause.
+/// Dismiss a fault that stays until a user acts on it (WK-3018). Other faults end when their cause does.
 #[utoipa::path(post, path = "/api/v1/faults/{code}/dismiss", tag = "cluster",
     params(("code" = String, Path, description = "Its code")), request_body = Dismissed,
     responses((status = 204, description = "Dismissed")))]

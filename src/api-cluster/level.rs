@@ -109,8 +109,8 @@ async fn confirm(
     }
     let (_, pace) = level::pace(&deps.store)?;
     let now = state.meta.feature_level;
-    let leads_there = |step: &Step| (now + 1..=step.level).contains(&wanted);
-    let Some(step) = level::next(&state, &binaries(&deps), &pace).filter(leads_there) else {
+    let includes_wanted = |step: &Step| (now + 1..=step.level).contains(&wanted);
+    let Some(step) = level::next(&state, &binaries(&deps), &pace).filter(includes_wanted) else {
         return Err(conflict(format!(
             "there is no pending step to level {wanted}: the cluster is at {now}"
         )));

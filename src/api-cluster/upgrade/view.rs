@@ -57,8 +57,8 @@ pub(crate) struct UpgradePlan {
 pub(crate) struct UpgradeWait {
     /// Name of the node.
     node: String,
-    /// What it has to do: `current_upgrade`, `quorum` (answer, since too few others would be left), `file` (fetch
-    /// and try the binary), `exchange` or `program` (have it ready, with its state).
+    /// What the node has to do: `answer` (respond), `quorum` (respond, since too few others would be left), `file`
+    /// (fetch and test the binary), `exchange` (replace its binary) or `program` (have it ready, with its state).
     on: String,
     /// Which program.
     program: Option<String>,
