@@ -139,8 +139,8 @@ async fn sync_targets(
     sync(Kind::Target, state, deps, identity, query, request).await
 }
 
-/// Takes over rule groups from another system, or from the centre of this cluster. Those that somebody has
-/// declared here stay as they are.
+/// Takes over rule groups from another system, or from the centre of this cluster. Those that a user has declared
+/// here stay as they are.
 #[utoipa::path(put, path = "/api/v1/rule-groups", tag = "sources", params(SyncQuery),
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
@@ -154,8 +154,8 @@ async fn sync_rule_groups(
     sync(Kind::RuleGroup, state, deps, identity, query, request).await
 }
 
-/// Takes over dashboards from another system, or from the centre of this cluster. Those that somebody has
-/// declared here stay as they are.
+/// Takes over dashboards from another system, or from the centre of this cluster. Those that a user has declared
+/// here stay as they are.
 #[utoipa::path(put, path = "/api/v1/dashboards", tag = "sources", params(SyncQuery),
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
@@ -188,10 +188,10 @@ async fn sync(
     let Large(list) = Large::<SaidList>::from_request(request, &state).await?;
     // The source's last list may have been sent to another node.
     deps.store.barrier(WRITE_DEADLINE).await?;
-    let own = policy::writable(&author.identity.access, kind, Ownership::Projects);
+    let writable = policy::writable(&author.identity.access, kind, Ownership::Projects);
     let compare = {
         let (deps, source) = (deps.clone(), source.clone());
-        move || Comparison::new(&deps, (&source, kind), &own, list, prune)
+        move || Comparison::new(&deps, (&source, kind), &writable, list, prune)
     };
     let Comparison { scope_suffix, total, changes, mut rows, jobs } =
         off_runtime(compare).await??;
@@ -245,40 +245,40 @@ impl Comparison {
     fn new(
         deps: &Deps,
         (source, kind): (&Name, Kind),
-        own: &Projects,
+        writable: &Projects,
         list: SaidList,
         prune: bool,
     ) -> Result<Self, Problem> {
         let list = read(kind, list.items)?;
-        let prefix = match own.is_all() {
+        let prefix = match writable.is_all() {
             true => rows::prefix(source, kind),
             false => format!("{CONFINED_PREFIX}{}", rows::prefix(source, kind)),
         };
-        let mut known = rows::known(&deps.store, &prefix)?;
+        let mut records = rows::known(&deps.store, &prefix)?;
         let state = deps.unconfined_state();
-        let scope_suffix = confine(own, kind, &state, &mut known, &list)?;
-        let changes = changes(kind, &state, &known, &list, prune);
+        let scope_suffix = confine(writable, kind, &state, &mut records, &list)?;
+        let changes = changes(kind, &state, &records, &list, prune);
         let rows = rows::record_changes(&prefix, &changes.known);
         let rows = rows.map_err(|error| Problem::internal(error.to_string()))?;
         let jobs = plain_jobs::missing(&state, &changes.puts);
-        Ok(Self { scope_suffix, total: known.len() - changes.gone, changes, rows, jobs })
+        Ok(Self { scope_suffix, total: records.len() - changes.gone, changes, rows, jobs })
     }
 }
 
 /// Confines the comparison to the client's projects, since several projects may give their lists the same name.
 /// Returns the suffix that tells this list from theirs.
 fn confine(
-    own: &Projects,
+    writable: &Projects,
     kind: Kind,
     state: &DeclaredState,
-    known: &mut BTreeMap<Name, SyncRecord>,
+    records: &mut BTreeMap<Name, SyncRecord>,
     list: &BTreeMap<Name, SourceObject>,
 ) -> Result<String, Problem> {
-    let Some(names) = own.names() else { return Ok(String::new()) };
+    let Some(names) = writable.names() else { return Ok(String::new()) };
     let is_own = |project: Option<&Value>| {
-        project.and_then(Value::as_str).is_some_and(|project| own.holds(project))
+        project.and_then(Value::as_str).is_some_and(|project| writable.holds(project))
     };
-    known.retain(|_, it| is_own(it.said.spec.get("project")));
+    records.retain(|_, it| is_own(it.said.spec.get("project")));
     let is_taken = |name: &&Name| {
         let existing = state.get(kind, name.as_str());
         existing.is_some_and(|existing| !is_own(existing.spec.get("project")))

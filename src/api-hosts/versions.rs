@@ -58,8 +58,8 @@ pub(crate) struct WentBack {
 #[utoipa::path(get, path = "/api/v1/bundles/back", tag = "cluster",
     responses((status = 200, description = "Components with an older version", body = WaysBack)))]
 async fn ways_back(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<WaysBack>, Problem> {
-    let ways = versions::rollback_plans(&deps.store)?.into_iter();
-    let items = ways.map(|(component, way)| WentBack { component, from: way.from, to: way.to });
+    let plans = versions::rollback_plans(&deps.store)?.into_iter();
+    let items = plans.map(|(component, plan)| WentBack { component, from: plan.from, to: plan.to });
     Ok(axum::Json(WaysBack { items: items.collect() }))
 }
 
@@ -78,9 +78,9 @@ async fn back(
         (false, Some(version)) => Goal::Version(version),
         (false, None) => Goal::Before,
     };
-    let (way, mut changes) =
+    let (plan, mut changes) =
         versions::plan_change(&deps.store, &request.component, &goal).map_err(version_problem)?;
-    let switch = WentBack { component: request.component, from: way.from, to: way.to };
+    let switch = WentBack { component: request.component, from: plan.from, to: plan.to };
     if !changes.is_empty() {
         let why = format!("{} {} instead of {}", switch.component, switch.to, switch.from);
         let note = identity.note(Verb::BundleBack).about(format!("component/{}", switch.component));
