@@ -71,9 +71,9 @@ impl Place {
     /// The place in the member entry, for data directories from before `address.json` existed.
     #[must_use]
     pub fn of_member(member: &Member) -> Option<Self> {
-        let known = !member.address.is_loopback() || member.loopback == member.address;
-        let known = known && member.address != IpAddr::from([127, 0, 0, 1]);
-        known.then(|| Self::at(member.name.clone(), member.address))
+        let is_usable = !member.address.is_loopback() || member.loopback == member.address;
+        let is_usable = is_usable && member.address != IpAddr::from([127, 0, 0, 1]);
+        is_usable.then(|| Self::at(member.name.clone(), member.address))
     }
 
     /// Stores it durably.
@@ -175,8 +175,8 @@ async fn configured(
         None => (options.listen.to_string(), options.listen),
     };
     // Keep the familiar name as long as the address is the same.
-    let known = before.kept.as_ref().filter(|kept| kept.address == address);
-    Ok(Some(Place::at(known.map_or(name, |kept| kept.name.clone()), address)))
+    let unchanged = before.kept.as_ref().filter(|kept| kept.address == address);
+    Ok(Some(Place::at(unchanged.map_or(name, |kept| kept.name.clone()), address)))
 }
 
 async fn stored_or_guessed(options: &PlaceOptions<'_>, before: Before) -> Place {
