@@ -46,22 +46,22 @@ pub(crate) struct NotifiedStep {
     title: String,
 }
 
-/// The changes in the projects that the client may see. Whoever sees an alert sees the names of its receivers, but
-/// their channels and time intervals only if those are visible too.
+/// The changes in the projects that the client may see. A client that sees an alert sees the names of its receivers,
+/// but their channels and time intervals only if those are visible too.
 pub(super) fn lines(deps: &Deps, outcome: &Outcome) -> Vec<NotifiedLine> {
     let visible = deps.state();
-    let sees = |kind: Kind, name: &str| {
-        let sent = || {
+    let is_visible = |kind: Kind, name: &str| {
+        let is_in_request = || {
             let mut keys = outcome.plan.objects.iter().map(|object| &object.key);
             keys.any(|key| key.kind == kind && key.name.as_str() == name)
         };
-        deps.visible.is_all() || visible.get(kind, name).is_some() || sent()
+        deps.visible.is_all() || visible.get(kind, name).is_some() || is_in_request()
     };
     let receiver = |it: &Notified| {
         let intervals = |names: &[String]| -> Vec<String> {
-            names.iter().filter(|name| sees(Kind::TimeInterval, name)).cloned().collect()
+            names.iter().filter(|name| is_visible(Kind::TimeInterval, name)).cloned().collect()
         };
-        let channels = it.channels.iter().filter(|_| sees(Kind::Receiver, &it.receiver));
+        let channels = it.channels.iter().filter(|_| is_visible(Kind::Receiver, &it.receiver));
         NotifiedReceiver {
             receiver: it.receiver.clone(),
             title: it.title.clone(),
