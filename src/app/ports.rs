@@ -103,7 +103,7 @@ async fn free_port_range(
     const TRIES: u32 = 20;
     let mut first = free_port(address, configured, port.name).await?;
     for _ in 0..TRIES {
-        if configured != 0 || has_free_neighbours(address, first, port.row).await {
+        if configured != 0 || has_free_neighbours(address, first, port.count).await {
             break;
         }
         first = free_port(address, configured, port.name).await?;

@@ -144,7 +144,7 @@ impl Share {
         self.facts.send_if_modified(|facts| {
             let Some(known) = facts.as_deref() else { return false };
             let mut now = NodeFacts { obstacles, ..known.clone() };
-            now.take(builds);
+            now.add_builds(builds);
             let changed = now != *known;
             if changed {
                 *facts = Some(Arc::new(now));

@@ -269,7 +269,7 @@ fn route_step(evidence: &Evidence<'_>, route: &MatchedRoute<'_>) -> Step {
         let object = branch.source.object();
         object.is_none_or(|(kind, name)| evidence.visible.get(kind, name.as_str()).is_some())
     });
-    let text = if is_visible { route.words() } else { "?".to_owned() };
+    let text = if is_visible { route.describe() } else { "?".to_owned() };
     Step::new("route", Verdict::Passed).about(receiver, text)
 }
 

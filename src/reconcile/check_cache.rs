@@ -27,7 +27,10 @@ impl CheckCache {
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let (mut candidates, mut fresh) = (BTreeMap::new(), Vec::new());
         for (path, file) in files {
-            let hash = check.alone.filter(|folder| is_in(folder, path)).map(|_| hash(check, file));
+            let hash = check
+                .independent_dir
+                .filter(|folder| is_in(folder, path))
+                .map(|_| hash(check, file));
             if hash.is_none_or(|hash| !known.contains(&hash)) {
                 fresh.extend(hash);
                 candidates.insert(path.clone(), file.clone());
@@ -94,7 +97,7 @@ mod tests {
             binds: Vec::new(),
             run_as: None,
             only: None,
-            alone: Some("rules"),
+            independent_dir: Some("rules"),
         }
     }
 
@@ -125,7 +128,7 @@ mod tests {
     #[test]
     fn a_check_of_one_file_sees_no_other_and_is_not_run_twice_for_it() {
         let passed = CheckCache::default();
-        let check = Check { only: Some("web.yml"), alone: None, ..check("/1/promtool") };
+        let check = Check { only: Some("web.yml"), independent_dir: None, ..check("/1/promtool") };
         let files = tree(&[("prometheus.yml", "c"), ("web.yml", "w")]);
         let CheckScope::Fresh(seen, hash) = passed.only(&check, &files) else {
             panic!("it is new")

@@ -198,7 +198,7 @@ async fn find(
 
 /// Objects that end up in the files of a component, each of which can be missed.
 fn candidates(state: &DeclaredState, component: &str) -> Vec<Key> {
-    let kinds = known::known(component).map_or(&[][..], |known| known.made_of);
+    let kinds = known::known(component).map_or(&[][..], |known| known.source_kinds);
     kinds.iter().flat_map(|kind| state.of(*kind)).map(watchkeep_model::Resource::key).collect()
 }
 

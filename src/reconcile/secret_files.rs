@@ -41,7 +41,7 @@ impl SecretFiles {
                 Ok(value) => (value, None),
                 Err(reason) => (Secret::default(), Some(reason)),
             };
-            let value = match component.around.get(name) {
+            let value = match component.secret_wrappers.get(name) {
                 Some(SecretWrapper { before, after }) => {
                     Secret::new([before.as_str(), value.expose().trim(), after.as_str()].concat())
                 }
@@ -74,7 +74,7 @@ impl SecretFiles {
 fn fault(component: &Component, secret: &str, reason: &str, before: &[Fault]) -> Fault {
     let object = format!("secret/{secret}");
     let since = before.iter().find(|fault| fault.object == object).map(|fault| fault.since);
-    let consequence = match component.around.contains_key(secret) {
+    let consequence = match component.secret_wrappers.contains_key(secret) {
         true => format!("{} is refused where it shows it", component.name),
         false if component.secret_projects.contains_key(secret) => {
             "website checks that need it cannot log in".to_owned()
@@ -216,7 +216,7 @@ mod tests {
         let dir = home.path().join("secrets");
         let mut component = prometheus(&dir, &["db"]);
         let wrapper = SecretWrapper { before: "key = `".to_owned(), after: "`\n".to_owned() };
-        component.around.insert("db".to_owned(), wrapper);
+        component.secret_wrappers.insert("db".to_owned(), wrapper);
         assert_eq!(files.fill(&component, &[]), []);
         assert_eq!(fs::read_to_string(dir.join("db")).unwrap(), "key = `hush`\n");
         store.close().await.unwrap();

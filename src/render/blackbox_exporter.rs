@@ -42,7 +42,7 @@ pub(super) static BLACKBOX_EXPORTER: ComponentKind = ComponentKind {
     port: |ports, _| ports.blackbox_exporter,
     api: &[],
     control: &[],
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| context.facts.builds.contains_key(NAME),
     add,
 };

@@ -1,4 +1,4 @@
-//! What rendering must know of the machine. Gathered by the caller; plain data here.
+//! The facts about a node's machine that rendering needs, as plain data. The caller gathers them.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,7 +27,7 @@ pub struct NodeFacts {
     pub uploaded: BTreeSet<String>,
     /// Ids of the parents whose alert reaches nobody by this machine's clock. They inhibit no other project.
     pub muted_parents: BTreeSet<String>,
-    /// User of the components; `None` = ours.
+    /// The user that components run as; `None` = that of Watchkeep.
     pub run_as: Option<RunAs>,
     /// Certificate of role `component`, readable by the components' user.
     pub component_tls: CertificatePaths,
@@ -49,7 +49,7 @@ pub struct NodeFacts {
 
 impl NodeFacts {
     /// Adds builds, except those that are switched off.
-    pub fn take(&mut self, builds: BTreeMap<String, Build>) {
+    pub fn add_builds(&mut self, builds: BTreeMap<String, Build>) {
         self.builds.extend(builds.into_iter().filter(|(name, _)| !self.off.contains(name)));
     }
 

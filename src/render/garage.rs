@@ -78,7 +78,7 @@ pub(super) static GARAGE: ComponentKind = ComponentKind {
     port: |ports, _| ports.garage_admin,
     api: &[],
     control: ADMINISTRATION,
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| declared(context).is_some() && context.facts.builds.contains_key(NAME),
     add,
 };

@@ -43,7 +43,7 @@ pub struct ComponentKind {
     /// The further requests that only nodes and their programs may send.
     pub control: &'static [ControlRequest],
     /// The kinds of objects that its files are rendered from. A bad object of these kinds can be left out.
-    pub made_of: &'static [Kind],
+    pub source_kinds: &'static [Kind],
     /// Whether a member runs it for a shard. It is scraped there even while the member is gone, so that it shows as down.
     pub(super) is_on: fn(&Context<'_>, &Member, Shard) -> bool,
     /// Renders this node's instances. The components before it in [`ALL`] are rendered already.
@@ -56,10 +56,10 @@ pub struct Port {
     pub name: &'static str,
     /// Its field in a node's ports.
     pub of: fn(&mut Ports) -> &mut u16,
-    /// Other machines reach it; else it is on loopback.
+    /// Whether other machines connect to it. Otherwise it is on loopback.
     pub is_outward: bool,
     /// The number of consecutive ports, starting with this one.
-    pub row: u16,
+    pub count: u16,
 }
 
 /// A request that nodes or their programs may send to a component, and users may not.
@@ -137,7 +137,7 @@ impl ComponentKind {
 
     /// For a component that is switched off: reports the kinds of declared objects that have no effect.
     pub(super) fn unused_declarations(&self, state: &DeclaredState) -> Option<Missing> {
-        let declared = self.made_of.iter().filter(|kind| state.of(**kind).next().is_some());
+        let declared = self.source_kinds.iter().filter(|kind| state.of(**kind).next().is_some());
         let declared: Vec<&str> = declared.map(|kind| kind.singular()).collect();
         let reason = format!(
             "{} is switched off in the conf file of this node: what is declared for it has no effect ({})",
@@ -187,12 +187,12 @@ impl ComponentKind {
 impl Port {
     /// A port that only programs on the same machine reach.
     pub(super) const fn on_loopback(name: &'static str, of: fn(&mut Ports) -> &mut u16) -> Self {
-        Self { name, of, is_outward: false, row: 1 }
+        Self { name, of, is_outward: false, count: 1 }
     }
 
     /// A port that other machines reach.
     pub(super) const fn outward(name: &'static str, of: fn(&mut Ports) -> &mut u16) -> Self {
-        Self { name, of, is_outward: true, row: 1 }
+        Self { name, of, is_outward: true, count: 1 }
     }
 }
 
@@ -213,7 +213,11 @@ mod tests {
             }
             for port in known.ports {
                 let first = *(port.of)(&mut Ports::default());
-                assert!((first..first + port.row).all(|port| taken.insert(port)), "{}", port.name);
+                assert!(
+                    (first..first + port.count).all(|port| taken.insert(port)),
+                    "{}",
+                    port.name
+                );
             }
         }
         assert!(listening.is_subset(&taken), "{listening:?} {taken:?}");

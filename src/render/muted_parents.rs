@@ -29,7 +29,7 @@ pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
         let labels = alert_labels(parent.monitor);
         windows.covering(&labels).is_some()
             || silences.iter().any(|it| it.matchers.iter().all(|it| may_hold(it, &labels)))
-            || routing::explain(state, &tree, &labels, at).is_ok_and(|it| it.nobody())
+            || routing::explain(state, &tree, &labels, at).is_ok_and(|it| it.notifies_nobody())
     };
     let find = |all: &[Parent<'_>]| {
         let is_affected = |parent: &&Parent<'_>| {

@@ -62,7 +62,7 @@ pub(super) static NODE_EXPORTER: ComponentKind = ComponentKind {
     port: |ports, _| ports.node_exporter,
     api: &[],
     control: &[],
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| context.facts.builds.contains_key(NAME),
     add,
 };

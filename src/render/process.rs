@@ -75,7 +75,7 @@ impl<'a> Frame<'a> {
             secrets_dir: None,
             secrets: BTreeSet::new(),
             secret_projects: BTreeMap::new(),
-            around: BTreeMap::new(),
+            secret_wrappers: BTreeMap::new(),
             shared_dir: None,
             process: self.process(process),
             checks: Vec::new(),
@@ -127,7 +127,7 @@ impl<'a> Frame<'a> {
             binds: self.build.binds.clone(),
             run_as: self.context.facts.run_as,
             only: None,
-            alone: None,
+            independent_dir: None,
         }
     }
 

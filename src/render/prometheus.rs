@@ -35,7 +35,7 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
     knows_callers: false,
     ports: &[
         Port::on_loopback("prometheus", |ports| &mut ports.prometheus),
-        Port { row: shard::PORTS, ..Port::on_loopback("shards", |ports| &mut ports.shards) },
+        Port { count: shard::PORTS, ..Port::on_loopback("shards", |ports| &mut ports.shards) },
     ],
     port: |ports, shard| shard.ports(ports).prometheus,
     api: api::ALL,
@@ -49,7 +49,7 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
         // Pushed series, after a node has confined them to their project.
         ControlRequest { method: "POST", path: "/api/v1/write", nodes_only: true },
     ],
-    made_of: &[
+    source_kinds: &[
         Kind::RuleGroup,
         Kind::Threshold,
         Kind::ScrapeJob,
@@ -149,7 +149,7 @@ pub(super) fn check(frame: &Frame<'_>) -> Check {
             CheckArgument::File { prefix: String::new(), path: config::FILE.to_owned() },
         ],
     );
-    Check { alone: Some(rules::DIR), ..check }
+    Check { independent_dir: Some(rules::DIR), ..check }
 }
 
 /// Watchkeep's proxy takes the path of the external URL away again, hence the route prefix.

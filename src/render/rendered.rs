@@ -25,7 +25,7 @@ pub struct Rendered {
 pub struct Missing {
     /// Which component.
     pub name: String,
-    /// Why, for people.
+    /// Shown to the user.
     pub reason: String,
 }
 
@@ -36,17 +36,17 @@ pub struct Component {
     pub name: String,
     /// Version of the build.
     pub version: String,
-    /// Absolute; holds exactly [`Self::files`]. They refer to each other by relative paths, so
-    /// the whole tree can be checked elsewhere and then be put in place.
+    /// Absolute; holds exactly [`Self::files`]. They refer to each other by relative paths, so the whole tree can be
+    /// checked in another folder before it is swapped in.
     pub config_dir: PathBuf,
     /// Absolute; holds exactly [`Self::live_files`]. Never replaced as a folder: the program
     /// watches it. `None` = there are none.
     pub live_dir: Option<PathBuf>,
-    /// Absolute; belongs to the program, is made where missing and never touched again.
+    /// Absolute; belongs to the program. It is created if it is missing, and otherwise never touched.
     pub data_dir: PathBuf,
     /// Relative path → content. A change needs [`Self::checks`], then a reload.
     pub files: BTreeMap<String, File>,
-    /// Relative path → content. Replaced by rename, seen by the program itself, no reload.
+    /// Relative path → content. Each is replaced by a rename, which the program notices without a reload.
     pub live_files: BTreeMap<String, File>,
     /// Absolute; holds a file with the value of each of [`Self::secrets`], which the program reads
     /// whenever it needs it. `None` = it never needs one.
@@ -56,14 +56,14 @@ pub struct Component {
     /// The project for which a secret is used. Secrets that are not listed are used for all projects.
     pub secret_projects: BTreeMap<String, String>,
     /// For some secrets, the text that surrounds the value in its file.
-    pub around: BTreeMap<String, SecretWrapper>,
-    /// Absolute; a folder that it shares with others, made where missing and never touched again.
+    pub secret_wrappers: BTreeMap<String, SecretWrapper>,
+    /// Absolute; a folder that it shares with other components. Created if it is missing, and otherwise never touched.
     pub shared_dir: Option<PathBuf>,
     /// How it runs. A change of its generation restarts the program.
     pub process: ProcessSpec,
     /// All must pass on the candidate tree before it is put in place.
     pub checks: Vec<Check>,
-    /// How changed files are taken up; `None` = it has none or must be restarted.
+    /// How it reloads changed files; `None` if it has none, or must be restarted.
     pub reload: Option<Reload>,
     /// The state that it has to rebuild after a restart; `None` if it has none.
     pub state: Option<ProgramState>,
@@ -125,13 +125,13 @@ pub struct Check {
     pub only: Option<&'static str>,
     /// A folder whose files it finds by a pattern and checks independently. Files that have passed are left out of
     /// later checks.
-    pub alone: Option<&'static str>,
+    pub independent_dir: Option<&'static str>,
 }
 
 /// One argument of a [`Check`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CheckArgument {
-    /// As it is.
+    /// A literal argument.
     Text(String),
     /// Prefix, then the path of this file of the candidate tree.
     File {
@@ -142,7 +142,7 @@ pub enum CheckArgument {
     },
 }
 
-/// How a running program takes up changed files, and how to know that it did.
+/// How to make a running program reload its files, and how to verify that it did.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reload {
     /// `POST` without a body; 200 is accepted, anything else carries the reason as text. Not
@@ -152,12 +152,12 @@ pub struct Reload {
     pub metrics_url: String,
     /// Must be 1 afterwards.
     pub success_metric: String,
-    /// Must have moved.
+    /// Must have advanced afterwards.
     pub timestamp_metric: String,
 }
 
 impl File {
-    /// A file everybody on the machine may read; secrets are referred to by path, never inside.
+    /// A world-readable file. It must refer to secrets by path, and never contain them.
     #[must_use]
     pub fn new(text: impl Into<Vec<u8>>, declared_by: Option<Key>) -> Self {
         Self { bytes: text.into().into(), mode: 0o644, declared_by }
@@ -165,7 +165,7 @@ impl File {
 }
 
 impl Reload {
-    /// Of a program that listens on `address:port` and prefixes its metrics with `prefix_`.
+    /// For a program that listens on `address:port` and prefixes its metrics with `prefix_`.
     pub(super) fn at(listen: &str, prefix: &str) -> Self {
         let timestamp = "config_last_reload_success_timestamp_seconds";
         Self {

@@ -23,7 +23,7 @@ pub(super) async fn send(
     request: &Request<Bytes>,
 ) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let path = request.uri().path();
-    if entry::answers(path) {
+    if entry::serves(path) {
         return series(replicas, state, request).await;
     }
     if !merge::can_merge(path) {

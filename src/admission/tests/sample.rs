@@ -19,7 +19,7 @@ fn the_demo_is_valid_and_routes_every_alert() {
     let route_of = |project: &str, severity: &str| {
         let mut labels: Labels = state.project_labels(project);
         labels.insert("severity".to_owned(), severity.to_owned());
-        routing::explain(&state, &tree, &labels, at).unwrap().words()
+        routing::explain(&state, &tree, &labels, at).unwrap().describe()
     };
     assert_eq!(route_of("web-shop", "info"), "policy Retail → receiver team-retail");
     assert_eq!(

@@ -221,10 +221,10 @@ fn explained(
     at: UnixMs,
     explanation: &Explanation<'_>,
 ) -> Explained {
-    let held_back = |it: &routing::HeldBack| HeldBack {
+    let held_back = |it: &routing::MatchedInhibition| HeldBack {
         name: it.name.to_string(),
         title: it.title.clone(),
-        words: it.words.clone(),
+        words: it.description.clone(),
     };
     Explained {
         at: at.to_string(),
@@ -232,8 +232,8 @@ fn explained(
         told: explanation.routes.iter().map(|route| matched_route(state, route, at)).collect(),
         inhibitions: explanation.inhibitions.iter().map(held_back).collect(),
         silences: explanation.silences.iter().map(ToString::to_string).collect(),
-        nobody: explanation.nobody(),
-        words: explanation.words(),
+        nobody: explanation.notifies_nobody(),
+        words: explanation.describe(),
     }
 }
 
@@ -250,7 +250,7 @@ fn matched_route(state: &DeclaredState, route: &MatchedRoute<'_>, at: UnixMs) ->
     let below_root = if route.path.len() > 1 { &route.path[1..] } else { &route.path };
     ToldWay {
         path: below_root.iter().map(|branch| Part::of(branch)).collect(),
-        words: route.words(),
+        words: route.describe(),
         from: From::of(branch),
         receiver: branch.receiver.clone(),
         receiver_title: recipients.title,

@@ -89,7 +89,7 @@ impl Part {
             line,
             project,
             matchers: branch.matchers.iter().filter_map(|text| matcher(text)).collect(),
-            words: branch.words(),
+            words: branch.describe(),
         }
     }
 }

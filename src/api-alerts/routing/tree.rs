@@ -55,7 +55,7 @@ fn node(branch: &Branch, inherited: &Timing) -> RouteNode {
     RouteNode {
         part: Part::of(branch),
         receiver: branch.receiver.clone(),
-        words: routing::matchers_in_words(&branch.matchers),
+        words: routing::describe_matchers(&branch.matchers),
         matchers: branch.matchers.clone(),
         from: From::of(branch),
         continue_: branch.continue_,

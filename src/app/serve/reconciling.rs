@@ -125,7 +125,7 @@ async fn unpacked(
             let leads = singleton::led(&leases);
             let uploaded = uploads::fully_uploaded(&store.state(), &facts.components_dir);
             let mut facts = NodeFacts { leads, uploaded, ..facts };
-            facts.take(builds);
+            facts.add_builds(builds);
             sender.send_replace(Some(Arc::new(facts)));
             let facts = sender;
             let share = Share {

@@ -85,7 +85,7 @@ impl<'a> Tools<'a> {
             binds: build.binds.clone(),
             run_as: facts.run_as,
             only: None,
-            alone: None,
+            independent_dir: None,
         };
         let files = files.iter().map(|(name, text)| ((*name).to_owned(), File::new(*text, None)));
         Ok(ScratchCheck { files: files.collect(), check })

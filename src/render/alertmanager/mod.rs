@@ -31,7 +31,13 @@ pub static ALERTMANAGER: ComponentKind = ComponentKind {
     port: |ports, _| ports.alertmanager,
     api: api::ALL,
     control: api::CONTROL,
-    made_of: &[Kind::Route, Kind::Policy, Kind::TimeInterval, Kind::Inhibition, Kind::Dependency],
+    source_kinds: &[
+        Kind::Route,
+        Kind::Policy,
+        Kind::TimeInterval,
+        Kind::Inhibition,
+        Kind::Dependency,
+    ],
     is_on: |_, _, _| true,
     add,
 };

@@ -78,7 +78,7 @@ pub(super) static GRAFANA: ComponentKind = ComponentKind {
     port: |ports, _| ports.grafana_local,
     api: &[],
     control: ALL,
-    made_of: &[],
+    source_kinds: &[],
     is_on: |_, _, _| false,
     add,
 };

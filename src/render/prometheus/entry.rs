@@ -1,5 +1,5 @@
-//! The query entry for several shards without Thanos: one more Prometheus on every node. It has no targets and no
-//! rules, and reads the series of all shards by `remote_read`.
+//! Renders the Prometheus that serves queries across several shards when there is no Thanos. It runs on every node,
+//! has no targets and no rules, and reads the series of all shards by `remote_read`.
 //!
 //! ```text
 //! 8420 /prometheus/ ─► this one ─┬► 8423 /shards/0/read ─► one Prometheus of shard 0
@@ -22,7 +22,7 @@ use watchkeep_model::shard::Shard;
 /// Its component name.
 pub const NAME: &str = "prometheus_query";
 
-/// Feature level from which on every member runs it.
+/// The feature level from which every member runs it.
 pub const LEVEL: u32 = 4;
 
 /// On every node, where there are several shards and no Thanos.
@@ -34,15 +34,15 @@ pub(crate) static PROMETHEUS_QUERY: ComponentKind = ComponentKind {
     knows_callers: false,
     ports: &[Port::on_loopback("prometheus_query", |ports| &mut ports.prometheus_query)],
     port: |ports, _| ports.prometheus_query,
-    // It has no labels, rules and targets of its own, and `remote_read` gives series alone.
+    // It has no labels, rules or targets of its own, and `remote_read` only returns series.
     api: &[api::QUERY, api::QUERY_RANGE],
     control: &[],
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| runs(context),
     add,
 };
 
-/// Where it reads a shard, on the loopback port of its node.
+/// The path from which it reads a shard, on the loopback port of its node.
 #[must_use]
 pub fn read_path(shard: Shard) -> String {
     format!("/shards/{}/read", shard.number())
@@ -55,7 +55,7 @@ pub fn stripped_labels() -> impl Iterator<Item = &'static str> {
 
 /// Whether it serves this API path.
 #[must_use]
-pub fn answers(path: &str) -> bool {
+pub fn serves(path: &str) -> bool {
     PROMETHEUS_QUERY.api.iter().any(|known| known.path == path)
 }
 
@@ -174,18 +174,18 @@ mod tests {
     fn it_strips_all_external_labels_of_the_shards() {
         let state = two_shards();
         let rendered = |node| render(&state, node, &facts()).unwrap().components;
-        let taken = read(&rendered(NodeId(1))[NAME])["global"]["external_labels"].clone();
+        let stripped = read(&rendered(NodeId(1))[NAME])["global"]["external_labels"].clone();
         for ((shard, _), node) in Placement::of(&state).prometheus {
             let config = read(&rendered(node)[shard.prometheus()]);
             let labels = config["global"]["external_labels"].as_object().unwrap();
             assert!(!labels.is_empty());
-            assert!(labels.keys().all(|name| taken[name] == ""), "{labels:?} {taken}");
+            assert!(labels.keys().all(|name| stripped[name] == ""), "{labels:?} {stripped}");
         }
     }
 
     #[test]
     fn it_serves_only_queries() {
-        assert!(answers("/api/v1/query") && answers("/api/v1/query_range"));
-        assert!(!answers("/api/v1/labels") && !answers("/federate"));
+        assert!(serves("/api/v1/query") && serves("/api/v1/query_range"));
+        assert!(!serves("/api/v1/labels") && !serves("/federate"));
     }
 }

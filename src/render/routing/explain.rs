@@ -1,7 +1,7 @@
-//! Explains who would be notified of an alert, and what would hold it back. It evaluates the route tree, time
+//! Explains who would be notified of an alert, and what would suppress it. It evaluates the route tree, time
 //! intervals, inhibitions and silences for one label set at one instant.
 
-use super::{Branch, Matching, Timing, equal, matchers_in_words};
+use super::{Branch, Matching, Timing, describe_matchers, equal};
 use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
     cluster::DeclaredState,
@@ -11,7 +11,7 @@ use watchkeep_model::{
     time_interval,
 };
 
-/// One branch that takes the alert.
+/// One branch that the alert is routed to.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MatchedRoute<'a> {
     /// From the root to the branch that notifies.
@@ -42,66 +42,66 @@ impl MatchedRoute<'_> {
 
     /// `policy Night shift → line Critical → receiver on-call`.
     #[must_use]
-    pub fn words(&self) -> String {
-        let below_root = self.path.iter().skip(1).map(|branch| branch.words());
+    pub fn describe(&self) -> String {
+        let below_root = self.path.iter().skip(1).map(|branch| branch.describe());
         let end = match (&self.branch().receiver, self.path.len()) {
             (None, _) => "nobody".to_owned(),
             (Some(receiver), 1) => format!("default receiver {receiver}"),
             (Some(receiver), _) => format!("receiver {receiver}"),
         };
-        let mut words = below_root.chain([end]).collect::<Vec<_>>().join(" → ");
+        let mut description = below_root.chain([end]).collect::<Vec<_>>().join(" → ");
         for step in &self.branch().steps {
             let recipient = match step.names() {
                 (Kind::Rotation, name) => format!("whoever is on call in {name}"),
                 (_, name) => format!("receiver {name}"),
             };
-            words.push_str(&format!(", after {} {recipient}", step.after));
+            description.push_str(&format!(", after {} {recipient}", step.after));
         }
         if !self.branch().steps.is_empty() {
-            words.push_str(" unless somebody takes it");
+            description.push_str(" unless somebody takes it");
         }
         if !self.muted_by.is_empty() {
-            words.push_str(&format!(" (muted: {})", self.muted_by.join(", ")));
+            description.push_str(&format!(" (muted: {})", self.muted_by.join(", ")));
         }
         if !self.outside.is_empty() {
-            words.push_str(&format!(" (only within {})", self.outside.join(" or ")));
+            description.push_str(&format!(" (only within {})", self.outside.join(" or ")));
         }
-        words
+        description
     }
 }
 
-/// An inhibition that can hold the alert back, while its source fires.
+/// An inhibition that suppresses the alert while its source fires.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HeldBack {
+pub struct MatchedInhibition {
     pub name: Name,
-    /// For people; may be empty.
+    /// Display name; may be empty.
     pub title: String,
-    /// Describes when it applies.
-    pub words: String,
+    /// When it applies, in English.
+    pub description: String,
 }
 
-/// How one alert is routed, and what holds it back.
+/// How one alert is routed, and what suppresses it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Explanation<'a> {
-    /// At least one: the root takes what nothing else takes.
+    /// At least one, since the root matches every alert.
     pub routes: Vec<MatchedRoute<'a>>,
     /// Inhibitions whose target the alert is.
-    pub inhibitions: Vec<HeldBack>,
-    /// Silences that hold it back at that instant.
+    pub inhibitions: Vec<MatchedInhibition>,
+    /// Silences that match it at that instant.
     pub silences: Vec<Name>,
 }
 
 impl Explanation<'_> {
     /// Whether nobody would be notified at that instant.
     #[must_use]
-    pub fn nobody(&self) -> bool {
+    pub fn notifies_nobody(&self) -> bool {
         !self.silences.is_empty() || !self.routes.iter().any(MatchedRoute::active)
     }
 
     /// Describes all routes in English.
     #[must_use]
-    pub fn words(&self) -> String {
-        let descriptions: Vec<String> = self.routes.iter().map(MatchedRoute::words).collect();
+    pub fn describe(&self) -> String {
+        let descriptions: Vec<String> = self.routes.iter().map(MatchedRoute::describe).collect();
         let descriptions = descriptions.join("; ");
         let silences: Vec<&str> = self.silences.iter().map(Name::as_str).collect();
         match silences.as_slice() {
@@ -130,7 +130,7 @@ pub fn explain<'a>(
 }
 
 fn matched_route<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
-    let timing = path.iter().fold(Timing::default(), |above, branch| branch.timing.or(&above));
+    let timing = path.iter().fold(Timing::default(), |parent, branch| branch.timing.or(&parent));
     let (mut muted_by, mut outside) = (Vec::new(), Vec::new());
     if let Some(branch) = path.last() {
         let holding = |name: &&String| holds(state, name, at);
@@ -149,7 +149,7 @@ pub fn notifies_at(state: &DeclaredState, active: &[String], mute: &[String], at
     !mute.iter().any(holds) && (active.is_empty() || active.iter().any(holds))
 }
 
-/// Whether a declared silence holds back an alert with these labels at `at`.
+/// Whether a declared silence matches an alert with these labels at `at`.
 #[must_use]
 pub fn is_silenced(state: &DeclaredState, labels: &Labels, at: UnixMs) -> bool {
     // An invalid matcher silences nothing. Admission refuses those.
@@ -162,7 +162,10 @@ fn holds(state: &DeclaredState, name: &str, at: UnixMs) -> bool {
     intervals.into_iter().flatten().any(|interval| interval.holds(at))
 }
 
-fn inhibitions(state: &DeclaredState, labels: &Labels) -> Result<Vec<HeldBack>, MatcherError> {
+fn inhibitions(
+    state: &DeclaredState,
+    labels: &Labels,
+) -> Result<Vec<MatchedInhibition>, MatcherError> {
     let mut found = Vec::new();
     for resource in state.of(Kind::Inhibition) {
         let Some(inhibition) = resource.spec::<Inhibition>() else { continue };
@@ -170,20 +173,20 @@ fn inhibitions(state: &DeclaredState, labels: &Labels) -> Result<Vec<HeldBack>, 
         let tests: Vec<_> =
             inhibition.target_matchers.iter().map(test).collect::<Result<_, MatcherError>>()?;
         if all_hold(&tests, labels) {
-            found.push(held_back(resource, inhibition));
+            found.push(matched_inhibition(resource, inhibition));
         }
     }
     Ok(found)
 }
 
-fn held_back(resource: &Resource, inhibition: &Inhibition) -> HeldBack {
-    let source = matchers_in_words(&inhibition.source_matchers);
-    let mut words = format!("suppressed while an alert fires where {source}");
+fn matched_inhibition(resource: &Resource, inhibition: &Inhibition) -> MatchedInhibition {
+    let source = describe_matchers(&inhibition.source_matchers);
+    let mut description = format!("suppressed while an alert fires where {source}");
     let equal = equal(inhibition);
     if !equal.is_empty() {
-        words.push_str(&format!("; with the same {}", equal.join(", ")));
+        description.push_str(&format!("; with the same {}", equal.join(", ")));
     }
-    HeldBack { name: resource.name.clone(), title: inhibition.title.clone(), words }
+    MatchedInhibition { name: resource.name.clone(), title: inhibition.title.clone(), description }
 }
 
 fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Name>, MatcherError> {
@@ -191,9 +194,9 @@ fn silences(state: &DeclaredState, labels: &Labels, at: UnixMs) -> Result<Vec<Na
     for resource in state.of(Kind::Silence) {
         let Some(silence) = resource.spec::<Silence>() else { continue };
         let time = |text: &str| UnixMs::parse(text).ok();
-        let now = time(&silence.starts_at).is_some_and(|start| start <= at)
+        let is_active = time(&silence.starts_at).is_some_and(|start| start <= at)
             && time(&silence.ends_at).is_some_and(|end| at < end);
-        if !now {
+        if !is_active {
             continue;
         }
         let matchers = silence.matchers.iter().map(|matcher| {

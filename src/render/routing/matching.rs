@@ -1,4 +1,4 @@
-//! Which branches take an alert: Alertmanager's `Route.Match`.
+//! Finds the branches of the route tree that an alert is routed to, as Alertmanager's `Route.Match` does.
 
 use super::Branch;
 use watchkeep_model::{
@@ -16,7 +16,7 @@ pub struct Matching<'a> {
 }
 
 impl<'a> Matching<'a> {
-    /// Reads the matchers of `branch` and all below it.
+    /// Compiles the matchers of `branch` and its descendants.
     ///
     /// # Errors
     /// An invalid matcher. Admission refuses those.
@@ -32,11 +32,11 @@ impl<'a> Matching<'a> {
         })
     }
 
-    /// The path from here to each branch that takes an alert with these labels, in the order in which Alertmanager
-    /// finds them. Empty only if this branch does not match.
+    /// The path from here to each branch that an alert with these labels is routed to, in the order in which
+    /// Alertmanager finds them. Empty only if this branch does not match.
     #[must_use]
     pub fn paths(&self, labels: &Labels) -> Vec<Vec<&'a Branch>> {
-        self.paths_given(labels, &[])
+        self.paths_assuming(labels, &[])
     }
 
     /// The receivers that an alert may reach, if the labels for which `is_unknown` holds can have any
@@ -52,7 +52,7 @@ impl<'a> Matching<'a> {
         found
     }
 
-    /// Returns whether this branch certainly takes the alert.
+    /// Returns whether this branch certainly matches the alert.
     fn collect_receivers(
         &self,
         labels: &Labels,
@@ -62,41 +62,41 @@ impl<'a> Matching<'a> {
         if !self.tests.iter().all(|(name, test)| is_unknown(name) || test.holds(labels)) {
             return false;
         }
-        let mut is_taken = false;
+        let mut child_matches = false;
         for child in &self.children {
             let by_child = child.collect_receivers(labels, is_unknown, found);
-            is_taken |= by_child;
+            child_matches |= by_child;
             if by_child && !child.branch.continue_ {
                 break;
             }
         }
-        let own = self.branch.receiver.as_deref();
-        found.extend(own.filter(|own| !is_taken && !found.contains(own)));
+        let receiver = self.branch.receiver.as_deref();
+        found.extend(receiver.filter(|receiver| !child_matches && !found.contains(receiver)));
         self.tests.iter().all(|(name, _)| !is_unknown(name))
     }
 
-    /// Like [`Self::paths`], but the matchers in `given` are assumed to hold. They are compared as text, since a
+    /// Like [`Self::paths`], but the matchers in `assumed` are assumed to hold. They are compared as text, since a
     /// matching value cannot be derived from every pattern.
-    pub(super) fn paths_given(&self, labels: &Labels, given: &[&str]) -> Vec<Vec<&'a Branch>> {
+    pub(super) fn paths_assuming(&self, labels: &Labels, assumed: &[&str]) -> Vec<Vec<&'a Branch>> {
         let mut tests = self.branch.matchers.iter().zip(&self.tests);
-        if !tests.all(|(text, (_, test))| test.holds(labels) || given.contains(&text.as_str())) {
+        if !tests.all(|(text, (_, test))| test.holds(labels) || assumed.contains(&text.as_str())) {
             return Vec::new();
         }
-        let mut taken = Vec::new();
+        let mut paths = Vec::new();
         for child in &self.children {
-            let by_child = child.paths_given(labels, given);
+            let by_child = child.paths_assuming(labels, assumed);
             let stop = !by_child.is_empty() && !child.branch.continue_;
-            taken.extend(by_child);
+            paths.extend(by_child);
             if stop {
                 break;
             }
         }
-        if taken.is_empty() {
-            taken.push(Vec::new());
+        if paths.is_empty() {
+            paths.push(Vec::new());
         }
-        for path in &mut taken {
+        for path in &mut paths {
             path.insert(0, self.branch);
         }
-        taken
+        paths
     }
 }

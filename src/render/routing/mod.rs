@@ -4,7 +4,7 @@
 //! ```text
 //! default receiver ─┬─ routes and policies, by order and name
 //!                   │     └─ lines of a policy, in their order
-//!                   └─ one branch a project whose team has a receiver
+//!                   └─ one branch for each project whose team has a receiver
 //! ```
 //!
 //! A reference to a deleted object is left out: two nodes can accept a route and the deletion of its receiver at the
@@ -12,40 +12,42 @@
 //! is left out, too, so that no alerts go there by accident.
 
 mod build;
+mod describe;
 pub mod explain;
 mod inhibition;
 mod matching;
 mod shift;
-mod words;
 
 #[cfg(test)]
 mod tests;
 
 pub use build::tree;
-pub use explain::{Explanation, HeldBack, MatchedRoute, explain, is_silenced, notifies_at};
+pub use describe::{describe_matchers, phrase};
+pub use explain::{
+    Explanation, MatchedInhibition, MatchedRoute, explain, is_silenced, notifies_at,
+};
 pub use inhibition::equal;
 pub use matching::Matching;
 pub use shift::{Notified, Shift, shifts};
-pub use words::{matchers_in_words, phrase};
 
 use watchkeep_model::{Kind, Name, spec::PolicyStep};
 
-/// Takes alerts that no branch takes when there is no default receiver; no declared receiver can
-/// have this name.
+/// The receiver for alerts that match no branch, if there is no default receiver. No declared receiver can have
+/// this name.
 pub const NOBODY: &str = "_nobody";
 
-/// One branch of the tree with what is below it.
+/// A node of the route tree, with its children.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Branch {
     /// The declared object that it comes from.
     pub source: Source,
-    /// Gets the alerts that no child takes; `None` = nobody.
+    /// Gets the alerts that match no child; `None` = nobody.
     pub receiver: Option<String>,
     /// Who is notified next, while nobody acknowledges the alert.
     pub steps: Vec<PolicyStep>,
     /// As written to Alertmanager; all must hold.
     pub matchers: Vec<String>,
-    /// Matching goes on with the next branch after this one has taken an alert.
+    /// Alertmanager's `continue`: an alert that matches this branch is also tried against the next one.
     pub continue_: bool,
     /// What this branch declares; the rest is inherited.
     pub timing: Timing,
@@ -73,13 +75,13 @@ pub struct Timing {
 impl Timing {
     /// Fills what is not set from the parent's timing.
     #[must_use]
-    pub fn or(&self, above: &Self) -> Self {
-        let or = |own: &Option<String>, above: &Option<String>| own.clone().or(above.clone());
+    pub fn or(&self, parent: &Self) -> Self {
+        let or = |own: &Option<String>, parent: &Option<String>| own.clone().or(parent.clone());
         Self {
-            group_by: self.group_by.clone().or_else(|| above.group_by.clone()),
-            group_wait: or(&self.group_wait, &above.group_wait),
-            group_interval: or(&self.group_interval, &above.group_interval),
-            repeat_interval: or(&self.repeat_interval, &above.repeat_interval),
+            group_by: self.group_by.clone().or_else(|| parent.group_by.clone()),
+            group_wait: or(&self.group_wait, &parent.group_wait),
+            group_interval: or(&self.group_interval, &parent.group_interval),
+            repeat_interval: or(&self.repeat_interval, &parent.repeat_interval),
         }
     }
 }
@@ -93,30 +95,29 @@ pub enum Source {
     /// A route.
     Route {
         name: Name,
-        /// For people; may be empty.
+        /// Display name; may be empty.
         title: String,
     },
     /// A policy.
     Policy {
         name: Name,
-        /// For people; may be empty.
+        /// Display name; may be empty.
         title: String,
     },
     /// A line of a policy.
     Line {
         /// The policy.
         policy: Name,
-        /// Place in the policy, from 0.
+        /// Position in the policy, from 0.
         number: usize,
-        /// For people; may be empty.
+        /// Display name; may be empty.
         title: String,
     },
-    /// The team that looks after a project.
+    /// The team that owns a project.
     Team {
         name: Name,
-        /// For people; may be empty.
+        /// Display name; may be empty.
         title: String,
-        /// The project.
         project: Name,
     },
 }

@@ -177,7 +177,7 @@ impl<'a> Side<'a> {
         }
         let given: Vec<&str> = extra_matchers.iter().map(|(text, _)| text.as_str()).collect();
         let mut notified: Vec<Notified> = Vec::new();
-        for path in matching.paths_given(&labels, &given) {
+        for path in matching.paths_assuming(&labels, &given) {
             let Some(branch) = path.last() else { continue };
             let Some(receiver) = branch.receiver.as_deref() else { continue };
             let one = Notified {

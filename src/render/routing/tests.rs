@@ -25,18 +25,18 @@ fn routes_at(state: &DeclaredState, pairs: &[(&str, &str)], at: &str) -> Vec<Str
     let tree = tree(state).unwrap();
     let at = UnixMs::parse(at).unwrap();
     let explanation = explain(state, &tree, &labels(pairs), at).unwrap();
-    explanation.routes.iter().map(MatchedRoute::words).collect()
+    explanation.routes.iter().map(MatchedRoute::describe).collect()
 }
 
 #[test]
 fn routes_and_policies_come_by_order_then_teams_then_the_default() {
     let tree = tree(&site()).unwrap();
-    let words: Vec<String> = tree.children.iter().map(Branch::words).collect();
+    let words: Vec<String> = tree.children.iter().map(Branch::describe).collect();
     assert_eq!(
         words,
         ["route critical", "route web", "policy Databases", "team Machines (project infra)",]
     );
-    let lines: Vec<String> = tree.children[2].children.iter().map(Branch::words).collect();
+    let lines: Vec<String> = tree.children[2].children.iter().map(Branch::describe).collect();
     assert_eq!(lines, ["line Night shift", "line severity is warning or info"]);
     assert_eq!(tree.receiver.as_deref(), Some("everybody"));
 }
@@ -110,9 +110,9 @@ fn what_holds_an_alert_back_is_named() {
         let at = UnixMs::parse(at).unwrap();
         let found = explain(&state, &root, &labels(pairs), at).unwrap();
         let inhibitions: Vec<String> =
-            found.inhibitions.iter().map(|it| it.words.clone()).collect();
+            found.inhibitions.iter().map(|it| it.description.clone()).collect();
         let silences: Vec<String> = found.silences.iter().map(ToString::to_string).collect();
-        (inhibitions.join(";"), silences.join(";"), found.nobody())
+        (inhibitions.join(";"), silences.join(";"), found.notifies_nobody())
     };
     let warning = [("severity", "warning"), ("project", "web")];
     let (inhibitions, silences, nobody) = explain_at(&warning, "2026-11-24T09:00:00Z");
@@ -139,7 +139,7 @@ fn an_inhibition_is_explained_with_the_project_that_rendering_adds() {
     let found = explain(&state, &root, &labels(&[("severity", "info")]), UnixMs(0)).unwrap();
     let same = |name: &str| {
         let held_back = found.inhibitions.iter().find(|it| it.name.as_str() == name).unwrap();
-        held_back.words.split("with the same ").nth(1).unwrap().to_owned()
+        held_back.description.split("with the same ").nth(1).unwrap().to_owned()
     };
     assert_eq!([same("narrow"), same("named")], ["host, project", "host"]);
 }
@@ -151,8 +151,8 @@ fn nobody_is_notified_without_a_receiver() {
     let tree_ = tree(&state).unwrap();
     let at = UnixMs::parse("2026-11-24T09:00:00Z").unwrap();
     let explanation = explain(&state, &tree_, &Labels::new(), at).unwrap();
-    assert!(explanation.nobody());
-    assert_eq!(explanation.words(), "nobody");
+    assert!(explanation.notifies_nobody());
+    assert_eq!(explanation.describe(), "nobody");
 }
 
 #[test]
@@ -178,7 +178,7 @@ fn dangling_references_are_left_out() {
     }
     state.resources.remove(&Kind::TimeInterval);
     let tree = tree(&state).unwrap();
-    let words: Vec<String> = tree.children.iter().map(Branch::words).collect();
+    let words: Vec<String> = tree.children.iter().map(Branch::describe).collect();
     assert_eq!(words, ["route web", "policy Databases"]);
     let policy = &tree.children[1];
     assert_eq!(policy.receiver.as_deref(), Some("everybody"), "as if it named none");
@@ -203,7 +203,7 @@ fn matchers_are_described_in_english() {
     ] {
         assert_eq!(phrase(matcher), words, "{matcher}");
     }
-    assert_eq!(matchers_in_words(&[]), "every alert");
+    assert_eq!(describe_matchers(&[]), "every alert");
 }
 
 mod of_one_project {
@@ -315,7 +315,7 @@ fn what_another_project_owns_is_left_out_of_the_tree() {
         .iter()
         .take(2)
         .map(|branch| {
-            (branch.words(), branch.receiver.as_deref(), branch.mute_time_intervals.len())
+            (branch.describe(), branch.receiver.as_deref(), branch.mute_time_intervals.len())
         })
         .collect();
     assert_eq!(

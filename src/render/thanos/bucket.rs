@@ -97,7 +97,7 @@ fn log_in(context: &Context<'_>, place: &S3Place, component: &mut Component) {
         ),
         after: "`\n".to_owned(),
     };
-    component.around.insert(place.secret_key.clone(), around);
+    component.secret_wrappers.insert(place.secret_key.clone(), around);
     component.secrets.insert(place.secret_key.clone());
     component.secrets_dir = Some(dir);
 }
@@ -179,7 +179,7 @@ mod tests {
 
             let key = program.secrets_dir.as_ref().unwrap().join("store-key");
             assert_eq!(program.process.env[KEY_FILE], key.display().to_string());
-            let SecretWrapper { before, after } = &program.around["store-key"];
+            let SecretWrapper { before, after } = &program.secret_wrappers["store-key"];
             let file = format!("{before}SECRET{after}");
             assert!(file.contains("aws_access_key_id = `AKIA0`\n"), "{file}");
             assert!(file.ends_with("aws_secret_access_key = `SECRET`\n"), "{file}");

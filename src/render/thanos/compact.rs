@@ -29,7 +29,7 @@ pub(crate) static THANOS_COMPACT: ComponentKind = ComponentKind {
     port: |ports, _| ports.thanos_compact,
     api: &[],
     control: METRICS_ONLY,
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| bucket::of(context).is_some(),
     add,
 };

@@ -26,7 +26,7 @@ pub(crate) static THANOS_QUERY: ComponentKind = ComponentKind {
     port: |ports, _| ports.thanos_query,
     api: API,
     control: &[],
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| runs(context),
     add,
 };

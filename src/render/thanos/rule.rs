@@ -33,7 +33,7 @@ pub(crate) static THANOS_RULE: ComponentKind = ComponentKind {
     port: |ports, _| ports.thanos_rule,
     api: &[api::RULES, api::ALERTS],
     control: &[],
-    made_of: &[Kind::RuleGroup, Kind::Threshold],
+    source_kinds: &[Kind::RuleGroup, Kind::Threshold],
     is_on: |context, member, _| context.placement.has(member.id, Shard::FIRST) && runs(context),
     add,
 };

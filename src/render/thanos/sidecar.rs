@@ -29,7 +29,7 @@ pub(crate) static THANOS_SIDECAR: ComponentKind = ComponentKind {
     port: |ports, shard| shard.ports(ports).sidecar,
     api: &[],
     control: METRICS_ONLY,
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, member, shard| runs(context) && context.placement.has(member.id, shard),
     add,
 };

@@ -27,7 +27,7 @@ pub(crate) static THANOS_STORE: ComponentKind = ComponentKind {
         ControlRequest { method: "GET", path: "/metrics", nodes_only: true },
         ControlRequest { method: "GET", path: "/api/v1/blocks", nodes_only: true },
     ],
-    made_of: &[],
+    source_kinds: &[],
     is_on: |context, _, _| bucket::of(context).is_some(),
     add,
 };

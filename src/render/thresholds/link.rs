@@ -1,6 +1,6 @@
-//! The expression in an alert's link (`generatorURL`). Prometheus puts the rendered one there, which names the
-//! monitors of every project that has a threshold. So the rule's own expression stands between two markers in it, and
-//! is cut out again before anybody sees the link.
+//! Rewrites the expression in an alert's link (`generatorURL`). Prometheus puts the rendered expression there, which
+//! names the monitors of every project that has a threshold. So rendering wraps the rule's original expression in two
+//! markers, and it is extracted again before a user sees the link.
 
 use super::Thresholds;
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
@@ -12,15 +12,15 @@ const PARAMETER: &str = "g0.expr=";
 const START: &str = "vector%280%29+%3E+1+or+%28";
 const END: &str = "%29+or+vector%280%29+%3E+1";
 
-/// The same result as `expression`: the markers have no series.
+/// Wraps `expression` in the markers. The result is the same, since the markers return no series.
 pub(super) fn mark(expression: &str) -> String {
     format!("vector(0) > 1 or ({expression}) or vector(0) > 1")
 }
 
-/// How [`one_for_each_alert`] begins, goes on after its labels, and ends in a link.
+/// The encoded parts of [`one_for_each_alert`] in a link: before its labels, after them, and at the end.
 const TOPK: [&str; 3] = ["topk+without+%28alertname", "%29+%281%2C+", "%29"];
 
-/// Of the results of `expression` that differ only in `alertname` and these labels, one.
+/// Keeps one of each set of results of `expression` that differ only in `alertname` and these labels.
 pub(crate) fn one_for_each_alert<'l>(
     expression: &str,
     labels: impl Iterator<Item = &'l String>,
@@ -31,35 +31,37 @@ pub(crate) fn one_for_each_alert<'l>(
     format!("topk without ({}) (1, {expression}{end})", labels.join(", "))
 }
 
-/// A link, or a JSON text with links, with the rules' own expressions in the place of the rendered ones.
+/// Replaces the rendered expressions by the rules' original ones, in a link or in a JSON text with links.
 #[must_use]
 pub fn without_thresholds(text: &str) -> Cow<'_, str> {
     if !text.contains(START) && !text.contains(TOPK[0]) {
         return Cow::Borrowed(text);
     }
     let (mut result, mut rest) = (String::new(), text);
-    while let Some(place) = expression_in(rest) {
-        let rendered = &rest[place.clone()];
-        let own = rendered.split_once(START).and_then(|(_, rest)| rest.split_once(END));
+    while let Some(range) = expression_in(rest) {
+        let rendered = &rest[range.clone()];
+        let original = rendered.split_once(START).and_then(|(_, rest)| rest.split_once(END));
         let inside_topk =
             || rendered.strip_prefix(TOPK[0])?.split_once(TOPK[1])?.1.strip_suffix(TOPK[2]);
-        result.push_str(&rest[..place.start]);
-        result.push_str(own.map(|(own, _)| own).or_else(inside_topk).unwrap_or(rendered));
-        rest = &rest[place.end..];
+        result.push_str(&rest[..range.start]);
+        result.push_str(
+            original.map(|(original, _)| original).or_else(inside_topk).unwrap_or(rendered),
+        );
+        rest = &rest[range.end..];
     }
     Cow::Owned(result + rest)
 }
 
-/// A link with the rule's own expression → one with the number that applies to this alert, and whether that number is
-/// a threshold's. `None` if no threshold gives this alert's rule another number.
+/// Takes a link with the rule's original expression, and puts in the number that applies to this alert. Also returns
+/// whether that number is a threshold's. `None` if no threshold overrides this alert's rule.
 #[must_use]
 pub fn with_number(link: &str, labels: &Labels, thresholds: &Thresholds) -> Option<(String, bool)> {
-    let place = expression_in(link)?;
-    let encoded = link[place.clone()].replace('+', " ");
-    let own = percent_decode_str(&encoded).decode_utf8().ok()?;
-    let (expression, is_replaced) = thresholds.for_alert(&own, labels)?;
+    let range = expression_in(link)?;
+    let encoded = link[range.clone()].replace('+', " ");
+    let original = percent_decode_str(&encoded).decode_utf8().ok()?;
+    let (expression, is_replaced) = thresholds.for_alert(&original, labels)?;
     let expression = utf8_percent_encode(&expression, NON_ALPHANUMERIC);
-    Some((format!("{}{expression}{}", &link[..place.start], &link[place.end..]), is_replaced))
+    Some((format!("{}{expression}{}", &link[..range.start], &link[range.end..]), is_replaced))
 }
 
 fn expression_in(text: &str) -> Option<Range<usize>> {

@@ -6,7 +6,7 @@ use watchkeep_model::{
     re2,
 };
 
-/// `severity is critical or page`; what cannot be read is shown as it is.
+/// Describes one matcher: `severity is critical or page`. An invalid one is returned unchanged.
 #[must_use]
 pub fn phrase(text: &str) -> String {
     let Ok(Matcher { name, op, value }) = Matcher::parse(text) else { return text.to_owned() };
@@ -28,14 +28,14 @@ pub fn phrase(text: &str) -> String {
     }
 }
 
-fn joined(list: &[String], word: &str) -> String {
+fn joined(list: &[String], separator: &str) -> String {
     let shown = list.iter().map(|text| if text.is_empty() { "empty" } else { text });
-    shown.collect::<Vec<_>>().join(word)
+    shown.collect::<Vec<_>>().join(separator)
 }
 
 /// Describes all matchers: `severity is critical, environment is not test`, or `every alert` if there are none.
 #[must_use]
-pub fn matchers_in_words(matchers: &[String]) -> String {
+pub fn describe_matchers(matchers: &[String]) -> String {
     if matchers.is_empty() {
         return "every alert".to_owned();
     }
@@ -51,14 +51,14 @@ impl Branch {
             Source::Route { name, title }
             | Source::Policy { name, title }
             | Source::Team { name, title, .. } => or(title, name.as_str()),
-            Source::Line { title, .. } if title.is_empty() => matchers_in_words(&self.matchers),
+            Source::Line { title, .. } if title.is_empty() => describe_matchers(&self.matchers),
             Source::Line { title, .. } => title.clone(),
         }
     }
 
     /// `policy Night shift`, `line Critical`, `team Retail (project web-shop)`.
     #[must_use]
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         let title = self.title();
         match &self.source {
             Source::Default => title,
