@@ -8,12 +8,12 @@ use watchkeep_render::{Component, NodeFacts, ScratchCheck};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckFailure {
     /// The checker rejected it.
-    #[error("{check}: {words}")]
+    #[error("{check}: {output}")]
     Refused {
         /// `promtool check config`
         check: String,
         /// Its output, with paths relative to the candidate tree.
-        words: String,
+        output: String,
     },
     /// The check could not be made. The change may go on: every node checks again before it
     /// puts a config in place.

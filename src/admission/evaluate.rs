@@ -204,8 +204,8 @@ impl Admission {
             }
             match self.checker().check(component).await {
                 Ok(()) => {}
-                Err(CheckFailure::Refused { check, words }) => {
-                    let words = format!("{check}: {words}");
+                Err(CheckFailure::Refused { check, output }) => {
+                    let output = format!("{check}: {output}");
                     let changed = changed(&outcome.plan.objects);
                     let refused = preexisting_errors::RefusedChange {
                         before: state,
@@ -216,12 +216,12 @@ impl Admission {
                         changed: &changed,
                     };
                     if let Some(others) =
-                        refused.preexisting_causes(self.checker(), words.clone()).await
+                        refused.preexisting_causes(self.checker(), output.clone()).await
                     {
                         outcome.warnings.extend(others.into_iter().map(preexisting_warning));
                         continue;
                     }
-                    let (keys, complaints) = blame::errors(component, &words);
+                    let (keys, complaints) = blame::errors(component, &output);
                     blamed.extend(keys);
                     errors.extend(complaints);
                 }
@@ -240,8 +240,8 @@ fn is_trivial(request: &Request) -> bool {
     request.deletes.is_empty() && NOT_READ.contains(&put.declared.kind)
 }
 
-fn preexisting_warning((key, words): (Key, String)) -> String {
-    format!("{key} is not valid any more: {words}")
+fn preexisting_warning((key, output): (Key, String)) -> String {
+    format!("{key} is not valid any more: {output}")
 }
 
 /// The keys of the objects that change.

@@ -1,4 +1,4 @@
-//! What a request would do to a state: pure, so that a dry run and a real write cannot differ.
+//! Works out what a request would do to the declared state. Pure, so that a dry run and a real write cannot differ.
 
 mod command;
 mod ownership;
@@ -60,10 +60,9 @@ impl ObjectPlan {
     }
 }
 
-/// A failed expectation: the object was changed concurrently.
+/// An unmet [`Expect`]: the object was changed concurrently.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Conflict {
-    /// Which object.
     pub key: Key,
     /// What the request expected of it.
     pub expected: Expect,
@@ -71,7 +70,7 @@ pub struct Conflict {
     pub found: Option<Revision>,
 }
 
-/// The outcome of planning. Something can be written only when there is a command.
+/// The outcome of planning. There is something to write only if it has a `command`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Plan {
     /// Every object that would be written or was found unchanged, deletes last.

@@ -46,7 +46,7 @@ impl RefusedChange<'_> {
                 return None;
             }
             let current = self.rendered(self.before, &excluded)?;
-            let Err(CheckFailure::Refused { words: old, .. }) = checker.check(&current).await
+            let Err(CheckFailure::Refused { output: old, .. }) = checker.check(&current).await
             else {
                 return None;
             };
@@ -59,7 +59,7 @@ impl RefusedChange<'_> {
             let excluded: Vec<&Key> = found.iter().map(|(key, _)| key).collect();
             match checker.check(&self.rendered(self.after, &excluded)?).await {
                 Ok(()) => return Some(found),
-                Err(CheckFailure::Refused { check, words: next }) => {
+                Err(CheckFailure::Refused { check, output: next }) => {
                     output = format!("{check}: {next}");
                 }
                 Err(CheckFailure::NotRun { .. }) => return None,

@@ -32,7 +32,7 @@ pub struct Put {
     pub places: Positions,
 }
 
-/// One object to remove; one that is not there is no error unless a revision is expected.
+/// One object to remove. It need not exist, unless a revision is expected.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delete {
     pub key: Key,
@@ -57,7 +57,7 @@ pub struct Request {
     /// Expressions that our parser does not know and Prometheus does. Filled in by
     /// [`super::Admission`].
     pub newer_promql: BTreeSet<String>,
-    /// Leave out what is wrong instead of refusing everything.
+    /// Leave out invalid objects instead of refusing the whole request.
     pub partial: bool,
     /// It restores earlier versions of objects, which are stored exactly as they were.
     pub is_undo: bool,

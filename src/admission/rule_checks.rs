@@ -68,8 +68,8 @@ impl Admission {
         let Some(trial) = trial else { return not_run("no promtool is installed") };
         match checker.try_out(&trial).await {
             Ok(output) => Ok(Ok(TestOutcome { passed: true, output })),
-            Err(CheckFailure::Refused { words, .. }) => {
-                Ok(Ok(TestOutcome { passed: false, output: words }))
+            Err(CheckFailure::Refused { output, .. }) => {
+                Ok(Ok(TestOutcome { passed: false, output }))
             }
             Err(failure @ CheckFailure::NotRun { .. }) => Ok(Err(TestNotRun::Checker(failure))),
         }

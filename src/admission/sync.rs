@@ -1,4 +1,4 @@
-//! Objects that another system (a CMDB, an inventory) reports periodically. They are merged field by field, so
+//! Syncs objects that another system (a CMDB, an inventory) reports periodically. They are merged field by field, so
 //! that local changes survive. Pure.
 //!
 //! ```text
@@ -32,7 +32,7 @@ pub struct SourceObject {
 }
 
 impl SourceObject {
-    /// A rule group as admission stores it.
+    /// This rule group with its expressions confined to its project, as admission stores it.
     fn confined(&self) -> Self {
         let mut spec = Value::Object(self.spec.clone());
         confinement::confine_expressions(&mut spec);
@@ -46,7 +46,7 @@ impl SourceObject {
 pub struct SyncRecord {
     /// The source's last report.
     pub said: SourceObject,
-    /// The source created the object, so it is deleted when the source drops it.
+    /// Whether the source created the object, which is then deleted when the source drops it.
     pub made: bool,
 }
 
@@ -81,7 +81,7 @@ pub fn changes(
     prune: bool,
 ) -> Changes {
     let mut changes = Changes::default();
-    for (name, now) in reported {
+    for (name, current) in reported {
         let before = known.get(name);
         let exists = state.get(kind, name.as_str()).is_some();
         if !exists && kind == Kind::Host {
@@ -93,11 +93,11 @@ pub fn changes(
             continue;
         }
         let last = before.map(|it| it.said.clone()).unwrap_or_default();
-        changes.put(kind, name, state, (&last, now));
+        changes.put(kind, name, state, (&last, current));
         let made = !exists || before.is_some_and(|it| it.made);
-        let next = SyncRecord { said: now.clone(), made };
-        if before != Some(&next) {
-            changes.known.insert(name.clone(), Some(next));
+        let record = SyncRecord { said: current.clone(), made };
+        if before != Some(&record) {
+            changes.known.insert(name.clone(), Some(record));
         }
     }
     let left_out = known.iter().filter(|(name, _)| prune && !reported.contains_key(*name));
@@ -131,28 +131,29 @@ impl Changes {
         kind: Kind,
         name: &Name,
         state: &DeclaredState,
-        (last, now): (&SourceObject, &SourceObject),
+        (last, current): (&SourceObject, &SourceObject),
     ) {
         let stored = state.get(kind, name.as_str());
         let confined = stored.filter(|_| kind == Kind::RuleGroup).and_then(|stored| {
             // Admission confined the reported rules, which must not count as a user's change.
             let as_stored = last.confined();
             (as_stored.spec.get("rules") == stored.spec.get("rules"))
-                .then(|| (as_stored, now.confined()))
+                .then(|| (as_stored, current.confined()))
         });
-        let (last, now) = confined.as_ref().map_or((last, now), |(last, now)| (last, now));
+        let (last, current) =
+            confined.as_ref().map_or((last, current), |(last, current)| (last, current));
         let (labels, spec, expect) = match stored {
             Some(stored) => {
-                let Merged { labels, spec, stays } =
-                    merged(last, now, &stored.labels, &stored.spec);
+                let Merged { labels, spec, kept } =
+                    merge_object(last, current, &stored.labels, &stored.spec);
                 let key = Key { kind, name: name.clone() };
-                self.stays.extend(stays.iter().map(|field| format!("{key}/{field}")));
+                self.stays.extend(kept.iter().map(|field| format!("{key}/{field}")));
                 if labels == stored.labels && spec == *stored.spec {
                     return;
                 }
                 (labels, spec, Expect::Revision(stored.revision))
             }
-            None => (now.labels.clone(), now.spec.clone().into(), Expect::Absent),
+            None => (current.labels.clone(), current.spec.clone().into(), Expect::Absent),
         };
         let declared = Declared { kind, name: name.clone(), labels, spec };
         self.puts.push(Put { expect, ..Put::new(declared) });
@@ -163,63 +164,68 @@ impl Changes {
 struct Merged {
     labels: Labels,
     spec: Value,
-    /// Fields that people have changed and that stay.
-    stays: Vec<String>,
+    /// Fields that users have changed, and that are kept.
+    kept: Vec<String>,
 }
 
 /// Three-way merge of the last report, the current one and the stored object.
-fn merged(last: &SourceObject, now: &SourceObject, labels: &Labels, spec: &Value) -> Merged {
-    let mut stays = Vec::new();
+fn merge_object(
+    last: &SourceObject,
+    current: &SourceObject,
+    labels: &Labels,
+    spec: &Value,
+) -> Merged {
+    let mut kept = Vec::new();
     let mut labels = labels.clone();
-    for name in last.labels.keys().chain(now.labels.keys()) {
-        let (before, wanted) = (last.labels.get(name), now.labels.get(name));
-        match next(before, wanted, labels.get(name)) {
-            Next::Set(value) => {
+    for name in last.labels.keys().chain(current.labels.keys()) {
+        let (before, wanted) = (last.labels.get(name), current.labels.get(name));
+        match field_action(before, wanted, labels.get(name)) {
+            FieldAction::Set(value) => {
                 labels.insert(name.clone(), value.clone());
             }
-            Next::Remove => {
+            FieldAction::Remove => {
                 labels.remove(name);
             }
-            Next::Stay => stays.push(format!("labels/{name}")),
-            Next::Same => {}
+            FieldAction::KeepLocal => kept.push(format!("labels/{name}")),
+            FieldAction::Unchanged => {}
         }
     }
     let mut fields = spec.as_object().cloned().unwrap_or_default();
-    for name in last.spec.keys().chain(now.spec.keys()) {
-        let (before, wanted) = (last.spec.get(name), now.spec.get(name));
-        match next(before, wanted, fields.get(name)) {
-            Next::Set(value) => {
+    for name in last.spec.keys().chain(current.spec.keys()) {
+        let (before, wanted) = (last.spec.get(name), current.spec.get(name));
+        match field_action(before, wanted, fields.get(name)) {
+            FieldAction::Set(value) => {
                 fields.insert(name.clone(), value.clone());
             }
-            Next::Remove => {
+            FieldAction::Remove => {
                 fields.remove(name);
             }
-            Next::Stay => stays.push(format!("spec/{name}")),
-            Next::Same => {}
+            FieldAction::KeepLocal => kept.push(format!("spec/{name}")),
+            FieldAction::Unchanged => {}
         }
     }
-    stays.sort_unstable();
-    stays.dedup();
-    Merged { labels, spec: fields.into(), stays }
+    kept.sort_unstable();
+    kept.dedup();
+    Merged { labels, spec: fields.into(), kept }
 }
 
-enum Next<'a, T> {
+enum FieldAction<'a, T> {
     Set(&'a T),
     Remove,
-    Stay,
-    Same,
+    KeepLocal,
+    Unchanged,
 }
 
-fn next<'a, T: PartialEq>(
+fn field_action<'a, T: PartialEq>(
     last: Option<&T>,
     wanted: Option<&'a T>,
     stored: Option<&T>,
-) -> Next<'a, T> {
+) -> FieldAction<'a, T> {
     match wanted {
-        wanted if wanted == stored => Next::Same,
-        _ if stored != last => Next::Stay,
-        Some(wanted) => Next::Set(wanted),
-        None => Next::Remove,
+        wanted if wanted == stored => FieldAction::Unchanged,
+        _ if stored != last => FieldAction::KeepLocal,
+        Some(wanted) => FieldAction::Set(wanted),
+        None => FieldAction::Remove,
     }
 }
 
@@ -238,7 +244,7 @@ mod tests {
     use serde_json::json;
     use watchkeep_model::fixture;
 
-    fn said(labels: Value, spec: Value) -> SourceObject {
+    fn report(labels: Value, spec: Value) -> SourceObject {
         SourceObject {
             labels: serde_json::from_value(labels).unwrap(),
             spec: serde_json::from_value(spec).unwrap(),
@@ -247,43 +253,43 @@ mod tests {
 
     fn merge(
         last: &SourceObject,
-        now: &SourceObject,
+        current: &SourceObject,
         stored: &SourceObject,
     ) -> (SourceObject, Vec<String>) {
-        let Merged { labels, spec, stays } =
-            merged(last, now, &stored.labels, &stored.spec.clone().into());
-        (SourceObject { labels, spec: serde_json::from_value(spec).unwrap() }, stays)
+        let Merged { labels, spec, kept } =
+            merge_object(last, current, &stored.labels, &stored.spec.clone().into());
+        (SourceObject { labels, spec: serde_json::from_value(spec).unwrap() }, kept)
     }
 
     #[test]
     fn unchanged_fields_follow_the_source() {
-        let last = said(json!({"environment": "test", "old": "x"}), json!({"title": "A"}));
-        let now = said(json!({"environment": "production"}), json!({"title": "B"}));
-        let stored = said(
+        let last = report(json!({"environment": "test", "old": "x"}), json!({"title": "A"}));
+        let current = report(json!({"environment": "production"}), json!({"title": "B"}));
+        let stored = report(
             json!({"environment": "test", "old": "x", "role": "db"}),
             json!({"title": "A", "port": 1}),
         );
-        let wanted = said(
+        let wanted = report(
             json!({"environment": "production", "role": "db"}),
             json!({"title": "B", "port": 1}),
         );
-        assert_eq!(merge(&last, &now, &stored), (wanted.clone(), Vec::new()));
+        assert_eq!(merge(&last, &current, &stored), (wanted.clone(), Vec::new()));
         // And again: nothing is to be done.
-        assert_eq!(merge(&now, &now, &wanted), (wanted, Vec::new()));
+        assert_eq!(merge(&current, &current, &wanted), (wanted, Vec::new()));
     }
 
     #[test]
     fn changed_fields_stay_until_the_source_reports_the_same() {
-        let first = said(json!({}), json!({"title": "A"}));
-        let second = said(json!({}), json!({"title": "B"}));
-        let own = said(json!({}), json!({"title": "mine"}));
-        let stays = vec!["spec/title".to_owned()];
-        assert_eq!(merge(&first, &second, &own), (own.clone(), stays.clone()));
-        assert_eq!(merge(&second, &SourceObject::default(), &own), (own.clone(), stays.clone()));
+        let first = report(json!({}), json!({"title": "A"}));
+        let second = report(json!({}), json!({"title": "B"}));
+        let own = report(json!({}), json!({"title": "mine"}));
+        let kept = vec!["spec/title".to_owned()];
+        assert_eq!(merge(&first, &second, &own), (own.clone(), kept.clone()));
+        assert_eq!(merge(&second, &SourceObject::default(), &own), (own.clone(), kept.clone()));
         assert_eq!(merge(&second, &own, &own), (own.clone(), Vec::new()));
         assert_eq!(merge(&own, &first, &own), (first, Vec::new()));
         // A value from before the source's first report counts as a user's too.
-        assert_eq!(merge(&SourceObject::default(), &second, &own), (own, stays));
+        assert_eq!(merge(&SourceObject::default(), &second, &own), (own, kept));
     }
 
     fn names(puts: &[Put]) -> Vec<String> {
@@ -295,7 +301,7 @@ mod tests {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Target, "a", json!({"targets": ["a:1"]}));
         fixture::put(&mut state, Kind::Target, "own", json!({"targets": ["own:1"]}));
-        let of = |targets: &str| said(json!({}), json!({"targets": [targets]}));
+        let of = |targets: &str| report(json!({}), json!({"targets": [targets]}));
         let name = |name: &str| -> Name { name.parse().unwrap() };
         let known = |it: SourceObject, made| SyncRecord { said: it, made };
         let before = BTreeMap::from([
@@ -310,8 +316,8 @@ mod tests {
             (name("a"), known(of("a:2"), true)),
             (name("b"), known(of("b:1"), true)),
         ]);
-        let learnt = changes.known.into_iter().filter_map(|(name, it)| Some((name, it?)));
-        assert_eq!(learnt.collect::<BTreeMap<_, _>>(), after);
+        let records = changes.known.into_iter().filter_map(|(name, it)| Some((name, it?)));
+        assert_eq!(records.collect::<BTreeMap<_, _>>(), after);
 
         fixture::put(&mut state, Kind::Target, "a", json!({"targets": ["a:2"]}));
         fixture::put(&mut state, Kind::Target, "b", json!({"targets": ["b:1"]}));
@@ -325,11 +331,11 @@ mod tests {
     }
 
     #[test]
-    fn hosts_are_made_by_their_agents_and_stay_hosts() {
+    fn a_source_neither_creates_nor_deletes_hosts() {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Host, "db-1", json!({"title": "A", "address": "10.0.0.1"}));
         let name = |name: &str| -> Name { name.parse().unwrap() };
-        let title = said(json!({}), json!({"title": "A"}));
+        let title = report(json!({}), json!({"title": "A"}));
         let list = BTreeMap::from([(name("db-1"), title.clone()), (name("db-2"), title.clone())]);
         let first = changes(Kind::Host, &state, &BTreeMap::new(), &list, true);
         assert_eq!((first.missing, first.puts.len()), (vec![name("db-2")], 0));
@@ -344,10 +350,10 @@ mod tests {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::RuleGroup, "disks", json!({"rules": []}));
         let name: Name = "disks".parse().unwrap();
-        let list = BTreeMap::from([(name.clone(), said(json!({}), json!({"interval": "1m"})))]);
+        let list = BTreeMap::from([(name.clone(), report(json!({}), json!({"interval": "1m"})))]);
         let own = changes(Kind::RuleGroup, &state, &BTreeMap::new(), &list, true);
         assert_eq!((own.puts.len(), own.stays), (0, vec!["rule-group/disks".to_owned()]));
-        let made = SyncRecord { said: said(json!({}), json!({"rules": []})), made: true };
+        let made = SyncRecord { said: report(json!({}), json!({"rules": []})), made: true };
         let made = BTreeMap::from([(name, made)]);
         let changes = changes(Kind::RuleGroup, &state, &made, &list, true);
         assert_eq!(changes.puts[0].declared.spec, json!({"interval": "1m"}));

@@ -37,11 +37,13 @@ impl Checker for RealTools {
         Box::pin(async move {
             let output = tokio::task::spawn_blocking(move || checkers::run(&run)).await.unwrap();
             drop(dir);
-            let words =
+            let text =
                 String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
             match output.status.success() {
-                true => Ok(words),
-                false => Err(CheckFailure::Refused { check: trial.check.name.clone(), words }),
+                true => Ok(text),
+                false => {
+                    Err(CheckFailure::Refused { check: trial.check.name.clone(), output: text })
+                }
             }
         })
     }

@@ -115,7 +115,7 @@ impl Checkers {
         if output.code == Some(0) {
             return Ok(message.trim().to_owned());
         }
-        Err(CheckFailure::Refused { check: check.name.clone(), words: error_lines(&message) })
+        Err(CheckFailure::Refused { check: check.name.clone(), output: error_lines(&message) })
     }
 }
 

@@ -161,8 +161,8 @@ async fn refused(
 ) -> Option<(Component, String)> {
     let component = render(state, input.node, input.facts).ok()?.components.remove(component)?;
     match input.checkers.check(&component).await {
-        Err(CheckFailure::Refused { check, words }) => {
-            Some((component, format!("{check}: {words}")))
+        Err(CheckFailure::Refused { check, output }) => {
+            Some((component, format!("{check}: {output}")))
         }
         _ => None,
     }

@@ -37,11 +37,12 @@ fn choose(
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(group)[..4]);
     let owner = if project.is_empty() { "all" } else { project };
     let candidates = [slug.clone(), format!("{owner}-{slug}"), format!("{owner}-{slug}-{hash}")];
-    let own = |matches: &dyn Fn(&Resource) -> bool| {
+    let find_in_project = |matches: &dyn Fn(&Resource) -> bool| {
         let mut stored = state.of(Kind::RuleGroup);
         stored.find(|it| of_project(it, project) && matches(it) && !taken.contains(&it.name))
     };
-    let stored = own(&|it| it.name.as_str() == group).or_else(|| own(&|it| is_titled(it, group)));
+    let stored = find_in_project(&|it| it.name.as_str() == group)
+        .or_else(|| find_in_project(&|it| is_titled(it, group)));
     if let Some(stored) = stored {
         return Some(stored.name.clone());
     }
@@ -88,10 +89,10 @@ mod tests {
     }
 
     #[test]
-    fn names_are_kept_where_they_are_names_and_derived_elsewhere() {
+    fn valid_names_are_kept_and_others_are_derived() {
         let state = fixture::cluster(1);
         assert_eq!(names(&["web", "Web Tier!", "主机"], &state), ["web", "web-tier", "group"]);
-        // The exact one wins, wherever it stands.
+        // The group whose name is valid wins, whatever its position.
         assert_eq!(names(&["Web", "web"], &state), ["shop-web", "web"]);
         assert_eq!(names(&["a b", "a/b", "a+b"], &state), ["a-b", "shop-a-b", "shop-a-b-300273da"]);
     }
@@ -113,7 +114,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_text_gives_a_name_and_no_two_the_same(
+        fn any_texts_get_distinct_names(
             groups in proptest::collection::btree_set("\\PC{1,12}|[a-c -]{1,4}", 1..6),
         ) {
             let groups: Vec<String> = groups.into_iter().collect();

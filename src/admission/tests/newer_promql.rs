@@ -26,7 +26,7 @@ impl Checker for Newer {
     ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         let text = String::from_utf8_lossy(&trial.files["expressions.yml"].bytes).into_owned();
         let is_good = text.matches('[').count() == text.matches(']').count();
-        let refused = || CheckFailure::Refused { check: String::new(), words: String::new() };
+        let refused = || CheckFailure::Refused { check: String::new(), output: String::new() };
         Box::pin(std::future::ready(is_good.then(String::new).ok_or_else(refused)))
     }
 }

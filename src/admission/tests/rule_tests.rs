@@ -32,11 +32,11 @@ impl Checker for ScratchChecker {
         let dir = tempfile::tempdir().unwrap();
         checkers::write(dir.path(), &trial.files);
         let output = checkers::run(&trial.check.run_once(dir.path()));
-        let words = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         let outcome = if output.status.success() {
-            Ok(words)
+            Ok(text)
         } else {
-            Err(CheckFailure::Refused { check: trial.check.name.clone(), words })
+            Err(CheckFailure::Refused { check: trial.check.name.clone(), output: text })
         };
         Box::pin(std::future::ready(outcome))
     }

@@ -38,7 +38,7 @@ impl Checker for PickyChecker {
                 None => Ok(()),
                 Some((path, _)) => Err(CheckFailure::Refused {
                     check: "promtool check config".into(),
-                    words: format!("FAILED:\n{path}: 9:5: no"),
+                    output: format!("FAILED:\n{path}: 9:5: no"),
                 }),
             }
         })

@@ -52,10 +52,10 @@ impl<'a> Tools<'a> {
     ) -> Result<String, ToolError> {
         let trial = self.trial(program, args, files)?;
         self.checker.try_out(&trial).await.map_err(|failure| match failure {
-            CheckFailure::Refused { check, words } => {
-                let words: Vec<&str> = words.lines().take(2).map(str::trim).collect();
-                let words: String = words.join(" ").chars().take(300).collect();
-                ToolError(format!("{check} reports: {words}"))
+            CheckFailure::Refused { check, output } => {
+                let output: Vec<&str> = output.lines().take(2).map(str::trim).collect();
+                let output: String = output.join(" ").chars().take(300).collect();
+                ToolError(format!("{check} reports: {output}"))
             }
             failure @ CheckFailure::NotRun { .. } => ToolError(failure.to_string()),
         })
