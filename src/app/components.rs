@@ -1,12 +1,13 @@
 //! The programs that this machine can run, unpacked from bundles.
 
-use super::{conf::BundleConf, notes::Notes, sources::Sources};
+use super::{conf::BundleConf, sources::Sources};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
 };
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_bundle::{BundleError, Installed, Library, PublicKey, Trust};
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_render::{Build, known};
 
 /// Why a node's components cannot be loaded.

@@ -14,7 +14,6 @@ pub mod machine;
 mod member_marker;
 pub mod metrics;
 pub mod node;
-pub mod notes;
 pub mod notifier;
 pub mod options;
 pub mod ports;

@@ -20,7 +20,6 @@ use super::{
     listeners::PublicListener,
     machine::{self, DataDir},
     member_marker,
-    notes::Notes,
     options::NodeOptions,
     ports, preflight, removed,
     serve::Node,
@@ -36,6 +35,7 @@ use std::{
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
 use watchkeep_base::shutdown::Shutdown;
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::{
     NodeId,
     cluster::{FEATURE_LEVEL, Member, Ports},

@@ -14,7 +14,7 @@ mod upgrading;
 mod virtual_ip;
 
 use super::{
-    cluster::{board::Board, view::ClusterView},
+    cluster::view::ClusterView,
     components,
     installer::OwnProgram,
     leftovers,
@@ -22,7 +22,6 @@ use super::{
     login::Login,
     machine::{self, DataDir},
     node::{OpenNode, PublicSide, Signals, Unpacking},
-    notes::Notes,
     notifier,
     options::NodeOptions,
     renewal::Renewal,
@@ -40,7 +39,10 @@ use watchkeep_backup::copies::{Copies, LocalCopies};
 use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_bundle::{Item, Trust};
 use watchkeep_health::describe::AlertDescriber;
-use watchkeep_membership::Timeouts;
+use watchkeep_membership::{
+    Timeouts,
+    status::{board::Board, notes::Notes},
+};
 use watchkeep_model::{cluster::Member, rpc::Transport};
 use watchkeep_notify::{Cluster as _, Notify, OverStore, Tuning};
 use watchkeep_observe::metadata::Metadata;
@@ -229,7 +231,7 @@ impl Node {
         let certificates =
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };
         self.start_machine_tasks(reconciler, (local, local_routes), certificates);
-        self.start_cluster_tasks(status, peer)?;
+        self.start_cluster_tasks(&status, peer)?;
         self.start_monitoring_tasks(&deps, reconciling.checkers.clone());
         self.start_record_tasks(deps.clone());
         let admission = deps.admission.clone();

@@ -9,7 +9,6 @@ mod announcing;
 
 use super::{
     components,
-    notes::Notes,
     sources::{self, Sources},
     upstream::Upstream,
 };
@@ -19,6 +18,7 @@ use tokio::sync::{Notify, mpsc, watch};
 use watchkeep_admission::versions;
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_bundle::{Accepted, BundleError, Item, Library};
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     audit::{Note, Verb},

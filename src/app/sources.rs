@@ -2,12 +2,13 @@
 //! `--bundle`, and `*.wkb` beside the binary or in the data directory. Looked at when the node
 //! starts, and again when the cluster's trusted keys or those files change.
 
-use super::{components::ComponentsError, conf::BundleConf, notes::Notes};
+use super::{components::ComponentsError, conf::BundleConf};
 use std::{
     path::{Path, PathBuf},
     time::SystemTime,
 };
 use watchkeep_bundle::{BundleError, Library, PublicKey, Trust, lookup};
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::cluster::DeclaredState;
 
 /// The code of a bundle that is not taken.

@@ -1,10 +1,10 @@
 //! Builds this node's status.
 
-use super::notes::Notes;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_api_cluster::status::has_quorum;
 use watchkeep_base::clock::now_unix_ms;
+use watchkeep_membership::status::{board::OwnStatus, notes::Notes};
 use watchkeep_model::{
     NodeId, UnixMs,
     cluster::FEATURE_LEVEL,
@@ -37,21 +37,23 @@ pub struct StatusSource {
     pub(crate) started: UnixMs,
 }
 
-/// What may change the status.
-pub struct StatusChanges {
+/// The status, together with what may change it.
+pub struct WatchedStatus {
+    source: StatusSource,
     reports: watch::Receiver<u64>,
     notes: watch::Receiver<u64>,
     processes: watch::Receiver<BTreeMap<String, ProcessStatus>>,
 }
 
-impl StatusChanges {
-    pub(crate) fn mark_unchanged(&mut self) {
+impl OwnStatus for WatchedStatus {
+    fn current(&mut self) -> NodeStatus {
         self.reports.mark_unchanged();
         self.notes.mark_unchanged();
         self.processes.mark_unchanged();
+        self.source.now()
     }
 
-    pub(crate) async fn changed(&mut self) {
+    async fn changed(&mut self) {
         tokio::select! {
         Ok(()) = self.reports.changed() => {}
         Ok(()) = self.notes.changed() => {}
@@ -118,8 +120,9 @@ impl StatusSource {
         has_quorum(&self.store.raft().borrow())
     }
 
-    pub(crate) fn changes(&self) -> StatusChanges {
-        StatusChanges {
+    pub(crate) fn watch(&self) -> WatchedStatus {
+        WatchedStatus {
+            source: self.clone(),
             reports: self.reports.watch(),
             notes: self.notes.watch(),
             processes: self.supervisor.statuses(),

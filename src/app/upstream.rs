@@ -8,7 +8,7 @@ mod wanted;
 
 pub use wanted::OPTIONAL;
 
-use super::{cluster::board::Board, conf::BundleConf, notes::Notes};
+use super::conf::BundleConf;
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::PathBuf,
@@ -27,6 +27,7 @@ use watchkeep_bundle::{
     build::{self, DownloadRequest, Network, progress_text},
     catalog::{self, Entry},
 };
+use watchkeep_membership::status::{board::Board, notes::Notes};
 use watchkeep_model::{NodeId, observed::Download};
 use watchkeep_store::Store;
 

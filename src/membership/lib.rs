@@ -12,9 +12,12 @@
 //! any step. A node votes only after it has been healthy for a while. Silence alone never removes a node: that takes
 //! an operator, or a new machine with a token at the same address. A removed id stays removed.
 //!
+//! [`status`] has what the members report to each other, and [`address_book`] where they are reached.
+//!
 //! Used by `app`, which gives it the store and opens the ports, and by `web`, which reads and
 //! writes the rows.
 
+pub mod address_book;
 pub mod decide;
 pub mod gate;
 mod judge;
@@ -23,6 +26,7 @@ pub mod keys;
 pub mod level;
 pub mod relocation;
 pub mod rows;
+pub mod status;
 
 use std::time::Duration;
 use watchkeep_store::{

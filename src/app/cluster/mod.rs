@@ -1,8 +1,5 @@
-//! This node's view of the other nodes: their statuses, and access to their components.
+//! Gives the API and the background tasks access to the statuses, components and logs of all nodes.
 
-pub mod absent;
-pub mod address_book;
-pub mod board;
 mod fleet;
 pub mod logs;
 pub mod view;

@@ -1,6 +1,6 @@
 //! The other nodes as the API sees them: their status, their components, their logs.
 
-use super::{board::Board, logs};
+use super::logs;
 use axum::body::Body;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt, future::BoxFuture, stream::BoxStream};
@@ -9,6 +9,7 @@ use http_body_util::{BodyExt as _, Limited};
 use std::{io, path::PathBuf};
 use tokio::sync::watch;
 use watchkeep_base::http_client::RequestError;
+use watchkeep_membership::status::board::Board;
 use watchkeep_model::{NodeId, observed::ProcessState};
 use watchkeep_peer::{
     client::PeerClient,

@@ -3,10 +3,11 @@
 //! node is removed.
 
 use super::{Node, reconciling::Reconciling};
-use crate::{cluster::board, machine, removed};
+use crate::{machine, removed};
 use std::time::Duration;
 use watchkeep_api_cluster::status::STORAGE_FAILED;
 use watchkeep_base::{clock::now, error_chain::ErrorChain};
+use watchkeep_membership::status::board;
 use watchkeep_model::{NodeId, observed::Fault};
 use watchkeep_peer::identity::NodeDir;
 use watchkeep_reconcile::secret_files;

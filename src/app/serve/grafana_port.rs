@@ -6,6 +6,7 @@ use axum::Router;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{net::TcpListener, sync::watch};
 use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_peer::port_clash;
 use watchkeep_render::{NodeFacts, grafana};
 use watchkeep_web::{self as web, listener::ListenerLimits};
@@ -57,7 +58,7 @@ pub(super) struct GrafanaPort {
     address: SocketAddr,
     service: HttpService,
     facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-    notes: crate::notes::Notes,
+    notes: Notes,
 }
 
 impl GrafanaPort {

@@ -2,13 +2,14 @@
 //! that it was removed; a node that is not known yet is not.
 
 use super::Node;
-use crate::cluster::{board::Board, logs};
+use crate::cluster::logs;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_membership::{
     gate::{Gate, ReachedAt, Refused, SilenceOf},
     keys::{self, Replacer, Resealer},
     level::{Binary, Levels},
     rows,
+    status::board::Board,
 };
 use watchkeep_model::{
     NodeId, cluster::Ports, observed::NodeStatus, rpc::Service, standing::Standing,

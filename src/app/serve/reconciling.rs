@@ -4,7 +4,6 @@ use super::{Node, tasks};
 use crate::{
     components::LocalPrograms,
     node::Unpacking,
-    notes::Notes,
     share::Share,
     sources,
     upstream::{Upstream, UpstreamDeps},
@@ -16,6 +15,7 @@ use tokio::{
 };
 use watchkeep_admission::versions;
 use watchkeep_bundle::Item;
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::NodeId;
 use watchkeep_observe::http::LocalHttp;
 use watchkeep_peer::client::PeerClient;

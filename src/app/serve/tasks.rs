@@ -4,13 +4,7 @@
 //! Two groups start earlier: the portal's listeners (`node::open_public_side`), and the notifier's tasks (`notify/start.rs`).
 
 use super::{Node, hosts::take_back, members};
-use crate::{
-    boot::FirstPassword,
-    cluster::{absent::AbsenceLog, address_book::AddressBook, board::StatusBroadcast},
-    listeners, notifier,
-    share::Share,
-    status::StatusSource,
-};
+use crate::{boot::FirstPassword, listeners, notifier, share::Share, status::StatusSource};
 use std::{sync::Arc, time::Duration};
 use tokio::{net::TcpListener, sync::watch};
 use watchkeep_access::{
@@ -22,7 +16,13 @@ use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_health::{failing_rules, unnotified};
 use watchkeep_job::JobClock;
-use watchkeep_membership::{keeper::Keeper, level::Raiser, relocation::Relocation};
+use watchkeep_membership::{
+    address_book::AddressBook,
+    keeper::Keeper,
+    level::Raiser,
+    relocation::Relocation,
+    status::{absent::AbsenceLog, board::StatusBroadcast},
+};
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
 use watchkeep_reconcile::{
@@ -102,15 +102,15 @@ impl Node {
     /// Members, keys, upgrades and storage.
     pub(super) fn start_cluster_tasks(
         &self,
-        source: StatusSource,
+        source: &StatusSource,
         peer: &PeerServer,
     ) -> anyhow::Result<()> {
         let (runner, store, me) = (&self.runner, || self.store.clone(), self.me.id);
         let (board, view) = (|| self.board.clone(), || Arc::new(self.view()));
-        let (transport, changes) = (Arc::clone(&self.transport), source.changes());
+        let (transport, source) = (Arc::clone(&self.transport), source.watch());
         runner.spawn(
             every_node("status").vital(),
-            StatusBroadcast { board: board(), store: store(), transport, source, changes },
+            StatusBroadcast { board: board(), store: store(), transport, source },
         );
         runner.spawn(
             every_node("address-book").vital(),

@@ -4,7 +4,7 @@ use super::{
     Node,
     grafana_port::{HttpService, until_grafana, wait_for_port},
 };
-use crate::{listeners::PublicListener, notes::Notes};
+use crate::listeners::PublicListener;
 use std::{
     net::{IpAddr, SocketAddr},
     path::PathBuf,
@@ -12,6 +12,7 @@ use std::{
 };
 use tokio::sync::watch;
 use watchkeep_base::shutdown::Shutdown;
+use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::cluster::Member;
 use watchkeep_peer::{formation::Current, server::PeerServer};
 use watchkeep_reconcile::virtual_ip;

@@ -1,7 +1,6 @@
 //! Every node sends its status to every other: at once after a change, and every few seconds as a
 //! heartbeat. Statuses are not replicated, so readers get each one with its age.
 
-use crate::status::{StatusChanges, StatusSource};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use std::{
@@ -19,9 +18,9 @@ use watchkeep_model::{
     observed::{Fault, NodeStatus},
     rpc::{Lane, Refusal, Service, Transport},
 };
+use watchkeep_peer::cluster::ObservedNode;
 use watchkeep_store::Store;
 use watchkeep_task::{RoundResult, Task};
-use watchkeep_web::deps::ObservedNode;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
 /// Changes within this time are sent together.
@@ -118,29 +117,36 @@ impl Service for Board {
     }
 }
 
+/// The source of this node's status.
+pub trait OwnStatus: Send + 'static {
+    /// The status as of now. All changes so far count as seen.
+    fn current(&mut self) -> NodeStatus;
+
+    /// Returns when the status may have changed since the last call of [`Self::current`].
+    fn changed(&mut self) -> impl Future<Output = ()> + Send;
+}
+
 /// Puts the status of this node on its own board, and on those of the others.
-pub struct StatusBroadcast {
+pub struct StatusBroadcast<S> {
     pub board: Board,
     pub store: Store,
     pub transport: Arc<dyn Transport>,
-    pub source: StatusSource,
-    pub changes: StatusChanges,
+    pub source: S,
 }
 
-impl Task for StatusBroadcast {
+impl<S: OwnStatus> Task for StatusBroadcast<S> {
     type State = ();
     const STARTS_AT_ONCE: bool = true;
 
     async fn wait(&mut self, _: &mut ()) {
-        let is_changed = timeout(HEARTBEAT_INTERVAL, self.changes.changed()).await.is_ok();
+        let is_changed = timeout(HEARTBEAT_INTERVAL, self.source.changed()).await.is_ok();
         if is_changed {
             tokio::time::sleep(DEBOUNCE).await;
         }
     }
 
     async fn round(&mut self, _: &mut ()) -> RoundResult {
-        self.changes.mark_unchanged();
-        let status = self.source.now();
+        let status = self.source.current();
         let (me, state) = (status.id, self.store.state());
         self.board.retain(|node| node == me || state.members.contains_key(&node));
         send(&self.board, &state, &*self.transport, status).await;
