@@ -14,7 +14,7 @@ use super::{
 };
 use bytes::Bytes;
 use std::{fs::File, path::PathBuf, sync::Arc, time::Duration};
-use tokio::sync::{Notify, mpsc, watch};
+use tokio::sync::{Notify, watch};
 use watchkeep_admission::versions;
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_bundle::{Accepted, BundleError, Item, Library};
@@ -26,7 +26,7 @@ use watchkeep_model::{
 use watchkeep_peer::{blob::fetch_blob, client::PeerClient};
 use watchkeep_render::NodeFacts;
 use watchkeep_store::{
-    Event, Store,
+    Event, Store, Subscription,
     command::{Change, Command},
 };
 use watchkeep_task::{RoundResult, Task};
@@ -63,29 +63,20 @@ pub struct Share {
 }
 
 impl Task for Share {
-    type State = Option<mpsc::Receiver<Event>>;
+    type State = Subscription;
     const STARTS_AT_ONCE: bool = true;
 
-    async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
-        let Some(events) = events else { return };
+    async fn wait(&mut self, events: &mut Subscription) {
         let pause = if self.upstream.is_busy() { DOWNLOAD_POLL_INTERVAL } else { RETRY_INTERVAL };
-        let relevant_event = async {
-            while let Some(event) = events.recv().await {
-                if is_relevant(&event) {
-                    return;
-                }
-            }
-            std::future::pending().await
-        };
         tokio::select! {
-        () = relevant_event => {}
+        () = events.wait_for(is_relevant) => {}
         () = self.bundle_arrived.notified() => {}
         () = tokio::time::sleep(pause) => {}
         }
     }
 
-    async fn round(&mut self, events: &mut Option<mpsc::Receiver<Event>>) -> RoundResult {
-        events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
+    async fn round(&mut self, events: &mut Subscription) -> RoundResult {
+        events.start(&self.store);
         // Cancel safe: a partial download is fetched again, and a file is stored whole or not at all.
         Ok(self.exchange().await?)
     }

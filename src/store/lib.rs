@@ -30,6 +30,7 @@ mod snapshot;
 mod state_machine;
 mod state_writer;
 mod status;
+mod subscription;
 mod tables;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
@@ -50,6 +51,7 @@ pub use backup::{BackupState, restore};
 pub use handle::Store;
 pub use membership::{Membership, MembershipError, Progress, VoterChange};
 pub use salvage::{StoredProgress, Tail, salvage};
+pub use subscription::Subscription;
 pub use watched::Receiver;
 
 use bytes::Bytes;

@@ -8,13 +8,13 @@ use super::{
 };
 use anyhow::Context as _;
 use std::{fs::File, io, path::PathBuf, sync::Arc, time::Duration};
-use tokio::{sync::mpsc, task::spawn_blocking, time::timeout};
+use tokio::{task::spawn_blocking, time::timeout};
 use watchkeep_base::{clock::now_unix_ms, disk, error_chain::ErrorChain};
 use watchkeep_bundle::{Arch, sum};
 use watchkeep_membership::command;
 use watchkeep_model::{NodeId, UnixMs};
 use watchkeep_peer::{blob::fetch_blob, client::PeerClient, cluster::Cluster};
-use watchkeep_store::{Event, Store, command::Space};
+use watchkeep_store::{Event, Store, Subscription, command::Space};
 use watchkeep_task::{RoundResult, Task};
 
 /// Retry interval while no event arrives.
@@ -44,17 +44,15 @@ pub struct Taker {
 }
 
 impl Task for Taker {
-    type State = Option<mpsc::Receiver<Event>>;
+    type State = Subscription;
     const STARTS_AT_ONCE: bool = true;
 
-    async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
-        if let Some(events) = events {
-            let _ = timeout(RETRY_INTERVAL, upgrade_changed(events)).await;
-        }
+    async fn wait(&mut self, events: &mut Subscription) {
+        let _ = timeout(RETRY_INTERVAL, events.wait_for(is_about_upgrade)).await;
     }
 
-    async fn round(&mut self, events: &mut Option<mpsc::Receiver<Event>>) -> RoundResult {
-        events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
+    async fn round(&mut self, events: &mut Subscription) -> RoundResult {
+        events.start(&self.store);
         // Cancel safe: rows and files record how far it has come.
         Ok(self.advance().await?)
     }
@@ -216,16 +214,10 @@ fn fault_message(plan: &Plan, report: &Report) -> Option<String> {
     }
 }
 
-/// Returns when an upgrade row has changed.
-async fn upgrade_changed(events: &mut mpsc::Receiver<Event>) {
-    loop {
-        match events.recv().await {
-            Some(Event::Changed { rows, .. })
-                if !rows.iter().any(|(space, _)| *space == Space::Upgrade) => {}
-            Some(_) => return,
-            // The store is closing.
-            None => std::future::pending().await,
-        }
+fn is_about_upgrade(event: &Event) -> bool {
+    match event {
+        Event::Changed { rows, .. } => rows.iter().any(|(space, _)| *space == Space::Upgrade),
+        Event::Resync { .. } => true,
     }
 }
 
