@@ -19,8 +19,8 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::text_file;
-use watchkeep_bundle::build::ServerUrl;
 use watchkeep_model::cluster::Ports;
+use watchkeep_provision::BundleConf;
 use watchkeep_render::{ALERTMANAGER, known};
 use watchkeep_web::proxies::Proxies;
 
@@ -133,26 +133,6 @@ pub enum LogFormat {
 pub struct NotifyConf {
     /// Folder of the programs that channels of type `exec` may run; none = they run nothing.
     pub programs: Option<PathBuf>,
-}
-
-/// `[bundle]`
-#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct BundleConf {
-    /// Bundle to take components from.
-    pub file: Option<PathBuf>,
-    /// Accept bundles without a signature. For labs and tests only.
-    pub allow_unsigned: bool,
-    /// Public keys (`wkpub1.…`) whose bundles are accepted.
-    pub trust: Vec<String>,
-    /// May download components from upstream.
-    pub online: bool,
-    /// Serves upstream's `https://HOST/PATH` as `MIRROR/HOST/PATH`.
-    pub mirror: Option<ServerUrl>,
-    /// HTTP proxy for downloads; none = that of `HTTPS_PROXY`.
-    pub proxy: Option<ServerUrl>,
-    /// Folder with catalogue entries that replace the built-in ones.
-    pub catalogue: Option<PathBuf>,
 }
 
 /// `[components]`

@@ -13,10 +13,7 @@
 //! rows, so the file holds a random mark that the winner also writes to those rows. Objects that users have
 //! changed in the meantime are not overwritten.
 
-use super::{
-    conf::{FirstConf, PasswordHash},
-    upstream::OPTIONAL,
-};
+use super::conf::{FirstConf, PasswordHash};
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
@@ -33,6 +30,7 @@ use watchkeep_admission::{self as admission, Admission, Put, Request, SubmitErro
 use watchkeep_base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file};
 use watchkeep_cli::{apply, check};
 use watchkeep_model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared};
+use watchkeep_provision::upstream::OPTIONAL;
 use watchkeep_render::NodeFacts;
 use watchkeep_store::{
     Store, WriteError,

@@ -2,7 +2,6 @@
 
 pub mod boot;
 pub mod cluster;
-pub mod components;
 pub mod conf;
 mod first;
 mod host;
@@ -25,11 +24,8 @@ mod removed;
 mod renewal;
 pub mod restore;
 mod serve;
-pub mod share;
-pub mod sources;
 pub mod status;
 pub mod stop_signal;
 mod swap;
 #[cfg(test)]
 mod task_tests;
-pub mod upstream;

@@ -14,7 +14,6 @@
 //! open to explain that.
 
 use super::{
-    components::{self, ComponentsError, LocalPrograms},
     first::First,
     leftovers,
     listeners::PublicListener,
@@ -50,6 +49,7 @@ use watchkeep_peer::{
     server::PeerServer,
     token::Token,
 };
+use watchkeep_provision::components::{self, ComponentsError, LocalPrograms};
 use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::ALERTMANAGER;
 use watchkeep_store::{self as store, Store};

@@ -2,8 +2,8 @@
 
 use super::{
     conf::{
-        BrandConf, BundleConf, ComponentsConf, ConfError, ConfFile, FirstConf, LogConf, LogFormat,
-        NotifyConf, ProfileName, PublicConf,
+        BrandConf, ComponentsConf, ConfError, ConfFile, FirstConf, LogConf, LogFormat, NotifyConf,
+        ProfileName, PublicConf,
     },
     first::FirstOptions,
 };
@@ -16,6 +16,7 @@ use std::{
 use watchkeep_bundle::{BundleError, PublicKey};
 use watchkeep_cli::up::UpArgs;
 use watchkeep_model::cluster::{Member, Ports};
+use watchkeep_provision::BundleConf;
 use watchkeep_store::Profile;
 
 /// The options after merging all sources.

@@ -15,7 +15,6 @@ mod virtual_ip;
 
 use super::{
     cluster::view::ClusterView,
-    components,
     installer::OwnProgram,
     leftovers,
     listeners::PublicListener,
@@ -54,6 +53,7 @@ use watchkeep_peer::{
     renewal::CertificateUsers,
     server::PeerServer,
 };
+use watchkeep_provision::components;
 use watchkeep_reconcile::{caught_up::CaughtUp, checker::Checkers, status::Reports};
 use watchkeep_region::Regions;
 use watchkeep_render::{ALERTMANAGER, NodeFacts, known};

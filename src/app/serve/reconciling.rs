@@ -1,13 +1,7 @@
 //! The tasks that make the machine match what is declared, and the components they need.
 
 use super::{Node, tasks};
-use crate::{
-    components::LocalPrograms,
-    node::Unpacking,
-    share::Share,
-    sources,
-    upstream::{Upstream, UpstreamDeps},
-};
+use crate::node::Unpacking;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::{Notify, watch},
@@ -19,6 +13,12 @@ use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::NodeId;
 use watchkeep_observe::http::LocalHttp;
 use watchkeep_peer::client::PeerClient;
+use watchkeep_provision::{
+    components::LocalPrograms,
+    share::Share,
+    sources,
+    upstream::{Upstream, UpstreamDeps},
+};
 use watchkeep_reconcile::{
     checker::Checkers,
     component::{Parts, Specs},

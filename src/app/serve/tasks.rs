@@ -4,7 +4,7 @@
 //! Two groups start earlier: the portal's listeners (`node::open_public_side`), and the notifier's tasks (`notify/start.rs`).
 
 use super::{Node, hosts::take_back, members};
-use crate::{boot::FirstPassword, listeners, notifier, share::Share, status::StatusSource};
+use crate::{boot::FirstPassword, listeners, notifier, status::StatusSource};
 use std::{sync::Arc, time::Duration};
 use tokio::{net::TcpListener, sync::watch};
 use watchkeep_access::{
@@ -25,6 +25,7 @@ use watchkeep_membership::{
 };
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
+use watchkeep_provision::share::Share;
 use watchkeep_reconcile::{
     checker::Checkers, dashboards::DashboardFiles, database, lease::Leases,
     muted_parents::MutedParents, safety::Safety, singleton, spread::ShardTransition,

@@ -1,8 +1,8 @@
 //! This node's part in upgrades: accepting uploads, and following the leader's plan.
 
 use super::Node;
-use crate::sources;
 use std::sync::Arc;
+use watchkeep_provision::sources;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{Intake, staging::Taker};
 

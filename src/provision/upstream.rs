@@ -96,8 +96,7 @@ impl Upstream {
     }
 
     /// Whether something is missing, and so [`Upstream::round`] is due again soon.
-    #[must_use]
-    pub fn is_busy(&self) -> bool {
+    pub(crate) fn is_busy(&self) -> bool {
         !self.jobs.is_empty()
     }
 
@@ -105,7 +104,11 @@ impl Upstream {
     ///
     /// # Errors
     /// The library or the store cannot be read.
-    pub fn round(&mut self, library: &Library, announced: &[Accepted]) -> anyhow::Result<()> {
+    pub(crate) fn round(
+        &mut self,
+        library: &Library,
+        announced: &[Accepted],
+    ) -> anyhow::Result<()> {
         let (missing, offered) = self.missing(library)?;
         self.jobs.retain(|program, _| missing.contains(program));
         self.notes.clear_except("program/", &missing.iter().map(object).collect::<Vec<_>>());
