@@ -16,7 +16,6 @@ pub mod node;
 pub mod notifier;
 pub mod options;
 pub mod ports;
-mod preflight;
 pub mod programs;
 pub mod ready;
 pub mod recover;

@@ -20,7 +20,7 @@ use super::{
     machine::{self, DataDir},
     member_marker,
     options::NodeOptions,
-    ports, preflight, removed,
+    ports, removed,
     serve::Node,
     stop_signal::StopSignal,
     swap,
@@ -49,6 +49,7 @@ use watchkeep_peer::{
     server::PeerServer,
     token::Token,
 };
+use watchkeep_preflight::Finding;
 use watchkeep_provision::components::{self, ComponentsError, LocalPrograms};
 use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::ALERTMANAGER;
@@ -121,7 +122,7 @@ pub(crate) async fn run_with(
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.first_options())?;
-        tokio::spawn(preflight::warn(options.clone()));
+        tokio::spawn(log_preflight_problems(options.clone()));
     }
     let peer = PeerServer::start(listeners.peer, signals.work.clone())?;
     let bootstrap = Bootstrap { options: &options, data: &data, ports: listeners.ports };
@@ -156,6 +157,22 @@ pub(crate) async fn run_with(
         unpacking,
     ))
     .await
+}
+
+/// Checks this machine for a node with these options. `others` are entries of `--cluster`.
+pub(super) async fn preflight(options: &NodeOptions, others: &[String]) -> Vec<Finding> {
+    let own = match options.listen.is_unspecified() {
+        true => machine::address::candidates(options.listen),
+        false => vec![options.listen],
+    };
+    watchkeep_preflight::findings(&options.data_dir, &own, options.ports, others).await
+}
+
+/// The problems do not stop the node: the other machines may not be up yet.
+async fn log_preflight_problems(options: NodeOptions) {
+    for finding in preflight(&options, &options.cluster).await.iter().filter(|it| !it.is_good) {
+        tracing::warn!("preflight, {}: {}", finding.check, finding.message);
+    }
 }
 
 /// Opens the public port and the command line's socket. Until the node is ready they report `status`.

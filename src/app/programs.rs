@@ -20,7 +20,6 @@ use watchkeep_base::{
 use watchkeep_cli::{
     DemoArgs,
     agent::{AgentArgs, AgentCommand},
-    check::Finding,
     exit::{Exit, Outcome, Stop},
     recover::{RecoverArgs, Recovery},
     snapshot::{self, RestoreArgs, RestoredCluster},
@@ -29,6 +28,7 @@ use watchkeep_cli::{
 };
 use watchkeep_demo as demo;
 use watchkeep_peer::token::FormationToken;
+use watchkeep_preflight::Finding;
 use watchkeep_supervise::successor;
 use watchkeep_telemetry::logs;
 use watchkeep_upgrade::files::OWN;
@@ -66,7 +66,7 @@ pub fn settle(args: UpArgs) -> Result<(), Stop> {
 pub fn preflight(flags: UpArgs, others: &[String]) -> Result<Vec<Finding>, Stop> {
     let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let others = if others.is_empty() { &options.cluster } else { others };
-    Ok(runtime()?.block_on(super::preflight::findings(&options, others)))
+    Ok(runtime()?.block_on(node::preflight(&options, others)))
 }
 
 /// `watchkeep agent`

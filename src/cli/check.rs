@@ -2,7 +2,6 @@
 
 mod machine;
 
-pub use machine::Finding;
 pub(super) use machine::findings as of_machine;
 
 use super::{

@@ -239,7 +239,7 @@ pub struct Programs {
     /// Checks that `watchkeep up` would accept these flags
     pub settle: fn(up::UpArgs) -> Result<(), Stop>,
     /// `watchkeep check --machine`, for a node with these flags and these other members
-    pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<check::Finding>, Stop>,
+    pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<watchkeep_preflight::Finding>, Stop>,
     /// `watchkeep agent`, with these nodes and this data directory
     pub agent: fn(agent::AgentArgs, &[String], Option<PathBuf>) -> Outcome,
     /// `watchkeep demo`

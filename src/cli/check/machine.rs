@@ -7,35 +7,9 @@ use crate::{
     output::{self, Format},
     up::UpArgs,
 };
-use serde::Serialize;
 use serde_json::json;
 use std::path::PathBuf;
-
-/// The outcome of one check of a machine.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Finding {
-    /// `disk`, `systemd`, `ports` or `clock`.
-    pub check: &'static str,
-    /// Nothing has to be done.
-    #[serde(rename = "good")]
-    pub is_good: bool,
-    /// What was found; for a problem also what to do.
-    pub message: String,
-}
-
-impl Finding {
-    /// Nothing has to be done.
-    #[must_use]
-    pub const fn good(check: &'static str, message: String) -> Self {
-        Self { check, is_good: true, message }
-    }
-
-    /// `message` says what to do.
-    #[must_use]
-    pub const fn problem(check: &'static str, message: String) -> Self {
-        Self { check, is_good: false, message }
-    }
-}
+use watchkeep_preflight::Finding;
 
 pub(crate) fn findings(
     common: &Common,

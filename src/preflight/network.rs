@@ -1,5 +1,6 @@
 //! Checks the other nodes from this machine: whether their ports are reachable and their clocks agree.
 
+use crate::Finding;
 use futures_util::future::join_all;
 use std::{
     io::ErrorKind,
@@ -9,16 +10,15 @@ use std::{
 };
 use tokio::{net::TcpStream, time::timeout};
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, http_client};
-use watchkeep_cli::check::Finding;
 use watchkeep_model::cluster::Ports;
 use watchkeep_peer::resolve::Endpoint;
 
-/// Longer than the kernel looks for a neighbour.
+/// Longer than the kernel's ARP timeout.
 const TIMEOUT: Duration = Duration::from_secs(4);
 /// The header `Date` has whole seconds.
 const MAX_SKEW_S: u64 = 5;
 
-/// Of all `entries` but those with one of the `own` addresses. Their ports are taken to be the same as here.
+/// Checks all `entries` except those with one of the `own` addresses. Their ports are assumed to be the same as here.
 pub(super) async fn findings(entries: &[String], own: &[IpAddr], ports: Ports) -> Vec<Finding> {
     let of_entry = async |entry: &String| {
         let resolved = match Endpoint::parse(entry, Ports::default().peer) {

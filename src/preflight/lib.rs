@@ -1,31 +1,52 @@
-//! What on a machine would keep a node from working: `watchkeep check --machine`, and warnings at the first start.
+//! Checks whether a machine is fit for a node: free disk space, the version of systemd, and the ports and clocks of the
+//! other nodes. Used by `watchkeep check --machine`, and for warnings at a node's first start.
 
 mod network;
 
-use super::{machine, options::NodeOptions};
-use std::{fs, path::Path};
-use watchkeep_cli::check::Finding;
+use serde::Serialize;
+use std::{fs, net::IpAddr, path::Path};
+use watchkeep_model::cluster::Ports;
 
 /// The programs take up to 2 GB, and Prometheus gets a share of the rest.
 const MIN_FREE_BYTES: u64 = 5_000_000_000;
-/// The first that knows `RestartKillSignal`.
+/// The first version with `RestartKillSignal`.
 const MIN_SYSTEMD: u32 = 244;
 
-/// All checks; `others` are entries of `--cluster`.
-pub(super) async fn findings(options: &NodeOptions, others: &[String]) -> Vec<Finding> {
-    let mut findings = vec![disk(&options.data_dir)];
-    findings.extend(systemd(Path::new("/")));
-    let own = machine::address::candidates(options.listen);
-    let own = if options.listen.is_unspecified() { own } else { vec![options.listen] };
-    findings.extend(network::findings(others, &own, options.ports).await);
-    findings
+/// The outcome of one check of a machine.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    /// `disk`, `systemd`, `ports` or `clock`.
+    pub check: &'static str,
+    /// Nothing has to be done.
+    #[serde(rename = "good")]
+    pub is_good: bool,
+    /// What was found; for a problem also what to do.
+    pub message: String,
 }
 
-/// Logs the problems. They stop nothing: the other machines may still be on their way.
-pub(super) async fn warn(options: NodeOptions) {
-    for finding in findings(&options, &options.cluster).await.iter().filter(|it| !it.is_good) {
-        tracing::warn!("preflight, {}: {}", finding.check, finding.message);
+impl Finding {
+    /// Nothing has to be done.
+    const fn good(check: &'static str, message: String) -> Self {
+        Self { check, is_good: true, message }
     }
+
+    /// `message` says what to do.
+    const fn problem(check: &'static str, message: String) -> Self {
+        Self { check, is_good: false, message }
+    }
+}
+
+/// Runs all checks for a node with this data directory, these addresses and ports. `others` are entries of `--cluster`.
+pub async fn findings(
+    data_dir: &Path,
+    own: &[IpAddr],
+    ports: Ports,
+    others: &[String],
+) -> Vec<Finding> {
+    let mut findings = vec![disk(data_dir)];
+    findings.extend(systemd(Path::new("/")));
+    findings.extend(network::findings(others, own, ports).await);
+    findings
 }
 
 fn disk(data_dir: &Path) -> Finding {
