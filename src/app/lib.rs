@@ -18,13 +18,10 @@ pub mod options;
 pub mod ports;
 pub mod programs;
 pub mod ready;
-pub mod recover;
 mod removed;
 mod renewal;
-pub mod restore;
 mod serve;
 pub mod status;
 pub mod stop_signal;
-mod swap;
 #[cfg(test)]
 mod task_tests;

@@ -23,7 +23,6 @@ use super::{
     ports, removed,
     serve::Node,
     stop_signal::StopSignal,
-    swap,
 };
 use anyhow::Context as _;
 use std::{
@@ -33,6 +32,7 @@ use std::{
     sync::Arc,
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
+use watchkeep_backup::swap;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_membership::status::notes::Notes;
 use watchkeep_model::{

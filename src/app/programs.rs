@@ -2,7 +2,9 @@
 //! runtime, listens for signals.
 
 use super::{
-    host, node,
+    host,
+    machine::{DataDir, MachineError},
+    node,
     options::{NodeOptions, OptionsError},
     stop_signal::{StopSignal, Successor},
 };
@@ -13,6 +15,10 @@ use std::{
     time::Duration,
 };
 use tokio::runtime::{Builder, Runtime};
+use watchkeep_backup::{
+    recover::{self, RecoverOptions, Recovery},
+    restore::{self, RestoredCluster},
+};
 use watchkeep_base::{
     disk::{self, MAKE_ROOM},
     heap, open_files,
@@ -21,8 +27,8 @@ use watchkeep_cli::{
     DemoArgs,
     agent::{AgentArgs, AgentCommand},
     exit::{Exit, Outcome, Stop},
-    recover::{RecoverArgs, Recovery},
-    snapshot::{self, RestoreArgs, RestoredCluster},
+    recover::RecoverArgs,
+    snapshot::{self, RestoreArgs},
     umask,
     up::UpArgs,
 };
@@ -108,7 +114,7 @@ pub fn restore(args: &RestoreArgs, data_dir: Option<PathBuf>) -> Result<Restored
     let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
     let passphrase = snapshot::read_passphrase(&args.passphrase_file)?;
     let (data_dir, key_file) = (&options.data_dir, &options.key_file);
-    Ok(super::restore::restore(&snapshot::newest(&args.file)?, data_dir, key_file, &passphrase)?)
+    Ok(restore::restore(&snapshot::newest(&args.file)?, data_dir, key_file, &passphrase)?)
 }
 
 /// `watchkeep recover`
@@ -123,7 +129,13 @@ pub fn recover(args: &RecoverArgs, data_dir: Option<PathBuf>) -> Result<Recovery
         ..UpArgs::default()
     };
     let options = NodeOptions::load(flags).map_err(|error| Stop::Failed(error.into()))?;
-    Ok(super::recover::recover(&options.data_dir, &options.key_file, args)?)
+    recover::check_data_dir(&options.data_dir)?;
+    let data = DataDir::take(&options.data_dir).map_err(|error| match error {
+        in_use @ MachineError::InUse { .. } => anyhow::anyhow!("{in_use}: stop it first"),
+        other => other.into(),
+    })?;
+    let mode = RecoverOptions { from_this_node: args.from_this_node, drop_tail: args.drop_tail };
+    Ok(recover::recover(&data.path, &options.key_file, mode)?)
 }
 
 /// `watchkeep demo`

@@ -53,9 +53,10 @@ mod upgrade;
 use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use exit::{Exit, Outcome, Stop};
 use output::Format;
-use recover::{RecoverArgs, Recovery};
-use snapshot::{RestoreArgs, RestoredCluster, SnapshotCommand};
+use recover::RecoverArgs;
+use snapshot::{RestoreArgs, SnapshotCommand};
 use std::{net::Ipv4Addr, path::PathBuf, process::ExitCode, sync::OnceLock};
+use watchkeep_backup::{recover::Recovery, restore::RestoredCluster};
 use watchkeep_supervise::{launcher, lease, successor};
 
 /// A highly available monitoring platform in one file.

@@ -4,10 +4,10 @@ use super::{
     Common,
     exit::{Exit, Outcome},
     output::{self, Format},
-    snapshot::RestoredCluster,
 };
 use clap::Args;
 use std::path::PathBuf;
+use watchkeep_backup::recover::Recovery;
 
 /// Flags of `recover`.
 #[derive(Debug, Clone, Args)]
@@ -39,21 +39,6 @@ pub struct RecoverArgs {
     /// Key file with the cluster's data key
     #[arg(long, env = "WATCHKEEP_KEY_FILE", value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-}
-
-/// What a node has stored, and the result of the recovery.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Recovery {
-    /// The old cluster's id.
-    pub cluster_id: String,
-    /// Term of the newest entry.
-    pub term: u64,
-    /// Index of the newest entry.
-    pub index: u64,
-    /// Entries at the end that are not known to be committed.
-    pub uncertain: u64,
-    /// The new cluster, and where the old files were moved; `None` if nothing was changed.
-    pub made: Option<(RestoredCluster, PathBuf)>,
 }
 
 pub(super) fn print(common: &Common, args: &RecoverArgs, found: &Recovery) -> Outcome {

@@ -18,7 +18,7 @@ use std::{
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _},
     path::{Path, PathBuf},
 };
-use watchkeep_backup::file;
+use watchkeep_backup::{file, restore::RestoredCluster};
 use watchkeep_base::{redact::Secret, text_file};
 
 /// `watchkeep snapshot …`
@@ -80,19 +80,6 @@ pub struct RestoreArgs {
     /// Key file that will seal secrets, outside the data directory
     #[arg(long, env = "WATCHKEEP_KEY_FILE", value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-}
-
-/// The result of a restore.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RestoredCluster {
-    /// The new cluster's id.
-    pub cluster_id: String,
-    /// The cluster's name, which stays the same.
-    pub name: String,
-    /// The log index from which the new cluster continues.
-    pub index: u64,
-    /// The data directory that was created.
-    pub data_dir: PathBuf,
 }
 
 /// The passphrase in a file that only its owner and group may read; a last line break is left out.

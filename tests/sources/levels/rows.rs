@@ -108,7 +108,7 @@ const WRITERS: &[&str] = &[
     "api-hosts/version_rollouts.rs",
     "app/boot.rs",
     "app/first.rs",
-    "app/restore.rs",
+    "backup/restore.rs",
     "backup/schedule.rs",
     "discovery/found.rs",
     "discovery/rows.rs",

@@ -1,4 +1,4 @@
-//! Replaces a node's state files atomically.
+//! Replaces a node's state files atomically, at the end of a recovery.
 //!
 //! ```text
 //! begin:  NEW           → recovery-T.next     the commit point
@@ -30,7 +30,7 @@ const READY: &str = ".ready";
 ///
 /// # Errors
 /// Nothing is committed then.
-pub(super) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<PathBuf> {
+pub(crate) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<PathBuf> {
     sync_dir(new)?;
     let next = data_dir.join(format!("{PREFIX}{number}{NEXT}"));
     fs::rename(new, &next).with_context(|| format!("cannot make {}", next.display()))?;
@@ -42,15 +42,15 @@ pub(super) fn begin(data_dir: &Path, new: &Path, number: u64) -> anyhow::Result<
 ///
 /// # Errors
 /// The directory cannot be read.
-pub(super) fn is_under_way(data_dir: &Path) -> io::Result<bool> {
+pub(crate) fn is_under_way(data_dir: &Path) -> io::Result<bool> {
     Ok(find(data_dir, NEXT)?.is_some() || find(data_dir, READY)?.is_some())
 }
 
-/// Completes a swap that [`begin`] has committed, if any. Returns where the old files are.
+/// Completes a swap that has been committed, if any. Returns where the old files are.
 ///
 /// # Errors
 /// Repeat it once the cause is gone.
-pub(super) fn finish(data_dir: &Path) -> anyhow::Result<Option<PathBuf>> {
+pub fn finish(data_dir: &Path) -> anyhow::Result<Option<PathBuf>> {
     let finished = steps(data_dir);
     finished.with_context(|| format!("cannot finish the recovery of {}", data_dir.display()))
 }
@@ -124,8 +124,8 @@ mod tests {
         ["node.json", "formation.json", "state.redb", "snapshots/1.wks"].map(read).to_vec()
     }
 
-    /// A data directory with old files, and the decision for new ones.
-    fn decided() -> (tempfile::TempDir, PathBuf) {
+    /// A data directory with old files, and a committed swap to new ones.
+    fn committed() -> (tempfile::TempDir, PathBuf) {
         let dir = tempfile::tempdir().unwrap();
         write(dir.path(), "old");
         atomic_file::write(&dir.path().join("formation.json"), b"old", 0o600).unwrap();
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn the_new_files_take_the_place_of_the_old_ones_which_are_kept() {
-        let (dir, before) = decided();
+        let (dir, before) = committed();
         assert_eq!(finish(dir.path()).unwrap().as_ref(), Some(&before));
         assert_swapped(dir.path(), &before);
         assert_eq!(finish(dir.path()).unwrap(), None);
@@ -160,13 +160,13 @@ mod tests {
             }
         };
         for n in 0..=STATE_FILES.len() {
-            let (dir, before) = decided();
+            let (dir, before) = committed();
             away(dir.path(), &before, n);
             finish(dir.path()).unwrap();
             assert_swapped(dir.path(), &before);
         }
         for n in 0..=STATE_FILES.len() {
-            let (dir, before) = decided();
+            let (dir, before) = committed();
             away(dir.path(), &before, STATE_FILES.len());
             let ready = dir.path().join("recovery-7.ready");
             fs::rename(dir.path().join("recovery-7.next"), &ready).unwrap();

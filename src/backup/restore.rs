@@ -1,20 +1,19 @@
-//! A backup becomes the data directory of the first node of a new cluster.
+//! Restores a backup as the data directory of the first node of a new cluster.
 //!
 //! The new cluster has an id of its own, so that nodes of the old one that wake up are refused;
 //! its CA and its data key are the old ones, so that API tokens and sealed secrets go on working.
 //! Everything is made in a folder beside the data directory and moved there at the end: a crash
 //! leaves the data directory empty.
 
+use crate::file::MAGIC;
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use std::{
     fs::{self, File},
     io::{self, BufReader, Read},
-    path::Path,
+    path::{Path, PathBuf},
 };
-use watchkeep_backup::file::MAGIC;
 use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener};
-use watchkeep_cli::snapshot::RestoredCluster;
 use watchkeep_membership::{keys, rows};
 use watchkeep_model::{
     NodeId, UnixMs,
@@ -31,6 +30,19 @@ use watchkeep_store::{
     self as store, BackupState,
     command::{Change, Space},
 };
+
+/// The result of a restore.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RestoredCluster {
+    /// The new cluster's id.
+    pub cluster_id: String,
+    /// The cluster's name, which stays the same.
+    pub name: String,
+    /// The log index from which the new cluster continues.
+    pub index: u64,
+    /// The data directory that was created.
+    pub data_dir: PathBuf,
+}
 
 /// Restores `file` into `data_dir`, which must be empty or missing. Blocking.
 ///
@@ -89,7 +101,7 @@ fn fill(
 ///
 /// # Errors
 /// The message is for the operator. `dir` must then be discarded.
-pub(super) fn new_cluster(
+pub(crate) fn new_cluster(
     snapshot: &Path,
     dir: &Path,
     key_file: &Path,
