@@ -55,7 +55,7 @@ pub struct Outcome {
     pub affected: Vec<Affected>,
     /// Alerts whose recipients change. Only for a dry run.
     pub shifts: Vec<Shift>,
-    /// What could not be checked.
+    /// For example, checks that could not be run.
     pub warnings: Vec<String>,
     /// Stored rule groups that read less from now on.
     pub narrowings: Vec<Narrowing>,
@@ -94,13 +94,13 @@ impl Admission {
         Self { facts, ..self }
     }
 
-    /// What is known of metrics.
+    /// The types of the known metrics.
     #[must_use]
     pub fn facts(&self) -> &dyn MetricFacts {
         &*self.facts
     }
 
-    /// The user that programs of this node run as; `None` = ours.
+    /// The user that programs of this node run as; `None` = that of Watchkeep.
     #[must_use]
     pub fn programs_run_as(&self) -> Option<RunAs> {
         self.checker.node_facts().and_then(|(_, machine)| machine.run_as)
@@ -138,8 +138,8 @@ impl Admission {
         Ok(outcome)
     }
 
-    /// Checks and writes a request; waits for the write until `deadline`. A request that is
-    /// refused is an `Ok` outcome that says why. Cancelling leaves open whether it was written.
+    /// Checks and writes a request, waiting for the write until `deadline`. A refused request is an `Ok` outcome with
+    /// the reasons. If the future is cancelled, the request may or may not have been written.
     ///
     /// This node may lag, so a conflict or "no change" is only reported from a state that has everything
     /// acknowledged before the call.

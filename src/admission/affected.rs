@@ -1,4 +1,4 @@
-//! What a change of the declared state does to the programs of the nodes, file by file.
+//! Works out how a change of the declared state affects the programs of the nodes, file by file.
 
 use serde::Serialize;
 use std::{
@@ -45,9 +45,8 @@ pub struct Affected {
     pub node_name: String,
     /// `prometheus`, `alertmanager`, …
     pub component: String,
-    /// What happens to it.
     pub effect: Effect,
-    /// Files that change, come or go; sorted by path.
+    /// Files that are changed, added or removed; sorted by path.
     pub files: Vec<FileChange>,
     /// Rendered with the builds and folders of the responding node, because only the other node knows
     /// its own. The changes are the same, but paths in them may differ.

@@ -1,4 +1,4 @@
-//! What admission changes in a request before it is planned, whoever sends it. Pure.
+//! Adjusts every request before it is planned, whatever its origin. Pure.
 
 use super::{
     field_error::FieldError,
@@ -9,10 +9,10 @@ use super::{
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
 
-/// What preparing a request has found.
+/// The findings from preparing a request.
 #[derive(Default)]
 pub(super) struct PreparedRequest {
-    /// With `partial`, the objects that have them were taken out of the request.
+    /// With `partial`, the objects with these errors have been removed from the request.
     pub(super) errors: Vec<FieldError>,
     /// Warnings, each with the object that it is about.
     pub(super) warnings: Vec<(Key, String)>,

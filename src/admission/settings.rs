@@ -1,4 +1,4 @@
-//! What admission adds to a change of the settings, and what it warns of. Pure.
+//! Completes a change of the settings, and warns of its consequences. Pure.
 //!
 //! The settings are one object, so a file with a few of them replaces all. Those in [`KEPT`] are
 //! usually not set by that file, and losing them stops uploads, programs, backups or notifications.

@@ -1,5 +1,5 @@
-//! What more than one shard needs: a program that sees all of them, and Thanos Rule for rules across
-//! targets. Pure.
+//! Checks that the cluster has what several shards need: a program that queries all of them, and Thanos Rule for
+//! rules across targets. Pure.
 
 use super::{
     code::Code,

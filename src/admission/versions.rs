@@ -41,7 +41,7 @@ pub enum VersionError {
         name: String,
         /// The wanted version.
         to: String,
-        /// The newest that there is.
+        /// The newest available version.
         newest: String,
         /// The oldest version that can read the data.
         read_from: String,

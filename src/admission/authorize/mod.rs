@@ -1,4 +1,4 @@
-//! Who may change what. A request passes here once, object by object, before it is planned.
+//! Checks that the author of a request may make its changes, object by object, before it is planned.
 //!
 //! | step | refuses | in |
 //! | --- | --- | --- |
@@ -146,7 +146,7 @@ pub const fn has_credential(key: &Key) -> bool {
     matches!(key.kind, Kind::User | Kind::Token)
 }
 
-/// What the objects of one request are checked against.
+/// The context in which the objects of one request are checked.
 struct Batch<'a> {
     identity: &'a Identity,
     parts: &'a ScopeCache,
@@ -211,7 +211,7 @@ impl<'a> Batch<'a> {
         if let Some(binding) = &self.secret_binding {
             binding.check(&put.declared)?;
         }
-        // By the role alone: a kind that was granted to a lower role brings no trust in the addresses.
+        // Only the role counts: a lower role that was granted this kind is still not trusted with any address.
         if key.kind == Kind::Target && !identity.access.within(RoleName::Operator).is_all() {
             let of_author = || Confinement::of(self.state, &own_projects(Kind::Target, identity));
             invalid.extend(self.confinement.get_or_init(of_author).check(&put.declared));
@@ -239,8 +239,8 @@ impl<'a> Batch<'a> {
         if key.kind == Kind::Token { Err(Denial::OwnRoute(key)) } else { Ok(Vec::new()) }
     }
 
-    /// What does not exist and what the author may not see get the same error, except for scrape jobs: plain ones
-    /// are shared. Visible is what lies in the projects in which the author may write the object.
+    /// An object that does not exist and one that the author may not see get the same error, except for scrape jobs,
+    /// since plain ones are shared. An object is visible if it is in a project where the author may write `declared`.
     fn invisible_references(&self, declared: &Declared) -> Vec<ProblemItem> {
         let projects = own_projects(declared.kind, self.identity);
         if projects.is_all() {

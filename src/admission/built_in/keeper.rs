@@ -29,7 +29,7 @@ const ROW: &[u8] = b"built_in_rules";
 /// Row of [`Space::Cluster`] with the names of the rule groups that were there before failing groups raised an alert.
 /// They raise none until they have been evaluated without an error.
 pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
-/// From this edition on, monitors bring their alerts and failing groups raise one.
+/// From this edition on, a pack's alerts are added with its first monitor, and failing groups raise an alert.
 const AUTOMATIC_ALERTS: u32 = 11;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -45,7 +45,7 @@ struct Delivered {
     group: Value,
 }
 
-/// Whether the cluster has what this release brings.
+/// Whether the cluster has the built-in rules of this release.
 #[must_use]
 pub fn is_delivered(store: &Store) -> bool {
     let row = store.row(Space::Cluster, ROW).ok().flatten();

@@ -1,5 +1,5 @@
-//! The rules by which Watchkeep watches itself: an ordinary rule group that is there from the first
-//! start, and that admins change and remove like any other.
+//! The rules with which Watchkeep monitors itself. They are an ordinary rule group that exists from the first start,
+//! and that admins can change or remove like any other.
 //!
 //! The last delivered version is stored next to it, so a newer release updates only the rules that nobody
 //! has changed, and does not restore removed ones. Rejected: rendering the rules from the binary, because

@@ -19,12 +19,12 @@ use watchkeep_store::{
     command::{Change, Space},
 };
 
-/// What became of a pack's rules.
+/// The stored state of a pack's rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Record {
     /// They exist.
     Added,
-    /// Its monitors were there before, or came with rules of their own. This ends with the last of them.
+    /// Its monitors existed earlier, or came with their own rules. This state ends with the last of those monitors.
     Offered,
     /// They were deleted while they had monitors. This ends only when a user adds them again.
     Deleted,

@@ -253,7 +253,7 @@ pub fn no_role(name: &str, state: &DeclaredState) -> String {
     format!("there is no role `{name}`; roles are {all}")
 }
 
-/// Who refers to each of `targets`, with the path of the field.
+/// The objects that refer to each of `targets`, with the path of the field.
 fn referrers(state: &DeclaredState, targets: &BTreeSet<&Key>) -> BTreeMap<Key, Vec<(Key, String)>> {
     let mut referrers: BTreeMap<Key, Vec<(Key, String)>> = BTreeMap::new();
     for kind in Kind::ALL {

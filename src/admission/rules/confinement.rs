@@ -1,4 +1,4 @@
-//! A rule group with a project reads that project only, whoever writes it. Pure.
+//! Confines the expressions of a project's rule group to the series of that project, for any author. Pure.
 //!
 //! The project's matcher is put into the stored expressions. A group that an earlier release stored
 //! without it stays as it is until its spec changes.

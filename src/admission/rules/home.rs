@@ -1,4 +1,4 @@
-//! Which project a group of a rule file belongs to.
+//! Decides which project each group of an imported rule file belongs to.
 //!
 //! A general rule, whose expression is not limited to one project, is shared if its author may declare
 //! shared rules. In a project it would notify that project of everybody's hosts. Groups are recognised

@@ -1,4 +1,4 @@
-//! Which series a rule is about.
+//! Works out which series a rule reads.
 
 use watchkeep_model::promql;
 

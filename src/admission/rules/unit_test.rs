@@ -1,4 +1,4 @@
-//! Which rule tests a change must pass, and which objects to blame if one fails.
+//! Decides which rule tests a change must pass, and which objects to blame if one fails.
 
 use crate::{
     code::Code,

@@ -1,4 +1,4 @@
-//! The packs that come with the product, each of them whole.
+//! Tests every built-in pack as a whole.
 
 use crate::{self as admission, Put, Request};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! What a request would do.
+//! Tests the planning of requests.
 
 use super::{messages, puts, request, shop};
 use crate::{

@@ -51,7 +51,7 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
             "must be 1 to 65535; leave it out to use any free port",
         );
     }
-    // A flag may be there both ways: programs that read several files take it more than once.
+    // A flag may be both a parameter and a secret: programs that read several files take it more than once.
     let mut given = BTreeSet::new();
     for (name, value) in &it.parameters {
         let outcome =

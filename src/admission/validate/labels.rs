@@ -31,7 +31,7 @@ fn name_is_free(label: &str, project: &Labels) -> Result<(), String> {
 
 pub(super) fn is_free(name: &str, project: &Labels) -> Result<(), String> {
     if name == "replica" {
-        // It tells the two Prometheus apart and is taken off every alert.
+        // It distinguishes the two Prometheus replicas, and is removed from every alert.
         Err("`replica` is set by Watchkeep and cannot be declared".to_owned())
     } else if let Some(value) = project.get(name) {
         Err(format!("`{name}` is a dimension of the project (\"{value}\") and cannot be changed"))

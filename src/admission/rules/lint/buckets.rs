@@ -1,9 +1,9 @@
-//! What happens to the buckets of a classic histogram before a quantile is taken.
+//! Checks how the buckets of a classic histogram are processed before a quantile is computed.
 
 use super::name;
 use promql_parser::parser::{Expr, LabelModifier, VectorSelector};
 
-/// What happens to buckets before a quantile is taken.
+/// How the buckets are processed before the quantile is computed.
 #[derive(Default)]
 pub(super) struct Shape {
     pub(super) bucket: Option<String>,

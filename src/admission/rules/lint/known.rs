@@ -35,7 +35,7 @@ pub(crate) fn recorded(state: &DeclaredState) -> Arc<PerObject<Recorded>> {
     })
 }
 
-/// What is known of metrics: scraped ones and recorded ones.
+/// The known metrics, both scraped and recorded.
 pub(crate) struct MetricIndex<'a> {
     facts: &'a dyn MetricFacts,
     recorded: BTreeSet<String>,

@@ -30,7 +30,7 @@ pub(super) fn check_character(literal: &str) -> Result<(), String> {
     }
 }
 
-/// What follows a backslash.
+/// Parses the escape sequence after a backslash.
 fn escape(chars: &mut Chars<'_>, quote: char) -> Option<()> {
     match chars.next()? {
         'a' | 'b' | 'f' | 'n' | 'r' | 't' | 'v' | '\\' => Some(()),

@@ -9,7 +9,7 @@ pub(super) struct Token<'a> {
     pub(super) kind: TokenKind<'a>,
 }
 
-/// What a token is. Text outside of actions has none.
+/// The kinds of tokens. Text outside of actions yields none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TokenKind<'a> {
     /// `{{`
@@ -24,7 +24,7 @@ pub(super) enum TokenKind<'a> {
     Pipe,
     /// In quotes of either kind.
     String(&'a str),
-    /// With its dollar.
+    /// Including its `$`.
     Variable(&'a str),
     Dot,
     Field,
@@ -149,7 +149,7 @@ impl<'a> Lexer<'a> {
         Ok(())
     }
 
-    /// Length of a word that begins after `skip` bytes, these included; something must end it.
+    /// The length of a word that begins after `skip` bytes, including those. A delimiter must follow it.
     fn word(&self, skip: usize) -> Result<usize, String> {
         let rest = self.rest();
         let length = rest[skip..].find(|c| !is_word(c)).map_or(rest.len(), |end| skip + end);

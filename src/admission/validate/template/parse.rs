@@ -10,7 +10,7 @@ use super::{
 /// Deepest accepted nesting of blocks and brackets. Each level costs stack, and no real template comes close.
 const MAX_DEPTH: usize = 150;
 
-/// What Prometheus sets before every template.
+/// The variables that Prometheus defines in every template.
 const VARIABLES: [&str; 5] = ["$", "$labels", "$externalLabels", "$externalURL", "$value"];
 
 /// Checks the tokens of `text`.
@@ -124,7 +124,7 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    /// Whether nothing stands between the token before `begin` and the `end` after it.
+    /// Whether the block is empty between the token before `begin` and the `end` after it.
     fn is_empty(&self, begin: usize) -> bool {
         let mut body = self.tokens[begin..].iter().filter(|token| token.kind != TokenKind::Space);
         let (Some(open), Some(end)) = (body.next(), body.next()) else { return false };
@@ -237,7 +237,7 @@ impl<'a> Parser<'a> {
 
     /// Actions up to and with the one that ends the block.
     fn list(&mut self, block: &str) -> Result<Ended, String> {
-        // After `else if` the block goes on without a new action.
+        // After `else if` the block continues without a new action.
         while self.next < self.tokens.len() {
             self.open()?;
             match self.action()? {

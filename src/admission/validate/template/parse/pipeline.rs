@@ -43,7 +43,7 @@ const PROMETHEUS: [&str; 29] = [
     "value",
 ];
 
-/// What an operand is, as far as it matters for what may follow.
+/// The kind of an operand, which decides what may follow it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Operand {
     /// Has a value of its own and no fields.
@@ -142,7 +142,7 @@ impl<'a> Parser<'a> {
         first.map_or_else(|| self.fail("a command is missing"), Ok)
     }
 
-    /// A term with fields behind it; `None` when there is no term.
+    /// A term and the fields that follow it; `None` if there is no term.
     fn operand(&mut self) -> Result<Option<Operand>, String> {
         let Some(term) = self.term()? else { return Ok(None) };
         if self.peek() == Some(TokenKind::Field) && term == Operand::Constant {
