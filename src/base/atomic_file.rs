@@ -36,8 +36,7 @@ pub fn write(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     written
 }
 
-/// Like [`write`], but leaves the file alone when it already holds exactly `bytes`.
-/// Says whether anything was written.
+/// Like [`write`], but leaves the file alone if it already holds exactly `bytes`. Returns whether it wrote the file.
 pub fn write_if_changed(path: &Path, bytes: &[u8], mode: u32) -> io::Result<bool> {
     match fs::read(path) {
         Ok(old) if old == bytes => Ok(false),

@@ -22,7 +22,7 @@ pub fn header(user: &str, password: &Secret<String>) -> Option<HeaderValue> {
     Some(value)
 }
 
-/// The same for a server that takes a password as a bearer token.
+/// The `Authorization` header for a server that takes the password as a bearer token.
 #[must_use]
 pub fn token(password: &Secret<String>) -> Option<HeaderValue> {
     let text = Zeroizing::new(format!("Bearer {}", password.expose()));

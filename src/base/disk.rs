@@ -2,11 +2,11 @@
 
 use std::{error::Error, io};
 
-/// What to do about it.
+/// The advice that is added to such an error.
 pub const MAKE_ROOM: &str =
     "the disk is full: make room and start the node again, nothing acknowledged is lost";
 
-/// Whether an error, or one that caused it, says that there is no room: a full disk, a quota.
+/// Whether an error or one of its causes is a full disk or an exceeded quota.
 #[must_use]
 pub fn is_full(error: &(dyn Error + 'static)) -> bool {
     let mut next = Some(error);

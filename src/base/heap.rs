@@ -4,11 +4,11 @@
 //! heaps, which never shrink. It also opens an arena for every thread. Three idle nodes after some
 //! sign-ins used 57 to 77 MB of private memory by default, and 10 MB with the limits below.
 
-/// Blocks from this size on are pages of their own and go back to the system when freed.
+/// Allocations of at least this size are mapped separately, and return to the system when they are freed.
 const OWN_PAGES_BYTES: i32 = 256 << 10;
 /// Free memory at the end of a heap that is kept for the next allocation.
 const KEEP_BYTES: i32 = 512 << 10;
-/// Few threads allocate at the same time; each further arena keeps its own leftovers.
+/// Few threads allocate at the same time, and each further arena holds on to free memory.
 const ARENAS: i32 = 2;
 
 /// Sets the limits. Call it first thing in `main`.

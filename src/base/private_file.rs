@@ -8,15 +8,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The user and group that may read a file; `None` = ours.
+/// The user and group that may read a file; `None` = those of this process.
 pub type Reader = Option<(u32, u32)>;
 
 /// Writes a file unless it already has this content. Creates the folder if needed.
 ///
 /// # Errors
-/// The folder is somebody else's, or cannot be written.
+/// The folder belongs to another user, or cannot be written.
 pub fn write(path: &Path, bytes: &[u8], reader: Reader) -> io::Result<()> {
-    if fs::read(path).is_ok_and(|there| there == bytes) {
+    if fs::read(path).is_ok_and(|current| current == bytes) {
         return Ok(());
     }
     fs::rename(prepare(path, "new", bytes, reader)?, path)
@@ -25,21 +25,21 @@ pub fn write(path: &Path, bytes: &[u8], reader: Reader) -> io::Result<()> {
 /// Creates an empty file if there is none, without replacing one that is written concurrently.
 pub fn ensure(path: &Path, reader: Reader) -> io::Result<()> {
     let prepared = prepare(path, &format!("{:x}", random::next_u64()), b"", reader)?;
-    let made = fs::hard_link(&prepared, path);
+    let linked = fs::hard_link(&prepared, path);
     fs::remove_file(&prepared)?;
-    match made {
+    match linked {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
         other => other,
     }
 }
 
 /// Writes a temporary file beside `path` and sets its owner, so that it is readable once it is renamed.
-fn prepare(path: &Path, end: &str, bytes: &[u8], reader: Reader) -> io::Result<PathBuf> {
+fn prepare(path: &Path, suffix: &str, bytes: &[u8], reader: Reader) -> io::Result<PathBuf> {
     let (Some(dir), Some(name)) = (path.parent(), path.file_name()) else {
         return Err(ErrorKind::InvalidInput.into());
     };
     own_folder(dir)?;
-    let prepared = dir.join(format!(".{}.{end}", name.display()));
+    let prepared = dir.join(format!(".{}.{suffix}", name.display()));
     atomic_file::write(&prepared, bytes, 0o600)?;
     if let Some((user, group)) = reader {
         chown(&prepared, Some(user), Some(group))?;

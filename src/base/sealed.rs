@@ -86,7 +86,7 @@ impl Chunks {
     }
 }
 
-/// Not ours, not whole, or another passphrase: the cipher cannot tell these apart.
+/// The file is not ours, is incomplete, or has another passphrase: the cipher cannot tell these apart.
 fn damaged() -> io::Error {
     io::Error::new(
         io::ErrorKind::InvalidData,
@@ -102,7 +102,7 @@ pub struct Sealer<W> {
 }
 
 impl<W: Write> Sealer<W> {
-    /// Writes the header. Blocking for as long as `cost` says.
+    /// Writes the header. Blocks while it derives the key, for a time that depends on `cost`.
     ///
     /// # Errors
     /// Writing failed, or there was no randomness or memory.
@@ -164,8 +164,8 @@ impl<W: Write> Write for Sealer<W> {
     }
 }
 
-/// Opens what a [`Sealer`] made. Every byte it gives is authentic; that nothing was cut off is
-/// known once it has come to the end.
+/// Decrypts what a [`Sealer`] wrote. Every byte that it returns is authentic, but truncation is only ruled out once
+/// it has reached the end.
 pub struct Opener<R> {
     from: R,
     chunks: Chunks,

@@ -1,4 +1,4 @@
-//! What tests need from outside of their crate: files of the repository, and programs.
+//! Lets tests find files of the repository and external programs.
 
 use std::{
     env,

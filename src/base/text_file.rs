@@ -13,7 +13,7 @@ pub fn read(path: &Path) -> io::Result<String> {
     decode(fs::read(path)?)
 }
 
-/// Reads certificates or a key as PEM; what stands around them may be in any encoding. Blocking.
+/// Reads certificates or a key as PEM. The text around the PEM blocks may be in any encoding. Blocking.
 ///
 /// # Errors
 /// It cannot be read; `InvalidData` where it is the binary form.

@@ -17,19 +17,19 @@ pub const VARIABLE: &str = "WATCHKEEP_TEST_TIMINGS";
 pub struct Timings {
     /// Between two checks of the heartbeats.
     pub heartbeat_check: Duration,
-    /// Without a new heartbeat for so long a stage has stopped. Usually it takes less than half of it.
+    /// A stage without a new heartbeat for this long has stopped. A heartbeat usually takes less than half of it.
     pub heartbeat_missing: Duration,
     /// An Alertmanager that has anything to send does so more often.
     pub alertmanager_silent: Duration,
-    /// Without quorum for so long is neither a change of leaders nor a restart.
+    /// A loss of quorum that lasts this long is not just an election or a restart.
     pub quorum_lost: Duration,
-    /// All members must have supported a feature level for so long before the leader raises it by itself.
+    /// How long all members must have supported a feature level before the leader raises it automatically.
     pub level_steady: Duration,
-    /// A lease that is not renewed for so long is free: longer than an election takes.
+    /// A lease that is not renewed for this long is free. Longer than an election takes.
     pub lease_lapse: Duration,
     /// By then a new Alertmanager has every alert: Prometheus resends each minute, at its next evaluation.
     pub alerts_resent: Duration,
-    /// The Prometheus of a node that is silent for so long moves to another one.
+    /// The Prometheus of a node that is silent for this long moves to another node.
     pub replica_moves: Duration,
     /// By then every host that runs has fetched the CAs that the nodes trust.
     pub hosts_renew: Duration,
@@ -45,7 +45,7 @@ pub enum OverrideError {
 }
 
 impl Timings {
-    /// What holds outside of tests.
+    /// The values outside of tests.
     pub const REAL: Self = Self {
         heartbeat_check: Duration::from_secs(10),
         heartbeat_missing: Duration::from_secs(60),
@@ -58,7 +58,7 @@ impl Timings {
         hosts_renew: Duration::from_secs(90),
     };
 
-    /// Those of this process. A variable that cannot be parsed changes nothing.
+    /// The timers of this process. A variable that cannot be parsed is ignored.
     #[must_use]
     pub fn get() -> &'static Self {
         static TIMINGS: LazyLock<Timings> = LazyLock::new(|| {

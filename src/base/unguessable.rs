@@ -1,4 +1,4 @@
-//! Random ids and secrets, which nobody can guess.
+//! Random ids and secrets that cannot be guessed.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 
