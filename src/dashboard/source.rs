@@ -3,7 +3,7 @@
 use super::{Fields, for_each_panel};
 use serde_json::{Value, json};
 
-/// What our Prometheus is called in dashboards, as `type` and as `uid`.
+/// The name of our Prometheus in dashboards, as `type` and as `uid`.
 const PROMETHEUS: &str = "prometheus";
 
 /// Grafana plugins that are queried in `PromQL`.
