@@ -1,4 +1,4 @@
-//! Whole files in, objects out.
+//! Tests the import of whole files.
 
 use super::{FileKind, FileRead, ImportOptions, Source, read};
 use serde_json::{Value, json};

@@ -43,10 +43,10 @@ pub struct Upload {
     pub(super) rule_groups: BTreeSet<Name>,
 }
 
-/// What a configuration does with a file that it names.
+/// How a configuration uses a file that it refers to.
 #[derive(Debug, Clone)]
 pub(crate) enum FileUse {
-    /// The job of this name has its targets there.
+    /// It holds the targets of the job with this name.
     Targets(String),
     /// Rules or more jobs.
     Included(Box<Globals>),

@@ -13,7 +13,7 @@ use watchkeep_admission::request::Put;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{Kind, Name};
 
-/// Services that there is no channel for.
+/// Services for which we have no channel.
 const UNSUPPORTED: [&str; 9] = [
     "incidentio_configs",
     "jira_configs",
@@ -98,7 +98,7 @@ impl Receivers {
         self.by_name.values().flatten().next()
     }
 
-    /// Every receiver of the file by its name there.
+    /// The channels of each receiver, by the receiver's name in the file.
     pub(super) const fn in_file(&self) -> &BTreeMap<String, Vec<FileChannel>> {
         &self.in_file
     }

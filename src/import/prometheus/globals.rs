@@ -9,7 +9,7 @@ use watchkeep_model::{cluster::DeclaredState, duration::duration_ms};
 const DEFAULT_INTERVAL: &str = "1m";
 const DEFAULT_TIMEOUT: &str = "10s";
 
-/// Fields that hold for each job without its own.
+/// Global fields that apply to each job that does not set them.
 const INHERITED: [&str; 14] = [
     "always_scrape_classic_histograms",
     "body_size_limit",

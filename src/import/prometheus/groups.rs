@@ -21,7 +21,7 @@ pub(crate) struct TargetGroup {
     /// In the `prometheus.yml`.
     #[serde(skip)]
     pub(crate) line: u32,
-    /// What the module of its prober became.
+    /// The website check that the module of its prober was translated to.
     #[serde(skip)]
     pub(crate) check: Option<Box<HttpCheck>>,
 }

@@ -14,7 +14,7 @@ pub struct MetaLabels {
 }
 
 impl MetaLabels {
-    /// Of the spec of a scrape job.
+    /// The meta labels that the spec of a scrape job reads.
     #[must_use]
     pub fn read_by(job: &Value) -> Self {
         let mut read = Self::default();

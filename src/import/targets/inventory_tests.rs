@@ -1,4 +1,4 @@
-//! What Ansible, NetBox, Zabbix and Uptime Kuma export, and lists at the limit.
+//! Tests the exports of Ansible, NetBox, Zabbix and Uptime Kuma, and lists at the size limit.
 
 use crate::{
     FileRead, ImportOptions, Source, read,

@@ -1,5 +1,5 @@
-//! Whether a text is a list of hosts. Almost any word is a valid host name, so without this check
-//! every unknown file would become targets.
+//! Decides whether a text is a list of hosts. Almost any word is a valid host name, so without this check every
+//! unknown file would become targets.
 
 use super::{
     address::{looks_like_address, tidy},
@@ -93,8 +93,8 @@ pub(super) fn is_list_of_hosts(text: &str) -> bool {
     kinds.take(SAMPLE).map(weight).sum::<i32>() >= 0
 }
 
-/// Whether the rows below the heads are a table, or have hosts for the most part. A word such as
-/// `server` on a line of its own is a head in any text.
+/// Whether the rows below the headings are a table, or mostly have hosts. The headings alone prove nothing: a word
+/// such as `server` on a line by itself would count as one in any text.
 pub(super) fn is_table_of_hosts(table: &Table) -> bool {
     let rows = &table.rows[..table.rows.len().min(SAMPLE)];
     let width = table.heads.len();
@@ -138,7 +138,7 @@ fn may_be_host(word: &str) -> bool {
         && (word.contains(['.', '-']) || (word.is_ascii() && word.len() <= MAX_PLAIN_NAME))
 }
 
-/// `web01`, `db.lan`: a host name that is no word of a language.
+/// Whether it looks like a host name rather than an ordinary word: `web01`, `db.lan`.
 fn is_name(word: &str) -> bool {
     may_be_host(word)
         && word.starts_with(char::is_alphabetic)

@@ -172,7 +172,7 @@ fn wording(line: &Line, has_addresses: bool, is_only: bool) -> Wording {
     }
 }
 
-/// What one word is.
+/// The role of one word in a line.
 enum Word {
     /// Certainly an address.
     Address(String),
@@ -231,7 +231,7 @@ fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
             Word::Label(name, value) => set(&mut all, name, value, notes),
         }
     }
-    // `ansible_host=10.0.0.5` says where the host of the line is.
+    // `ansible_host=10.0.0.5` is the address of the line's host.
     if let Some(ip) = all.addresses.pop() {
         addresses = vec![(ip, Vec::new())];
     }

@@ -1,4 +1,4 @@
-//! Lists of hosts in whatever form people have them → `target` objects.
+//! Converts lists of hosts, in any of the supported formats, into `target` objects.
 //!
 //! ```text
 //! text ─► records, table (heads) or lines ─► likeness ─┐

@@ -31,7 +31,7 @@ const LIST_KEYS: [&str; 14] = [
     "devices",
 ];
 
-/// What a value lists; `None` if it is no list of hosts.
+/// The hosts that a value lists; `None` if it is not a list of hosts.
 pub(super) fn read(value: &Raw, by_name: bool) -> Option<List> {
     if let Some(devices) = netbox::devices(value, by_name) {
         return Some(devices);

@@ -9,7 +9,7 @@ use super::{
     words::is_word,
 };
 
-/// How far below the first line heads are looked for: there may be titles above them.
+/// How many lines are searched for the headings, which may have titles above them.
 pub(super) const HEAD_WITHIN: usize = 30;
 
 /// Records with more different fields than these are no list.
@@ -151,7 +151,7 @@ fn known_head(rows: &[Row]) -> Option<usize> {
             && !row.cells.iter().any(|cell| looks_like_address(cell))
     };
     let mut at = rows.iter().take(HEAD_WITHIN).position(is_head)?;
-    // A title, or the upper one of two rows of heads, may have a word that we know.
+    // A title, or the upper of two rows of headings, may contain a known heading too.
     let has_ip = |row: &Row| columns(&row.cells).contains(&Column::Ip);
     while let Some(next) = rows.get(at + 1).filter(|next| is_head(next))
         && (known(&columns(&next.cells)) > known(&columns(&rows[at].cells))

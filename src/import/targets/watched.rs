@@ -1,4 +1,4 @@
-//! Which targets have an address, among those that are declared and those that a list adds.
+//! Finds targets by their address, among the declared ones and those that a list adds.
 
 use serde_json::Value;
 use std::{
@@ -7,8 +7,8 @@ use std::{
 };
 use watchkeep_model::{Kind, Name, Revision, cluster::DeclaredState, label::Labels, spec::Target};
 
-/// So many targets of one address are compared with each row that has it. Further ones are found by
-/// their job, project and labels, which keeps a list with one address in every row linear.
+/// At most this many targets with one address are compared with each row that has it. Further ones are looked up by
+/// job, project and labels, which keeps the time linear if every row has the same address.
 const MAX_COMPARED: usize = 8;
 
 /// A target with its addresses as a set.
@@ -26,7 +26,7 @@ pub(super) struct Watched<'a> {
     further: HashMap<ExactKey, Name>,
     /// Each is decoded once: one target may have the addresses of all rows.
     known: HashMap<Name, Rc<KnownTarget>>,
-    /// Addresses that earlier files of the same import bring.
+    /// The number of addresses from earlier files of the same import.
     pub(super) n_imported: usize,
 }
 

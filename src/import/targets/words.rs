@@ -58,7 +58,7 @@ pub(super) fn is_word(text: &str) -> bool {
 pub(super) fn words(text: &str) -> Vec<String> {
     let (outside, inside) = brackets(text);
     let mut words = parts(&outside);
-    // `web01 (10.0.0.5)` says in brackets where it is.
+    // `web01 (10.0.0.5)` has its address in brackets.
     if !words.iter().any(|word| looks_like_address(word)) {
         words.extend(inside.into_iter().filter(|text| is_ip(text)));
     }

@@ -29,7 +29,7 @@ use watchkeep_render::{
 const MAX_RUNS: usize = 240;
 /// Differences that are listed for one job.
 const MAX_LISTED: usize = 10;
-/// Stands for the targets of a discovery, which is not queried.
+/// A placeholder for the targets of a service discovery, which is not queried.
 const SAMPLE_ADDRESS: &str = "sample.invalid:9100";
 const ADDRESS: &str = "__address__";
 
@@ -213,7 +213,7 @@ impl AddedLabels<'_> {
     }
 }
 
-/// What people call a label that has an effect; `None` for one that Prometheus drops after relabelling.
+/// The user-facing name of a label that has an effect; `None` for one that Prometheus drops after relabelling.
 fn meaning(label: &str) -> Option<String> {
     if let Some(name) = label.strip_prefix("__param_") {
         return (!is_secret_param(name)).then(|| format!("parameter {name}"));

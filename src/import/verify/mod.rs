@@ -15,7 +15,7 @@ use std::{collections::BTreeSet, fmt};
 use watchkeep_admission::Checker;
 use watchkeep_model::cluster::DeclaredState;
 
-/// What a file did before the import.
+/// A file's behaviour before the import.
 #[derive(Clone, Default)]
 pub(crate) struct Baseline {
     pub(crate) jobs: Vec<JobBaseline>,
@@ -113,12 +113,12 @@ impl Section {
 }
 
 impl Comparison {
-    /// Of all three sections.
+    /// The differences of all three sections.
     pub fn differences(&self) -> impl Iterator<Item = &Difference> {
         [&self.targets, &self.rules, &self.routes].into_iter().flat_map(|it| &it.differences)
     }
 
-    /// Of all three sections.
+    /// The entries of `not_compared` in all three sections.
     pub fn not_compared(&self) -> impl Iterator<Item = &String> {
         [&self.targets, &self.rules, &self.routes].into_iter().flat_map(|it| &it.not_compared)
     }

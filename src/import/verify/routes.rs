@@ -1,5 +1,5 @@
-//! Which channels an alert reaches before and after the import. "Before" is amtool's result for the
-//! route tree of the file, "after" that of the tree which the declared state is rendered to.
+//! Compares the channels that an alert reaches before and after the import. "Before" is amtool's result for the route
+//! tree of the file, and "after" its result for the tree that is rendered from the declared state.
 
 use super::{Program, Section, Tools, tools::CONCURRENCY};
 use crate::alertmanager::{FileChannel, RouteProbe, SampleRoute};

@@ -1,4 +1,4 @@
-//! What promtool makes of a job's targets: the request and the labels of each, after relabelling.
+//! Has promtool compute the request and the labels of each target of a job, after relabelling.
 
 use super::{Program, ToolError, Tools};
 use crate::prometheus::TargetGroup;
