@@ -1,4 +1,4 @@
-//! The time by which jobs are judged. The leader writes it to the store, so it stands still while no report can be
+//! The clock against which jobs count as late. The leader writes it to the store, so it stops while no report can be
 //! stored, and a gap in it is an outage.
 
 use crate::{read, sweep};
