@@ -99,7 +99,7 @@ impl Default for Ports {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Member {
     pub id: NodeId,
-    /// For people: the entry of `--cluster`, or the host name.
+    /// Display name: the entry of `--cluster`, or the host name.
     pub name: String,
     /// Address under which the others reach it.
     pub address: IpAddr,

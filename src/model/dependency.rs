@@ -1,4 +1,4 @@
-//! Which monitors are behind which, from the objects of kind `dependency`. Pure.
+//! Works out which monitors depend on which, from the objects of kind `dependency`. Pure.
 
 use crate::{
     Kind, Name,
@@ -76,9 +76,9 @@ pub struct Parent<'m> {
 /// The monitors that a maintenance covers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coverage<'m> {
-    /// Those that it names, and what runs on its machines.
+    /// The monitors that it names, and those that run on its machines.
     pub named: Vec<&'m Monitor>,
-    /// Those that a parent among them would hold back, within the parent's project.
+    /// The monitors that depend on a parent among them, within the parent's project.
     pub behind: Vec<&'m Monitor>,
 }
 
@@ -141,7 +141,7 @@ impl Graph {
         &self.all
     }
 
-    /// What a maintenance of these names covers. With a `project`, only its own monitors.
+    /// The monitors that a maintenance of these names covers. With a `project`, only that project's.
     #[must_use]
     pub fn coverage(&self, project: Option<&str>, names: &[String]) -> Coverage<'_> {
         let named = self.all.covered_positions(project, names);

@@ -1,5 +1,5 @@
-//! Prometheus' text format, for metrics that pass through us: one line that Prometheus cannot read would fail the
-//! whole scrape, so they are read here and written anew. Names are of the classic character set.
+//! Parses and writes Prometheus's text format, for metrics that pass through us. One invalid line would fail the whole
+//! scrape, so they are parsed here and written again. Names use the classic character set.
 
 use super::label::{Labels, is_label_name, is_metric_name};
 use std::{collections::BTreeMap, fmt};
@@ -86,7 +86,7 @@ fn sample(line: &str) -> Result<Sample, &'static str> {
     }
 }
 
-/// What follows the opening brace → the labels, and what follows the closing one.
+/// Parses the labels after the opening brace. Also returns the text after the closing one.
 fn labels(mut text: &str) -> Result<(Labels, &str), &'static str> {
     const FORM: &str = r#"labels must be written like {name="value",…}"#;
     let mut labels = Labels::new();

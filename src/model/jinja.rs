@@ -6,13 +6,13 @@
 
 use minijinja::{Environment, Error, Template, UndefinedBehavior, filters};
 
-/// What is wrong with a template, or with what it is filled with.
+/// An error in a template, or in rendering it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {reason}")]
 pub struct Fault {
     /// In the template, from 1.
     pub line: usize,
-    /// For people.
+    /// Shown to the user.
     pub reason: String,
 }
 

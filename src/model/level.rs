@@ -140,7 +140,7 @@ pub const LATER: &[Later] = &[
 ];
 
 impl fmt::Display for Later {
-    /// For people: `channel: type webhook, proxy`.
+    /// For messages: `channel: type webhook, proxy`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let word = |step: &str| match step.split_at_checked(1) {
             Some(("-", field)) => format!("without {field}"),

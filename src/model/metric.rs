@@ -1,5 +1,4 @@
-//! What is known of the metrics that targets expose. Gathered by `observe`, read by `admission`
-//! when it checks rules.
+//! The types of the metrics that targets expose. `observe` gathers them, and `admission` uses them to check rules.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +6,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MetricKind {
-    /// Only goes up, but for restarts.
+    /// Only increases, except at restarts.
     Counter,
     /// Goes up and down.
     Gauge,

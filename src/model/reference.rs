@@ -1,4 +1,4 @@
-//! Which objects name which others.
+//! Finds the references from each declared object to others.
 
 use super::{Kind, resource::Key, spec::RoleName};
 use serde_json::Value;
@@ -8,7 +8,7 @@ use serde_json::Value;
 pub struct Reference {
     /// Path below the spec: `channels/0`.
     pub path: String,
-    /// What must exist.
+    /// The kind of the object that must exist.
     pub kind: Kind,
     /// Its name, as written.
     pub name: String,

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// The largest number of shards.
 pub const MOST: u16 = 8;
 
-/// What the Prometheus of each shard is called, as a component.
+/// The component name of each shard's Prometheus.
 pub const PROMETHEUS: [&str; 8] = [
     "prometheus",
     "prometheus_1",
@@ -24,7 +24,7 @@ pub const PROMETHEUS: [&str; 8] = [
     "prometheus_6",
     "prometheus_7",
 ];
-/// What Thanos' sidecars of them are called.
+/// The component names of their Thanos sidecars.
 pub const SIDECARS: [&str; 8] = [
     "thanos_sidecar",
     "thanos_sidecar_1",
@@ -167,7 +167,7 @@ impl Shard {
         Self::any().find(|shard| shard.prometheus() == component)
     }
 
-    /// Where it listens on a node with these ports.
+    /// The shard's ports on a node with these ports.
     #[must_use]
     pub const fn ports(self, node: &Ports) -> ShardPorts {
         let Some(position) = self.0.checked_sub(1) else {

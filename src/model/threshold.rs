@@ -90,7 +90,7 @@ impl Threshold {
 /// An expression split into the series to draw and its threshold.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Split {
-    /// What is drawn.
+    /// The expression that is drawn.
     pub series: String,
     /// What it is compared with; `None` = wherever the expression has a value, the condition
     /// holds.
@@ -188,7 +188,7 @@ mod tests {
                 "sum by (job) (rate(x{code=~\"5..\"}[5m])) / 2 | > 0.05",
             ),
             ("up{path=\"C:\\\\x\"} != 1", "up{path=\"C:\\\\x\"} | != 1"),
-            // In whatever order its labels stand.
+            // The order of its labels does not matter.
             ("a{p=\"x\",f=\"y\"} < 5", "a{p=\"x\",f=\"y\"} | < 5"),
             ("a{f=\"y\",p=\"x\"} < 5", "a{f=\"y\",p=\"x\"} | < 5"),
             ("absent(a{p=\"x\",f=\"y\"} @ -5) > 0", "absent(a{p=\"x\",f=\"y\"} @ -5.000) | > 0"),

@@ -1,4 +1,4 @@
-//! Which hosts an exporter runs on.
+//! Selects the hosts that an exporter runs on.
 
 use crate::{
     Resource,

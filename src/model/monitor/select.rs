@@ -1,4 +1,4 @@
-//! Which monitors a threshold, maintenance, dependency or alert means.
+//! Finds the monitors that a threshold, maintenance, dependency or alert refers to.
 
 use super::{Monitor, targets::TargetMonitors};
 use crate::label::Labels;

@@ -10,7 +10,7 @@ pub(super) fn too_long<'a>(text: &'a str, tokens: &[(usize, usize)]) -> Option<(
     for &(start, end) in tokens {
         let token = &text[start..end];
         let is_time = in_brackets || after_offset;
-        // A range and its step are one word.
+        // A range and its step are one token.
         let mut at = start;
         for part in token.split(':') {
             let seconds = seconds(part, is_time);
@@ -30,7 +30,7 @@ pub(super) fn too_long<'a>(text: &'a str, tokens: &[(usize, usize)]) -> Option<(
     None
 }
 
-/// The seconds of a duration, or of a number where one stands for a time.
+/// The seconds of a duration, or of a plain number if `number_is_time`.
 fn seconds(token: &str, number_is_time: bool) -> Option<f64> {
     if let Some(terms) = crate::duration::terms(token) {
         let seconds = |(count, unit_ms): (&str, u64)| {

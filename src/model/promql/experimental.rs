@@ -1,4 +1,4 @@
-//! Functions and words that Prometheus reads only when a feature flag allows it. We set none.
+//! Finds functions and keywords that Prometheus only accepts with a feature flag. We set none.
 
 use promql_parser::parser::{AggregateExpr, BinaryExpr, Call, Expr};
 use promql_parser::util::{ExprVisitor, walk_expr};

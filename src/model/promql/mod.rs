@@ -20,20 +20,19 @@ pub use selectors::{all_have, selectors};
 use promql_parser::parser::{Expr, lexer, parse};
 use std::fmt;
 
-/// Longest expression taken, in bytes. The parser's tree is as deep as a text is nested or
-/// chained, and is walked recursively.
+/// The longest accepted expression, in bytes. Nesting and chains of operators deepen the parser's tree, which is
+/// walked recursively.
 const MAX_BYTES: usize = 16 * 1024;
 /// The most tokens that are accepted, for the same reason.
 const MAX_TOKENS: usize = 2_000;
-/// What promql-parser says of a text that does not fit the grammar.
+/// promql-parser's message for any syntax error.
 const NO_REASON: &str = "invalid promql query";
 
-/// What is wrong with an expression.
+/// An error in an expression.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fault {
     /// Line and column in the expression, in characters from 1; `None` = all of it.
     pub place: Option<(usize, usize)>,
-    /// What is wrong there.
     pub reason: String,
 }
 
@@ -87,7 +86,7 @@ pub fn read(expression: &str) -> Result<Expr, Fault> {
         Err(reason) => {
             let spelled = self::tokens(&common);
             let (offset, reason) = explain(&common, &spelled, reason);
-            // Both spellings have the same words.
+            // Both spellings have the same sequence of tokens.
             let word = spelled.iter().position(|token| token.0 == offset);
             let original = word.and_then(|word| tokens.get(word)).map(|token| token.0);
             Err(fault(original.unwrap_or_else(|| expression.trim_end().len()), reason))
@@ -127,7 +126,7 @@ fn explain(text: &str, tokens: &[(usize, usize)], reason: String) -> (usize, Str
     if !is_grammar && lexer(text).is_ok() {
         return (semantic_error_offset(text, tokens, &reason), reason);
     }
-    // Viability never comes back once it is lost, so the first bad word is found by halving.
+    // No longer prefix is viable once one is not, so a binary search finds the first bad token.
     let n_viable = (1..=tokens.len())
         .collect::<Vec<_>>()
         .partition_point(|count| viable(text, &tokens[..*count]));
@@ -149,7 +148,7 @@ fn semantic_error_offset(text: &str, tokens: &[(usize, usize)], reason: &str) ->
     first.map_or(0, |count| tokens[count - 1].0)
 }
 
-/// Whether something can follow these words of `text` that makes it fit the grammar.
+/// Whether these tokens of `text` can be continued to a valid expression.
 fn viable(text: &str, tokens: &[(usize, usize)]) -> bool {
     const INSIDE: [&str; 12] = [
         "", " x", "(x)", "(x) (x)", " (x) x", " 5m", "5m", "=\"x\"", "\"x\"", " x=\"x\"", " 5m:",
@@ -167,7 +166,7 @@ fn viable(text: &str, tokens: &[(usize, usize)]) -> bool {
     })
 }
 
-/// The text up to the last of these words, and what closes the brackets open by then.
+/// The text up to the last of these tokens, and the closers of the brackets that are open there.
 fn beginning<'a>(text: &'a str, tokens: &[(usize, usize)]) -> (&'a str, String) {
     let mut open = Vec::new();
     for &(start, end) in tokens {
@@ -183,7 +182,7 @@ fn beginning<'a>(text: &'a str, tokens: &[(usize, usize)]) -> (&'a str, String) 
     (&text[..end], open.into_iter().rev().collect())
 }
 
-/// Byte ranges of the words, strings and signs of a text, without spaces and comments.
+/// Byte ranges of the identifiers, numbers, strings and operators of a text, without spaces and comments.
 #[must_use]
 pub fn tokens(text: &str) -> Vec<(usize, usize)> {
     let mut tokens = Vec::new();

@@ -41,7 +41,7 @@ pub fn print_with(
     Ok(printer.out)
 }
 
-/// One matcher as it stands in a selector.
+/// Prints one matcher as it appears in a selector.
 #[must_use]
 pub fn print_matcher(matcher: &Matcher) -> String {
     let Matcher { op, name, value } = matcher;

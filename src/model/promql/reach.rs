@@ -1,4 +1,4 @@
-//! How far back an expression looks.
+//! Works out how far back in time an expression reads.
 
 use super::read;
 use promql_parser::{

@@ -6,7 +6,7 @@ use promql_parser::{
     util::{ExprVisitor, walk_expr},
 };
 
-/// Whether there are selectors and all of them ask for this value of a label.
+/// Whether there are selectors, and all of them require this value of a label.
 #[must_use]
 pub fn all_have(tree: &Expr, label: &str, value: &str) -> bool {
     let is_it = |it: &Matcher| it.name == label && it.op == MatchOp::Equal && it.value == value;

@@ -31,7 +31,7 @@ fn has_digit_separators(token: &str) -> bool {
         && token.split('_').all(|part| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit()))
 }
 
-/// The first number that is too large, as it stands in the text.
+/// The offset and the text of the first number that is too large.
 pub(super) fn too_large<'a>(text: &'a str, tokens: &[(usize, usize)]) -> Option<(usize, &'a str)> {
     let numbers = tokens.iter().map(|&(start, end)| (start, &text[start..end]));
     let mut numbers =

@@ -86,9 +86,9 @@ fn a_day_is_taken_over_and_who_is_away_is_passed_over() {
     let days = [
         ("2026-01-06T07:59:59Z", "ann"),
         ("2026-01-06T08:00:00Z", "cho"),
-        // Somebody who is not in the rotation; the last one counts.
+        // A swap may name a contact from outside the rotation. The last swap wins.
         ("2026-01-07T08:00:00Z", "dee"),
-        // Whoever took it is away.
+        // The contact who took the shift is away.
         ("2026-01-08T08:00:00Z", "ann"),
         ("2026-01-12T08:00:00Z", "cho"),
         ("2026-01-14T08:00:00Z", "bo"),

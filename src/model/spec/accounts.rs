@@ -117,7 +117,7 @@ pub struct User {
     pub title: String,
     /// What it may do.
     pub role: RoleRef,
-    /// Where: matchers over the dimensions of projects, all of which must hold
+    /// The projects in which the role applies: matchers over their dimensions, all of which must hold
     /// (`department="retail"`, `project=~"shop|till"`). None = everywhere.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub scope: Vec<String>,
@@ -135,7 +135,7 @@ pub struct User {
 pub struct Grant {
     /// What may be done.
     pub role: RoleRef,
-    /// Where: matchers over the dimensions of projects, at least one, all of which must hold.
+    /// The projects in which the role applies: at least one matcher over their dimensions, all of which must hold.
     pub scope: Vec<String>,
 }
 
@@ -148,7 +148,7 @@ pub struct Token {
     pub title: String,
     /// What it may do.
     pub role: RoleRef,
-    /// Where: matchers over the dimensions of projects, all of which must hold. None = everywhere.
+    /// The projects in which the role applies: matchers over their dimensions, all of which must hold. None = everywhere.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub scope: Vec<String>,
     /// RFC 3339; none = never.

@@ -35,7 +35,7 @@ pub struct JobPush {
     /// Further series are refused. None = 100000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_series: Option<u32>,
-    /// A group of the Pushgateway API ends so long after its last push. None = `2d`.
+    /// How long after its last push a group of the Pushgateway API expires. None = `2d`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expiry: Option<String>,
 }

@@ -21,10 +21,10 @@ pub struct Route {
     pub matchers: Vec<String>,
     /// Name of a receiver.
     pub receiver: String,
-    /// Lower goes first; equal ones by name. Default 100.
+    /// Routes are tried in ascending order; equal ones by name. Default 100.
     #[serde(default = "hundred")]
     pub order: i32,
-    /// Goes on to the next route after a match.
+    /// Continues with the next route after a match.
     #[serde(default, rename = "continue", skip_serializing_if = "std::ops::Not::not")]
     pub continue_: bool,
     /// Labels that make a group.
@@ -59,7 +59,7 @@ pub struct Policy {
     /// Display name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Lower goes first, routes and policies together; equal ones by name. Default 100.
+    /// Routes and policies are tried together in ascending order; equal ones by name. Default 100.
     #[serde(default = "hundred")]
     pub order: i32,
     /// Names of projects it is for; none, and no departments either = all.
@@ -82,7 +82,7 @@ pub struct Policy {
     /// Names of time intervals. It does not notify within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mute_time_intervals: Vec<String>,
-    /// Goes on to the next route or policy after a match.
+    /// Continues with the next route or policy after a match.
     #[serde(default, rename = "continue", skip_serializing_if = "std::ops::Not::not")]
     pub continue_: bool,
     /// Labels that make a group.
@@ -123,7 +123,7 @@ pub struct PolicyLine {
     /// Names of time intervals. It does not notify within them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mute_time_intervals: Vec<String>,
-    /// Goes on to the next line after a match.
+    /// Continues with the next line after a match.
     #[serde(default, rename = "continue", skip_serializing_if = "std::ops::Not::not")]
     pub continue_: bool,
     /// Labels that make a group.

@@ -1,4 +1,4 @@
-//! What is scraped, and how.
+//! The specs of the kinds that decide what is scraped, and how.
 
 use crate::label::Labels;
 use schemars::JsonSchema;
@@ -46,16 +46,16 @@ pub fn host_and_port(address: &str) -> Option<(String, u16)> {
 #[serde(transparent)]
 pub struct ScrapeJob(pub Map<String, Value>);
 
-/// What every host with an agent runs.
+/// The exporter that every host with an agent runs.
 pub const HOST_EXPORTER: &str = "node_exporter";
 
 /// Spec of a `host`: a monitored machine that runs the agent. It declares itself when it enrols.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Host {
-    /// Which agent: 32 hex digits made of its public key.
+    /// The agent's id: 32 hex digits derived from its public key.
     pub agent: String,
-    /// Where the nodes reach it: an IP address. Of an outbound host, where it came from when it enrolled.
+    /// The IP address at which the nodes reach it. For an outbound host, its source address when it enrolled.
     pub address: String,
     /// Port at which it is scraped.
     #[serde(default = "scrape_port", skip_serializing_if = "is_scrape_port")]

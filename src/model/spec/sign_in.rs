@@ -109,7 +109,7 @@ pub struct GroupGrant {
     pub group: String,
     /// The role of its members.
     pub role: RoleRef,
-    /// Where: matchers over the dimensions of projects, all of which must hold. None = everywhere.
+    /// The projects in which the role applies: matchers over their dimensions, all of which must hold. None = everywhere.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub scope: Vec<String>,
 }

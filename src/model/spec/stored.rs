@@ -48,7 +48,7 @@ impl StoredSpec {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
-    /// The same for specs that may be missing.
+    /// The same comparison for optional specs.
     #[must_use]
     pub fn option_ptr_eq(left: Option<&Self>, right: Option<&Self>) -> bool {
         left.map(|it| Arc::as_ptr(&it.0)) == right.map(|it| Arc::as_ptr(&it.0))
@@ -78,6 +78,12 @@ impl PartialEq for StoredSpec {
 impl fmt::Debug for StoredSpec {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(&**self, formatter)
+    }
+}
+
+impl fmt::Display for StoredSpec {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(&**self, formatter)
     }
 }
 
