@@ -1,4 +1,4 @@
-//! What is declared about an alert: its monitor, its rule and its threshold. Pure.
+//! Looks up the declarations behind an alert: its monitor, its rule and its threshold. Pure.
 
 use serde_json::{Value, json};
 use std::{cell::OnceCell, collections::HashMap, sync::Arc};
@@ -41,7 +41,7 @@ impl<'s> Definitions<'s> {
         self.by_id.get_or_init(index).get(id).map(|it| &**it)
     }
 
-    /// Whether the monitor that had this id goes on at another address: its service is still there, with one address.
+    /// Whether the monitor that had this id has moved to another address: its service still exists, with one address.
     pub(super) fn has_new_address(&self, id: &str) -> bool {
         let name = id.strip_prefix("target:").and_then(|it| it.split(':').next());
         name.and_then(|name| self.state.get(Kind::Target, name)).is_some_and(|target| {
@@ -84,7 +84,7 @@ impl<'s> Definitions<'s> {
         Fingerprint::of(&parts.map(|(name, text)| (name.to_owned(), text)).collect())
     }
 
-    /// What the alert's own monitor demands: a job's schedule, or what a website has to respond.
+    /// The criteria of the alert's monitor: a job's schedule, or the response that a website must give.
     fn criteria(&self, labels: &Labels) -> Option<String> {
         let source = &self.owner(labels)?.source;
         let spec = &self.state.get(source.kind, source.name.as_str())?.spec;

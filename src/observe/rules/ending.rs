@@ -32,7 +32,7 @@ pub struct ReplicaRules {
     pub targets: BTreeMap<Evaluation, Targets>,
 }
 
-/// What becomes of a firing that is gone.
+/// The decision about a firing whose alert has disappeared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
     /// It stays as it is until a later round knows more.
@@ -41,7 +41,7 @@ pub(super) enum Outcome {
     End(UnixMs, EndReason),
 }
 
-/// What one replica's rules say of a firing.
+/// The state of a firing according to one replica's rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RuleState {
     NotLoaded,
@@ -114,7 +114,7 @@ impl ReplicaRules {
 /// All that one round knows.
 pub struct Evidence<'a> {
     pub snapshot: &'a Snapshot,
-    /// Of each replica in the snapshot, as far as they are needed.
+    /// The rules of each replica in the snapshot, as far as they are needed.
     pub replicas: &'a [ReplicaRules],
     pub definitions: &'a Definitions<'a>,
     /// The round before this one with complete coverage; 0 if there was none.

@@ -1,4 +1,4 @@
-//! The history of alerts in the store: rows of its own, bounded by age and number.
+//! The history of alerts, kept in rows of the store and bounded by age and number.
 //!
 //! | space | key | value |
 //! | --- | --- | --- |
@@ -43,12 +43,12 @@ const HEAD: &[u8] = b"h";
 /// Rows read at once.
 const STRIDE: usize = 500;
 
-/// Where the history stands.
+/// The counters and timestamps of the history.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
     /// Transitions ever written.
     pub sequence: u64,
-    /// Transitions there are.
+    /// The number of stored transitions.
     pub entries: u64,
     /// The last round in which every shard had a replica that had caught up.
     pub watched: UnixMs,
@@ -67,8 +67,8 @@ impl AlertLog {
         Self { store }
     }
 
-    /// Transitions newest first, those after `before` in that order, at most `limit`; and
-    /// whether there are more. Blocking: it may read the whole history.
+    /// At most `limit` transitions that are older than `before`, newest first, and whether there are more. Blocking: it
+    /// may read the whole history.
     ///
     /// # Errors
     /// The storage failed.
@@ -168,7 +168,7 @@ impl AlertLog {
         self.load().map(|state| state.active)
     }
 
-    /// What is pending or firing, and where the history stands.
+    /// Reads the pending and firing alerts, and the [`Head`].
     pub(super) fn load(&self) -> Result<LogState, StoreError> {
         let head = self.store.row(Space::AlertState, HEAD)?;
         let mut book =
@@ -230,7 +230,7 @@ impl AlertLog {
         Ok((next, Draft { condition, changes }))
     }
 
-    /// The changes that remove what is too old or too much; none when there is nothing.
+    /// The changes that delete expired and surplus rows; `None` if there are none.
     pub(super) fn sweep(
         &self,
         book: &mut LogState,
@@ -271,14 +271,14 @@ impl AlertLog {
     }
 }
 
-/// What the leader remembers between looks.
+/// The state that the leader keeps between rounds.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct LogState {
     pub(super) active: Active,
     pub(super) head: Head,
-    /// Of the head's row.
+    /// The revision of the head's row.
     pub(super) revision: Option<Revision>,
-    /// What the store has of [`Head::watched`].
+    /// The value of [`Head::watched`] in the store.
     pub(super) stored_watched: UnixMs,
 }
 

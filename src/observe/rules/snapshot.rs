@@ -1,11 +1,11 @@
-//! What the replicas have pending and firing at one moment, and how far each is trusted. Pure.
+//! The pending and firing alerts of all replicas at one moment, and how far each replica is trusted. Pure.
 
 use super::observed::{SeenAlert, State, merge};
 use crate::prometheus::Replica;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{NodeId, UnixMs, fingerprint::Fingerprint};
 
-/// Rules look back on a gap in a replica's data. After this time it is trusted even against its twin.
+/// How long a gap in a replica's data can affect its rules. After that it is trusted even against its partner.
 pub(super) const LOOKBACK_MS: u64 = 300_000;
 
 /// By fingerprint.
@@ -39,9 +39,9 @@ pub struct Snapshot {
     /// When the replicas were queried.
     pub at: UnixMs,
     pub coverage: Coverage,
-    /// Those that responded and have caught up.
+    /// The replicas that responded and have caught up.
     pub replicas: Vec<Replica>,
-    /// What they have pending or firing.
+    /// Their pending and firing alerts.
     pub alerts: Alerts,
     /// Fired only by replicas that are catching up, or since before the end of a gap that their twin does not have.
     pub doubtful: BTreeSet<Fingerprint>,

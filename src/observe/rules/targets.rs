@@ -32,7 +32,7 @@ pub enum TargetState {
 }
 
 impl TargetState {
-    /// Of a sample of [`request`].
+    /// Converts the value of a sample that [`request`] returns.
     pub(super) fn of(value: f64) -> Self {
         match value {
             ..0.0 => Self::Gone,

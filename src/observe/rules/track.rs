@@ -32,7 +32,7 @@ pub struct TrackedAlert {
     pub group: String,
     /// Pending or firing.
     pub state: State,
-    /// Of its last transition.
+    /// The time of its last transition.
     pub since: UnixMs,
     /// No replica has it, because its target has no data. Older nodes ignore it. Level 5.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -72,7 +72,7 @@ pub struct Transition {
     pub labels: Labels,
     pub from: State,
     pub to: State,
-    /// Of the expression; `None` where it is not known or not finite.
+    /// The value of the expression; `None` if it is unknown or not finite.
     pub value: Option<f64>,
     /// Why a firing ended; `None` for other transitions, and in the history of 0.3.0 and earlier.
     pub reason: Option<EndReason>,
@@ -91,7 +91,7 @@ pub struct AlertChange {
     pub row: Option<TrackedAlert>,
 }
 
-/// Whether the condition of an alert began anew since the last round.
+/// Whether the condition of an alert has ended and begun again since the last round.
 fn has_restarted(known: &TrackedAlert, alert: &SeenAlert, watched: UnixMs) -> bool {
     watched.0 > 0 && alert.active_at > watched.max(known.since)
 }
@@ -119,14 +119,14 @@ pub fn needed_targets(
     evidence: &Evidence<'_>,
 ) -> Vec<BTreeMap<Evaluation, BTreeSet<String>>> {
     let mut needed = vec![BTreeMap::<_, BTreeSet<_>>::new(); evidence.replicas.len()];
-    let homes = homes(evidence.replicas);
+    let source_rules = source_rules(evidence.replicas);
     for (fingerprint, known) in table.iter().filter(|(_, known)| known.state == State::Firing) {
-        let evaluations = match (evidence.snapshot.alerts.get(fingerprint), homes.get(fingerprint))
-        {
-            (None, _) => evidence.evaluations(*fingerprint, known).unwrap_or_default(),
-            (Some(alert), Some(home)) => interruption(known, alert, home, evidence),
-            (Some(_), None) => Vec::new(),
-        };
+        let evaluations =
+            match (evidence.snapshot.alerts.get(fingerprint), source_rules.get(fingerprint)) {
+                (None, _) => evidence.evaluations(*fingerprint, known).unwrap_or_default(),
+                (Some(alert), Some(source)) => interruption(known, alert, source, evidence),
+                (Some(_), None) => Vec::new(),
+            };
         for (replica, evaluation) in evaluations {
             let labels = evidence.monitor(known).map_or(&known.labels, |monitor| &monitor.labels);
             let position = evidence.replicas.iter().position(|it| it.replica == replica.replica);
@@ -142,8 +142,8 @@ pub fn needed_targets(
 #[must_use]
 pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<AlertChange> {
     let snapshot = evidence.snapshot;
-    let (homes, successors) =
-        (homes(evidence.replicas), LazyCell::new(|| Successors::new(evidence)));
+    let (source_rules, successors) =
+        (source_rules(evidence.replicas), LazyCell::new(|| Successors::new(evidence)));
     let mut changes = Vec::new();
     if snapshot.coverage >= Coverage::Complete {
         for (fingerprint, known) in table.iter().filter(|(it, _)| !snapshot.alerts.contains_key(it))
@@ -153,8 +153,8 @@ pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<Aler
     }
     for (fingerprint, alert) in &snapshot.alerts {
         let known = table.get(fingerprint);
-        let transitions = match homes.get(fingerprint) {
-            Some(home) => advance(*fingerprint, known, alert, home, evidence),
+        let transitions = match source_rules.get(fingerprint) {
+            Some(source) => advance(*fingerprint, known, alert, source, evidence),
             None => Vec::new(),
         };
         let is_outdated = |it: &&TrackedAlert| {
@@ -173,7 +173,7 @@ pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<Aler
     changes
 }
 
-/// Records what a firing depends on, so that its end can be told from a change of that.
+/// Records the definitions that a firing depends on, so that a recovery can be distinguished from a change of them.
 fn with_origin(mut row: TrackedAlert, evidence: &Evidence<'_>, adopt: bool) -> TrackedAlert {
     if row.state == State::Firing && (adopt || row.definition.is_none()) {
         let owner = evidence.definitions.owner(&row.labels).map(|monitor| monitor.id.clone());
@@ -184,28 +184,31 @@ fn with_origin(mut row: TrackedAlert, evidence: &Evidence<'_>, adopt: bool) -> T
 }
 
 /// The rule that an alert comes from.
-struct Home<'a> {
+struct SourceRule<'a> {
     group: &'a str,
     interval_ms: u64,
     rule: &'a SeenRule,
 }
 
-/// Of several replicas, the one that evaluated last.
-fn homes(replicas: &[ReplicaRules]) -> HashMap<Fingerprint, Home<'_>> {
-    let mut homes: HashMap<Fingerprint, Home<'_>> = HashMap::new();
+/// The rule of each alert, from the replica that evaluated it last.
+fn source_rules(replicas: &[ReplicaRules]) -> HashMap<Fingerprint, SourceRule<'_>> {
+    let mut source_rules: HashMap<Fingerprint, SourceRule<'_>> = HashMap::new();
     for (group, seen) in replicas.iter().flat_map(|it| &it.rules.groups) {
         for rule in &seen.rules {
             for fingerprint in rule.active.keys() {
-                if homes
+                if source_rules
                     .get(fingerprint)
                     .is_none_or(|it| it.rule.last_evaluation < rule.last_evaluation)
                 {
-                    homes.insert(*fingerprint, Home { group, interval_ms: seen.interval_ms, rule });
+                    source_rules.insert(
+                        *fingerprint,
+                        SourceRule { group, interval_ms: seen.interval_ms, rule },
+                    );
                 }
             }
         }
     }
-    homes
+    source_rules
 }
 
 fn gone<'e>(
@@ -256,10 +259,10 @@ fn end(
 fn interruption<'e>(
     known: &TrackedAlert,
     alert: &SeenAlert,
-    home: &Home<'_>,
+    source: &SourceRule<'_>,
     evidence: &Evidence<'e>,
 ) -> Vec<(&'e ReplicaRules, Evaluation)> {
-    let interval_ms = home.interval_ms;
+    let interval_ms = source.interval_ms;
     let at = UnixMs(alert.active_at.0.saturating_sub(interval_ms));
     if !has_restarted(known, alert, evidence.watched) || at <= known.since {
         return Vec::new();
@@ -274,10 +277,10 @@ fn interruption<'e>(
 fn was_interrupted(
     known: &TrackedAlert,
     alert: &SeenAlert,
-    home: &Home<'_>,
+    source: &SourceRule<'_>,
     evidence: &Evidence<'_>,
 ) -> bool {
-    let evaluations = interruption(known, alert, home, evidence);
+    let evaluations = interruption(known, alert, source, evidence);
     if evaluations.is_empty() || known.no_data || evidence.snapshot.coverage < Coverage::Complete {
         return false;
     }
@@ -296,22 +299,22 @@ fn advance(
     fingerprint: Fingerprint,
     known: Option<&TrackedAlert>,
     alert: &SeenAlert,
-    home: &Home<'_>,
+    source: &SourceRule<'_>,
     evidence: &Evidence<'_>,
 ) -> Vec<Transition> {
     let mut transitions = Vec::new();
     let (mut state, mut since) =
         known.map_or((State::Inactive, UnixMs(0)), |it| (it.state, it.since));
-    if let Some(known) = known.filter(|known| was_interrupted(known, alert, home, evidence)) {
-        let at = UnixMs(alert.active_at.0.saturating_sub(home.interval_ms));
+    if let Some(known) = known.filter(|known| was_interrupted(known, alert, source, evidence)) {
+        let at = UnixMs(alert.active_at.0.saturating_sub(source.interval_ms));
         (state, since) = (State::Inactive, at.min(evidence.now).max(since));
         let reason = (known.state == State::Firing).then_some(EndReason::Recovered);
         transitions.push(end(fingerprint, known, since, reason));
     }
     let is_firing = evidence.snapshot.state(fingerprint, alert) == State::Firing;
     let steps = [
-        (State::Pending, alert.active_at, home.rule.for_ms > 0),
-        (State::Firing, fired_at(alert, home), is_firing),
+        (State::Pending, alert.active_at, source.rule.for_ms > 0),
+        (State::Firing, fired_at(alert, source), is_firing),
     ];
     for (to, at, applies) in steps {
         if applies && state < to {
@@ -319,7 +322,7 @@ fn advance(
             transitions.push(Transition {
                 at: since,
                 fingerprint,
-                group: home.group.to_owned(),
+                group: source.group.to_owned(),
                 labels: alert.labels.clone(),
                 from: state,
                 to,
@@ -333,11 +336,11 @@ fn advance(
 }
 
 /// The evaluation at which the condition had held for `for`.
-fn fired_at(alert: &SeenAlert, home: &Home<'_>) -> UnixMs {
-    let interval = home.interval_ms.max(1);
-    let at = UnixMs(alert.active_at.0 + home.rule.for_ms.div_ceil(interval) * interval);
+fn fired_at(alert: &SeenAlert, source: &SourceRule<'_>) -> UnixMs {
+    let interval = source.interval_ms.max(1);
+    let at = UnixMs(alert.active_at.0 + source.rule.for_ms.div_ceil(interval) * interval);
     // The other replica's last evaluation may be from before this one's first.
-    home.rule.last_evaluation.map_or(at, |last| at.min(last.max(alert.active_at)))
+    source.rule.last_evaluation.map_or(at, |last| at.min(last.max(alert.active_at)))
 }
 
 fn row_after(transition: &Transition) -> Option<TrackedAlert> {

@@ -29,7 +29,7 @@ impl Fired {
         }
     }
 
-    /// What a transition adds, given when the alert entered the state it leaves.
+    /// The counts that a transition adds. `since` is when the alert entered the state that it now leaves.
     pub(super) fn of(transition: &Transition, since: UnixMs) -> Self {
         match (transition.from, transition.to) {
             (_, State::Firing) => {

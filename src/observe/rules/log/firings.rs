@@ -62,7 +62,7 @@ pub fn last_ends(
 pub struct Firing {
     pub fingerprint: Fingerprint,
     pub labels: Labels,
-    /// When it began; where the history no longer has that, the instant that was asked about.
+    /// When it began. If the history no longer has that, the start of the requested period.
     pub from: UnixMs,
     /// `None` = it still fires.
     pub to: Option<UnixMs>,
@@ -88,7 +88,7 @@ impl AlertLog {
             .collect();
         let filter = Filter { states: vec![State::Firing, State::Resolved], ..Filter::default() };
         let (mut found, mut before) = (Vec::new(), None);
-        // Their beginning is still to come: the newest transition is the first.
+        // Firings whose start has not been read yet, since the history is read newest first.
         let mut ended: BTreeMap<Fingerprint, Firing> = BTreeMap::new();
         'history: loop {
             let (entries, more) = self.page(&filter, before, STRIDE)?;
