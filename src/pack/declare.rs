@@ -19,7 +19,7 @@ pub(super) const NAME: &str = "name";
 /// The most characters that a name takes from an address.
 const MAX_NAME_PART: usize = 60;
 
-/// What is declared for one service.
+/// The objects that are declared for one service.
 #[derive(Debug)]
 pub struct Declaration {
     /// Its own objects.

@@ -15,7 +15,7 @@ const MAX_TEXT_BYTES: usize = 64 * 1024;
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Field {
-    /// `${name}` stands for it.
+    /// Its placeholder is `${name}`.
     pub name: String,
     #[serde(default, rename = "type")]
     pub kind: FieldKind,
@@ -137,7 +137,7 @@ pub struct FormValues {
     texts: BTreeMap<String, String>,
     lists: BTreeMap<String, Vec<String>>,
     secrets: BTreeMap<String, Secret<String>>,
-    /// What is neither a text nor a list in an object: flags and headers.
+    /// Values that are neither a text nor a list: flags and headers.
     others: BTreeMap<String, Value>,
 }
 
@@ -207,25 +207,25 @@ impl FormValues {
     fn take(
         &mut self,
         field: &Field,
-        given: Option<InputValue>,
+        input: Option<InputValue>,
         secret: Option<Secret<String>>,
     ) -> Result<bool, String> {
         let name = field.name.clone();
         match field.kind {
             FieldKind::Secret => {
-                if given.is_some() {
+                if input.is_some() {
                     return Err("belongs in `secrets`".to_owned());
                 }
                 let secret = secret.filter(|secret| !secret.expose().is_empty());
                 self.secrets.extend(secret.map(|secret| (name, secret)));
             }
             FieldKind::List | FieldKind::Hosts => {
-                let texts = given.unwrap_or_else(|| InputValue::One(field.default.clone())).texts();
+                let texts = input.unwrap_or_else(|| InputValue::One(field.default.clone())).texts();
                 texts.iter().try_for_each(|text| one_line(text))?;
                 self.lists.extend(Some((name, texts)).filter(|(_, texts)| !texts.is_empty()));
             }
             FieldKind::Words => {
-                let words = given
+                let words = input
                     .unwrap_or_else(|| InputValue::One(field.default.clone()))
                     .texts()
                     .join(",");
@@ -233,17 +233,17 @@ impl FormValues {
                 self.texts.extend(Some((name, words)).filter(|(_, words)| !words.is_empty()));
             }
             FieldKind::Lines => {
-                let text = lines(given)?;
+                let text = lines(input)?;
                 self.texts.extend(Some((name, text)).filter(|(_, text)| !text.is_empty()));
             }
-            FieldKind::Headers => self.others.extend(headers(&lines(given)?)?.map(|it| (name, it))),
-            FieldKind::Flag => match lines(given)?.as_str() {
+            FieldKind::Headers => self.others.extend(headers(&lines(input)?)?.map(|it| (name, it))),
+            FieldKind::Flag => match lines(input)?.as_str() {
                 "true" => self.others.extend([(name, Value::Bool(true))]),
                 "false" | "" => {}
                 _ => return Err("must be true or false".to_owned()),
             },
             FieldKind::Text | FieldKind::Project => {
-                let text = match given {
+                let text = match input {
                     Some(InputValue::One(text)) => text.trim().to_owned(),
                     Some(InputValue::Many(_)) => {
                         return Err("takes one text, not several".to_owned());
@@ -292,7 +292,7 @@ impl Pack {
                 _ => None,
             };
             let message = match form_values.take(field, values.remove(name), secret) {
-                Ok(is_there) if is_there || field.optional || field.or.is_some() => continue,
+                Ok(has_value) if has_value || field.optional || field.or.is_some() => continue,
                 Ok(_) => "is missing".to_owned(),
                 Err(message) => message,
             };
@@ -324,8 +324,8 @@ impl Pack {
     }
 }
 
-fn lines(given: Option<InputValue>) -> Result<String, String> {
-    let text = match given {
+fn lines(input: Option<InputValue>) -> Result<String, String> {
+    let text = match input {
         Some(InputValue::One(text)) => text,
         Some(InputValue::Many(lines)) => lines.join("\n"),
         None => String::new(),

@@ -1,5 +1,5 @@
-//! Where a pack's rules would let one project's series fail them, suppress another project's alerts, or read its texts.
-//! All projects share these rules, and each project chooses the labels of its own series. Pure.
+//! Finds places where a pack's rules would let one project's series make them fail, suppress another project's alerts,
+//! or read its texts. All projects share these rules, and each project chooses the labels of its own series. Pure.
 
 use super::{Declaration, Pack};
 use promql_parser::{

@@ -92,7 +92,7 @@ pub struct Pack {
     /// How its alerting rules read on a monitor's page, by the name of the alert.
     #[serde(default)]
     pub checks: BTreeMap<String, CheckText>,
-    /// What clusters get that declared the pack with an earlier release.
+    /// Changes for clusters that declared the pack with an earlier release.
     #[serde(default)]
     pub updates: Vec<Update>,
     /// Name of the dashboard that comes with the product, for packs that declare none.

@@ -1,4 +1,4 @@
-//! A three-way merge of JSON: what a pack has changed, into an object that people may have changed.
+//! A three-way merge of JSON: applies a pack's changes to an object that users may have changed.
 
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 /// The keys that identify an item of a list: rules, panels, queries, variables, an exporter's secrets.
 const KEYS: [&str; 6] = ["alert", "record", "id", "refId", "name", "secret"];
 
-/// The versions of one value; `None` = it is not there.
+/// The three versions of one value; `None` = absent.
 #[derive(Clone, Copy)]
 pub(crate) struct Versions<'v> {
     pub(crate) old: Option<&'v Value>,

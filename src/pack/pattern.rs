@@ -1,7 +1,7 @@
 //! Reads back what was filled into a template.
 
-/// The parts of `text` between its `literals`, of which there is one more than parts. Each part is as long as it can
-/// be, from the left: an address may contain the slash that follows it.
+/// The parts of `text` between its `literals`; there is one more literal than parts. Each part is as long as possible,
+/// from the left, since an address may contain the slash that follows it.
 pub(crate) fn capture<'t>(literals: &[impl AsRef<str>], text: &'t str) -> Option<Vec<&'t str>> {
     let (first, others) = literals.split_first()?;
     let rest = text.strip_prefix(first.as_ref())?;

@@ -74,7 +74,7 @@ impl Template {
         })
     }
 
-    /// What each action became in `text`.
+    /// The text that each template action produced in `text`.
     fn values<'a>(&'a self, text: &'a str, labels: &Labels) -> Option<Vec<(&'a str, &'a str)>> {
         let (mut literals, mut current) = (Vec::new(), String::new());
         for part in &self.0 {

@@ -1,4 +1,4 @@
-//! Brings the objects that one version of a pack made to another version, and keeps what people have changed.
+//! Upgrades the objects that one version of a pack declared to another version, and keeps users' changes.
 //!
 //! Both versions are filled in with the form that is recovered from the objects, and merged.
 
@@ -16,7 +16,7 @@ use watchkeep_model::{
     resource::{Declared, Key},
 };
 
-/// What has to change.
+/// The changes of an upgrade.
 #[derive(Debug, Default, PartialEq)]
 pub struct Upgrade {
     pub puts: Vec<Declared>,
