@@ -26,9 +26,7 @@ pub struct Page {
 pub struct PageText {
     /// One line.
     pub title: &'static str,
-    /// What it means.
     pub meaning: &'static str,
-    /// What to do about it.
     pub advice: &'static str,
 }
 
