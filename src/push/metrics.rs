@@ -1,4 +1,4 @@
-//! What Prometheus scrapes of a sender: its state, and its groups.
+//! The metrics page of a sender, which Prometheus scrapes: its state, and the groups that it has pushed.
 
 use crate::{Sender, gateway};
 use std::fmt::Write as _;

@@ -1,4 +1,4 @@
-//! Takes the pushes that come to one node, and reports them as runs of their job.
+//! Receives the pushes that arrive at one node, and reports them as runs of their job.
 
 use crate::{
     GroupRequest, PushError, Sender, gateway, queue::Queues, remote_write, series::ActiveSeries,

@@ -146,7 +146,7 @@ fn put_number(message: &mut Vec<u8>, number: usize) {
 struct Fields<'a>(&'a [u8]);
 
 impl<'a> Fields<'a> {
-    /// Of a message that has been checked.
+    /// Only for a message that has been validated.
     fn only(self, wanted: usize) -> impl Iterator<Item = &'a [u8]> {
         self.flatten().filter_map(move |(key, bytes)| (key == wanted).then_some(bytes))
     }

@@ -6,7 +6,7 @@ use std::{
 };
 use watchkeep_model::UnixMs;
 
-/// A series that has ended, such as that of a pod, counts for so long.
+/// How long a series that has ended, such as that of a pod, still counts.
 const ACTIVE_MINUTES: u64 = 20;
 
 #[derive(Debug, Default)]
