@@ -62,7 +62,7 @@ pub struct Lease {
 #[derive(Debug, Serialize, Deserialize)]
 struct Row {
     node: NodeId,
-    /// For people who look at the rows.
+    /// Only informational, for those who inspect the rows.
     at: UnixMs,
 }
 
@@ -119,7 +119,7 @@ impl Leases {
         }
     }
 
-    /// For how long after a renewal began a lease is surely ours: others wait for longer.
+    /// How long a lease is certainly ours after a renewal began. Other nodes wait longer than that.
     fn lasts(&self) -> Duration {
         self.lapse * 4 / 5
     }
@@ -140,7 +140,7 @@ impl Leases {
         }
     }
 
-    /// `None`: it is somebody else's now.
+    /// `None` if another node holds it.
     async fn try_take(
         &self,
         key: &Bytes,
@@ -253,7 +253,7 @@ impl Lease {
         (since + self.leases.lasts()).saturating_duration_since(Instant::now())
     }
 
-    /// Returns when it was renewed, and `false` once it is not ours any more. Cancel safe.
+    /// Returns `true` after the next renewal, and `false` once the lease is lost. Cancel safe.
     pub(super) async fn renewed(&mut self) -> bool {
         self.renewed.changed().await.is_ok()
     }
@@ -268,7 +268,7 @@ impl Lease {
         }
     }
 
-    /// Returns once it is not ours any more, and extends `lease` until then. Dropped before, it lapses.
+    /// Keeps extending the expiry in the file `lease`, and returns once the lease is lost. If dropped earlier, it lapses.
     pub(super) async fn kept(mut self, lease: &Path) {
         while self.renewed().await {
             self.extend(lease).await;

@@ -1,15 +1,17 @@
+//! Tests leases on real stores.
+
 use super::*;
 use std::sync::atomic::AtomicU32;
 use watchkeep_store::testing::{MemoryNetwork, PATIENCE, member};
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 
-struct Three {
+struct Cluster {
     _dir: tempfile::TempDir,
     stores: Vec<Store>,
 }
 
-async fn three() -> Three {
+async fn cluster() -> Cluster {
     let (dir, network) = (tempfile::tempdir().unwrap(), MemoryNetwork::default());
     let mut stores = Vec::new();
     for id in IDS {
@@ -18,10 +20,10 @@ async fn three() -> Three {
     for store in &stores {
         store.initialize(IDS.to_vec()).await.unwrap();
     }
-    Three { _dir: dir, stores }
+    Cluster { _dir: dir, stores }
 }
 
-async fn taken(leases: &Leases) -> Lease {
+async fn acquire(leases: &Leases) -> Lease {
     tokio::time::timeout(PATIENCE, leases.take("prometheus")).await.expect("a turn in time")
 }
 
@@ -46,17 +48,17 @@ async fn with_the_real_timers_a_lease_lapses_after_20_s_and_its_holder_lets_go_a
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_one_node_holds_a_lease_at_a_time() {
-    let three = three().await;
-    let n_at_once = Arc::new(AtomicU32::new(0));
-    let nodes = three.stores.iter().zip(IDS).map(|(store, node)| {
-        let (leases, n_at_once) = (Leases::new(store.clone(), node), Arc::clone(&n_at_once));
+    let cluster = cluster().await;
+    let n_holders = Arc::new(AtomicU32::new(0));
+    let nodes = cluster.stores.iter().zip(IDS).map(|(store, node)| {
+        let (leases, n_holders) = (Leases::new(store.clone(), node), Arc::clone(&n_holders));
         tokio::spawn(async move {
             for _ in 0..5 {
-                let lease = taken(&leases).await;
-                assert_eq!(n_at_once.fetch_add(1, Ordering::SeqCst), 0, "two at a time");
+                let lease = acquire(&leases).await;
+                assert_eq!(n_holders.fetch_add(1, Ordering::SeqCst), 0, "two at a time");
                 tokio::task::yield_now().await;
                 assert!(lease.is_mine());
-                n_at_once.fetch_sub(1, Ordering::SeqCst);
+                n_holders.fetch_sub(1, Ordering::SeqCst);
                 lease.give_back().await;
             }
         })
@@ -64,9 +66,9 @@ async fn only_one_node_holds_a_lease_at_a_time() {
     for ended in futures_util::future::join_all(nodes).await {
         ended.unwrap();
     }
-    let mut events = three.stores[0].subscribe(three.stores[0].state().index);
+    let mut events = cluster.stores[0].subscribe(cluster.stores[0].state().index);
     let empty = async {
-        while !three.stores[0].rows(Space::Lease, b"", 10).unwrap().is_empty() {
+        while !cluster.stores[0].rows(Space::Lease, b"", 10).unwrap().is_empty() {
             events.recv().await.unwrap();
         }
     };
@@ -75,47 +77,47 @@ async fn only_one_node_holds_a_lease_at_a_time() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_component_has_its_own_lease() {
-    let three = three().await;
-    let prometheus = taken(&Leases::new(three.stores[0].clone(), IDS[0])).await;
-    let other = Leases::new(three.stores[1].clone(), IDS[1]);
+    let cluster = cluster().await;
+    let prometheus = acquire(&Leases::new(cluster.stores[0].clone(), IDS[0])).await;
+    let other = Leases::new(cluster.stores[1].clone(), IDS[1]);
     let alertmanager = tokio::time::timeout(PATIENCE, other.take("alertmanager")).await;
     assert!(prometheus.is_mine() && alertmanager.unwrap().is_mine());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_lease_of_a_dead_holder_expires_but_its_own_node_can_retake_it_at_once() {
-    let three = three().await;
-    // An hour: whoever waited for it would wait in vain.
-    let first = Leases::lapsing(three.stores[0].clone(), IDS[0], Duration::from_hours(1));
-    // Dropped as by a crash: nobody gives it back.
-    drop(taken(&first).await);
+    let cluster = cluster().await;
+    // An hour, so that the test would time out if it waited for the lapse.
+    let first = Leases::lapsing(cluster.stores[0].clone(), IDS[0], Duration::from_hours(1));
+    // Dropped without being released, as in a crash.
+    drop(acquire(&first).await);
     let began = Instant::now();
-    drop(taken(&first).await);
+    drop(acquire(&first).await);
     let lapse = Duration::from_secs(2);
-    let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
-    let lease = taken(&second).await;
+    let second = Leases::lapsing(cluster.stores[1].clone(), IDS[1], lapse);
+    let lease = acquire(&second).await;
     assert!(began.elapsed() >= lapse, "taken from a holder that may live");
     assert!(lease.is_mine());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_live_holder_keeps_its_lease_and_notices_a_takeover() {
-    let three = three().await;
-    // Renewed after a second; on a busy machine that takes a while.
+    let cluster = cluster().await;
+    // It is renewed after a second, which can take a while on a busy machine.
     let lapse = Duration::from_secs(5);
-    let first = Leases::lapsing(three.stores[0].clone(), IDS[0], lapse);
-    let lease = taken(&first).await;
-    let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
+    let first = Leases::lapsing(cluster.stores[0].clone(), IDS[0], lapse);
+    let lease = acquire(&first).await;
+    let second = Leases::lapsing(cluster.stores[1].clone(), IDS[1], lapse);
     let waiting = tokio::time::timeout(lapse * 3 / 2, second.take("prometheus")).await;
     assert!(waiting.is_err() && lease.is_mine(), "taken from a holder that lives");
 
-    // Somebody took it over all the same.
+    // Another node overwrites it anyway.
     let key = Bytes::from_static(b"restart/prometheus");
     let until = Instant::now() + PATIENCE;
     while lease.is_mine() {
         assert!(Instant::now() < until, "the holder does not notice");
         let (revision, _) = second.store.row(Space::Lease, &key).unwrap().unwrap();
-        // Fails where the holder renewed in between.
+        // Fails if the holder has renewed in between.
         let _ = second.write(&key, Some(revision)).await;
         sleep(lapse / 4).await;
     }

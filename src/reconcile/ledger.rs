@@ -18,7 +18,7 @@ use watchkeep_model::{UnixMs, process::ProcessSpec};
 /// The last good version of one component.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// What was live.
+    /// The version that was live.
     pub version: Version,
     pub spec: ProcessSpec,
     /// Store index with which it became live.
@@ -27,7 +27,7 @@ pub struct Entry {
     /// Store index since which every newer version was refused; `None` = the newest is live.
     #[serde(default)]
     pub refused_since: Option<u64>,
-    /// What was to run in its place and failed.
+    /// The process that should have replaced it, and failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<FailedProcess>,
 }
@@ -75,7 +75,7 @@ impl Ledger {
         Self { path: path.to_owned(), entries: Arc::new(Mutex::new(entries)) }
     }
 
-    /// What was last good for a component.
+    /// The last good version of a component.
     #[must_use]
     pub fn get(&self, component: &str) -> Option<Entry> {
         self.entries.lock().unwrap_or_else(PoisonError::into_inner).get(component).cloned()

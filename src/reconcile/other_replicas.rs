@@ -165,7 +165,7 @@ mod tests {
         NodeObservation { status: serde_json::from_value(status).unwrap(), age_ms }
     }
 
-    /// What three nodes mean for the first, by what the second one says.
+    /// The result for the first of three nodes, if the second reports these components and configurations.
     fn if_the_second(components: &[Value], configs: &[Value], age_ms: u64) -> Verdict {
         let second = seen(2, components, configs, age_ms);
         let all = [seen(1, &[], &[], 0), second, seen(3, &[], &[], 0)];

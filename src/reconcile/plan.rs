@@ -1,8 +1,8 @@
-//! What to do about one component. Pure.
+//! Decides the steps that take one component from its live version to the wanted one. Pure.
 
 use serde::{Deserialize, Serialize};
 
-/// What tells two configurations of a component apart: its files and its process.
+/// Identifies a configuration of a component: its files and its process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Version {
     /// Hash over the files that need a reload.
@@ -11,12 +11,12 @@ pub struct Version {
     pub process: String,
 }
 
-/// What is there now.
+/// The current state of the component.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Present {
-    /// Files in place and spec handed to the supervisor; `None` before the first start.
+    /// The files on disk and the spec that the supervisor has; `None` before the first start.
     pub live: Option<Version>,
-    /// The process runs and has been ready with it.
+    /// The process runs, and has been ready with that version.
     pub running: bool,
     /// The newest version that was refused; not tried again until something changes.
     pub refused: Option<Version>,
@@ -29,15 +29,15 @@ pub enum Step {
     Check,
     /// Put the candidate tree in place.
     Swap,
-    /// Ask the running program to take it up, and verify; put the old one back if it did not.
+    /// Make the running program reload, and verify it. Put the old tree back if that fails.
     Reload,
     /// Hand the spec to the supervisor and wait until it is ready; put the old one back if the
     /// program does not come up.
     Start,
 }
 
-/// The steps from `present` to `wanted`; none when there is nothing to do. `reloads` says
-/// whether the program can take up files while it runs.
+/// The steps from `present` to `wanted`; none if there is nothing to do. `reloads` says whether the program can
+/// reload its files while it runs.
 #[must_use]
 pub fn plan(wanted: &Version, present: &Present, reloads: bool) -> Vec<Step> {
     if present.refused.as_ref() == Some(wanted) {

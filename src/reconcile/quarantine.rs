@@ -1,6 +1,6 @@
-//! Objects that were good when they were written and are refused now (another build, a file that
-//! went away) are left out of what this node renders, so that everything else stays live and can
-//! go on changing.
+//! Quarantines objects that were valid when they were written and are refused now, for example by a new build or
+//! because a file is gone. They are left out of what this node renders, so that everything else stays live and can
+//! still be changed.
 //!
 //! Invariants: an object is left out only if the checker accepts the rest without it, and only if
 //! the cause is not a change that the leader will undo. It comes back once the checker accepts it;
@@ -26,12 +26,12 @@ use watchkeep_model::{
 use watchkeep_render::{Component, NodeFacts, known, render};
 use watchkeep_store::Store;
 
-/// What is left out is tried again after so long.
-const TRY_AGAIN: Duration = Duration::from_secs(300);
+/// How often quarantined objects are checked again.
+const RETRY_INTERVAL: Duration = Duration::from_secs(300);
 /// The most objects that are left out one by one because the checker's message names them.
 const MAX_NAMED_OBJECTS: usize = 20;
 
-/// What is left out on this node.
+/// The objects that are left out on this node.
 #[derive(Default)]
 pub struct Quarantine {
     left_out: BTreeMap<Key, LeftOut>,
@@ -41,13 +41,12 @@ pub struct Quarantine {
     unfixable: BTreeSet<(String, u64)>,
 }
 
-/// One object.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct LeftOut {
-    /// As it was refused.
+    /// The revision that was refused.
     revision: Revision,
     component: String,
-    words: String,
+    message: String,
     since: UnixMs,
 }
 
@@ -62,7 +61,7 @@ pub struct CheckInput<'a> {
 }
 
 impl Quarantine {
-    /// What must be rendered instead of `state`.
+    /// `state` without the quarantined objects. This is what must be rendered.
     #[must_use]
     pub fn rest(&self, state: &Arc<DeclaredState>) -> Arc<DeclaredState> {
         if self.left_out.is_empty() {
@@ -74,17 +73,17 @@ impl Quarantine {
     /// The faults to show with a component.
     #[must_use]
     pub fn faults(&self, component: &str) -> Vec<Fault> {
-        let of_it = self.left_out.iter().filter(|(_, it)| it.component == component);
+        let of_component = self.left_out.iter().filter(|(_, it)| it.component == component);
         let fault = |(key, it): (&Key, &LeftOut)| Fault {
             code: "WK-3017".into(),
             object: key.to_string(),
             message: format!(
                 "left out of {component} on this node, everything else is live: {}",
-                it.words
+                it.message
             ),
             since: it.since,
         };
-        of_it.map(fault).collect()
+        of_component.map(fault).collect()
     }
 
     /// Readmits objects that pass again and leaves out those that now fail. Returns whether anything
@@ -100,7 +99,7 @@ impl Quarantine {
             {
                 continue;
             }
-            // What is left out already may be all that was wrong: the report is from before.
+            // The report may be older than the quarantine, which may have fixed the refusal already.
             let rest = input.state.without(self.left_out.keys());
             if refused(input, &rest, name).await.is_none() {
                 continue;
@@ -110,7 +109,7 @@ impl Quarantine {
                 self.unfixable.insert(case);
             }
             self.left_out.extend(found);
-            self.next_try = Some(Instant::now() + TRY_AGAIN);
+            self.next_try = Some(Instant::now() + RETRY_INTERVAL);
         }
         before.iter().ne(self.left_out.keys())
     }
@@ -121,15 +120,15 @@ impl Quarantine {
         if facts_changed {
             self.unfixable.clear();
         }
-        // Changed or gone: it deserves a new judgement.
+        // An object that was changed or deleted leaves the quarantine.
         self.left_out.retain(|key, it| {
-            let now = input.state.get(key.kind, key.name.as_str());
-            now.is_some_and(|now| now.revision == it.revision)
+            let current = input.state.get(key.kind, key.name.as_str());
+            current.is_some_and(|current| current.revision == it.revision)
         });
         if !facts_changed && self.next_try.is_none_or(|at| Instant::now() < at) {
             return;
         }
-        self.next_try = Some(Instant::now() + TRY_AGAIN);
+        self.next_try = Some(Instant::now() + RETRY_INTERVAL);
         for key in self.left_out.keys().cloned().collect::<Vec<_>>() {
             let Some(it) = self.left_out.remove(&key) else { continue };
             let state = input.state.without(self.left_out.keys());
@@ -140,7 +139,7 @@ impl Quarantine {
     }
 }
 
-/// Whether a change is to blame that the leader undoes.
+/// Whether the refusal is caused by a change that the leader will undo.
 fn will_be_undone(input: &CheckInput<'_>, report: &ComponentReport, since: u64) -> bool {
     let config = &report.config;
     if config.live_index == 0 {
@@ -168,72 +167,71 @@ async fn refused(
     }
 }
 
-/// Objects that a checker's words can be traced to, and the words.
+/// The objects that a checker's message points to, and the message.
 type Complaint = (Vec<Key>, String);
-/// What is complained about when these are left out; `None` = nothing.
-type Judge<'a> = dyn Fn(BTreeSet<Key>) -> BoxFuture<'a, Option<Complaint>> + Sync + 'a;
+/// Runs the checker without these objects; `None` if it accepts the rest.
+type CheckWithout<'a> = dyn Fn(BTreeSet<Key>) -> BoxFuture<'a, Option<Complaint>> + Sync + 'a;
 
-/// The objects without which the checker takes the rest; empty when there are none.
+/// The objects without which the checker accepts the rest; empty if there are none.
 async fn find(
     input: &CheckInput<'_>,
     already: &BTreeMap<Key, LeftOut>,
     component: &str,
 ) -> BTreeMap<Key, LeftOut> {
     let base = input.state.without(already.keys());
-    let judge = |out: BTreeSet<Key>| -> BoxFuture<'_, Option<Complaint>> {
-        let rest = base.without(&out);
+    let check = |excluded: BTreeSet<Key>| -> BoxFuture<'_, Option<Complaint>> {
+        let rest = base.without(&excluded);
         Box::pin(async move {
-            let (component, words) = refused(input, &rest, component).await?;
-            Some((blame::blamed(&component, &words), words))
+            let (component, message) = refused(input, &rest, component).await?;
+            Some((blame::blamed(&component, &message), message))
         })
     };
-    let bad = search(&candidates(&base, component), &judge).await;
-    let left_out = |(key, words): (Key, String)| {
+    let bad = search(&candidates(&base, component), &check).await;
+    let left_out = |(key, message): (Key, String)| {
         let revision = input.state.get(key.kind, key.name.as_str())?.revision;
         let since = UnixMs(now_unix_ms());
-        Some((key, LeftOut { revision, component: component.to_owned(), words, since }))
+        Some((key, LeftOut { revision, component: component.to_owned(), message, since }))
     };
     bad.into_iter().filter_map(left_out).collect()
 }
 
-/// Objects that end up in the files of a component, each of which can be missed.
+/// The objects that a component's files are rendered from. Any of them can be left out.
 fn candidates(state: &DeclaredState, component: &str) -> Vec<Key> {
     let kinds = known::known(component).map_or(&[][..], |known| known.source_kinds);
     kinds.iter().flat_map(|kind| state.of(*kind)).map(watchkeep_model::Resource::key).collect()
 }
 
-/// The fewest of `candidates` that must be left out so that `judge` has no complaint, each with
-/// the words against it; empty when leaving them out does not help. `judge` says which objects a
-/// complaint can be traced to, and its words.
-async fn search(candidates: &[Key], judge: &Judge<'_>) -> BTreeMap<Key, String> {
+/// A minimal set of `candidates` that must be left out for `check` to pass, each with the checker's message. Empty
+/// if leaving objects out does not help.
+async fn search(candidates: &[Key], check: &CheckWithout<'_>) -> BTreeMap<Key, String> {
     let all: BTreeSet<Key> = candidates.iter().cloned().collect();
-    let mut bad = search_by_message(&all, judge).await;
+    let mut bad = search_by_message(&all, check).await;
     if bad.is_empty() {
-        if judge(all.clone()).await.is_some() {
+        if check(all.clone()).await.is_some() {
             return BTreeMap::new();
         }
-        bad = bisect(candidates, &all, judge).await;
+        bad = bisect(candidates, &all, check).await;
     }
-    // What was blamed together with the guilty goes back.
+    // Put back valid objects that were only blamed together with invalid ones.
     for key in bad.keys().cloned().collect::<Vec<_>>() {
         let others: BTreeSet<Key> = bad.keys().filter(|other| **other != key).cloned().collect();
-        if judge(others).await.is_none() {
+        if check(others).await.is_none() {
             bad.remove(&key);
         }
     }
-    let out: BTreeSet<Key> = bad.keys().cloned().collect();
-    if judge(out).await.is_some() { BTreeMap::new() } else { bad }
+    let excluded: BTreeSet<Key> = bad.keys().cloned().collect();
+    if check(excluded).await.is_some() { BTreeMap::new() } else { bad }
 }
 
-/// Leaves out what the words lead to until there is no complaint.
-async fn search_by_message(all: &BTreeSet<Key>, judge: &Judge<'_>) -> BTreeMap<Key, String> {
+/// Leaves out the objects that the messages point to, until the check passes.
+async fn search_by_message(all: &BTreeSet<Key>, check: &CheckWithout<'_>) -> BTreeMap<Key, String> {
     let mut bad = BTreeMap::new();
     for _ in 0..MAX_NAMED_OBJECTS {
-        let out: BTreeSet<Key> = bad.keys().cloned().collect();
-        let Some((keys, words)) = judge(out).await else { return bad };
+        let excluded: BTreeSet<Key> = bad.keys().cloned().collect();
+        let Some((keys, message)) = check(excluded).await else { return bad };
         let before = bad.len();
         for key in keys.into_iter().filter(|key| all.contains(key)) {
-            bad.entry(key).or_insert_with(|| words.clone());
+            bad.entry(key).or_insert_with(|| message.clone());
         }
         if bad.len() == before {
             break;
@@ -242,21 +240,22 @@ async fn search_by_message(all: &BTreeSet<Key>, judge: &Judge<'_>) -> BTreeMap<K
     BTreeMap::new()
 }
 
-/// Judges ever smaller parts, all others left out.
+/// Checks ever smaller parts of the candidates, with all others left out.
 async fn bisect(
     candidates: &[Key],
     all: &BTreeSet<Key>,
-    judge: &Judge<'_>,
+    check: &CheckWithout<'_>,
 ) -> BTreeMap<Key, String> {
     let mut bad = BTreeMap::new();
     let mut parts = vec![candidates];
     while let Some(part) = parts.pop() {
-        let out: BTreeSet<Key> = all.iter().filter(|key| !part.contains(key)).cloned().collect();
-        let Some((_, words)) = judge(out).await else { continue };
+        let excluded: BTreeSet<Key> =
+            all.iter().filter(|key| !part.contains(key)).cloned().collect();
+        let Some((_, message)) = check(excluded).await else { continue };
         match part {
             [] => {}
             [one] => {
-                bad.insert(one.clone(), words);
+                bad.insert(one.clone(), message);
             }
             more => {
                 let (left, right) = more.split_at(more.len() / 2);

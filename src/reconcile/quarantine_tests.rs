@@ -1,4 +1,4 @@
-//! Leaving out what turned bad: the search, and the whole with a checker of its own mind.
+//! Tests the search for invalid objects, and the whole quarantine with a fake promtool.
 
 use super::*;
 use std::{
@@ -19,41 +19,41 @@ fn key(n: usize) -> Key {
     Key { kind: Kind::RuleGroup, name: format!("g{n}").parse().unwrap() }
 }
 
-/// Searches among `n` objects of which `bad` are refused; `traced` objects are named in the
-/// words. Gives what is left out and how many times it was judged.
+/// Searches among `n` objects, of which `bad` are refused and `traced` are named in the checker's message. Returns
+/// those that are left out, and the number of checks.
 async fn left_out(n: usize, bad: &[usize], traced: &[usize]) -> (Vec<String>, usize) {
     let candidates: Vec<Key> = (0..n).map(key).collect();
-    let judged = AtomicUsize::new(0);
-    let judge = |out: BTreeSet<Key>| -> BoxFuture<'_, Option<Complaint>> {
-        judged.fetch_add(1, Ordering::Relaxed);
-        let wrong = bad.iter().any(|bad| *bad >= n || !out.contains(&key(*bad)));
-        let traced = traced.iter().map(|n| key(*n)).filter(|key| !out.contains(key)).take(1);
+    let n_checks = AtomicUsize::new(0);
+    let check = |excluded: BTreeSet<Key>| -> BoxFuture<'_, Option<Complaint>> {
+        n_checks.fetch_add(1, Ordering::Relaxed);
+        let wrong = bad.iter().any(|bad| *bad >= n || !excluded.contains(&key(*bad)));
+        let traced = traced.iter().map(|n| key(*n)).filter(|key| !excluded.contains(key)).take(1);
         let complaint = wrong.then(|| (traced.collect(), "no".to_owned()));
         Box::pin(async move { complaint })
     };
-    let found = search(&candidates, &judge).await;
+    let found = search(&candidates, &check).await;
     let names = found.keys().map(|key| key.name.to_string()).collect();
-    (names, judged.load(Ordering::Relaxed))
+    (names, n_checks.load(Ordering::Relaxed))
 }
 
 #[tokio::test]
-async fn what_the_words_lead_to_is_left_out_and_nothing_else() {
-    let (found, judged) = left_out(2000, &[7, 1500], &[7, 1500]).await;
+async fn only_invalid_objects_that_the_message_names_are_left_out() {
+    let (found, n_checks) = left_out(2000, &[7, 1500], &[7, 1500]).await;
     assert_eq!(found, ["g1500", "g7"]);
-    assert!(judged < 10, "{judged}");
-    // An innocent one was named, too.
+    assert!(n_checks < 10, "{n_checks}");
+    // A valid one was named, too.
     assert_eq!(left_out(2000, &[7], &[3, 7]).await.0, ["g7"]);
 }
 
 #[tokio::test]
-async fn without_telling_words_it_is_found_by_halves() {
-    let (found, judged) = left_out(2000, &[42, 1999], &[]).await;
+async fn objects_that_the_message_does_not_name_are_found_by_bisection() {
+    let (found, n_checks) = left_out(2000, &[42, 1999], &[]).await;
     assert_eq!(found, ["g1999", "g42"]);
-    assert!(judged < 60, "{judged}");
+    assert!(n_checks < 60, "{n_checks}");
 }
 
 #[tokio::test]
-async fn what_leaving_out_does_not_mend_is_left_as_it_is() {
+async fn nothing_is_left_out_if_that_does_not_help() {
     assert!(left_out(10, &[99], &[]).await.0.is_empty());
     assert!(left_out(10, &[99], &[1, 2]).await.0.is_empty());
 }

@@ -21,7 +21,7 @@ fn all() -> impl Iterator<Item = &'static ComponentKind> {
     known::ALL.into_iter().filter(|known| known.is_singleton)
 }
 
-/// What this node led last, as far as it knows.
+/// The components whose lease this node held last, as far as it knows.
 #[must_use]
 pub fn led(leases: &Leases) -> BTreeSet<String> {
     all().map(ComponentKind::name).filter(|name| leases.led(name)).map(str::to_owned).collect()
@@ -142,7 +142,7 @@ mod tests {
         let leads = seen.wait_for(|it| it.as_ref().is_some_and(|it| !it.leads.is_empty()));
         assert!(tokio::time::timeout(LAPSE * 3 / 2, leads).await.is_err(), "two at a time");
 
-        // As a restart finds it; then nobody renews it.
+        // The lease is as a restart would find it, and is not renewed afterwards.
         assert!(Leases::lapsing(stores[0].clone(), IDS[0], LAPSE).led("grafana"));
         first.cancel();
         until(&machines[1], true).await;

@@ -41,7 +41,7 @@ pub struct ShardTransition {
     pub fleet: Arc<dyn Fleet>,
 }
 
-/// What this leader has seen of a change.
+/// This leader's observations of a change of the number of shards.
 pub struct ShardChange {
     spread: Spread,
     /// Index at which it was first seen; a configuration from then on has the new number.
@@ -144,7 +144,7 @@ fn overlap(state: &DeclaredState) -> Duration {
         let pending = rules.filter_map(|rule| duration_ms(rule.for_.as_deref()?));
         LOOK_BACK_MS + pending.max().unwrap_or(0)
     };
-    // Both have scraped within that, whatever is declared.
+    // Within this time both old and new shards have scraped, whatever intervals are declared.
     let scraped = duration_ms(&settings.prometheus.scrape_interval).unwrap_or(0) * 2;
     Duration::from_millis(declared.unwrap_or_else(longest) + scraped)
 }

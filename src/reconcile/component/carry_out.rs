@@ -186,15 +186,15 @@ impl ComponentTask {
     ) -> Result<(), Refusal> {
         let Some(how) = &component.reload else { return Ok(()) };
         let Err(failure) = reload::reload(&self.parts.http, how).await else { return Ok(()) };
-        let (by, mut words) = match failure {
-            ReloadFailure::Refused(words) => (Some(RefusedBy::Program), words),
-            ReloadFailure::Inconclusive(words) => (None, words),
+        let (by, mut message) = match failure {
+            ReloadFailure::Refused(message) => (Some(RefusedBy::Program), message),
+            ReloadFailure::Inconclusive(message) => (None, message),
         };
         // Prometheus's response only says that the reload failed; the cause is in its log.
         let log = self.parts.supervisor.log_path(&component.process.name);
         for line in logged_errors(log).await {
-            words.push('\n');
-            words.push_str(&line);
+            message.push('\n');
+            message.push_str(&line);
         }
         if let Some(before) = before {
             swap(component, &before.files).await?;
@@ -206,6 +206,6 @@ impl ComponentTask {
                 );
             }
         }
-        Err(Refusal::rolled_back(by, words))
+        Err(Refusal::rolled_back(by, message))
     }
 }

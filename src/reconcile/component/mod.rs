@@ -39,7 +39,7 @@ use watchkeep_supervise::Supervisor;
 /// How often a task runs without being woken, for repairs and retries.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(15);
 
-/// What one render wants of a component.
+/// A component as it was rendered.
 #[derive(Debug, Clone)]
 pub struct DesiredComponent {
     /// Store index that was rendered.
@@ -50,7 +50,7 @@ pub struct DesiredComponent {
     pub quarantined: Vec<Fault>,
 }
 
-/// What the tasks share.
+/// The dependencies that all component tasks share.
 #[derive(Clone)]
 pub struct Parts {
     /// Runs the processes.
@@ -69,7 +69,7 @@ pub struct Parts {
     pub leases: Leases,
     /// The replicas that cover for this one during a restart.
     pub others: OtherReplicas,
-    /// Which programs have their state again.
+    /// Tracks which programs have caught up after a start.
     pub caught_up: CaughtUp,
     /// Values of secrets for those that need them.
     pub secret_files: SecretFiles,
@@ -93,7 +93,7 @@ pub struct ComponentTask {
     missing_secrets: Vec<Fault>,
     /// Index of the first of the current run of refusals.
     refused_since: Option<u64>,
-    /// What was rendered when the live files were last compared with the disk, and when that was.
+    /// The rendering with which the live files were last compared, and when that was.
     prepared: Option<(Arc<Component>, Version, Instant)>,
 }
 
@@ -156,8 +156,8 @@ impl ComponentTask {
     async fn advance_restart(&mut self, wanted: &DesiredComponent, event: Option<RestartEvent>) {
         match (event, std::mem::take(&mut self.restart)) {
             (Some(RestartEvent::CaughtUp), Restart::Trial(trial)) => trial.lease.give_back().await,
-            (Some(RestartEvent::Failed(words)), Restart::Trial(trial)) => {
-                self.fall_back(&wanted.component, *trial, words).await;
+            (Some(RestartEvent::Failed(message)), Restart::Trial(trial)) => {
+                self.fall_back(&wanted.component, *trial, message).await;
             }
             (_, restart) => self.restart = restart,
         }
@@ -221,7 +221,7 @@ impl ComponentTask {
             Err(refusal) => {
                 tracing::warn!(
                     component = component.name,
-                    reason = refusal.words,
+                    reason = refusal.message,
                     "not taken over"
                 );
                 if refusal.is_explicit() {
@@ -262,7 +262,7 @@ impl ComponentTask {
             rendered_index: wanted.index,
             live_index: self.live_index,
             live_hash,
-            refused: refusal.map(|refusal| refusal.words.clone()),
+            refused: refusal.map(|refusal| refusal.message.clone()),
             refusal: refusal
                 .and_then(|it| it.to_status(self.refused_since.unwrap_or(wanted.index))),
             caught_up: Some(self.parts.caught_up.current(&component.process.name)),

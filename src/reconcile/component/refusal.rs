@@ -19,7 +19,7 @@ const RETRY_AFTER_ROLLBACK: Duration = Duration::from_secs(300);
 #[derive(Debug, Clone)]
 pub(super) struct Refusal {
     /// The message of the checker or the program, or the error that prevented the change.
-    pub(super) words: String,
+    pub(super) message: String,
     code: &'static str,
     /// Who refused it; `None` if the cause may be the machine rather than the configuration.
     by: Option<RefusedBy>,
@@ -32,11 +32,11 @@ impl Refusal {
     fn new(
         code: &'static str,
         by: Option<RefusedBy>,
-        words: String,
+        message: String,
         retry: Option<Duration>,
     ) -> Self {
         let retry = retry.map(|after| Instant::now() + after);
-        Self { words, code, by, since: UnixMs(now_unix_ms()), retry }
+        Self { message, code, by, since: UnixMs(now_unix_ms()), retry }
     }
 
     /// A temporary failure: a full disk, a program that could not be started.
@@ -46,8 +46,8 @@ impl Refusal {
 
     /// Another node took the restart lease while the store was unreachable.
     pub(super) fn lease_lost() -> Self {
-        let words = "another node restarts its replica first".to_owned();
-        Self::new("WK-3013", None, words, Some(RECHECK_INTERVAL))
+        let message = "another node restarts its replica first".to_owned();
+        Self::new("WK-3013", None, message, Some(RECHECK_INTERVAL))
     }
 
     pub(super) fn of(error: CheckFailure) -> Self {
@@ -62,13 +62,13 @@ impl Refusal {
     /// The previous version was restored. `by` is `None` if it is not certain that the program refused
     /// the configuration: it did not respond, or was already down. Retried after a while, in case it
     /// was only busy.
-    pub(super) fn rolled_back(by: Option<RefusedBy>, words: String) -> Self {
-        Self::new("WK-3012", by, words, Some(RETRY_AFTER_ROLLBACK))
+    pub(super) fn rolled_back(by: Option<RefusedBy>, message: String) -> Self {
+        Self::new("WK-3012", by, message, Some(RETRY_AFTER_ROLLBACK))
     }
 
     /// A process failed to start or kept crashing; the previous one runs.
     pub(super) fn of_failed(failed: &FailedProcess) -> Self {
-        let words = match failed.by_change {
+        let message = match failed.by_change {
             true => format!("it did not stay up with the new settings: {}", failed.reason),
             false => format!(
                 "{} does not stay up (`watchkeep bundle back` leaves it on all nodes): {}",
@@ -76,7 +76,7 @@ impl Refusal {
             ),
         };
         let by = failed.by_change.then_some(RefusedBy::Program);
-        Self { since: failed.since, ..Self::new("WK-3012", by, words, None) }
+        Self { since: failed.since, ..Self::new("WK-3012", by, message, None) }
     }
 
     pub(super) fn by_program(&self) -> bool {
@@ -96,7 +96,7 @@ impl Refusal {
         let declared = component
             .files
             .iter()
-            .find(|(path, file)| file.declared_by.is_some() && self.words.contains(path.as_str()))
+            .find(|(path, file)| file.declared_by.is_some() && self.message.contains(path.as_str()))
             .and_then(|(_, file)| file.declared_by.as_ref());
         let object =
             declared.map_or_else(|| format!("component/{}", component.name), ToString::to_string);
@@ -105,7 +105,7 @@ impl Refusal {
             object,
             message: format!(
                 "{} keeps its last good configuration: {}",
-                component.name, self.words
+                component.name, self.message
             ),
             since: self.since,
         }

@@ -41,7 +41,7 @@ pub(super) struct Before {
     pub(super) live_index: u64,
 }
 
-/// What advances a restart.
+/// An event that advances a restart.
 pub(super) enum RestartEvent {
     LeaseAcquired,
     CaughtUp,

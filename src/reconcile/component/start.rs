@@ -45,20 +45,20 @@ impl ComponentTask {
                 self.hand_over_alerts(component, pid, alerts).await;
                 Ok(())
             }
-            (Err(words), Some(before), Some(spec)) => {
+            (Err(message), Some(before), Some(spec)) => {
                 // The change is to blame only if the program ran well until now and the build is the
                 // same.
                 let by_change =
                     self.present.running && spec.generation == component.process.generation;
-                let failed = failed(component, version, by_change, words);
+                let failed = failed(component, version, by_change, message);
                 self.roll_back(component, before, &spec, alerts).await?;
                 let refusal = Refusal::of_failed(&failed);
                 self.failed = Some(failed);
                 Err(refusal)
             }
             // Nothing to go back to: the supervisor keeps trying and its status says why.
-            (Err(words), ..) => {
-                tracing::warn!(component = component.name, reason = words, "does not come up");
+            (Err(message), ..) => {
+                tracing::warn!(component = component.name, reason = message, "does not come up");
                 Ok(())
             }
         }
@@ -69,7 +69,7 @@ impl ComponentTask {
         &mut self,
         component: &Component,
         trial: Probation,
-        words: String,
+        message: String,
     ) {
         let Probation { lease, before, .. } = trial;
         let (Some(before), Some(tried), Some(process)) =
@@ -86,10 +86,10 @@ impl ComponentTask {
             self.note_refused(&component.name, Some(since)).await;
         }
         let tried_component = Component { process, ..component.clone() };
-        let failed = failed(&tried_component, &tried, by_change, words);
+        let failed = failed(&tried_component, &tried, by_change, message);
         tracing::warn!(component = component.name, reason = failed.reason, "did not stay up");
         if let Err(error) = self.roll_back(&tried_component, &version, &spec, None).await {
-            tracing::error!(component = component.name, reason = error.words, "not put back");
+            tracing::error!(component = component.name, reason = error.message, "not put back");
         }
         self.failed = Some(failed);
         let back = Component { process: spec, ..component.clone() };
@@ -135,7 +135,7 @@ impl ComponentTask {
         }
     }
 
-    /// Its pid once ready; else why it did not come up.
+    /// Waits until it is ready, and returns its pid, or the reason why it did not start.
     ///
     /// One exit is no verdict on the settings: an operator or the kernel may kill any process while it starts.
     async fn wait_ready(&self, component: &Component) -> Result<u32, String> {

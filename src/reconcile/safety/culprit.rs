@@ -1,4 +1,4 @@
-//! Which revision is to blame for a refused configuration? Pure.
+//! Decides which revision is to blame for a refused configuration. Pure.
 //!
 //! Suspects are the revisions that changed the component's configuration, after its last good index
 //! and up to the index at which the refusals began. Evidence comes first: the error message can be
@@ -21,7 +21,7 @@ const MIN_EVIDENCE_LEN: usize = 5;
 /// The actor of automatic undos in the history.
 pub const UNDO_ACTOR: &str = "watchkeep";
 
-/// What one revision has to do with a refusal.
+/// A revision that may have caused a refusal, with the evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suspect {
     pub revision: Revision,

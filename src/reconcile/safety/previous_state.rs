@@ -1,9 +1,9 @@
-//! What was declared earlier: the state with its newest changes taken back. Pure.
+//! Reconstructs earlier declared states by reverting the newest changes. Pure.
 
 use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::HistoryEntry;
 
-/// What one revision did.
+/// The changes of one revision.
 #[derive(Debug, Clone)]
 pub struct Change {
     pub revision: Revision,
@@ -18,8 +18,8 @@ pub struct Change {
     pub after: DeclaredState,
 }
 
-/// The revisions in `entries` (newest first, all there is above some index), newest first.
-/// `state` is what they led to. Members and meta data are those of `state` throughout.
+/// Groups `entries` by revision, newest first. They must be all entries above some index, newest first, and `state`
+/// their result. Members and metadata are always those of `state`.
 #[must_use]
 pub fn changes(state: &DeclaredState, entries: Vec<HistoryEntry>) -> Vec<Change> {
     let mut after = state.clone();

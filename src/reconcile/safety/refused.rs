@@ -69,7 +69,7 @@ fn cases(nodes: Vec<NodeObservation>) -> Vec<Case> {
 }
 
 impl Case {
-    /// Says whether something was undone.
+    /// Returns whether something was undone.
     async fn judge(&self, safety: &Safety, settled: &mut BTreeSet<Streak>) -> bool {
         let Some((_, facts)) = safety.checkers.node_facts() else { return false };
         let state = safety.store.state();
@@ -123,9 +123,9 @@ impl Case {
     }
 }
 
-/// The change among `entries` (newest first, all above the last good index) that is to blame for
-/// what `config` says is refused on `node` since `since`, as far as it is still in force.
-/// Blocking: renders once for each.
+/// The change that is to blame for the refusal in `config`, which `node` has had since `since`, as far as that change
+/// is still in force. `entries` are all above the last good index, newest first. Blocking: it renders once for each
+/// change.
 pub(crate) fn to_blame(
     state: &DeclaredState,
     entries: Vec<HistoryEntry>,
