@@ -127,12 +127,7 @@ pub enum RenderError {
     UnknownNode { node: NodeId },
     /// A stored object does not have the shape of its kind: written by a newer version.
     #[error("{key} cannot be read; was it written by a newer version?")]
-    Spec {
-        /// Which object.
-        key: Key,
-        /// What does not fit.
-        source: serde_json::Error,
-    },
+    Spec { key: Key, source: serde_json::Error },
     /// A file cannot be written as YAML or JSON.
     #[error("cannot write {file}: {reason}")]
     Encode {
@@ -142,8 +137,8 @@ pub enum RenderError {
     },
 }
 
-/// What `node` runs for this state on a machine with these facts. Components whose build is not
-/// installed are named in [`Rendered::missing`]; the others are rendered all the same.
+/// Renders the components that `node` runs for this state, on a machine with these facts. Those whose build is not
+/// installed are listed in [`Rendered::missing`], and the others are still rendered.
 ///
 /// # Errors
 /// [`RenderError`]; nothing is rendered then, and what runs should be left as it is.
@@ -175,7 +170,7 @@ fn settings(state: &DeclaredState) -> Result<&Settings, RenderError> {
     state.get(Kind::Settings, "default").map_or_else(|| Ok(state.settings()), spec)
 }
 
-/// What every part of rendering reads.
+/// The inputs that all parts of rendering share.
 struct Context<'a> {
     state: &'a DeclaredState,
     member: &'a Member,

@@ -1,4 +1,4 @@
-//! What is rendered of each object is kept from one state to the next, so that a change costs what it changes.
+//! Caches the rendering of each object from one state to the next, so that a change only costs the objects it touches.
 
 use crate::RenderError;
 use std::sync::Arc;

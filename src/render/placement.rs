@@ -1,5 +1,5 @@
-//! Which node runs which Prometheus. It depends only on the member list and the number of shards, so every node
-//! computes the same result without communication.
+//! Decides which node runs which Prometheus. That depends only on the member list and the number of shards, so every
+//! node computes the same result without communication.
 //!
 //! Each replica of each shard has a *home*, chosen among all members, gone ones too. It is the member with the fewest
 //! replicas so far; then the one that joined first; then, among founders, the one with the highest hash of (shard,
@@ -33,7 +33,7 @@ impl Replica {
     }
 }
 
-/// Who runs which component.
+/// Which nodes run which component.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
     /// A node has at most one replica of a shard. A shard has two replicas if there are two nodes or more.

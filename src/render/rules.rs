@@ -50,13 +50,13 @@ struct Group<'a> {
 /// Which rules of a group are wanted.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Which<'a> {
-    /// Those that run, with the thresholds applied.
+    /// The enabled rules, with the thresholds applied.
     Enabled(&'a Thresholds),
     /// All rules, disabled ones too, and without thresholds. For rule tests.
     All,
 }
 
-/// Who evaluates a group.
+/// The program that evaluates a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Evaluator {
     Prometheus,
@@ -69,7 +69,7 @@ struct RuleFiles {
     files: Parts<(Evaluator, (String, File))>,
 }
 
-/// What rule files are made of, beside declared objects.
+/// The inputs of rule files other than declared objects.
 #[derive(PartialEq)]
 struct Inputs {
     version: (u32, u32),

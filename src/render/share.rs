@@ -54,7 +54,7 @@ impl Share {
     pub(super) fn part_of(&self, job: Map<String, Value>) -> Vec<Value> {
         let (number, wanted) = (self.shard.number(), self.spread.wanted);
         let mut parts = Vec::new();
-        // With one shard everything is the first one's: nothing leaves it.
+        // If only one shard is left, it gets all targets, so none moves away from it.
         let leaves = |before: &u16| number < *before && (number > 0 || wanted > 1);
         let before = self.spread.before.filter(leaves);
         if let Some(before) = before {

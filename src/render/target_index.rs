@@ -7,7 +7,7 @@ use watchkeep_model::{Kind, Name, cluster::DeclaredState};
 #[derive(Default)]
 pub(crate) struct TargetIndex {
     pub(crate) with_check: Vec<Name>,
-    /// Of `blackbox_exporter`, as labels name them.
+    /// The modules of `blackbox_exporter` that labels name.
     pub(crate) modules: BTreeSet<String>,
     pub(crate) names_shards: bool,
 }

@@ -109,8 +109,8 @@ fn own(context: &Context<'_>) -> Vec<Entry> {
     entries
 }
 
-/// What every host with an agent runs, through the scrape ports. The series carry the exporter's name as
-/// job.
+/// The entries for the exporter that every host with an agent runs, reached through the scrape ports. Their series
+/// have the exporter's name as job.
 fn hosts(context: &Context<'_>) -> Result<Vec<Entry>, RenderError> {
     let entry = |resource| {
         let labels = host::dimensions(resource, context.state);

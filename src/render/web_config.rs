@@ -17,7 +17,7 @@ pub(super) fn require_password(
     require_password_with_flag("--web.config.file", context, frame, component)
 }
 
-/// The same for a program that has another flag for it.
+/// Like [`require_password`], for a program that has another flag for it.
 pub(super) fn require_password_with_flag(
     flag: &str,
     context: &Context<'_>,

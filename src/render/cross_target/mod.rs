@@ -1,4 +1,4 @@
-//! Which rule groups no single shard can evaluate. Thanos Rule evaluates those over all shards.
+//! Finds the rule groups that no single shard can evaluate. Thanos Rule evaluates those over all shards.
 //!
 //! A group is never split, since its rules are evaluated in order and read each other's results.
 
@@ -27,15 +27,15 @@ pub const LEVEL: u32 = 5;
 
 const METRIC: &str = "__name__";
 const ALERT: &str = "alertname";
-/// What every alerting rule writes.
+/// The metrics that every alerting rule writes.
 const ALERT_METRICS: [&str; 2] = ["ALERTS", "ALERTS_FOR_STATE"];
 
-/// Names of the groups that look across targets, or read what one of those writes.
+/// The names of the groups that combine series of several targets, or read the output of such a group.
 #[derive(Debug, Default)]
 pub struct Groups(BTreeSet<Name>);
 
 impl Groups {
-    /// Those that Thanos Rule evaluates now: none while one shard scrapes everything.
+    /// The groups that Thanos Rule evaluates now: none while one shard scrapes everything.
     #[must_use]
     pub fn evaluated(state: &DeclaredState) -> Arc<Self> {
         if Spread::of(state).scraping() > 1 { Self::declared(state) } else { Arc::default() }
@@ -85,7 +85,7 @@ pub(crate) fn may_have_series(state: &DeclaredState) -> bool {
 /// For each metric, the values of `alertname`.
 type Written<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
-/// What the enabled rules of a group read and write.
+/// The metrics that the enabled rules of a group read and write.
 #[derive(Default)]
 struct Usage {
     is_cross_target: bool,

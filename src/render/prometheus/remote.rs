@@ -66,7 +66,7 @@ fn read(context: &Context<'_>, name: &str, it: &RemoteStorage) -> Option<Value> 
     Some(Value::Object(config))
 }
 
-/// What sending and reading have in common.
+/// The fields that remote write and remote read share.
 fn common_fields(
     context: &Context<'_>,
     name: &str,

@@ -1,5 +1,5 @@
-//! Everything rendered, as files one can read: `tests/golden/render/CASE/node-N/COMPONENT/…`.
-//! `BLESS=1` writes them anew; read the difference.
+//! Compares all rendered files with `tests/golden/render/CASE/node-N/COMPONENT/…`. `BLESS=1` rewrites those; review
+//! the diff.
 
 use super::cases;
 use crate::{Component, render};

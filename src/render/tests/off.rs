@@ -1,4 +1,4 @@
-//! Components that do not run, since the site has its own.
+//! Tests components that are switched off because the site runs its own.
 
 use crate::{fixture, render};
 

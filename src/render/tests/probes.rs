@@ -1,4 +1,4 @@
-//! Which target the node's `blackbox_exporter` is sent, as the real promtool relabels it.
+//! Tests which target the node's `blackbox_exporter` is sent, with relabelling by the real promtool.
 
 use super::checkers::{install, real};
 use crate::{

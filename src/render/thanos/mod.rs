@@ -46,7 +46,7 @@ pub const QUERY: &str = "thanos_query";
 pub const STORE: &str = "thanos_store";
 /// On one node at a time.
 pub const COMPACT: &str = "thanos_compact";
-/// Beside both replicas of the first shard, where rules look across targets.
+/// Runs beside both replicas of the first shard, if there are rules across targets.
 pub const RULE: &str = watchkeep_model::shard::RULE;
 
 /// Nodes read their metrics, to report the state of the object store.
