@@ -1,4 +1,4 @@
-//! What a client that is confined to some projects may see and declare.
+//! Decides what a client that is confined to some projects may see and declare.
 //!
 //! A scope is resolved to the set of projects it selects ([`Projects`]); an account holds each of
 //! its roles within such a set ([`Access`]). The kind of a declared object determines which projects

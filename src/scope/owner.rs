@@ -1,4 +1,4 @@
-//! Which projects own an object, and what it may therefore refer to.
+//! Determines which projects own an object, and what it may therefore refer to.
 //!
 //! Channels, secrets, rotations, receivers and time intervals belong to a project if their `project` field says so,
 //! and then only that project may use them. A project's channel cannot use a shared secret either, since the project
@@ -95,7 +95,7 @@ impl Owner {
     }
 }
 
-/// Whether an object of this kind belongs to a project only if it says so.
+/// Whether an object of this kind belongs to a project only if its `project` field is set.
 #[must_use]
 pub const fn is_owned_by_choice(kind: Kind) -> bool {
     matches!(

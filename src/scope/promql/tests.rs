@@ -1,4 +1,4 @@
-//! What expressions become, and which are refused.
+//! Tests how expressions are confined, and which are refused.
 
 use super::*;
 use proptest::prelude::*;
