@@ -43,7 +43,7 @@ impl RemoteSilence {
         self.status.state != "expired"
     }
 
-    /// The object it was posted for; `None` = not ours.
+    /// The object that it was posted for; `None` if Watchkeep did not post it.
     #[must_use]
     pub fn object(&self) -> Option<&str> {
         let rest = self.comment.strip_suffix(MARK_END)?;
