@@ -1,8 +1,8 @@
 //! One control group per child, if systemd has delegated a cgroup v2 subtree to us.
 //!
 //! ```text
-//! watchkeep.service/            Delegate=yes: ours to divide
-//! ├── supervisor/               DelegateSubgroup=supervisor: we
+//! watchkeep.service/            Delegate=yes: we may create groups below it
+//! ├── supervisor/               DelegateSubgroup=supervisor: this process
 //! ├── prometheus/               memory.max, cgroup.kill
 //! └── alertmanager/
 //! ```
@@ -76,7 +76,7 @@ impl Cgroups {
 mod tests {
     use super::*;
 
-    /// A folder that looks like a delegated group; the files take what is written.
+    /// A folder of ordinary files that looks like a delegated group.
     fn tree(controllers: &str) -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
         let file = |path: &str, text: &str| {
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_left_alone_and_named() {
+    fn other_layouts_are_left_alone_with_a_reason() {
         let dir = tree("cpu pids");
         assert!(Cgroups::at(&dir.path().join(OWN_LEAF)).unwrap_err().contains("memory"));
         assert!(Cgroups::at(dir.path()).unwrap_err().contains("Delegate"));

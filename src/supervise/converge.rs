@@ -1,5 +1,5 @@
-//! Brings the running set to the wanted one, in order. One task; the only one that starts and
-//! ends the tasks of children.
+//! Starts and stops processes, in order, until those that run are the wanted ones. This one task is the only place
+//! that starts and ends the tasks of children.
 
 use super::{
     adopt::Leftover,
@@ -74,7 +74,7 @@ impl Converge {
     }
 
     async fn converge(&mut self, specs: &BTreeMap<String, HashedSpec>, is_last: bool) {
-        // A task only ends by itself when it has panicked: its process is swept and started anew.
+        // A task only ends by itself if it has panicked. Its process is then cleaned up and started again.
         self.children.retain(|_, handle| !handle.task.is_finished());
         self.adopt(specs);
         self.stop_unwanted(specs).await;

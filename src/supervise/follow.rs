@@ -18,7 +18,7 @@ pub struct Follower {
     log: PathBuf,
     /// Bytes of the current file already read.
     offset: u64,
-    /// The newest older part: another one means that there was a rotation.
+    /// The latest rotated file. If it changes, the log was rotated.
     newest_part: Option<Part>,
 }
 
@@ -37,7 +37,7 @@ impl Follower {
     /// skipped.
     ///
     /// # Errors
-    /// The file is there and cannot be read.
+    /// The file exists and cannot be read.
     pub fn read_new(&mut self) -> io::Result<Vec<u8>> {
         // Rotation takes this lock too, so we never see one half done.
         let _lock = shared_lock(&self.log)?;

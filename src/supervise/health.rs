@@ -7,7 +7,7 @@ use tokio::time::Instant;
 /// This many failed probes in a row make a ready program unhealthy.
 const MAX_MISSES: u32 = 3;
 
-/// What one probe result changed.
+/// The effect of one probe result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
     /// It has become ready (again).

@@ -60,7 +60,7 @@ impl Launch {
         Ok([&length.to_le_bytes(), header.as_slice(), stdin].concat())
     }
 
-    /// Reads to the end of `input`; an error when that comes too early or too late.
+    /// Reads to the end of `input`. Fails if the input is truncated, or has extra bytes.
     pub(super) fn decode(mut input: impl Read) -> io::Result<(Self, Vec<u8>)> {
         let mut length = [0u8; 4];
         input.read_exact(&mut length)?;

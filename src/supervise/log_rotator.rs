@@ -1,5 +1,4 @@
 //! Periodically rotates every log in the logs folder: the children's and the node's own.
-//! appends to there.
 
 use super::rotate::rotate_if_long;
 use super::shared::Shared;

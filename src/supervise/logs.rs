@@ -24,10 +24,10 @@ impl Default for LogLimits {
     }
 }
 
-/// The most that [`tail`] looks at.
+/// The most bytes that [`tail`] reads.
 const MAX_TAIL_BYTES: u64 = 4 << 20;
 
-/// Where the log of process `name` is.
+/// The path of the log of process `name`.
 #[must_use]
 pub fn log_path(logs_dir: &Path, name: &str) -> PathBuf {
     logs_dir.join(format!("{name}.log"))
@@ -45,11 +45,11 @@ pub(super) fn open_for_child(log: &Path) -> io::Result<File> {
     OpenOptions::new().append(true).create(true).mode(0o640).open(log)
 }
 
-/// The last `n_lines` of `log`, oldest first, reaching back into the newest older part; from at
-/// most 4 MiB. Empty when there is no log yet. Blocking.
+/// The last `n_lines` of `log`, oldest first, continuing into the latest rotated file if needed. Reads at most 4 MiB.
+/// Empty if there is no log yet. Blocking.
 ///
 /// # Errors
-/// The file is there and cannot be read.
+/// The file exists and cannot be read.
 pub fn tail(log: &Path, n_lines: usize) -> io::Result<Vec<String>> {
     let mut text = last_bytes(log, 0, MAX_TAIL_BYTES)?;
     if text.iter().filter(|byte| **byte == b'\n').count() < n_lines {
@@ -62,8 +62,8 @@ pub fn tail(log: &Path, n_lines: usize) -> io::Result<Vec<String>> {
     Ok(lines[lines.len().saturating_sub(n_lines)..].iter().map(|&line| line.to_owned()).collect())
 }
 
-/// The end of `log`, from `since` on (or all of it where it has been rotated since), at most
-/// `max_bytes`. Empty when there is no such file.
+/// At most the last `max_bytes` of `log` after the offset `since`, or of the whole file if it has been rotated
+/// meanwhile. Empty if there is no such file.
 pub(super) fn last_bytes(log: &Path, since: u64, max_bytes: u64) -> io::Result<Vec<u8>> {
     let mut file = match File::open(log) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),

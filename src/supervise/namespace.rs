@@ -25,7 +25,7 @@ use std::{
 };
 use watchkeep_model::process::Bind;
 
-/// What could not be done, and where.
+/// The step that failed while setting up the namespace.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum NamespaceError {
     #[error(
@@ -165,7 +165,7 @@ fn bind_read_only(from: &Path, to: &Path) -> io::Result<()> {
     remount_read_only(to)
 }
 
-/// Keeps the flags that are there: a user namespace may add restrictions, never lift one.
+/// Keeps the existing flags: a user namespace may add restrictions, but never lift one.
 fn remount_read_only(path: &Path) -> io::Result<()> {
     let now = statvfs(path)?.f_flag;
     let kept = [

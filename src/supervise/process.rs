@@ -56,8 +56,8 @@ impl Process {
         send(self.fd.get_ref(), signal)
     }
 
-    /// Waits for its end and, when it is our child, reaps it. Cancel safe; once it has returned
-    /// the exit of a child is consumed and later calls say `Unknown`.
+    /// Waits for the process to exit, and reaps it if it is our child. Cancel safe. Only the first call that returns has
+    /// a child's exit status; later ones return `Unknown`.
     pub(super) async fn exited(&self) -> Exit {
         // An error of the reactor (it is shutting down) must not look like an exit.
         let Ok(mut guard) = self.fd.readable().await else {

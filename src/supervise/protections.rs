@@ -1,4 +1,4 @@
-//! Says which protections work on this machine, by trying.
+//! Finds out which protections work on this machine, by trying them.
 
 use super::{SuperviseError, run_once::Runner};
 use std::{collections::BTreeMap, time::Duration};

@@ -17,7 +17,7 @@ use watchkeep_model::process::{Bind, ProcessSpec, RunAs};
 
 const FORMAT: u32 = 1;
 
-/// What is remembered of one child. No environment: it may hold secrets.
+/// The record of one child. It omits the environment, which may hold secrets.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Record {
     pub(super) pid: u32,
@@ -47,8 +47,8 @@ pub(super) struct Records {
 }
 
 impl Records {
-    /// Reads what is there. Records of another boot, and a file of another owner or in another
-    /// format, are forgotten; a damaged file is set aside. Blocking.
+    /// Loads the file. Records of another boot, and a file of another owner or in another format, are ignored; a damaged
+    /// file is set aside. Blocking.
     pub(super) fn open(path: PathBuf, owner: &str) -> Result<Self, SuperviseError> {
         let boot_id = identity::boot_id().map_err(files("/proc/sys/kernel/random/boot_id"))?;
         let empty =

@@ -15,7 +15,7 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-/// Rotates `log` when it is longer than `limits` allow. Says whether it was. Blocking.
+/// Rotates `log` if it is longer than `limits` allow, and returns whether it did. Blocking.
 ///
 /// # Errors
 /// An I/O error, which leaves the log itself untouched. On a full disk the oldest parts go first.
@@ -56,7 +56,7 @@ fn collapse(file: &File, cut: u64) -> Result<(), Errno> {
     fallocate(file, FallocateFlags::COLLAPSE_RANGE, 0, cut)
 }
 
-/// Makes room for a new part 1; the oldest goes.
+/// Renumbers the rotated files to make room for a new number 1, and deletes the oldest.
 fn shift(log: &Path, n_kept: u32) -> io::Result<()> {
     for n in (1..=n_kept).rev() {
         let from = older_part(log, n);

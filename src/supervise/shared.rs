@@ -1,4 +1,4 @@
-//! What the tasks of one supervisor have in common.
+//! The state that the tasks of one supervisor share.
 
 use super::{cgroup::Cgroups, config::Config, logs, records::Records};
 use std::{collections::BTreeMap, fs::File, path::PathBuf};

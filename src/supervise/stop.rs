@@ -1,4 +1,4 @@
-//! Ends one child: SIGTERM, its grace, SIGKILL; then whatever it left behind.
+//! Stops one child: SIGTERM, a grace period, then SIGKILL. Afterwards it kills any processes that the child left behind.
 
 use super::{
     identity,

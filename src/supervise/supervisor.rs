@@ -109,8 +109,8 @@ impl Supervisor {
         self.set_desired(by_name, false).map(drop)
     }
 
-    /// Waits until what was applied last has been carried out: the last start was made, the last
-    /// stop is complete. Says nothing about readiness. Cancel safe.
+    /// Waits until the latest `apply` has been carried out: all its processes are started, and all its stops are
+    /// complete. They need not be ready yet. Cancel safe.
     pub async fn settled(&self) {
         let round = self.wanted.borrow().round;
         self.wait_for(round).await;
@@ -122,8 +122,8 @@ impl Supervisor {
         self.shared.statuses.subscribe()
     }
 
-    /// Asks for `name` to be stopped and started again (at once, if it waits for its next try).
-    /// Returns at once; `statuses` has the new process id when it is done.
+    /// Requests a restart of `name`, which skips any back-off. Returns without waiting; `statuses` has the new process
+    /// id when it is done.
     ///
     /// # Errors
     /// `UnknownProcess`.
@@ -171,7 +171,7 @@ impl Supervisor {
         Runner::new(self.shared.config.launcher.clone())
     }
 
-    /// Where the log of `name` is; for [`super::tail`] and [`super::Follower`].
+    /// The path of the log of `name`, for [`super::tail`] and [`super::Follower`].
     #[must_use]
     pub fn log_path(&self, name: &str) -> PathBuf {
         self.shared.log_path(name)
