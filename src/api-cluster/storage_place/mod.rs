@@ -9,8 +9,11 @@ mod tests;
 
 use serde::Serialize;
 use std::time::{Duration, Instant};
-use watchkeep_model::spec::{S3Place, StoragePlace};
-use watchkeep_s3::Bucket;
+use watchkeep_model::{
+    secret::ReadSecretError,
+    spec::{S3Place, StoragePlace},
+};
+use watchkeep_s3::{Bucket, S3Error};
 use watchkeep_web::deps::Deps;
 
 /// A step that takes this long is slow, since a graph of a year reads hundreds of objects.
@@ -61,10 +64,15 @@ struct StepLog(Vec<StorageStep>);
 
 impl StepLog {
     /// Records a step, and returns whether it passed.
-    fn note(&mut self, step: StorageTried, began: Instant, outcome: Result<(), String>) -> bool {
+    fn note(
+        &mut self,
+        step: StorageTried,
+        began: Instant,
+        outcome: Result<(), impl ToString>,
+    ) -> bool {
         let took = began.elapsed();
         let (went, why) = match outcome {
-            Err(why) => (StorageWent::Bad, why),
+            Err(error) => (StorageWent::Bad, error.to_string()),
             Ok(()) if took >= SLOW => {
                 (StorageWent::Slow, "graphs of long ago will take their time".to_owned())
             }
@@ -89,14 +97,27 @@ pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageSte
     }
 }
 
+/// Why a bucket cannot be opened.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OpenError {
+    #[error(transparent)]
+    Secret(#[from] ReadSecretError),
+    #[error(transparent)]
+    Client(#[from] S3Error),
+    #[error("this node is not ready yet")]
+    NotReady,
+    #[error("Garage starts with these settings: apply them, then try it")]
+    GarageNotDeclared,
+}
+
 /// The bucket at `place`.
-pub(crate) fn open(deps: &Deps, place: &S3Place) -> Result<Bucket, String> {
-    s3::connect(deps, s3::access(deps, place)?)
+pub(crate) fn open(deps: &Deps, place: &S3Place) -> Result<Bucket, OpenError> {
+    Ok(Bucket::new(s3::access(deps, place)?, &deps.lookup)?)
 }
 
 /// The bucket of the site's own Garage.
-pub(crate) fn open_site(deps: &Deps) -> Result<Bucket, String> {
-    s3::connect(deps, site::access(deps)?)
+pub(crate) fn open_site(deps: &Deps) -> Result<Bucket, OpenError> {
+    Ok(Bucket::new(site::access(deps)?, &deps.lookup)?)
 }
 
 /// A unique name for the test object.

@@ -7,23 +7,19 @@ use super::{
 };
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
-use watchkeep_model::spec::S3Place;
+use watchkeep_model::{secret::ReadSecretError, spec::S3Place};
 use watchkeep_s3::{Access, Bucket};
 use watchkeep_web::deps::Deps;
 
-pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, String> {
-    let secret = (deps.secret_value)(&place.secret_key).map_err(|error| error.to_string())?;
+pub(super) fn access(deps: &Deps, place: &S3Place) -> Result<Access, ReadSecretError> {
+    let secret = (deps.secret_value)(&place.secret_key)?;
     Ok(Access { place: place.clone(), secret, guard: Guard::of(&deps.unconfined_state()) })
-}
-
-pub(super) fn connect(deps: &Deps, access: Access) -> Result<Bucket, String> {
-    Bucket::new(access, &deps.lookup).map_err(|error| error.to_string())
 }
 
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
     let (mut log, began) = (StepLog::default(), Instant::now());
     let access = access(deps, place);
-    log.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
+    log.note(Secret, began, access.as_ref().map(drop));
     match access {
         Ok(access) => attempt_with(deps, access, log).await,
         Err(_) => log.0,
@@ -37,7 +33,7 @@ pub(super) async fn attempt_with(
     mut log: StepLog,
 ) -> Vec<StorageStep> {
     let began = Instant::now();
-    let bucket = match connect(deps, access) {
+    let bucket = match Bucket::new(access, &deps.lookup) {
         Ok(bucket) => bucket,
         Err(why) => {
             log.note(Write, began, Err(why));
@@ -45,7 +41,7 @@ pub(super) async fn attempt_with(
         }
     };
     let name = name();
-    let written = bucket.put_text(&name, TEXT).await.map_err(|error| error.to_string());
+    let written = bucket.put_text(&name, TEXT).await;
     if !log.note(Write, began, written) {
         return log.0;
     }
@@ -58,6 +54,6 @@ pub(super) async fn attempt_with(
         log.note(List, began, listed.and_then(|listed| ensure(listed, "it does not list it")));
     }
     let began = Instant::now();
-    log.note(Delete, began, bucket.delete(&name).await.map_err(|error| error.to_string()));
+    log.note(Delete, began, bucket.delete(&name).await);
     log.0
 }

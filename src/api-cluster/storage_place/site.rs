@@ -1,6 +1,6 @@
 //! The site's own S3 as a place for blocks: this node's Garage, with the key that Thanos uses.
 
-use super::{StepLog, StorageStep, StorageTried::Secret, s3};
+use super::{OpenError, StepLog, StorageStep, StorageTried::Secret, s3};
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
@@ -20,14 +20,14 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
     }
 }
 
-pub(super) fn access(deps: &Deps) -> Result<Access, String> {
+pub(super) fn access(deps: &Deps) -> Result<Access, OpenError> {
     let state = deps.unconfined_state();
     let Some(member) = state.members.get(&deps.node) else {
-        return Err("this node is not ready yet".to_owned());
+        return Err(OpenError::NotReady);
     };
     let place = state.settings().storage.as_ref().map(|storage| &storage.place);
     if !matches!(place, Some(StoragePlace::Site(_))) {
-        return Err("Garage starts with these settings: apply them, then try it".to_owned());
+        return Err(OpenError::GarageNotDeclared);
     }
     let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&deps.data_key));
     let place = S3Place {

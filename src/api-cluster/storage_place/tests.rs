@@ -179,6 +179,6 @@ async fn an_internal_address_is_not_requested_unless_it_is_allowed() {
 fn a_slow_step_passes_and_is_reported_as_slow() {
     let mut log = StepLog::default();
     let began = Instant::now().checked_sub(SLOW).unwrap();
-    assert!(log.note(StorageTried::Read, began, Ok(())));
+    assert!(log.note(StorageTried::Read, began, Ok::<_, String>(())));
     assert_eq!(log.0[0].went, StorageWent::Slow);
 }

@@ -32,8 +32,8 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(Policy::Role(RoleName::Admin), routes!(put_block_file, commit_block))
 }
 
-fn not_imported(why: String) -> Problem {
-    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2043", why)
+fn not_imported(error: impl ToString) -> Problem {
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2043", error.to_string())
 }
 
 fn check_id(id: &str) -> Result<(), Problem> {

@@ -1,9 +1,10 @@
 //! Where imported blocks go: to long-term storage, or else to each Prometheus of the first shard.
 
-use crate::storage_place;
+use crate::storage_place::{self, OpenError};
 use futures_util::{StreamExt as _, TryStreamExt as _, future::try_join_all, stream};
 use std::{
     collections::{BTreeMap, BTreeSet},
+    error::Error,
     fs::File,
     io,
     path::{Path, PathBuf},
@@ -42,6 +43,36 @@ impl Drop for ReceivedFile {
     }
 }
 
+/// Why blocks cannot be stored. The text is for the client.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum SinkError {
+    #[error("no node runs Prometheus")]
+    NoPrometheus,
+    #[error("no node runs Thanos Store, so nothing would read the blocks; see `watchkeep storage`")]
+    NoStore,
+    #[error(transparent)]
+    Replica(Box<dyn Error + Send + Sync>),
+    #[error("{}: {cause}", .path.display())]
+    Directory { path: PathBuf, cause: io::Error },
+    #[error(transparent)]
+    Open(#[from] OpenError),
+    #[error(transparent)]
+    Bucket(#[from] S3Error),
+    /// The file with this path is missing from the bucket, or has another size there.
+    #[error("{}", folder::incomplete(.0))]
+    Incomplete(String),
+    #[error(transparent)]
+    ReceivedFile(#[from] io::Error),
+    #[error(transparent)]
+    Meta(#[from] serde_json::Error),
+}
+
+impl SinkError {
+    fn replica(error: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self::Replica(error.into())
+    }
+}
+
 pub(super) enum Sink {
     Replicas(Vec<NodeId>),
     Directory(PathBuf),
@@ -49,7 +80,7 @@ pub(super) enum Sink {
 }
 
 impl Sink {
-    pub(super) fn of(deps: &Deps) -> Result<Self, String> {
+    pub(super) fn of(deps: &Deps) -> Result<Self, SinkError> {
         let state = deps.unconfined_state();
         let Some(place) = crate::storage::declared(&state) else {
             let replicas = Placement::of(&state).prometheus.into_iter();
@@ -58,14 +89,14 @@ impl Sink {
                 .map(|(_, node)| node)
                 .collect();
             return match nodes.is_empty() {
-                true => Err("no node runs Prometheus".to_owned()),
+                true => Err(SinkError::NoPrometheus),
                 false => Ok(Self::Replicas(nodes)),
             };
         };
         let nodes = deps.cluster.nodes();
         if !nodes.iter().flat_map(|node| &node.status.components).any(|it| it.name == thanos::STORE)
         {
-            return Err("no node runs Thanos Store, so nothing would read the blocks; see `watchkeep storage`".to_owned());
+            return Err(SinkError::NoStore);
         }
         Ok(match place {
             StoragePlace::Directory(place) => Self::Directory(place.directory.into()),
@@ -79,13 +110,17 @@ impl Sink {
         &self,
         deps: &Deps,
         blocks: &BTreeMap<String, Vec<String>>,
-    ) -> Result<BTreeSet<String>, String> {
+    ) -> Result<BTreeSet<String>, SinkError> {
         let ids: Vec<String> = blocks.keys().cloned().collect();
         match self {
             Self::Replicas(nodes) => {
                 let mut present: BTreeSet<String> = ids.into_iter().collect();
                 for node in nodes {
-                    let stored = deps.blocks.list(*node, Shard::FIRST, None).await?;
+                    let stored = deps
+                        .blocks
+                        .list(*node, Shard::FIRST, None)
+                        .await
+                        .map_err(SinkError::replica)?;
                     let sources: BTreeSet<&String> =
                         stored.iter().flat_map(|it| &it.sources).collect();
                     present.retain(|id| {
@@ -109,7 +144,7 @@ impl Sink {
                     .buffer_unordered(PARALLEL_REQUESTS)
                     .try_collect()
                     .await;
-                Ok(found.map_err(|error| error.to_string())?.into_iter().flatten().collect())
+                Ok(found?.into_iter().flatten().collect())
             }
         }
     }
@@ -120,11 +155,11 @@ impl Sink {
         id: &str,
         path: &str,
         file: &ReceivedFile,
-    ) -> Result<(), String> {
+    ) -> Result<(), SinkError> {
         match self {
             Self::Replicas(nodes) => {
                 let copies = nodes.iter().map(|node| deps.blocks.put(*node, id, path, &file.path));
-                try_join_all(copies).await.map(drop)
+                try_join_all(copies).await.map(drop).map_err(SinkError::replica)
             }
             Self::Directory(directory) => {
                 let (id, path, source) = (id.to_owned(), path.to_owned(), file.path.clone());
@@ -132,25 +167,22 @@ impl Sink {
                     .await
             }
             Self::Bucket(bucket) => {
-                let content =
-                    tokio::fs::File::open(&file.path).await.map_err(|error| error.to_string())?;
+                let content = tokio::fs::File::open(&file.path).await?;
                 let body =
                     reqwest::Body::wrap_stream(ReaderStream::with_capacity(content, READ_BYTES));
                 let payload = Payload { body, sha256: file.sha256.clone(), bytes: file.bytes };
-                bucket
-                    .put(&format!("{id}/{path}"), payload)
-                    .await
-                    .map_err(|error| error.to_string())
+                Ok(bucket.put(&format!("{id}/{path}"), payload).await?)
             }
         }
     }
 
-    pub(super) async fn commit(&self, deps: &Deps, meta: Meta) -> Result<(), String> {
+    pub(super) async fn commit(&self, deps: &Deps, meta: Meta) -> Result<(), SinkError> {
         match self {
             Self::Replicas(nodes) => {
                 try_join_all(nodes.iter().map(|node| deps.blocks.commit(*node, &meta)))
                     .await
                     .map(drop)
+                    .map_err(SinkError::replica)
             }
             Self::Directory(directory) => {
                 in_folder(directory, move |folder| folder.commit(&meta)).await
@@ -158,15 +190,12 @@ impl Sink {
             Self::Bucket(bucket) => {
                 for file in &meta.thanos.files {
                     let size = bucket.size(&format!("{}/{}", meta.ulid, file.rel_path)).await;
-                    if size.map_err(|error| error.to_string())? != Some(file.size_bytes) {
-                        return Err(folder::incomplete(&file.rel_path));
+                    if size? != Some(file.size_bytes) {
+                        return Err(SinkError::Incomplete(file.rel_path.clone()));
                     }
                 }
-                let content = serde_json::to_vec(&meta).map_err(|error| error.to_string())?;
-                bucket
-                    .put(&format!("{}/{META}", meta.ulid), Payload::of(content))
-                    .await
-                    .map_err(|error| error.to_string())
+                let content = serde_json::to_vec(&meta)?;
+                Ok(bucket.put(&format!("{}/{META}", meta.ulid), Payload::of(content)).await?)
             }
         }
     }
@@ -175,9 +204,12 @@ impl Sink {
 async fn in_folder<T: Send + 'static>(
     path: &Path,
     work: impl FnOnce(&Folder) -> io::Result<T> + Send + 'static,
-) -> Result<T, String> {
+) -> Result<T, SinkError> {
     let owned = path.to_owned();
     let result = tokio::task::spawn_blocking(move || work(&Folder::open(&owned, &owned)?)).await;
     let result = result.unwrap_or_else(|error| Err(error.into()));
-    result.map_err(|error| format!("{}: {}", path.display(), disk::advised(error)))
+    result.map_err(|error| SinkError::Directory {
+        path: path.to_owned(),
+        cause: disk::advised(error),
+    })
 }
