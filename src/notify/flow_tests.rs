@@ -24,7 +24,7 @@ use watchkeep_model::{Kind, NodeId, fixture::Declared};
 use watchkeep_store::{WriteError, command::Space};
 use watchkeep_task::{Runner, TaskHealth};
 
-/// How long a channel waits for an answer.
+/// How long a channel waits for a response.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(super) fn tuning() -> Tuning {
@@ -108,7 +108,7 @@ impl Node {
         self.receipts(|all| done(all) >= count).await
     }
 
-    /// As a crash: nothing is awaited.
+    /// Simulates a crash: nothing is awaited.
     pub(super) fn kill(self) {
         self.shutdown.cancel();
     }

@@ -87,7 +87,7 @@ impl Notify {
         self.firings.use_outside_alertmanager();
     }
 
-    /// Where the table of firings is to be published.
+    /// The handle through which the table of firings is published to the notifier.
     #[must_use]
     pub fn rounds(&self) -> Rounds {
         self.firings.rounds.clone()

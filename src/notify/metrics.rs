@@ -16,7 +16,7 @@ use watchkeep_telemetry::metrics::Latency;
 /// Counters since the start of this process, on this node.
 #[derive(Debug, Default)]
 pub struct Metrics {
-    /// Of each attempt to send a message to a channel.
+    /// The duration of each attempt to send a message.
     pub attempt_latency: Latency,
     webhooks: [AtomicU64; 5],
     flagged: AtomicU64,
@@ -117,7 +117,7 @@ impl Metrics {
         let _ = self.next_due_ms.compare_exchange(nothing, now, order, order);
     }
 
-    /// For how long nothing has moved although something is due, in milliseconds.
+    /// For how many milliseconds the queue has made no progress although a delivery is due.
     pub(super) fn stuck_ms(&self, now: UnixMs) -> u64 {
         let load = |time: &AtomicU64| time.load(Ordering::Relaxed);
         match load(&self.next_due_ms) {

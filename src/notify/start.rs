@@ -33,7 +33,7 @@ use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_store::StoreError;
 use watchkeep_task::{Runner, TaskSpec};
 
-/// What several parts need.
+/// The handles that several parts of the notifier share.
 struct Common {
     cluster: Arc<dyn Cluster>,
     prometheus: Arc<dyn Prometheus>,
@@ -68,7 +68,7 @@ impl Notify {
         Self::start_with(cluster, prometheus, outside, seal, data_dir, tuning, runner).await
     }
 
-    /// As [`Self::start`]; `prometheus` leads to the replicas.
+    /// Like [`Self::start`], but with the given access to the replicas of Prometheus.
     pub(super) async fn start_with(
         cluster: Arc<dyn Cluster>,
         prometheus: Arc<dyn Prometheus>,
@@ -142,7 +142,7 @@ impl Common {
         heartbeat
     }
 
-    /// Takes webhooks, and decides who is notified.
+    /// Starts the intake of webhooks, and the worker that decides who is notified.
     fn start_intake(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
         let (cluster, runner) = (&self.cluster, &self.runner);
         let (firings, metrics, deadline) =
@@ -181,7 +181,7 @@ impl Common {
         }
     }
 
-    /// Sends what is queued in the cluster, and what this node has queued alone.
+    /// Starts the senders of the cluster's queue and of this node's spool.
     fn send(&self, leading: Arc<LeadingSender>, signer: &Signer, intake: Intake) {
         let (cluster, runner) = (&self.cluster, &self.runner);
         let (spool, lookup, secrets) =

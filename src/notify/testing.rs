@@ -1,5 +1,5 @@
-//! What the tests of this folder share: a cluster in memory, any number of nodes over one set of
-//! rows with a leader and a quorum that the test moves; and servers that fail as they are told.
+//! Shared by this crate's tests: an in-memory cluster of any number of nodes over one set of rows, whose leader and
+//! quorum the test controls, and fake replicas of Prometheus.
 
 pub(super) mod decisions;
 mod memory;

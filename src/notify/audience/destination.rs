@@ -16,7 +16,7 @@ use watchkeep_model::{UnixMs, label::Labels};
 pub struct Destination {
     /// Name of the channel.
     pub channel: String,
-    /// `spec.type` of it.
+    /// The channel's `spec.type`.
     pub kind: String,
     /// One of its recipients; empty for channels that have none.
     pub to: String,
@@ -52,7 +52,7 @@ impl Destination {
         Some(&person.contact)
     }
 
-    /// Those of `items` that it is notified of. A person who is or was on call gets only the ends of what they got.
+    /// Selects the `items` to notify it of. A person who is or was on call gets only the resolutions of alerts that they got.
     pub(crate) fn select<'e>(
         &self,
         kind: NotificationKind,
@@ -113,8 +113,8 @@ impl Destination {
         }
     }
 
-    /// `failed` over this way, as the next for the same person or rotation. A delivery is passed on at its first soft
-    /// refusal and again at its end: the same id makes that one message.
+    /// The delivery that replaces `failed` over this destination, for the same person or rotation. A delivery is passed
+    /// on at its first soft refusal and again when it fails; both get the same id, so only one message is sent.
     pub(crate) fn following(
         &self,
         failed: &Delivery,

@@ -35,7 +35,7 @@ use watchkeep_scope::Owner;
 /// How many other members of a rotation a receipt lists.
 const MAX_LISTED: usize = 20;
 
-/// The rotation that a step addresses directly, as [`watchkeep_model::spec::PolicyStep::addressee`] says it.
+/// The rotation that a step addresses directly, in the format of [`watchkeep_model::spec::PolicyStep::addressee`].
 pub(crate) fn addressed(receiver: &str) -> Option<&str> {
     receiver.strip_prefix(Kind::Rotation.singular())?.strip_prefix('/')
 }
@@ -110,7 +110,7 @@ fn contact_destinations(state: &DeclaredState, name: &str, at: UnixMs) -> Vec<De
     let destination = |channel: &String| {
         let declared: &Channel = state.spec(channel)?;
         let to = declared.in_person(contact).ok()?;
-        // People are no project's: what is one's is not for them.
+        // Contacts belong to no project, so they may not use a project's channel.
         Owner::Shared.may_use(state, Kind::Channel, channel).then(|| Destination {
             channel: channel.clone(),
             kind: declared.kind().as_str().to_owned(),

@@ -54,7 +54,7 @@ pub trait Rows: Send + Sync {
     ) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError>;
 }
 
-/// What the notifier needs of the cluster.
+/// The cluster's rows, state, leadership and RPC, as the notifier uses them.
 pub trait Cluster: Rows + 'static {
     /// This node.
     fn node(&self) -> NodeId;
@@ -81,8 +81,8 @@ pub trait Cluster: Rows + 'static {
     /// Waits until everything acknowledged before is applied here.
     fn barrier(&self, deadline: Duration) -> BoxFuture<'_, Result<(), WriteError>>;
 
-    /// Writes all of `changes` if all `preconditions` hold; the index is the revision of what it
-    /// changed. Durable and applied here once it returns.
+    /// Writes all `changes` if all `preconditions` hold, and returns the new revision of the changed rows. The write is
+    /// durable and applied on this node once it returns.
     fn write(
         &self,
         why: &'static str,

@@ -18,7 +18,7 @@ use watchkeep_model::{UnixMs, firing::EndReason};
 /// Alerts beyond this are counted, not shown.
 const MAX_BODY_BYTES: usize = 1 << 20;
 
-/// Composes what `delivery` says now. `None` when none of its episodes is left.
+/// Builds the message of `delivery` from the current state of its alerts. `None` if none of its episodes is left.
 #[must_use]
 pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Option<Message> {
     let mut alerts: Vec<AlertView> = episodes.iter().map(alert_view).collect();

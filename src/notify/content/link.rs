@@ -1,5 +1,4 @@
-//! Links in messages: one to an alert's page, and one that lets the recipient take the alert without
-//! signing in.
+//! Links in messages: one to an alert's page, and one that lets the recipient acknowledge the alert without signing in.
 //!
 //! The second is signed. It names one firing of one alert and the message that contains it, so it opens
 //! nothing else, expires with that firing, and identifies the recipient. Chats have little room, so its token
@@ -24,16 +23,16 @@ use watchkeep_channel::{
 use watchkeep_model::{NodeId, cluster::DeclaredState, spec::Settings, wall_clock};
 use watchkeep_store::command::Space;
 
-/// What the signing key is derived for.
+/// The purpose from which the signing key is derived.
 pub const PURPOSE: &str = "links in messages";
 /// The signature is truncated to 128 bits, which is still too many to guess.
 const TAG_BYTES: usize = 16;
 const TICKET_BYTES: usize = 28;
 
-/// What a signed link refers to.
+/// The content of a signed link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ticket {
-    /// This firing of this alert alone.
+    /// One firing of one alert.
     pub item: Item,
     /// The message that contains the link, which identifies the recipient.
     pub message: DeliveryId,
@@ -44,13 +43,13 @@ pub struct Ticket {
 pub struct Signer(Secret<Vec<u8>>);
 
 impl Signer {
-    /// With a key that was derived for [`PURPOSE`].
+    /// `key` must be derived for [`PURPOSE`].
     #[must_use]
     pub const fn new(key: Secret<Vec<u8>>) -> Self {
         Self(key)
     }
 
-    /// The text that stands for `ticket` in a link.
+    /// Encodes and signs `ticket` as the token of a link.
     #[must_use]
     pub fn sign(&self, ticket: Ticket) -> String {
         let mut bytes = ticket.item.fingerprint.0.to_be_bytes().to_vec();
@@ -61,7 +60,7 @@ impl Signer {
         BASE64URL_NOPAD.encode(&bytes)
     }
 
-    /// What a text stands for; `None` if it was not signed here.
+    /// Verifies and decodes a token; `None` if the signature is not this cluster's.
     #[must_use]
     pub fn read(&self, text: &str) -> Option<Ticket> {
         let bytes = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
@@ -118,12 +117,13 @@ pub(crate) fn add(
             .for_each(|alert| alert.extras.time_zone = Some(zone.clone()));
     }
     let Some(portal) = portal(state, node) else { return };
-    // Without quorum an alert cannot be taken, and its episode will be renumbered at the hand-over.
-    let can_be_taken = !delivery.local && state.meta.feature_level >= Space::Care.since_level();
+    // Without quorum an alert cannot be acknowledged, and its episode will be renumbered at the hand-over.
+    let can_be_acknowledged =
+        !delivery.local && state.meta.feature_level >= Space::Care.since_level();
     for alert in message.data.alerts.iter_mut().filter(|alert| !alert.extras.is_message) {
         let Ok(fingerprint) = alert.fingerprint.parse() else { continue };
         alert.extras.page_url = Some(format!("{portal}/alerts/{fingerprint}"));
-        if alert.status == Status::Resolved || !can_be_taken {
+        if alert.status == Status::Resolved || !can_be_acknowledged {
             continue;
         }
         alert.extras.comment =
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_is_read_by_its_signer_alone_and_only_whole() {
+    fn a_token_is_invalid_with_another_key_or_any_change() {
         let text = signer("a").sign(ticket());
         assert_eq!(text.len(), 59);
         assert_eq!(signer("a").read(&text), Some(ticket()));
@@ -180,14 +180,14 @@ mod tests {
     }
 
     #[test]
-    fn links_are_signed_as_others_would_sign_them() {
+    fn the_signature_matches_a_reference_hmac() {
         let signed = signer("watchkeep-ack-key-0123456789abcd")
             .mac(b"ack\n01HF7YAT00000000000000000\nuser-42\n1700003600");
         let wanted = "sJENoePySJMsnFz8BaLozF5SpAbx0l7cbUe2pItZZHg";
         assert_eq!(BASE64URL_NOPAD.encode(&signed.finalize().into_bytes()), wanted);
     }
 
-    /// To its page, and to take it.
+    /// The URL of the alert's page, and the URL that acknowledges it.
     fn links(alert: &AlertView) -> (Option<&str>, Option<&str>) {
         (alert.extras.page_url.as_deref(), alert.extras.acknowledge_url.as_deref())
     }
@@ -210,7 +210,7 @@ mod tests {
         message.data.alerts.remove(0)
     }
 
-    fn reached_at(url: &str, level: u32) -> Declared {
+    fn site_with_url(url: &str, level: u32) -> Declared {
         let mut declared = Declared::new();
         declared.put(Kind::Settings, "default", json!({"public_url": url}));
         declared.at_level(level);
@@ -218,8 +218,8 @@ mod tests {
     }
 
     #[test]
-    fn a_message_leads_to_the_page_and_to_taking_the_alert() {
-        let alert = sent(reached_at("https://wk.example/", 3), Status::Firing, |_| ());
+    fn a_firing_alert_has_links_to_its_page_and_to_acknowledge_it() {
+        let alert = sent(site_with_url("https://wk.example/", 3), Status::Firing, |_| ());
         let (page, take) = links(&alert);
         assert_eq!(page, Some("https://wk.example/alerts/00000000000000f1"));
         let text = take.unwrap().strip_prefix("https://wk.example/ack?t=").unwrap();
@@ -228,9 +228,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_over_or_cannot_be_taken_yet_has_its_page_alone() {
+    fn an_alert_that_cannot_be_acknowledged_links_only_to_its_page() {
         for (level, status) in [(3, Status::Resolved), (2, Status::Firing)] {
-            let alert = sent(reached_at("https://wk.example", level), status, |_| ());
+            let alert = sent(site_with_url("https://wk.example", level), status, |_| ());
             assert!(matches!(links(&alert), (Some(_), None)), "{level}");
         }
         let nowhere = sent(Declared::new(), Status::Firing, |_| ());
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_the_alert_is_named_in_place_of_the_link() {
+    fn the_holder_is_named_in_place_of_the_link() {
         let taken = |shared: &Shared| {
             let now = UnixMs(1_800_000_000_000);
             let by = Person { id: "ann".into(), name: "Ann Li".into() };
@@ -252,7 +252,7 @@ mod tests {
             handling.act(&take).unwrap();
             shared.put(handling.write(ticket().item.fingerprint, None).1);
         };
-        let alert = sent(reached_at("https://wk.example", 3), Status::Firing, taken);
+        let alert = sent(site_with_url("https://wk.example", 3), Status::Firing, taken);
         assert_eq!(links(&alert).1, None);
         assert_eq!(alert.extras.acknowledged_by.as_deref(), Some("Ann Li"));
     }

@@ -18,9 +18,9 @@ use watchkeep_model::{
 pub(crate) struct TemplateFailure {
     /// A receiver or a channel holds it.
     pub(crate) kind: Kind,
-    /// Of that object.
+    /// The object's name.
     pub(crate) name: String,
-    /// As it was when it failed.
+    /// The text of the template when it failed.
     pub(crate) template: String,
     pub(crate) fault: Fault,
     /// The alert that it failed on; `None` if the template is for a whole message.
@@ -70,7 +70,7 @@ mod tests {
     use watchkeep_channel::testing::messages::{alert, message, pushed};
     use watchkeep_model::fixture::Declared;
 
-    /// The texts of its alerts, and what is wrong with it.
+    /// The rendered texts of its alerts, and the template's error.
     fn render(
         template: &str,
         alerts: Vec<AlertView>,

@@ -1,4 +1,4 @@
-//! What the table of firings (`observe::rules`) says about an alert in a webhook. Pure, but for [`Firings`].
+//! Checks an alert in a webhook against the table of firings (`observe::rules`). Pure, except for [`Firings`].
 
 use crate::record::episode::Span;
 use std::sync::{
@@ -40,7 +40,7 @@ pub(crate) struct Table {
     pub(crate) has_outside_alertmanager: bool,
 }
 
-/// What happens to a firing alert that is news for a receiver.
+/// The decision about a firing alert that the receiver has not been notified of yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Verdict {
     Notify,

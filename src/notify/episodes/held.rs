@@ -15,7 +15,7 @@ use watchkeep_model::UnixMs;
 pub(crate) struct HeldAlerts(HashMap<(String, Fingerprint), (Arc<Submission>, UnixMs)>);
 
 impl HeldAlerts {
-    /// A submission replaces what is held of its alerts: `held` are those that have to wait now.
+    /// Replaces the held entries for the submission's alerts with `held`, the alerts that have to wait now.
     pub(crate) fn replace(
         &mut self,
         submission: &Arc<Submission>,
@@ -31,7 +31,7 @@ impl HeldAlerts {
         self.0.extend(held.iter().map(|alert| (key(*alert), (submission.clone(), now))));
     }
 
-    /// Those that were held before `round` began, as submissions of `now`. They stay held until they are replaced.
+    /// The alerts that were held before `round` began, as submissions at `now`. They stay held until they are replaced.
     pub(crate) fn due(&self, round: UnixMs, now: UnixMs) -> Vec<Submission> {
         let mut groups: BTreeMap<_, (&Submission, HashSet<Fingerprint>)> = BTreeMap::new();
         for ((_, alert), (submission, _)) in self.0.iter().filter(|(_, (_, at))| *at <= round) {

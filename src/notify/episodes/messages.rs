@@ -1,4 +1,5 @@
-//! Messages that no webhook asks for: ends, and repeats of alerts without data. They are grouped as the routes say. Pure.
+//! Messages that are sent without a webhook: resolutions, and repeats of alerts without data. They are grouped as the
+//! routes specify. Pure.
 
 use super::{batch::EpisodeBatch, timing::routes_to};
 use crate::{

@@ -1,4 +1,4 @@
-//! What one webhook changes: which episodes, and who is notified of what. Pure.
+//! Plans the effect of one webhook: the changes to episodes, and the deliveries to queue. Pure.
 //!
 //! A receiver is notified once that an episode fires, whatever the order, number and origin of the webhooks, and again
 //! whenever its repeat interval has passed.
@@ -22,7 +22,7 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState};
 
-/// Who decides whether the cluster's own alerts fire.
+/// The source of truth for whether the cluster's own alerts fire.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Authority<'a> {
     /// On the leader. `is_retry`: the submission was held, and a round has begun since.
@@ -36,20 +36,20 @@ pub(crate) struct PlanInput<'a> {
     pub(crate) submission: &'a Submission,
     pub(crate) state: &'a DeclaredState,
     pub(crate) authority: Authority<'a>,
-    /// Those of the receiver; none if it does not exist.
+    /// The receiver's destinations; none if it does not exist.
     pub(crate) destinations: &'a [Destination],
     pub(crate) limits: Limits,
-    /// Whether an alert is repeated to the receiver, so many milliseconds after its last notification.
+    /// Whether a repeat of the alert is due, given the milliseconds since the receiver's last notification.
     pub(crate) is_repeat_due: &'a dyn Fn(&Alert, u64) -> bool,
     /// Whether a silence or maintenance covers an alert now.
     pub(crate) is_suppressed: &'a dyn Fn(&Alert) -> bool,
 }
 
-/// What a webhook causes, besides the changes in the [`EpisodeBatch`].
+/// The result of a webhook, besides the changes in the [`EpisodeBatch`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Plan {
     pub(crate) deliveries: Vec<Delivery>,
-    /// Those for a receiver without a channel.
+    /// Deliveries that cannot be sent because the receiver has no channel.
     pub(crate) unreachable: Vec<Delivery>,
     /// Alerts that a later round decides.
     pub(crate) held: Vec<Fingerprint>,
@@ -60,9 +60,9 @@ pub(crate) struct Plan {
 /// Which of a receiver's destinations get a notification.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Audience {
-    /// All, except those that a node without quorum has sent the same.
+    /// All, except those to which a node without quorum has already sent the same status.
     All,
-    /// Those that a node without quorum has sent the opposite.
+    /// Only those to which a node without quorum has sent the opposite status.
     Misled,
 }
 
@@ -135,8 +135,12 @@ impl<'a> Planner<'a, '_> {
         });
     }
 
-    /// What a firing alert of an open episode is for the receiver, unless it is a duplicate.
-    fn news(&self, alert: &Alert, notified: Option<Notified>) -> Option<NotificationKind> {
+    /// The kind of notification that a firing alert of an open episode causes; `None` for a duplicate.
+    fn notification_kind(
+        &self,
+        alert: &Alert,
+        notified: Option<Notified>,
+    ) -> Option<NotificationKind> {
         match notified.filter(|it| it.resolved.is_none()) {
             None => Some(NotificationKind::Firing),
             Some(it) => (self.input.is_repeat_due)(alert, self.now().since(it.firing))
@@ -167,7 +171,9 @@ impl<'a> Planner<'a, '_> {
                 self.episodes.update(alert.fingerprint, |it| it.alert = alert.clone());
             }
         }
-        let Some(kind) = self.news(alert, open.and(self.notified(alert))) else { return };
+        let Some(kind) = self.notification_kind(alert, open.and(self.notified(alert))) else {
+            return;
+        };
         let was_sent = submission.was_sent(Status::Firing);
         let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };
         match table.verdict(alert, latest.as_ref(), arrival) {
@@ -190,7 +196,7 @@ impl<'a> Planner<'a, '_> {
         self.notify_firing(alert, kind);
     }
 
-    /// Ends an alert that does not fire, for those whom a node without quorum has notified of it.
+    /// Sends a resolution for a false alarm to the destinations that a node without quorum has notified of it.
     fn retract(&mut self, alert: &'a Alert) {
         let (now, latest) = (self.now(), self.span(alert));
         if latest.and_then(|it| it.ends_at).is_none_or(|end| alert.starts_at > end) {
@@ -205,7 +211,7 @@ impl<'a> Planner<'a, '_> {
         }
     }
 
-    /// Only the table ends the episode.
+    /// Handles a "resolved" for one of the cluster's own alerts. It does not end the episode: only the table does.
     fn own_resolved(&mut self, alert: &'a Alert, table: &Table) {
         let (submission, now) = (self.input.submission, self.now());
         if self.span(alert).is_none_or(|span| span.closed_at.is_some()) {
@@ -218,11 +224,11 @@ impl<'a> Planner<'a, '_> {
         else {
             return;
         };
-        let mut wanting = self.input.destinations.iter().filter(|it| it.send_resolved);
+        let mut want_resolved = self.input.destinations.iter().filter(|it| it.send_resolved);
         if table.confirmed_since(alert).is_some() {
             let notified = Notified { firing: now, ..notified };
             self.notify(alert, notified, Audience::Misled, &[NotificationKind::Repeat]);
-        } else if wanting.all(|it| submission.was_sent_to(it, Status::Resolved)) {
+        } else if want_resolved.all(|it| submission.was_sent_to(it, Status::Resolved)) {
             self.notify(alert, Notified { resolved: Some(now), ..notified }, Audience::All, &[]);
         }
     }
@@ -244,7 +250,7 @@ impl<'a> Planner<'a, '_> {
         let ended = |it: Notified| Notified { resolved: Some(now), ..it };
         match (merged.span.ends_at.is_some(), self.notified(alert), alert.status) {
             (false, notified, Status::Firing) => {
-                if let Some(kind) = self.news(alert, notified) {
+                if let Some(kind) = self.notification_kind(alert, notified) {
                     self.notify_firing(alert, kind);
                 }
             }
@@ -308,10 +314,10 @@ impl<'a> Planner<'a, '_> {
             return self.plan.unreachable.push(delivery(&Destination::default(), items));
         }
         for destination in destinations.iter().filter(|it| !is_end || it.send_resolved) {
-            let has = |status| submission.was_sent_to(destination, status);
-            let own = match (audience, is_end) {
+            let was_sent = |status| submission.was_sent_to(destination, status);
+            let selected = match (audience, is_end) {
                 (Audience::All, _)
-                    if has(if is_end { Status::Resolved } else { Status::Firing }) =>
+                    if was_sent(if is_end { Status::Resolved } else { Status::Firing }) =>
                 {
                     continue;
                 }
@@ -319,13 +325,19 @@ impl<'a> Planner<'a, '_> {
                     destination
                         .select(kind, &submission.receiver, &items, |it| self.episodes.get(it))
                 }
-                (Audience::Misled, true) if has(Status::Firing) && !has(Status::Resolved) => {
+                (Audience::Misled, true)
+                    if was_sent(Status::Firing) && !was_sent(Status::Resolved) =>
+                {
                     items.clone()
                 }
-                (Audience::Misled, false) if has(Status::Resolved) => items.clone(),
+                (Audience::Misled, false) if was_sent(Status::Resolved) => items.clone(),
                 (Audience::Misled, _) => continue,
             };
-            self.plan.deliveries.extend(in_parts(destination, &delivery(destination, own), worst));
+            self.plan.deliveries.extend(in_parts(
+                destination,
+                &delivery(destination, selected),
+                worst,
+            ));
         }
     }
 }

@@ -45,7 +45,7 @@ const OLD_END_MS: u64 = 3_600_000;
 /// Episodes in one write, and rows in one read.
 const BATCH: usize = 2_000;
 
-/// What a round has to know of an open episode.
+/// The parts of an open episode that a round needs.
 #[derive(Debug, Clone, Copy)]
 struct OpenEpisode {
     number: u32,
@@ -264,7 +264,7 @@ impl OpenEpisodes {
     }
 }
 
-/// Those whose route is not muted, and whose repeat interval has passed.
+/// The receivers whose route is not muted, and whose repeat interval has passed.
 fn due_receivers(
     state: &DeclaredState,
     matching: Option<&Matching<'_>>,
@@ -292,7 +292,7 @@ fn all_open(rows: &dyn Rows) -> Result<Vec<Fingerprint>, StoreError> {
     }
 }
 
-/// Adds the alerts whose episodes have changed. `None` stands for all.
+/// Adds the alerts whose episodes have changed. `None` means all alerts.
 pub(super) fn note_change(changed: &mut Option<BTreeSet<Fingerprint>>, change: RowChange) {
     match (change, changed.as_mut()) {
         (RowChange::Keys(keys), Some(alerts)) => {
@@ -311,7 +311,7 @@ pub(crate) struct Reconciler {
     pub(crate) firings: Firings,
     pub(crate) submitter: Submitter,
     pub(crate) metrics: Arc<Metrics>,
-    /// For one write.
+    /// The deadline of one write.
     pub(crate) deadline: Duration,
 }
 

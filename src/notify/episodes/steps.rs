@@ -172,7 +172,7 @@ fn due(cluster: &dyn Cluster, now: UnixMs) -> Result<Vec<DueStep>, StoreError> {
     Ok(due.map(|(key, revision, row)| (key, revision, decode(&row, "next step"))).collect())
 }
 
-/// What a step does with one of its alerts.
+/// The result of a step for one of its alerts.
 enum StepResult {
     Notify(Revision, Box<Episode>),
     Wait(UnixMs),
@@ -187,7 +187,7 @@ enum EscalationError {
     Write(#[from] WriteError),
 }
 
-/// Takes the first step of a row in one write.
+/// Executes the first step of a row, in one write.
 async fn take(
     cluster: &dyn Cluster,
     table: &Table,

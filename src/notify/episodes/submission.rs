@@ -1,4 +1,5 @@
-//! What the intake hands to the leader: one part of a webhook, and what a node without quorum has sent of it.
+//! A submission, which the intake sends to the leader: one part of a webhook, and the notifications that a node without
+//! quorum has already sent for it.
 
 use crate::{audience::destination::Destination, receipt::Receipt};
 use serde::{Deserialize, Serialize};
@@ -64,13 +65,13 @@ impl Doubt {
 /// One part of a webhook.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Submission {
-    /// Whom Alertmanager addresses (last part of the path).
+    /// The receiver that Alertmanager names in the last part of the path.
     pub receiver: String,
     /// At most [`MAX_ITEMS`] alerts and about half a MiB.
     pub webhook: Webhook,
     /// When it was received.
     pub received: UnixMs,
-    /// What a node without quorum has sent of it.
+    /// The notifications that a node without quorum has already sent for it.
     #[serde(default, rename = "told")]
     pub notified: BTreeSet<NotifiedLocally>,
     /// Receipts of that.

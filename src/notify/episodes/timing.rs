@@ -87,7 +87,7 @@ fn almost(repeat_ms: u64) -> u64 {
     repeat_ms - (repeat_ms / 10).min(EARLY_MS)
 }
 
-/// What a route, a policy or a line of one says of its timing, in milliseconds.
+/// The timing settings of a route, a policy or a policy's line, in milliseconds.
 struct Branch {
     group_ms: Option<u64>,
     repeat_ms: Option<u64>,
@@ -100,7 +100,7 @@ impl Branch {
     }
 }
 
-/// Lines have what they do not say from their policy.
+/// A line inherits the settings that it lacks from its policy.
 fn branches(state: &DeclaredState) -> Vec<Branch> {
     let mut branches = Vec::new();
     for route in state.specs::<Route>() {

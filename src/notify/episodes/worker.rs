@@ -1,5 +1,5 @@
-//! The leader's worker for webhooks: takes what has gathered, decides it against the episodes, and writes all of it at
-//! once. If an episode has changed in between, the write fails and the batch is decided again.
+//! The leader's worker for webhooks. It takes all waiting submissions, plans them against the episodes, and stores the
+//! result in one write. If an episode has changed in between, the write fails and the batch is planned again.
 
 use super::{
     draft::Draft,
@@ -104,7 +104,7 @@ pub(crate) struct Worker {
     pub(crate) firings: Firings,
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) leading: Arc<LeadingSender>,
-    /// For one write.
+    /// The deadline of one write.
     pub(crate) deadline: Duration,
 }
 
@@ -201,8 +201,8 @@ impl Worker {
         Err(unavailable(format!("they change too fast: {conflict:?}")))
     }
 
-    /// The short way while this node is the sender. It needs no barrier, since the write fails if the fence or any episode
-    /// has changed, and it begins the first attempts. `None` if it has failed, or there is nothing to write.
+    /// The fast path while this node is the sender. It needs no barrier, since the write fails if the fence or any
+    /// episode has changed, and it also begins the first attempts. `None` if it failed, or there is nothing to write.
     async fn write_at_once(&self, batch: &[Job]) -> Result<Option<HeldByJob>, SubmitError> {
         let Some(sending) = self.leading.sending() else { return Ok(None) };
         let mut draft = self.draft(batch)?;

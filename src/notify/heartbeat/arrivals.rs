@@ -37,7 +37,7 @@ struct Beat {
     annotations: BTreeMap<String, String>,
 }
 
-/// What came in.
+/// The heartbeats that this node has received.
 #[derive(Debug)]
 pub(super) struct Arrivals {
     began: Instant,
@@ -59,7 +59,7 @@ struct LastArrival {
 /// The heartbeats that one node has received. Times are ages in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Report {
-    /// For how long it has listened.
+    /// For how long the node has been receiving heartbeats.
     pub(super) listened_ms: u64,
     /// Since its Alertmanager's last heartbeat; `None` = never.
     pub(super) silent_ms: Option<u64>,
@@ -145,7 +145,7 @@ impl Arrivals {
         self.programs.get()?.borrow().get(ALERTMANAGER)?.pid
     }
 
-    /// As of `now`.
+    /// This node's report at `now`.
     pub(super) fn report(&self, now: Instant) -> Report {
         let age = |since: Instant| millis(now.saturating_duration_since(since));
         let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);

@@ -31,7 +31,7 @@ use watchkeep_render::{Placement, cross_target};
 pub(crate) const METHOD: &str = "notify/alerts";
 const ALERTS: &str = "/api/v1/alerts";
 const TIMEOUT: Duration = Duration::from_secs(2);
-/// A node that could not be reached is not asked again for so long.
+/// An unreachable node is skipped for this long.
 const UNREACHED: Duration = Duration::from_secs(5);
 
 /// Says whether this node's replicas have caught up. Cheap to clone.

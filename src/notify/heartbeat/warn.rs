@@ -39,7 +39,7 @@ use watchkeep_store::command::{Change, Space};
 const ALERT: &str = "WatchkeepAlertingBroken";
 /// Timeout for sending a warning over one channel.
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
-/// For writing receipts.
+/// The deadline for writing receipts.
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// A warning, or its recovery.

@@ -1,9 +1,8 @@
 //! Reads the body of a webhook as it comes over a port: bounded on the wire and after inflating,
 //! gzip or plain, in a bounded amount of memory over all that come at once.
 //!
-//! Alertmanager takes 4xx as final: what is refused here as too large is lost input, so it is
-//! counted, logged and remembered for a fault. What merely does not fit into memory now is
-//! answered with 503 and comes again.
+//! Alertmanager does not retry a 4xx, so a body that is refused as too large is lost input: it is counted, logged and
+//! remembered for a fault. A body that merely does not fit into memory now gets a 503, and is sent again.
 
 use super::MAX_BODY_BYTES;
 use bytes::Bytes;
@@ -20,14 +19,14 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 const IN_FLIGHT_BYTES: usize = 192 << 20;
 /// Unit of the budget.
 const BLOCK_BYTES: usize = 64 << 10;
-/// Compressed bytes inflated without letting others run: at most four MiB come of it.
+/// The compressed bytes that are inflated between two yields to other tasks; they expand to at most 4 MiB.
 const STEP_BYTES: usize = 4 << 10;
 
 /// A webhook that comes in.
 pub struct Inbound {
     /// Last part of the path, percent-decoded.
     pub receiver: String,
-    /// Who sends it, for logs and the fault.
+    /// The source of the request, for logs and the fault.
     pub sender: String,
     /// `Content-Encoding`, if there is one.
     pub encoding: Option<String>,
@@ -55,7 +54,7 @@ pub enum BodyError {
     Busy,
 }
 
-/// What all bodies on this node share.
+/// The memory budget that all request bodies on this node share.
 #[derive(Debug, Clone)]
 pub(crate) struct Budget(Arc<Semaphore>);
 
@@ -72,8 +71,8 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// Reads all of it. Of one that is too large the rest is read and thrown away up to the same
-    /// size again, so that the sender gets the response instead of a broken connection.
+    /// Reads the whole body. If it is too large, up to the same size again is read and discarded, so that the sender
+    /// gets the response instead of a broken connection.
     pub(crate) async fn read(&self, inbound: &mut Inbound) -> Result<Body, BodyError> {
         let mut sink = Sink::new(inbound.encoding.as_deref(), self.clone())?;
         let mut n_wire = 0usize;

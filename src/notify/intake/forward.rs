@@ -18,7 +18,7 @@ use watchkeep_model::{
     rpc::{CallError, Refusal, Service},
 };
 
-/// One submission; answered once it is committed.
+/// The RPC for one submission. It responds once that is committed.
 const SINGLE_METHOD: &str = "notify/intake";
 /// Several, with an [`ForwardResponse`] for each.
 const BATCH_METHOD: &str = "notify/intake-together";

@@ -156,7 +156,7 @@ fn with_notifications(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -
 /// It was delivered, or the delivery it was merged into was.
 fn was_delivered(receipt: &Receipt, outcomes: &BTreeMap<DeliveryId, Receipt>) -> bool {
     let mut receipt = receipt;
-    // Merging goes from later to earlier or the other way, but never in a circle; bounded anyway.
+    // Chains of merges have no cycles; the bound is only a safeguard.
     for _ in 0..100 {
         match (receipt.state, receipt.merged_into) {
             (State::Delivered | State::Accepted, _) => return true,

@@ -1,6 +1,6 @@
-//! Reads Alertmanager's webhook, payload version 4, leniently: what is odd about one alert is
-//! noted on it and the others go on; unknown keys are nothing. Refused is only what is not JSON
-//! or not this payload, since Alertmanager takes a refusal as final and forgets the alert.
+//! Parses Alertmanager's webhook, payload version 4, leniently: an oddity in one alert is flagged on it without affecting
+//! the others, and unknown keys are ignored. Only a body that is not JSON or not this payload is refused, since
+//! Alertmanager does not retry a refusal, and the alert would be lost.
 //!
 //! Alerts are normalised and cut while the body is read, one at a time, so that a body of many
 //! megabytes costs little more than its text.

@@ -1,4 +1,4 @@
-//! A node without quorum as a cluster of its own, over its spool; and the way back.
+//! Notifying without quorum: the node acts as a cluster of its own over its spool, until the quorum returns.
 //!
 //! While there is no quorum, the node's second [`crate::sending::sender::Sender`] sends from the spool. When the quorum
 //! returns, it finishes the attempts that are under way, and the spooled alerts are handed to the leader.
@@ -66,7 +66,7 @@ impl Rows for Overlay<'_> {
     }
 }
 
-/// [`Overlay`] as a one-node cluster, which leads while [`Local::lead`] says so.
+/// [`Overlay`] as a one-node cluster. [`Local::lead`] sets whether it leads.
 pub(super) struct Local {
     pub(super) spool: Arc<Spool>,
     pub(super) main: Arc<dyn Cluster>,

@@ -45,9 +45,9 @@ const CACHE_BYTES: usize = 1 << 20;
 /// One webhook (or part of one) that the cluster does not know yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Entry {
-    /// What came in.
+    /// The alerts as they were received.
     pub(crate) submission: Submission,
-    /// What was queued for it here.
+    /// The deliveries that this node queued for them.
     pub(crate) deliveries: Vec<DeliveryId>,
 }
 
@@ -138,7 +138,7 @@ impl Spool {
         .await
     }
 
-    /// As [`Cluster::write`], synced once it returns.
+    /// Like [`Cluster::write`]; the write is synced to disk once it returns.
     pub(crate) async fn apply(
         self: Arc<Self>,
         conditions: Vec<Precondition>,
@@ -251,7 +251,7 @@ impl Spool {
         Ok(found)
     }
 
-    /// What the cluster does not know yet, in order. Blocking.
+    /// The entries that have not been handed to the cluster yet, in order. Blocking.
     pub(crate) fn entries(&self) -> Result<Vec<(u64, Entry)>, StoreError> {
         let read = self.database.begin_read().map_err(storage)?;
         let entries = read.open_table(ENTRIES).map_err(storage)?;
@@ -269,8 +269,8 @@ impl Spool {
         read.open_table(ENTRIES).map_err(storage)?.is_empty().map_err(storage)
     }
 
-    /// The cluster has it now: forgets one entry with what was queued for it, and everything
-    /// once it was the last. Blocking for a sync.
+    /// Deletes an entry that the cluster has taken over, with its deliveries; after the last entry, it clears the whole
+    /// spool. Blocks for a sync.
     pub(crate) fn forget(&self, number: u64, entry: &Entry) -> Result<(), StoreError> {
         let transaction = self.database.begin_write().map_err(storage)?;
         {

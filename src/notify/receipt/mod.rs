@@ -40,7 +40,7 @@ pub enum State {
 }
 
 impl State {
-    /// As in JSON.
+    /// Parses the name that it has in JSON.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         serde_json::from_value(text.into()).ok()
@@ -50,9 +50,8 @@ impl State {
 /// An alert as a receipt names it: enough to find and filter it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Named {
-    /// Which alert.
     pub fingerprint: Fingerprint,
-    /// Which firing of it.
+    /// The number of the episode.
     pub episode: u32,
     /// Its status in the message.
     pub status: Status,
@@ -65,7 +64,7 @@ pub struct Named {
 pub struct Receipt {
     /// Format of this row.
     pub v: u8,
-    /// Of the delivery, and in the header `webhook-id` after `msg_`.
+    /// The delivery's id, which is also in the header `webhook-id` after `msg_`.
     pub id: DeliveryId,
     /// When the alerts came in.
     pub created: UnixMs,
@@ -84,7 +83,6 @@ pub struct Receipt {
     pub to: String,
     /// The kind of notification.
     pub about: NotificationKind,
-    /// How it ended.
     pub state: State,
     /// The reason, for people; empty if `state` is enough.
     #[serde(default)]

@@ -28,7 +28,7 @@ pub struct Sums {
     pub delivered: u64,
     /// Refused for good, or tried until its time was up.
     pub failed: u64,
-    /// Still on their way.
+    /// Not finished yet.
     pub pending: u64,
 }
 
@@ -49,7 +49,7 @@ impl Sums {
 pub enum Fate {
     /// Nobody got it.
     Failed,
-    /// It is on its way.
+    /// Its delivery is pending.
     Waiting,
     /// It was delivered.
     Notified,
@@ -58,7 +58,7 @@ pub enum Fate {
 /// The count.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Tally {
-    /// From when on receipts were counted.
+    /// The start of the counted period.
     pub since: UnixMs,
     /// By the label `project`, which is empty for alerts of no project.
     pub by_project: BTreeMap<String, Sums>,
@@ -66,7 +66,7 @@ pub struct Tally {
     pub fates: HashMap<Fingerprint, Fate>,
 }
 
-/// What is read of a receipt.
+/// The fields of a receipt that the tally needs.
 #[derive(Deserialize)]
 struct Row {
     about: NotificationKind,
@@ -89,8 +89,8 @@ struct Project {
     project: String,
 }
 
-/// Counts what was queued at `since` or later, and what of `pending` was. Blocking for as long as
-/// reading takes: about a second for the most it counts.
+/// Counts the receipts and the `pending` deliveries that were queued at `since` or later. Blocks for up to about a
+/// second.
 ///
 /// # Errors
 /// The storage failed.

@@ -26,7 +26,7 @@ pub const ALONE: u64 = 0;
 /// One attempt to send.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// From 1.
+    /// Its number, starting at 1.
     pub n: u32,
     /// When it began.
     pub at: UnixMs,
@@ -80,7 +80,7 @@ pub struct Delivery {
     /// The latest [`KEPT_ATTEMPTS`] of them.
     #[serde(default)]
     pub attempts: Vec<Attempt>,
-    /// From the spool of a node that had no quorum.
+    /// It comes from the spool of a node that had no quorum.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub local: bool,
     /// The person it is for, if the channel addresses individuals. Level 3.

@@ -14,7 +14,7 @@ use watchkeep_store::{StoreError, command::Space};
 /// When an episode began and ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
-    /// From 1, in order of time.
+    /// Episodes of an alert are numbered from 1, in order of time.
     pub number: u32,
     pub starts_at: UnixMs,
     /// `None` while it is open.
@@ -47,10 +47,10 @@ impl Span {
 pub struct Notified {
     /// The last time that it fires.
     pub firing: UnixMs,
-    /// That it has ended.
+    /// When the receiver was notified of the resolution.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resolved: Option<UnixMs>,
-    /// By an escalation step, so Alertmanager does not know of it. Level 3.
+    /// It was notified by an escalation step, which Alertmanager does not know of. Level 3.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub by_step: bool,
 }
@@ -85,7 +85,7 @@ pub struct Episode {
 }
 
 impl Episode {
-    /// No receiver has been notified of it yet.
+    /// An episode of which no receiver has been notified yet.
     #[must_use]
     pub fn new(span: Span, alert: Alert) -> Self {
         let (notified, people) = (BTreeMap::new(), BTreeMap::new());
@@ -119,7 +119,7 @@ impl Episode {
     }
 }
 
-/// By fingerprint, the latest episode first.
+/// The key of an episode's row. Keys sort by fingerprint, then the latest episode first.
 #[must_use]
 pub fn episode_key(item: Item) -> Bytes {
     let mut key = item.fingerprint.0.to_be_bytes().to_vec();

@@ -1,5 +1,5 @@
-//! One attempt: claim, send, settle. Each write is conditional on the row being as it was read,
-//! so whoever comes second changes nothing. See [`super::ending`] for what the last one leaves.
+//! One attempt to send a delivery: claim it, send it, record the outcome. Each write requires the row to be unchanged
+//! since it was read, so of two concurrent senders the second changes nothing. [`super::ending`] records the outcome.
 
 use super::{
     daily_limit,
@@ -155,7 +155,7 @@ async fn follow_up(
     }
 }
 
-/// Takes up the attempt that was written with the delivery, or writes down that one begins.
+/// Resumes the attempt that was stored together with the delivery, or stores the beginning of a new one.
 async fn begin(
     sending: &SendingTerm,
     delivery: &mut Delivery,

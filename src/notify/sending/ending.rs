@@ -1,4 +1,4 @@
-//! How a delivery ends: by its receipt, which takes its place in one write with all that follows from it.
+//! Ends a delivery: one write replaces it with its receipt, and stores the consequences, such as the fallback.
 
 use super::{fallback, related_deliveries::FailoverGuard, term::SendingTerm, undelivered};
 use crate::{
@@ -31,12 +31,12 @@ use watchkeep_store::{
 /// How long writing the outcome of a sent message is retried.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// One write.
+/// The conditions and changes of one write.
 #[derive(Clone, Default)]
 pub(super) struct Write {
     pub(super) conditions: Vec<Precondition>,
     pub(super) changes: Vec<Change>,
-    /// Deliveries whose attempt was to be made at once and no longer is.
+    /// Deliveries whose pre-recorded first attempt this write removes.
     withdrawn: Vec<DeliveryId>,
 }
 
@@ -59,7 +59,7 @@ pub(crate) async fn finish(
         return None;
     }
     let receipt = ended(Receipt::of(delivery, episodes, state, reason));
-    let own = Write {
+    let base = Write {
         conditions: vec![unchanged],
         changes: vec![
             Change::DeleteRow(Space::Delivery, key),
@@ -69,14 +69,14 @@ pub(crate) async fn finish(
     };
     if state == State::Failed {
         sending.metrics.failed();
-        fail_over(sending, delivery, episodes, own, Some(&receipt.reason)).await;
+        fail_over(sending, delivery, episodes, base, Some(&receipt.reason)).await;
         return None;
     }
-    let mut whole = own.clone();
-    if let Err(error) = shorten_others(sending, delivery, episodes, &mut whole) {
+    let mut full = base.clone();
+    if let Err(error) = shorten_others(sending, delivery, episodes, &mut full) {
         tracing::debug!(%error, "other deliveries not shortened");
     }
-    end(sending, own, whole, &[]).await;
+    write_ending(sending, base, full, &[]).await;
     None
 }
 
@@ -88,41 +88,41 @@ pub(crate) async fn retry_later(
     episodes: &[Episode],
 ) {
     let key = delivery.id.key();
-    let own = Write {
+    let base = Write {
         conditions: vec![Precondition::Row(Space::Delivery, key.clone(), Some(revision))],
         changes: vec![Change::PutRow(Space::Delivery, key, encode(delivery))],
         withdrawn: Vec::new(),
     };
     let is_refused = delivery.last_outcome().is_some_and(Outcome::is_soft_refusal);
     if is_refused && delivery.soft_refusals() == 1 && delivery.changes.is_none() {
-        fail_over(sending, delivery, episodes, own, None).await;
+        fail_over(sending, delivery, episodes, base, None).await;
     } else {
-        settle(sending, own.conditions, own.changes).await;
+        settle(sending, base.conditions, base.changes).await;
     }
 }
 
-/// Writes `own` together with what follows `failed`. `final_reason` is given if it is not tried again.
+/// Writes `base` together with the fallback of `failed`. `final_reason` is given if it is not retried.
 async fn fail_over(
     sending: &SendingTerm,
     failed: &Delivery,
     episodes: &[Episode],
-    own: Write,
+    base: Write,
     final_reason: Option<&str>,
 ) {
-    // Of two that fail at once the second has to see what became of the first.
+    // If two fail at once, the second must see the fallback of the first.
     let mut guard = sending.failover.lock().await;
-    let mut whole = own.clone();
+    let mut full = base.clone();
     let passed_on = pass_on(sending, &mut guard, failed, episodes).await;
     let has_fallback = passed_on.is_some();
     let mut next = passed_on.unwrap_or_default();
-    let mut noted = next.first().map_or(Ok(()), |next| record_contact(sending, next, &mut whole));
-    // A fallback with nothing to add may have failed already, too.
+    let mut recorded = next.first().map_or(Ok(()), |next| record_contact(sending, next, &mut full));
+    // A fallback that adds no delivery may already have failed too.
     if let Some(reason) = final_reason.filter(|_| next.is_empty() && failed.receiver != ADMINS) {
         let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
         let others = guard.others(&sending.cluster, failed).await;
         next = undelivered::forward(&cluster.state(), others, failed, episodes, now);
         if !has_fallback || !next.is_empty() {
-            noted = undelivered::report(cluster, failed, reason, &next, &mut whole);
+            recorded = undelivered::report(cluster, failed, reason, &next, &mut full);
         }
     }
     if final_reason.is_some()
@@ -131,30 +131,35 @@ async fn fail_over(
     {
         sending.metrics.unreported();
     }
-    if let Err(error) = noted {
+    if let Err(error) = recorded {
         tracing::warn!(%error, "what follows a failed delivery is incomplete");
     }
     guard.decided(failed, &next, UnixMs(now_unix_ms()));
-    if !end(sending, own, whole, &next).await {
+    if !write_ending(sending, base, full, &next).await {
         guard.forget();
     }
 }
 
-/// Writes `whole`, or only `own` if another row has changed meanwhile, at the risk of a duplicate message. `next`
-/// is queued with either. False if neither was written.
-async fn end(sending: &SendingTerm, mut own: Write, mut whole: Write, next: &[Delivery]) -> bool {
-    let n_own = own.conditions.len();
-    add_new(sending, next, &mut whole);
-    let extends = whole.conditions.len() > n_own;
-    if settle(sending, whole.conditions, whole.changes).await {
+/// Writes `full`. If another row has changed meanwhile, it writes only `base`, at the risk of a duplicate message.
+/// `next` is queued with either. False if neither was written.
+async fn write_ending(
+    sending: &SendingTerm,
+    mut base: Write,
+    mut full: Write,
+    next: &[Delivery],
+) -> bool {
+    let n_base = base.conditions.len();
+    add_new(sending, next, &mut full);
+    let extends = full.conditions.len() > n_base;
+    if settle(sending, full.conditions, full.changes).await {
         return true;
     }
-    sending.note_begun(&whole.withdrawn);
+    sending.note_begun(&full.withdrawn);
     if !extends {
         return false;
     }
-    add_new(sending, next, &mut own);
-    settle(sending, own.conditions, own.changes).await
+    add_new(sending, next, &mut base);
+    settle(sending, base.conditions, base.changes).await
 }
 
 /// Adds those of `next` that another failed message has not already queued or sent.
@@ -197,7 +202,7 @@ fn record_contact(
     next: &Delivery,
     write: &mut Write,
 ) -> Result<(), StoreError> {
-    // Episodes belong to the cluster, which learns of this at the hand-over.
+    // Episodes belong to the cluster; without quorum, it learns of the contact at the hand-over.
     let Some(person) = next.person.as_deref().filter(|_| !next.local) else { return Ok(()) };
     for item in &next.items {
         let key = episode_key(*item);
@@ -219,11 +224,11 @@ fn shorten_others(
     episodes: &[Episode],
     write: &mut Write,
 ) -> Result<(), StoreError> {
-    let over: HashSet<Item> = resolved_items(episodes).collect();
-    if over.is_empty() {
+    let resolved: HashSet<Item> = resolved_items(episodes).collect();
+    if resolved.is_empty() {
         return Ok(());
     }
-    let others = sending.queue().sharing(sent, &over);
+    let others = sending.queue().sharing(sent, &resolved);
     for id in others {
         let Some((revision, bytes)) = sending.cluster.row(Space::Delivery, &id.key())? else {
             continue;
@@ -234,7 +239,7 @@ fn shorten_others(
         if sending.withdraw(&mut other).is_some() {
             write.withdrawn.push(id);
         }
-        other.items.retain(|item| !over.contains(item));
+        other.items.retain(|item| !resolved.contains(item));
         if other.items.is_empty() {
             write.changes.push(Change::DeleteRow(Space::Delivery, id.key()));
             write.changes.push(merged_into(&other, &before, sent.id));
@@ -266,8 +271,8 @@ pub(crate) fn give_up_on(attempts: &mut [Attempt]) {
     }
 }
 
-/// Writes what has happened, for as long as it takes within a minute; false when the rows have
-/// changed. The fence is no condition: what was sent was sent, whoever leads now.
+/// Writes an outcome, retrying for up to a minute; false if the rows have changed. The fence is not a condition,
+/// because a sent message must be recorded even if another node leads by now.
 pub(crate) async fn settle(
     sending: &SendingTerm,
     conditions: Vec<Precondition>,

@@ -39,7 +39,7 @@ const PREFIX: &str = "notify/template/";
 /// The most rows that are read; far more than anyone will look at.
 const MAX_ROWS: usize = 1_000;
 
-/// What is stored of a failure.
+/// The stored failure of a template.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Row {
     /// Format of this row. Level 4.
@@ -53,7 +53,7 @@ struct Row {
 }
 
 impl TemplateFailure {
-    /// Of the channel that has sent a message without it, if there was a fault.
+    /// The failure of the channel's template, if a message had to be sent without it.
     pub(crate) fn of_channel(
         state: &DeclaredState,
         name: &str,
@@ -64,7 +64,7 @@ impl TemplateFailure {
         Some(Self { kind: Kind::Channel, name: name.to_owned(), template, fault, alert: None })
     }
 
-    /// For the receipt of a message that was sent with the usual texts.
+    /// The note in the receipt of a message that was sent with the default texts.
     pub(crate) fn in_receipt(&self) -> String {
         format!("the usual text was sent: the receiver's template failed ({})", self.fault)
     }

@@ -1,10 +1,10 @@
-//! Group commit of the sender: what it writes at the same time becomes one entry of the log.
+//! Group commit for the sender: concurrent writes become one entry of the Raft log.
 //!
 //! A log entry has a fixed cost on every node: its place in the log, its stored outcome, and a step of the state
 //! hash. Most of the sender's writes are one row. On an idle node a write goes at once; under load the batches grow.
 //!
-//! Invariant: no write of an entry reads or changes what another one of it changes, so each condition means
-//! what it would mean alone. Where one does not hold, each is written by itself.
+//! Invariant: no write in an entry reads or changes a row that another one in it changes, so each condition means the
+//! same as it would alone. If a condition fails, the writes are repeated one by one.
 
 use crate::cluster::Cluster;
 use bytes::Bytes;
@@ -51,7 +51,7 @@ impl GroupCommit {
         Self(lane)
     }
 
-    /// As [`Cluster::write`], for rows alone.
+    /// Like [`Cluster::write`], but only for rows.
     pub(crate) async fn write(
         &self,
         why: &'static str,
@@ -149,7 +149,7 @@ fn read(pending: &PendingWrite) -> impl Iterator<Item = (Space, &Bytes)> {
     })
 }
 
-/// With the size of each new value.
+/// The rows that a write changes, each with the size of its new value.
 fn changed(pending: &PendingWrite) -> impl Iterator<Item = (Space, &Bytes, usize)> {
     pending.changes.iter().filter_map(|change| match change {
         Change::PutRow(space, key, value) => Some((*space, key, value.len())),

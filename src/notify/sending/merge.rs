@@ -1,5 +1,5 @@
-//! Merges what a channel could not take into one message that counts it: nothing is dropped and
-//! nobody is flooded when the channel comes back.
+//! Merges the backlog of a channel into one message that counts the alerts, so that nothing is dropped and nobody is
+//! flooded when the channel recovers.
 
 use super::{ending::merged_into, schedule::has_fallback, term::SendingTerm};
 use crate::{
@@ -14,7 +14,7 @@ use watchkeep_store::command::{Change, Precondition, Space};
 
 /// Merges all into the first, in one write. What cannot be written stays as it is.
 pub(crate) async fn run(sending: &SendingTerm, mut all: Vec<(Delivery, Revision)>) {
-    // What was to go at once and could not: no attempt was made.
+    // Remove first attempts that were recorded in advance but never made.
     let withdrawn = all.iter_mut().filter_map(|(it, _)| sending.withdraw(it).map(|_| it.id));
     let withdrawn: Vec<DeliveryId> = withdrawn.collect();
     if !merge(sending, &all).await {

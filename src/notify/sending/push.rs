@@ -34,7 +34,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 
-/// For writing a message down.
+/// The deadline for storing a message.
 const DEADLINE: Duration = Duration::from_secs(5);
 /// Longest text that is kept, in bytes.
 const TEXT_BYTES: usize = 48 << 10;
@@ -42,13 +42,13 @@ const TEXT_BYTES: usize = 48 << 10;
 /// A program's message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Push {
-    /// To whom.
+    /// The receiver's name.
     pub receiver: String,
     /// One line.
     pub title: String,
     /// May be empty.
     pub text: String,
-    /// `critical`, `warning` or `info`: how it looks, and how long it is tried.
+    /// `critical`, `warning` or `info`: decides how it is shown, and how long it is retried.
     pub severity: &'static str,
     /// Addresses, each with a name that may be empty.
     pub links: Vec<(String, String)>,
@@ -96,7 +96,7 @@ impl From<WriteError> for PushError {
     }
 }
 
-/// Takes messages, on any node. Cheap to clone.
+/// Accepts messages from programs, on any node. Cheap to clone.
 #[derive(Clone)]
 pub struct Pushes {
     cluster: Arc<dyn Cluster>,
@@ -195,7 +195,7 @@ impl Pushes {
     }
 }
 
-/// What is kept of a message.
+/// The episode that stores a message.
 pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episode {
     let receiver = state.spec::<spec::Receiver>(&push.receiver);
     let mut labels = Labels::from([

@@ -1,9 +1,8 @@
-//! The leader's view of the queue in memory: which delivery may be sent now. Pure; the rows in
-//! the store are what is durable.
+//! The leader's in-memory copy of the queue, which decides which delivery may be sent now. Pure; only the rows in the
+//! store are durable.
 //!
-//! Each channel, and each recipient of one that has several, has a lane of its own, so that one
-//! that hangs delays no other. Two deliveries of a lane that share an episode are never sent at once:
-//! their order is part of what they say.
+//! Each channel, or each recipient of a channel with several, has its own lane, so that one that hangs delays no other.
+//! Two deliveries in a lane that share an episode are never sent concurrently, because their order matters.
 //!
 //! Lanes that lead to one robot or account share its rate limit. When more is due there than can go singly in this
 //! minute, it goes as digests, the worst first; the last few messages of a minute are kept for them. What has waited
@@ -96,7 +95,7 @@ impl Queue {
         self.budgets.get(&lane.budget).map(Budget::closed_until).unwrap_or_default()
     }
 
-    /// What an earlier leader, or this one before it stopped, has sent in the last minute.
+    /// Restores the sends of the last minute, by an earlier leader or by this one before it stopped.
     pub(crate) fn restore_sent(
         &mut self,
         sent: HashMap<LaneKey, (RateLimit, SendWindow)>,
@@ -179,7 +178,7 @@ impl Queue {
     }
 
     /// Whether a new delivery would go at once, with `ahead` others before it in its lane. Never for a rate-limited
-    /// service, where that is known only when its turn comes.
+    /// service, where that is known only when it is next in line.
     pub(crate) fn is_free_for(&self, new: &Delivery, ahead: usize, tuning: &Tuning) -> bool {
         let is_free = |lane: &Lane| {
             let is_open = !lane.failing && self.closed_until(lane) <= new.next_at;
@@ -205,8 +204,8 @@ impl Queue {
         Some((entry.delivery.clone(), entry.revision))
     }
 
-    /// The task on `id` is over; `ended` is how the attempt went, if there was one. What the row
-    /// says now has to be put again.
+    /// Marks the task on `id` as finished; `ended` is the outcome of its attempt, if there was one. The caller must
+    /// put the current row into the queue again.
     pub(crate) fn release(&mut self, id: DeliveryId, ended: Option<Class>) {
         let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.busy) else { return };
         entry.busy = false;

@@ -121,7 +121,7 @@ impl FailoverGuard<'_> {
         self.others.all.extend(next.chain([failed]));
     }
 
-    /// What was decided is not written: the next one has to read.
+    /// Drops the cached decision because its write failed, so that the next caller reads the store.
     pub(crate) fn forget(&mut self) {
         self.others.read = None;
     }
@@ -243,7 +243,7 @@ fn oldest(failed: &Delivery) -> DeliveryId {
     DeliveryId::new(UnixMs(failed.created.0.saturating_sub(LOOKBACK_MS)), 0)
 }
 
-/// Those from `from` on. Blocking: it may read twice [`MAX_SCANNED`] rows.
+/// Reads the deliveries and receipts from the id `from` on. Blocking: it may read twice [`MAX_SCANNED`] rows.
 fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
     let (mut all, mut n_named) = (Vec::new(), 0);
     let mut keep = |other: Other| {

@@ -1,9 +1,8 @@
-//! Sends what is queued: on the Raft leader only, fenced by a row that each new leader takes
-//! over. A leader that was deposed without knowing can no longer begin an attempt, since every
-//! beginning is a write on condition of that row.
+//! Sends the queued deliveries. It runs only on the Raft leader, fenced by a row that each new leader takes over. A
+//! deposed leader cannot begin an attempt, even if it has not noticed, since that is a write conditional on the row.
 //!
-//! At least once: an attempt is written down before it is made and its outcome after, so what a
-//! crash leaves between the two is sent again, under the same id.
+//! Delivery is at least once: an attempt is recorded before it is made and its outcome afterwards. After a crash between
+//! the two, the message is sent again with the same id.
 
 use super::{
     attempt, housekeeping, leading_sender::LeadingSender, merge, queue::Task, recent_sends,
@@ -30,7 +29,7 @@ use watchkeep_store::{
 
 /// Key of the fencing row in [`Space::Lease`].
 pub(crate) const LEASE: &[u8] = b"notify/sender";
-/// How long a stopping sender waits for what it is sending.
+/// How long a stopping sender waits for attempts in progress.
 const DRAIN: Duration = Duration::from_secs(5);
 /// Between two rounds of [`housekeeping`].
 const HOUSEKEEPING: Duration = Duration::from_secs(3600);
@@ -64,11 +63,11 @@ struct Lease {
     term: u64,
 }
 
-/// What a finished task was about.
+/// The deliveries of a finished task, each with the class of its outcome.
 type Finished = Vec<(DeliveryId, Option<Class>)>;
 
 impl Sender {
-    /// Runs until `shutdown`; then ends what it is sending, for at most [`DRAIN`].
+    /// Runs until `shutdown`, then waits up to [`DRAIN`] for attempts in progress.
     pub(crate) async fn run(self, shutdown: Shutdown) {
         let mut leadership = self.cluster.leadership();
         let mut backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(10));
@@ -153,7 +152,7 @@ impl Sender {
             let drained = async { while tasks.join_next().await.is_some() {} };
             let _ = tokio::time::timeout(DRAIN, drained).await;
         } else {
-            // Whoever leads now waits a moment for what we are sending.
+            // The new leader waits a moment for our attempts in progress.
             tasks.detach_all();
         }
         ended

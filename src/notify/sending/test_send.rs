@@ -1,6 +1,6 @@
-//! "Send a test": one made-up alert over a channel or all channels of a receiver, at once, with
-//! the provider's answer. Sent by the leader, which sends the real ones, so that a firewall
-//! between it and the provider shows. Each leaves a receipt marked `test`.
+//! "Send a test": sends a made-up alert at once over one channel or all channels of a receiver, and returns the
+//! services' responses. The leader sends it, like real alerts, so that a firewall between it and a service shows.
+//! Each leaves a receipt marked `test`.
 
 use crate::{
     audience::{destination::Destination, recipients},
@@ -35,7 +35,7 @@ use watchkeep_store::command::{Change, Space};
 pub const METHOD: &str = "notify/test";
 /// Longer than the longest channel may take.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(130);
-/// For writing a receipt.
+/// The deadline for writing a receipt.
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// What to send a test to.
@@ -53,38 +53,39 @@ pub enum TestAttempt {
 pub struct TestResult {
     /// Name of the channel.
     pub channel: String,
-    /// `spec.type` of it.
+    /// The channel's `spec.type`.
     pub kind: String,
     /// The recipient; empty for channels that have none.
     pub to: String,
-    /// It was taken.
+    /// The service accepted it.
     pub ok: bool,
-    /// The provider's answer, or what kept us from one.
+    /// The service's response, or why there was none.
     pub answer: String,
-    /// What that comes down to, where it was not taken.
+    /// The cause of a failure.
     #[serde(default)]
     pub cause: Option<Cause>,
-    /// The part of the answer that is the provider's own.
+    /// The service's own code and text within `answer`.
     #[serde(default)]
     pub said: String,
     /// Milliseconds.
     pub took_ms: u64,
 }
 
-/// Why nothing was tried.
+/// Why a test has no results.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TestError {
     /// There is no such receiver or channel.
     #[error("{0}")]
     Missing(String),
-    /// The leader could not be asked, or did not answer.
+    /// The call to the leader failed.
     #[error("the leader did not say how the test went: {0}")]
     Leader(String),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Call {
-    tried: TestAttempt,
+    #[serde(rename = "tried")]
+    target: TestAttempt,
     by: String,
 }
 
@@ -104,25 +105,25 @@ impl TestSender {
     /// or timed out.
     ///
     /// # Errors
-    /// There is no such thing, or the leader is out of reach.
-    pub async fn run(&self, tried: TestAttempt, by: &str) -> Result<Vec<TestResult>, TestError> {
+    /// The receiver or channel does not exist, or the call to the leader failed.
+    pub async fn run(&self, target: TestAttempt, by: &str) -> Result<Vec<TestResult>, TestError> {
         // Report a missing receiver or channel before calling the leader.
-        self.destinations(&tried)?;
-        let now = *self.cluster.leadership().borrow();
-        match now.leader {
-            Some(leader) if !now.is_leader => {
-                let call = Call { tried: tried.clone(), by: by.to_owned() };
+        self.destinations(&target)?;
+        let leadership = *self.cluster.leadership().borrow();
+        match leadership.leader {
+            Some(leader) if !leadership.is_leader => {
+                let call = Call { target: target.clone(), by: by.to_owned() };
                 match self.call_leader(leader, &call).await {
                     // The request never left, so this node can send without causing a duplicate.
                     Err(CallError::Unreachable { sent: false, .. }) => {
-                        self.send_locally(tried, by).await
+                        self.send_locally(target, by).await
                     }
                     Err(error) => Err(TestError::Leader(error.to_string())),
                     Ok(response) => serde_json::from_slice(&response)
                         .map_err(|error| TestError::Leader(error.to_string())),
                 }
             }
-            _ => self.send_locally(tried, by).await,
+            _ => self.send_locally(target, by).await,
         }
     }
 
@@ -133,23 +134,23 @@ impl TestSender {
 
     async fn send_locally(
         &self,
-        tried: TestAttempt,
+        target: TestAttempt,
         by: &str,
     ) -> Result<Vec<TestResult>, TestError> {
-        let receiver = match &tried {
+        let receiver = match &target {
             TestAttempt::Receiver(name) => name.clone(),
             TestAttempt::Channel(_) => String::new(),
         };
-        let destinations = self.destinations(&tried)?;
+        let destinations = self.destinations(&target)?;
         Ok(join_all(
-            destinations.into_iter().map(|destination| self.one(&receiver, destination, by)),
+            destinations.into_iter().map(|destination| self.send_to(&receiver, destination, by)),
         )
         .await)
     }
 
-    fn destinations(&self, tried: &TestAttempt) -> Result<Vec<Destination>, TestError> {
+    fn destinations(&self, target: &TestAttempt) -> Result<Vec<Destination>, TestError> {
         let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
-        let (kind, name, destinations) = match tried {
+        let (kind, name, destinations) = match target {
             TestAttempt::Receiver(name) => {
                 (Kind::Receiver, name, recipients::destinations(&state, name, now))
             }
@@ -163,7 +164,7 @@ impl TestSender {
         }
     }
 
-    async fn one(&self, receiver: &str, destination: Destination, by: &str) -> TestResult {
+    async fn send_to(&self, receiver: &str, destination: Destination, by: &str) -> TestResult {
         let now = UnixMs(now_unix_ms());
         let state = self.cluster.state();
         let episode = test_episode(
@@ -221,7 +222,7 @@ impl TestSender {
     /// Serves [`METHOD`] for the other nodes.
     #[must_use]
     pub(crate) fn service(&self) -> Arc<dyn Service> {
-        Arc::new(Served(self.clone()))
+        Arc::new(TestService(self.clone()))
     }
 }
 
@@ -261,9 +262,9 @@ fn test_episode(by: &str, language: Language, now: UnixMs) -> Episode {
     Episode::new(span, alert)
 }
 
-struct Served(TestSender);
+struct TestService(TestSender);
 
-impl Service for Served {
+impl Service for TestService {
     fn handle(
         &self,
         _: NodeId,
@@ -274,7 +275,7 @@ impl Service for Served {
         Box::pin(async move {
             let call: Call = serde_json::from_slice(&body)
                 .map_err(|error| Refusal(format!("not a test: {error}")))?;
-            let results = sender.send_locally(call.tried, &call.by).await;
+            let results = sender.send_locally(call.target, &call.by).await;
             results.map(|results| encode(&results)).map_err(|error| Refusal(error.to_string()))
         })
     }

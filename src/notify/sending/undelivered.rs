@@ -1,5 +1,5 @@
-//! What follows a delivery that has failed for good and has no fallback. Alerts that reach their receiver in no other
-//! way go to the admins. The receiver's other channels and the admins get one notice a day about the channel.
+//! Handles a delivery that has failed permanently and has no fallback. Alerts that do not reach their receiver over
+//! another channel go to the admins. The receiver's other channels and the admins get one notice a day about the channel.
 
 use super::{
     ending::Write,
@@ -98,7 +98,7 @@ pub(super) fn report(
         let Some((revision, row)) = cluster.row(Space::Episode, &key)? else { continue };
         let episode = decode::<Episode>(&row, "episode").filter(|it| it.span.closed_at.is_none());
         let Some(mut episode) = episode else { continue };
-        // As for a step: Alertmanager does not know this receiver, so the end is sent from here.
+        // As with an escalation step, Alertmanager does not know this receiver, so the notifier sends the resolution itself.
         episode.notified.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
         let people = forwarded.iter().filter_map(|it| it.person.as_deref());
         for person in people.filter(|person| !person.rotation.is_empty()) {

@@ -1,4 +1,4 @@
-//! Shows what people do about an alert to everyone who was notified of it.
+//! Sends acknowledgements and other actions on an alert to everyone who was notified of it.
 //!
 //! If a service can edit messages, a delivery with the same id updates the original. Otherwise a short follow-up
 //! is sent, which collects the actions of a few seconds, but only on channels that cost nothing
@@ -210,7 +210,7 @@ fn alert_title(alert: &Named) -> String {
     place.map_or_else(|| name.to_owned(), |place| format!("{name} ({place})"))
 }
 
-/// What was done, in one line.
+/// Describes the action in one line.
 fn title(act: &Act, alert: &str, language: Language) -> String {
     let who = &act.by.name;
     match (language, &act.request) {
@@ -233,7 +233,7 @@ fn add(
     now: UnixMs,
 ) -> Result<(Precondition, Change), StoreError> {
     let at = UnixMs((now.0 / GATHERED_MS + 1) * GATHERED_MS);
-    // The same for whoever adds a line for the same readers.
+    // The id is deterministic, so that an update for the same recipients is queued only once.
     let id = DeliveryId::of(at, format!("{}\0{}", receipt.channel, receipt.to).as_bytes());
     let found = rows.row(Space::Delivery, &id.key())?;
     let revision = found.as_ref().map(|(revision, _)| *revision);

@@ -22,7 +22,7 @@ use watchkeep_store::command::Precondition;
 
 /// The last one waits until the test has it due.
 const STEPS: [(&str, &str); 3] = [("lead", "3s"), ("boss", "3s"), ("chief", "1h")];
-/// What the bot's webhook was set with.
+/// The secret that the bot's webhook was registered with.
 const PRESSES: &str = "known-to-the-bot";
 
 async fn write(store: &Store, preconditions: Vec<Precondition>, changes: Vec<Change>) {
@@ -37,7 +37,7 @@ fn card(bot: &StandIn) -> Value {
         "token_secret": "token", "callback_secret": "presses", "picture": false})
 }
 
-/// Of `ops` alerts go to `lead`, to `boss`, who has a card, and to `chief`.
+/// Alerts escalate from `ops` to `lead`, to `boss`, who has a card, and to `chief`.
 async fn declare_steps(three: &Three, bot: &StandIn) {
     let put = |kind, name: &str, spec| Change::Put {
         kind,

@@ -31,7 +31,7 @@ pub(crate) fn act(by: &str, minute: u64, request: ActionRequest) -> Act {
 
 pub(crate) const TAKE: ActionRequest = ActionRequest::Take { over: false };
 
-/// Of the alert `X`.
+/// The fingerprint of the alert `X`.
 pub(crate) fn x() -> Fingerprint {
     parse(&body(&[("X", "firing", 0)], ""), UnixMs(u64::MAX >> 1)).unwrap().alerts[0].fingerprint
 }

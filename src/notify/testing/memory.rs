@@ -20,7 +20,7 @@ use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, PreconditionFailed, Space},
 };
-/// What all nodes share.
+/// The state that all nodes share.
 pub(crate) struct Shared {
     pub(crate) declared: Mutex<Declared>,
     rows: Mutex<BTreeMap<(Space, Bytes), (Revision, Bytes)>>,

@@ -1,4 +1,4 @@
-//! Prometheus replicas that fire what a test says.
+//! Fake replicas of Prometheus, whose firing alerts a test sets.
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;

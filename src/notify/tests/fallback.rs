@@ -52,7 +52,7 @@ async fn what_fails_over_two_channels_arrives_once_by_the_next() {
     let node = Node::start(&Shared::new(declared), 1).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     let count = |all: &[Receipt], state: State| all.iter().filter(|it| it.state == state).count();
-    // What follows a message is written with its end.
+    // The fallback is queued in the same write that ends the failed delivery.
     let is_over =
         |all: &[Receipt]| count(all, State::Failed) == 2 && count(all, State::Pending) == 0;
     let receipts = node.receipts(is_over).await;

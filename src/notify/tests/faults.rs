@@ -1,5 +1,5 @@
-//! A webhook through faults, over a cluster in memory and real HTTP and HTTPS servers: what the
-//! receipts say is exactly what happened.
+//! The webhook channel against failing HTTP and HTTPS servers, over an in-memory cluster: the receipts must record
+//! exactly what happened.
 
 use crate::{
     flow_tests::{Node, TIMEOUT, declared, tuning, within},
@@ -71,7 +71,7 @@ async fn every_fault_on_the_way_to_the_end_is_in_the_receipt_with_its_answer() {
     ]) {
         assert!(reason.contains(words), "{reasons:?}");
     }
-    // The wait that was asked for was kept.
+    // The requested wait was observed.
     let at: Vec<u64> = receipt.attempts.iter().map(|attempt| attempt.at.0).collect();
     assert!(at[2] - at[1] >= 1_000, "{at:?}");
     let ids = ids(&server);

@@ -1,4 +1,4 @@
-//! What crosses the files of the notifier.
+//! Tests that span several modules of the notifier.
 
 mod fallback;
 mod faults;

@@ -11,7 +11,7 @@ use serde_json::json;
 use watchkeep_demo::inbox::{Inbox, Message};
 use watchkeep_model::{Kind, fixture::Declared};
 
-/// Receiver `ops` has `hook`; whoever declares things here has `own`.
+/// The receiver `ops` has the channel `hook`; the user who declares the objects has `own`.
 async fn site() -> (Inbox, Declared) {
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let hook = |name: &str| format!("{}/hook/{name}", inbox.url());

@@ -1,4 +1,4 @@
-//! What a service refuses: bounded retries, the fallback, the daily limit, and who hears of a final failure.
+//! Messages that a service refuses: bounded retries, the fallback, the daily limit, and the notice of a final failure.
 
 use crate::{
     flow_tests::{Node, declared, tuning, within},

@@ -1,5 +1,5 @@
-//! Chooses what a message's picture shows: the series of its worst alert's expression that its alerts are about.
-//! Pure, except for the query.
+//! Chooses the series for a message's picture: those of the worst alert's expression that belong to the message's
+//! alerts. Pure, except for the query.
 
 use super::unit::unit;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Pictures against a Prometheus that answers, refuses or hangs.
+//! Pictures against a Prometheus that responds, fails or hangs.
 
 use super::*;
 use futures_util::future::{BoxFuture, join_all};

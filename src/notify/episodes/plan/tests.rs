@@ -23,7 +23,7 @@ struct Rehearsal {
     doubt: Option<Doubt>,
     is_retry: bool,
     is_suppressed: bool,
-    /// Of the last webhook.
+    /// The number of alerts that the last webhook left held.
     n_held: usize,
 }
 
@@ -192,7 +192,7 @@ fn alert_is_repeated_after_its_interval_whatever_alertmanager_has_to_say_in_betw
         rehearsal.post("ops", &firing(&["Y"], ""), 14_411_000),
         [(NotificationKind::Repeat, "a".into(), 1)]
     );
-    // The other Alertmanagers say it too.
+    // The other Alertmanagers send it too.
     assert_eq!(rehearsal.post("ops", &firing(&["Y"], ""), 14_413_000), []);
 }
 
@@ -254,7 +254,7 @@ proptest! {
         let count = |about| messages.iter().filter(|(have, ..)| *have == about).count();
         prop_assert_eq!(count(NotificationKind::Firing), usize::from(posts.contains(&true)));
         prop_assert!(count(NotificationKind::Resolved) <= 1);
-        // A firing after which a resolved came is over for the receiver, one way or the other.
+        // A firing that was followed by a "resolved" has ended for the receiver in any case.
         let episode = rehearsal.book.changes();
         prop_assert_eq!(episode.0.len(), 1);
     }

@@ -44,7 +44,7 @@ use watchkeep_observe::rules::{
 use watchkeep_store::command::{Change, Space};
 use watchkeep_story::{EndReason, Message, Project, Receiver, Status, Subject};
 
-/// What is lost when the leader changes.
+/// The in-memory state that is lost when the leader changes.
 #[derive(Default)]
 struct Term {
     gaps: Gaps,
@@ -172,7 +172,7 @@ impl Leader {
         self.write((vec![condition], vec![change])).await;
     }
 
-    /// Takes the steps that are due, and empties the queue.
+    /// Executes the steps that are due, and empties the queue.
     pub(super) async fn deliver(&self, now: u64) -> Vec<Message> {
         steps::take_due(&*self.cluster, &self.term.table, clock(now + 3)).await.unwrap();
         let rows = self.cluster.rows(Space::Delivery, &[], usize::MAX).unwrap();

@@ -16,7 +16,7 @@ use watchkeep_story::{
 use world::World;
 
 const TICK: u64 = 5_000;
-/// Of scrapes and of evaluations.
+/// The scrape and evaluation interval, in milliseconds.
 const INTERVAL: u64 = 10_000;
 const GROUP_WAIT: u64 = 10_000;
 const GROUP_INTERVAL: u64 = 20_000;

@@ -83,7 +83,7 @@ impl<'s> World<'s> {
         }
     }
 
-    /// Those of its alert.
+    /// The labels of a monitor's alert.
     pub(super) fn labels(&self, monitor: usize, revision: usize) -> Labels {
         let story::Monitor { project, escalates, .. } = self.story.monitors[monitor];
         let labels = json!({"alertname": self.rule(monitor).0, "instance": format!("m{monitor}"), "job": "story",

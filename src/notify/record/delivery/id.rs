@@ -1,4 +1,4 @@
-//! What a delivery is called: the same on every attempt, and in order of time.
+//! The id of a delivery. It is the same for every attempt, and ids sort by time.
 
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
@@ -34,7 +34,7 @@ impl DeliveryId {
         Self::new(at, hash.iter().take(16).fold(0, |id, byte| (id << 8) | u128::from(*byte)))
     }
 
-    /// That of the one delivery which takes over from this one; it sorts after it.
+    /// The id of the delivery that takes over from this one. It sorts after this id.
     #[must_use]
     pub fn successor(self) -> Self {
         let at = u64::try_from(self.0 >> 80).unwrap_or_default();
@@ -53,7 +53,7 @@ impl DeliveryId {
         Bytes::copy_from_slice(&(!self.0).to_be_bytes())
     }
 
-    /// From [`Self::key`].
+    /// The inverse of [`Self::key`].
     #[must_use]
     pub fn from_key(key: &[u8]) -> Option<Self> {
         Some(Self(u128::from_be_bytes(key.try_into().ok()?)))

@@ -75,7 +75,7 @@ async fn a_held_alert_is_not_repeated_but_its_resolution_is_sent() {
     );
     decisions.act(act("bob", 503, TAKE), 0).await;
     assert_eq!(decisions.post("resolved", 0, 510).await, [NotificationKind::Resolved]);
-    // It fires anew: nobody has it, whoever had it before.
+    // A new firing has no holder, even if the previous one had.
     assert_eq!(decisions.post("firing", 512, 513).await, [NotificationKind::Firing]);
     assert_eq!(holder(&*decisions.0, x(), at(512)).unwrap(), None);
     assert_eq!(decisions.post("firing", 512, 760).await, [NotificationKind::Repeat]);

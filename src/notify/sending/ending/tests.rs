@@ -14,7 +14,7 @@ use watchkeep_channel::{Channels, alert::Severity};
 use watchkeep_egress::outgoing::{Lookup, LookupError, SecretValue};
 use watchkeep_model::{NodeId, secret::ReadSecretError};
 
-/// What node 1 has while it leads.
+/// The sending state of node 1 as leader.
 fn sending(cluster: Arc<dyn Cluster>) -> SendingTerm {
     let lookup: Lookup = Arc::new(|_| Box::pin(async { Err(LookupError::NoAddress) }));
     let secrets: SecretValue = Arc::new(|name| Err(ReadSecretError::Missing(name.to_owned())));
@@ -44,7 +44,7 @@ async fn a_delivery_merged_before_it_is_tried_shows_no_attempt() {
     let (sent, revision) = read(&rows[0]);
     let (mut waits, _) = read(&rows[1]);
     let sending = sending(decisions.0.clone());
-    // As it is written with what is to go at once.
+    // The first attempt is stored with a delivery that can go at once.
     waits.begin(at(2), NodeId(1), 1);
     decisions.0.shared.put(Change::PutRow(Space::Delivery, waits.id.key(), encode(&waits)));
     sending.note_begun(&[waits.id]);

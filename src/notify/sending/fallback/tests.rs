@@ -121,7 +121,7 @@ fn an_end_goes_to_no_channel_that_takes_none() {
 #[test]
 fn what_people_did_about_an_alert_is_worth_no_other_channel() {
     let (shared, mut episodes) = (ops(), firing(&["X", "ANN is handling X"]));
-    // As lines are kept, and messages of programs.
+    // Updates and messages of programs are stored as closed episodes.
     episodes[1].span.closed_at = Some(now());
     let line = episodes[1].item();
     let over = |episodes: &[Episode]| -> Vec<Item> {

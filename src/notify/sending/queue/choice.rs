@@ -107,7 +107,7 @@ impl Queue {
         first.into_iter().take(MAX_SCANNED).find(is_free).into_iter().collect()
     }
 
-    /// `first` and what it has waited for, due or not; nothing unless it [gathers](Queue::gather).
+    /// `first` and the deliveries that it waited for, due or not; empty unless it [gathers](Queue::gather).
     fn gathered(&self, lane: &Lane, first: DeliveryId) -> Vec<DeliveryId> {
         let kind = |id: DeliveryId| {
             let delivery = &self.entries.get(&id).filter(|entry| entry.gathers)?.delivery;

@@ -9,7 +9,7 @@ use watchkeep_model::UnixMs;
 #[derive(Debug, Default)]
 pub(super) struct Lane {
     pub(super) due: BTreeSet<(UnixMs, DeliveryId)>,
-    /// Those of `due` that wait, or have waited, for the end of somebody's quiet hours.
+    /// How many of `due` wait, or have waited, for the end of a person's quiet hours.
     pub(super) n_delayed: usize,
     pub(super) busy: usize,
     /// Episodes in messages that are being sent.

@@ -1,4 +1,4 @@
-//! What may be sent when.
+//! The order and timing in which the queue releases deliveries.
 
 mod rate_limited;
 

@@ -54,7 +54,7 @@ async fn does(decisions: &Decisions, act: &Act) {
     write(decisions, writes).await;
 }
 
-/// What is queued for a channel, and for whom there.
+/// The delivery that is queued for a channel.
 fn over(decisions: &Decisions, channel: &str) -> Delivery {
     let mut own = queued(decisions).into_iter().filter(|delivery| delivery.channel == channel);
     let first = own.next().unwrap();

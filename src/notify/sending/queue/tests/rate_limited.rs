@@ -1,4 +1,4 @@
-//! Where a service takes only so many messages a minute.
+//! The queue with rate-limited services.
 
 use super::*;
 use crate::sending::queue::choice::DIGESTS;
