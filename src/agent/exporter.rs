@@ -33,7 +33,7 @@ pub(super) fn address(port: u16) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, port))
 }
 
-/// What this machine offers to `node_exporter`.
+/// The sources of metrics that `node_exporter` can use on this machine.
 pub(super) fn sources() -> Sources {
     let systemd = ["/run/systemd/system", "/run/dbus/system_bus_socket"];
     Sources {
@@ -55,7 +55,7 @@ pub(super) fn of_machine(
     Some(ProcessSpec { args, ..process(name, installed, port, run_as)? })
 }
 
-/// What the processes of all exporters share; `None` when the build lacks the program.
+/// The process spec that all exporters start from; `None` when the build lacks the program.
 fn process(
     name: &str,
     installed: &Installed,

@@ -1,5 +1,5 @@
-//! What a Nagios plugin prints: `text | 'label'=value[unit];warn;crit;min;max …`, with more data after a `|` in a
-//! later line. Pure.
+//! Parses the output of a Nagios plugin: `text | 'label'=value[unit];warn;crit;min;max …`, with more data after a `|`
+//! in a later line. Pure.
 
 use super::{MAX_SERIES, Outcome, State};
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! Which files the agent, running as root, trusts and reads.
+//! Decides which files the agent may trust and read, since it runs as root.
 
 use rustix::fs::{Mode, OFlags};
 use std::{
@@ -32,7 +32,8 @@ fn protected_below(path: &Path, top: &Path, links: usize) -> Result<(), String> 
     Ok(())
 }
 
-/// For files that others write: a link could lead to one that they must not read, and a pipe would block.
+/// Opens only a regular file, for paths that other users write: a link could lead to a file that they must not read,
+/// and a pipe would block.
 pub(super) fn open_plain(path: &Path) -> io::Result<File> {
     let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let file = match rustix::fs::open(path, flags, Mode::empty()) {

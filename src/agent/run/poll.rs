@@ -13,7 +13,7 @@ use watchkeep_bundle::Arch;
 use watchkeep_peer::host::{HostCertificates, HostClient};
 
 pub(super) enum PlanResponse {
-    /// With the node's tag for it.
+    /// A changed plan, with its entity tag.
     New(Plan, String),
     Unchanged,
     /// The host was deleted.

@@ -25,7 +25,7 @@ use watchkeep_store::{
     command::{Change, Precondition},
 };
 
-/// For finding a quorum, and for the write.
+/// The deadline for finding a quorum, and for the write.
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// Handles enrolment requests on this node.

@@ -93,7 +93,7 @@ pub(super) fn all(store: &Store) -> Result<Rollouts, StoreError> {
     Ok(rows.filter_map(|(key, _, row)| read(&key, &row)).collect())
 }
 
-/// Takes one step of each rollout.
+/// Advances each rollout by one step.
 async fn advance_all(
     store: &Store,
     items: Vec<Item>,
