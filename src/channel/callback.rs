@@ -48,7 +48,7 @@ pub enum CallbackEvent {
     Undelivered {
         /// The service's ID of the message, as it appears in the receipt.
         tracking_id: String,
-        /// For the receipt.
+        /// The reason for the receipt.
         reason: String,
         /// The response that the service expects.
         response: CallbackResponse,
@@ -70,7 +70,7 @@ pub struct Acknowledgement {
 /// How a callback identifies the alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AlertRef {
-    /// By the signed ticket in one of our buttons.
+    /// The alert is identified by the signed ticket in one of our buttons.
     Ticket(String),
     /// Directly. Trust this only for alerts that were sent over this channel.
     Item(Item),
@@ -81,11 +81,11 @@ pub enum AlertRef {
 pub enum ReplyRoute {
     /// No reply: the service shows the result itself.
     Silent,
-    /// By a separate request to this single-purpose URL.
+    /// The reply is a separate request to this single-purpose URL.
     Later(String),
-    /// As a toast in the response.
+    /// The reply is a toast in the response.
     Feishu,
-    /// As a toast for the button press with this ID.
+    /// The reply is a toast for the button press with this ID.
     Telegram(String),
     /// Read out, before the call ends.
     Spoken(Language),

@@ -1,5 +1,5 @@
-//! What differs between services that take a message as JSON in one request: how to build the request, and what
-//! the response means. [`JsonChannel`](super::json_channel::JsonChannel) does the rest.
+//! The trait for services that take a message as JSON in one request. Each implements how to build the request and
+//! how to classify the response; [`JsonChannel`](super::json_channel::JsonChannel) does the rest.
 
 use super::{
     caller::{Call, OpenSecrets},
@@ -145,11 +145,11 @@ pub(super) struct SendOptions {
     pub(super) product: Arc<str>,
     /// Only the names of alerts.
     pub(super) short: bool,
-    /// With the shortest variables that a template may have.
+    /// Use the shortest variables that a template may have.
     pub(super) shortest: bool,
     /// Mentions nobody.
     pub(super) no_mentions: bool,
-    /// Without what the service has rejected: markup, or texts and links.
+    /// Leave out what the service has rejected: markup, or texts and links.
     pub(super) plain: bool,
     /// The ID of the uploaded picture.
     pub(super) picture: Option<String>,

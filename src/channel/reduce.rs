@@ -9,7 +9,7 @@ use crate::{
 };
 use std::borrow::Cow;
 
-/// What is left of a message.
+/// A message with the parts removed that a service has rejected.
 pub(super) struct ReducedMessage<'a> {
     pub(super) message: Cow<'a, Message>,
     pub(super) options: SendOptions,
@@ -22,7 +22,7 @@ impl<'a> ReducedMessage<'a> {
         Self { message: Cow::Borrowed(message), options, note: None }
     }
 
-    /// Takes away what may have caused `result`. False if that leaves nothing new to try.
+    /// Removes the parts that may have caused `result`. False if that leaves nothing new to try.
     pub(super) fn reduce(&mut self, result: &SendResult, has_variables: bool) -> bool {
         let before = self.options.clone();
         let options = &mut self.options;

@@ -95,8 +95,8 @@ pub enum ChannelError {
     Unusable { channel: String, reason: String },
 }
 
-/// The channels as declared, built when first used and kept with their connections until their
-/// declaration, or what the notifier may reach, changes.
+/// The declared channels. Each is built on first use, and cached with its connections until its declaration or the
+/// egress rules change.
 pub struct Channels {
     outside: Outside,
     secrets: SecretValue,

@@ -1,4 +1,4 @@
-//! What an HTTP response means for a delivery (RFC 9110; the rows "outbound" of the fault matrix).
+//! Classifies HTTP responses into outcomes of a delivery (RFC 9110; the rows "outbound" of the fault matrix).
 
 use super::{http::Reply, refusal};
 use crate::{

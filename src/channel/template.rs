@@ -53,7 +53,7 @@ pub(super) fn fill(
     fill_with(simplified(word, options), message, language, room, str::to_owned)
 }
 
-/// Once the service has refused what a variable says, only the alert's name is left of its texts.
+/// After the service has refused the content of a variable, the alert's name replaces its other texts.
 const fn simplified(word: TemplateWord, options: &SendOptions) -> Option<TemplateWord> {
     match word {
         TemplateWord::Summary if options.plain => Some(TemplateWord::Name),

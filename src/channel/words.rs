@@ -16,7 +16,7 @@ const MAX_NAME: usize = 40;
 
 const PLAIN: TextFormat = TextFormat { escape: plain, size: utf16 };
 
-/// What a note counts.
+/// The things that a note can count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Counts {
     /// Alerts that have no room.
@@ -56,7 +56,7 @@ pub(super) fn status(language: Language, alert: &AlertView) -> &'static str {
     if language == Language::Zh { chinese } else { english }
 }
 
-/// What a reader could not guess from the status.
+/// An explanation of the alert's state, where its status alone would mislead.
 pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'static str> {
     let (english, chinese) = match alert.ended_without_recovery() {
         Some(EndReason::Replaced) => {

@@ -95,7 +95,7 @@ mod tests {
             let query = format!("access_token=t&timestamp=1700000000000&sign={signature}");
             assert_eq!(url.query(), Some(query.as_str()));
         }
-        // What DingTalk signs its own requests with.
+        // The signature that DingTalk itself would put on a request.
         let theirs = "Nv4l2rlNTSd81Mm/fBcLC5x0ntm/qb/xcaHp0kqmnI8=";
         assert_eq!(sign("appsecret1", 1_700_000_000_000), theirs);
         assert_eq!(url(&base, "a b&c", None, 1).query(), Some("access_token=a+b%26c"));

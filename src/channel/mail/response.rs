@@ -1,5 +1,5 @@
-//! What an SMTP exchange means for a delivery. 4yz is retried. Providers also throttle with 5yz, so that is final
-//! only where it is known to be permanent.
+//! Classifies the result of an SMTP exchange. 4yz is retried. Providers also throttle with 5yz, so that is final only
+//! where it is known to be permanent.
 
 use super::super::reply::{no_connection, outcome, unreachable_host};
 use crate::{
@@ -12,7 +12,7 @@ use watchkeep_base::error_chain::find;
 use watchkeep_egress::outgoing::ConnectError;
 use watchkeep_model::secret::ReadSecretError;
 
-/// How providers say that mail comes too fast, in lower case.
+/// Phrases by which providers report a rate limit, in lower case.
 const RATE_LIMITS: &[&str] = &[
     "frequency limit",
     "rate limit",
@@ -20,7 +20,7 @@ const RATE_LIMITS: &[&str] = &[
     "too many connections",
     "too many messages",
 ];
-/// How they say that an address does not exist: the enhanced codes of RFC 3463, or words.
+/// Phrases that report an unknown address, including the enhanced codes of RFC 3463.
 const UNKNOWN_RECIPIENT: &[&str] = &[
     "5.1.1 ",
     "5.1.2 ",

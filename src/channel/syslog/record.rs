@@ -27,7 +27,7 @@ fn escaped(c: char, _: Option<char>, into: &mut String) {
 pub(super) struct Element<'a> {
     /// Includes the enterprise number.
     pub(super) id: &'static str,
-    /// The most useful first: what has no room is left out.
+    /// The most useful first, since values that do not fit are left out.
     pub(super) values: Vec<(&'a str, &'a str)>,
 }
 

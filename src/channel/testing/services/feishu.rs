@@ -1,5 +1,5 @@
-//! Feishu's custom bot: checks the signature that stands in the body, and its time, the keyword and the
-//! size of the request.
+//! A fake of Feishu's custom bot. It checks the signature in the body and its time, the keyword, and the size of the
+//! request.
 
 use super::{FakeRequest, Reply, StandIn};
 use ring::hmac;

@@ -37,7 +37,7 @@ impl Form {
     }
 }
 
-/// What stands before and after the first `mark`.
+/// The bytes before and after the first `mark`.
 fn split<'a>(bytes: &'a [u8], mark: &str) -> Option<(&'a [u8], &'a [u8])> {
     let at = bytes.windows(mark.len()).position(|part| part == mark.as_bytes())?;
     Some((&bytes[..at], &bytes[at + mark.len()..]))

@@ -31,7 +31,7 @@ impl Drop for Server {
 }
 
 impl Server {
-    /// Takes datagrams.
+    /// Starts a UDP server.
     pub async fn udp() -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let (addr, kept) = (socket.local_addr().unwrap(), Kept::default());
@@ -46,7 +46,7 @@ impl Server {
         Self { addr, kept, task }
     }
 
-    /// Takes connections, through `tls` where there is one.
+    /// Starts a TCP server, with TLS if `tls` is given.
     pub async fn tcp(tls: Option<TlsAcceptor>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (addr, kept) = (listener.local_addr().unwrap(), Kept::default());
@@ -145,7 +145,7 @@ pub fn read(message: &[u8]) -> Result<Value, String> {
     Ok(Value::Object(head))
 }
 
-/// The elements, and what comes after them.
+/// Parses the structured data; returns its elements and the rest of the text.
 fn structured(text: &str) -> Result<(Map<String, Value>, &str), String> {
     let mut elements = Map::new();
     if let Some(rest) = text.strip_prefix('-') {
@@ -174,7 +174,7 @@ fn structured(text: &str) -> Result<(Map<String, Value>, &str), String> {
     Ok((elements, rest))
 }
 
-/// Up to the quote that ends it, and what comes after that.
+/// Parses a value up to its closing quote; returns it and the rest of the text.
 fn quoted(text: &str) -> Result<(String, &str), String> {
     let (mut value, mut chars) = (String::new(), text.char_indices());
     while let Some((at, c)) = chars.next() {
