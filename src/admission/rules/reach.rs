@@ -1,4 +1,4 @@
-//! Works out which series a rule reads.
+//! Checks whether a rule reads only the series of one project.
 
 use watchkeep_model::promql;
 
