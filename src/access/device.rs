@@ -14,7 +14,7 @@ use watchkeep_model::{Revision, UnixMs};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_store::{Store, StoreError, command::Space};
 
-/// For how long a browser is known, in milliseconds.
+/// For how long a browser is remembered, in milliseconds.
 pub const LIFETIME_MS: u64 = 180 * 24 * 3_600_000;
 /// Counters per account.
 const SLOTS: u8 = 8;
@@ -34,7 +34,7 @@ struct StoredDevice {
 /// A browser that is known for the account that signs in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct KnownDevice {
-    /// Which of the account's counters.
+    /// The index of the account's counter that this browser uses.
     pub(super) slot: u8,
 }
 

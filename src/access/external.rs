@@ -44,12 +44,12 @@ pub struct Person {
     source: String,
     /// The provider's id for them, which is never reused.
     subject: String,
-    /// As history shows them, without the provider.
+    /// The user's name as the history shows it, without the provider.
     name: String,
     /// The display name.
     #[serde(default)]
     title: String,
-    /// Those of their groups that the settings name.
+    /// The user's groups, as far as the settings name them.
     groups: Vec<String>,
     /// The provider's sign-out URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -84,7 +84,7 @@ impl Person {
         (!person.groups.is_empty()).then_some(person)
     }
 
-    /// As history shows them.
+    /// The user's name in the history and the audit.
     pub fn actor(&self) -> String {
         match self.provider {
             Provider::Oidc => format!("oidc/{}", self.name),

@@ -26,9 +26,9 @@ pub enum Via {
 /// An authenticated client.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
-    /// As the history shows it: `alice`, `token/ci`, `local/0`.
+    /// The name in the history and the audit: `alice`, `token/ci`, `local/0`.
     pub actor: String,
-    /// What they may do where.
+    /// Its roles, and their scopes.
     pub access: Access,
     pub via: Via,
     /// Where the request comes from. The web layer sets it.

@@ -67,7 +67,7 @@ pub fn handle(id: &str) -> String {
 #[derive(Debug, Clone, Copy)]
 pub enum Selection<'a> {
     All,
-    /// Those with this user name, whichever person had it.
+    /// The sessions with this user name, whichever person had it.
     Named(&'a str),
     /// The client's own. Matching by name is not enough, since a provider may reassign a name.
     Own(&'a Identity),
