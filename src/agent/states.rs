@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_has_the_port_is_named() {
+    fn the_process_that_holds_the_port_is_named() {
         let held = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let port = held.local_addr().unwrap().port();
         let instance = Instance { port: Some(port), ..Instance::default() };

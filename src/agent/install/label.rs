@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_with_selinux_says_where_else_to_look() {
+    fn the_advice_mentions_selinux_where_it_is_enabled() {
         let root = tempfile::tempdir().unwrap();
         fs::create_dir_all(root.path().join("run/systemd/system")).unwrap();
         let look = || Machine::at(root.path()).where_to_look();
