@@ -8,11 +8,11 @@ use std::process::ExitCode;
 pub enum Exit {
     /// The thing was done.
     Done = 0,
-    /// It was not; standard error says why.
+    /// The command failed; standard error says why.
     Failed = 1,
     /// The command line is invalid.
     Usage = 2,
-    /// The command worked; what it checked has problems.
+    /// The command worked, but its check found problems.
     Problems = 3,
 }
 

@@ -204,7 +204,8 @@ fn warn<'w>(warnings: impl IntoIterator<Item = &'w Value>) {
     }
 }
 
-/// For a target its addresses, which its name may not show; for a dashboard, how many panels can be drawn.
+/// The details of an imported object: a target's addresses, which its name may not show, or how many of a dashboard's
+/// panels can be drawn.
 fn summary(object: &Value) -> String {
     let panels = items(object, "panels");
     if !panels.is_empty() {

@@ -12,7 +12,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use std::io::{IsTerminal as _, Read as _};
 
-/// What the API takes, in characters.
+/// The API's limit, in characters.
 const TITLE_MAX: usize = 200;
 
 /// Flags of `notify`.

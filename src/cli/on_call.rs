@@ -66,7 +66,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_row_says_who_until_when_and_who_then() {
+    fn a_row_shows_the_current_and_the_next_shift() {
         let now = json!({"contact": "ann", "title": "Ann Li", "until": "2026-01-12T08:00:00.000Z"});
         let next = json!({"contact": "bo", "title": "bo", "until": null});
         let rotation = json!({"name": "night", "now": now, "next": next, "unreachable": true});

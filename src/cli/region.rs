@@ -22,7 +22,7 @@ const OBSERVED: &str = "/api/v1/observed/regions";
 const APPLY: &str = "/api/v1/apply";
 /// There is no such object.
 const MISSING: &str = "WK-2006";
-/// Others refer to what is to be deleted.
+/// The problem code for deleting an object that others refer to.
 const STILL_REFERENCED: &str = "WK-1011";
 /// Regions are polled every few seconds.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);

@@ -104,7 +104,7 @@ fn set(spec: &mut Value, pair: &str) -> Result<(), Stop> {
             return Ok(());
         }
     }
-    // The cluster says what is wrong, unless a later pair completes it.
+    // If the result is invalid and no later pair completes it, the cluster reports that.
     *place(spec, key)? = typed;
     Ok(())
 }

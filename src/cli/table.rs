@@ -67,7 +67,7 @@ fn layout(headings: &[&str], rows: &[Vec<String>], now: Option<UnixMs>) -> Strin
     text
 }
 
-/// Takes from the widest column that can be narrower, until the table fits.
+/// Narrows the widest column that is above its minimum, until the table fits.
 fn shrink(widths: &mut [usize], minimums: &[usize]) {
     let total = widths.iter().map(|it| it + GAP).sum::<usize>().saturating_sub(GAP);
     for _ in MAX_WIDTH..total {

@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn it_shows_where_the_cluster_is_and_the_way_on() {
+    fn it_shows_the_current_stage_and_the_next_ones() {
         let stage = |name: &str, needs: Value, change: Value| json!({"topology": name, "brings": "b", "costs": "c", "needs": needs, "change": change});
         let state = json!({"here": "ha", "stages": [
             stage("ha", json!([]), Value::Null),

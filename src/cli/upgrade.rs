@@ -154,7 +154,7 @@ async fn follow(client: &Client, common: &Common, begun: &Value) -> Outcome {
     }
 }
 
-/// One line: how many are done, and what is waited for.
+/// One line with the number of finished nodes, and what the upgrade waits for.
 fn progress(plan: &Value) -> String {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let nodes = plan["nodes"].as_array().map_or(&[][..], Vec::as_slice);

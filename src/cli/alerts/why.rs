@@ -1,4 +1,4 @@
-//! `watchkeep alert why`: why somebody was notified of an alert, or nobody.
+//! `watchkeep alert why`: explains why an alert was or was not notified.
 
 use super::{
     super::{

@@ -1,5 +1,5 @@
-//! What `watchkeep login` remembers: servers, CA hash, session. A file of mode 0600 in the
-//! user's configuration folder.
+//! The file in which `watchkeep login` stores servers, CA hash and session. It has mode 0600, and is in the user's
+//! configuration folder.
 
 use super::super::exit::Stop;
 use anyhow::{Context as _, anyhow};

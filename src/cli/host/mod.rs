@@ -183,7 +183,7 @@ fn row(host: &Value) -> Vec<String> {
     vec![name, address, state, system, agent, problems.join("; "), found.join(", ")]
 }
 
-/// Something that runs on a host, as `watchkeep monitor` takes it, and what it is: `mysqld (MariaDB 11.8.3)`.
+/// A service detected on a host: its pack for `watchkeep monitor`, and its product: `mysqld (MariaDB 11.8.3)`.
 fn service(found: &Value) -> String {
     let pack = found["pack"].as_str().unwrap_or_default();
     match (found["product"].as_str(), found["version"].as_str()) {
@@ -197,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nothing_monitors_is_listed_with_its_version() {
+    fn an_unmonitored_service_is_listed_with_its_version() {
         let found = json!([
             {"pack": "mysqld", "product": "MariaDB", "version": "11.8.3", "port": 3306},
             {"pack": "nginx", "port": 80},

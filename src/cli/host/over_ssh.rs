@@ -47,7 +47,7 @@ case $p in */.watchkeep.*) rm -f "$p" ;; esac
 exit $code
 "#;
 
-/// What is the same for all machines.
+/// The parts of an installation that are the same for all machines.
 pub(super) struct Installation {
     servers: String,
     token: Secret<String>,
@@ -83,7 +83,7 @@ impl Installed {
 }
 
 impl Installation {
-    /// For the running binary, with the cluster's responses for the installer and the token.
+    /// The installation of the running binary, from the cluster's responses for the installer and the token.
     pub(super) fn new(installer: &Value, token: &Value, accept: bool) -> Result<Self, Stop> {
         let servers = installer["servers"].as_array().into_iter().flatten();
         let servers: Vec<&str> = servers.filter_map(Value::as_str).collect();
@@ -127,7 +127,7 @@ impl Installation {
         Ok(output.trim().to_owned())
     }
 
-    /// Runs `script` there as root; what it prints. `shell` are the arguments of the local shell.
+    /// Runs `script` as root on the machine, and returns its output. `shell` are the arguments of the local shell.
     async fn ssh(
         &self,
         target: &Target,

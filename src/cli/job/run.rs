@@ -21,7 +21,7 @@ use tokio::{
     time::timeout,
 };
 
-/// As much as a node keeps.
+/// The most output that a node stores.
 const OUTPUT_BYTES: usize = 10_000;
 /// A daemon that the command has started may keep its output open for ever.
 const DRAIN: Duration = Duration::from_secs(1);
@@ -94,7 +94,7 @@ async fn execute(command: &[OsString], tail: &RefCell<VecDeque<u8>>) -> io::Resu
         process.args(&command[1..]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
     let mut copying = std::pin::pin!(async {
-        // Of two outputs that are ready, errors come last: the last line is the reason in messages.
+        // If both outputs are ready, standard error is copied last, since messages show the last line as the reason.
         tokio::join!(biased; copy(stdout, io::stdout(), tail), copy(stderr, io::stderr(), tail));
     });
     let mut waiting = std::pin::pin!(wait(&mut child));

@@ -21,7 +21,7 @@ pub(super) struct Report {
     pub(super) has_wal: bool,
 }
 
-/// To the minute, in UTC.
+/// Formats a time to the minute, in UTC.
 fn time(ms: i64) -> String {
     let text = UnixMs(u64::try_from(ms).unwrap_or_default()).to_string();
     format!("{} UTC", text.get(..16).unwrap_or(&text).replace('T', " "))
