@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_be_a_phone_or_a_user_id_is_mentioned_as_both() {
+    fn an_ambiguous_number_is_mentioned_as_phone_and_as_user_id() {
         let (phones, users) = split_mentions(&["+852-61234567", "85261234567", "li.na"]);
         assert_eq!(phones, ["+852-61234567", "85261234567"]);
         assert_eq!(users, ["85261234567", "li.na"]);

@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn what_feishu_has_encrypted_and_signed_is_read() {
+    fn an_encrypted_and_signed_callback_is_read() {
         let ciphertext = "AAECAwQFBgcICQoLDA0ODzKYjguYy4A9t/bd7yIVThOmEf43wBUBCEJSko7I/aJY";
         assert_eq!(decrypt_event("ekey", ciphertext), Some(json!({"challenge": "c1"})));
         let right = "f12c726b8c992c9da1544cec59440e07d5adbc2eef06b09e6ee222e1ab764c64";

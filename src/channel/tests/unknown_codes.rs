@@ -56,7 +56,7 @@ async fn send(
 }
 
 #[tokio::test]
-async fn an_unknown_code_is_never_final_and_http_5xx_and_429_are_the_services_trouble() {
+async fn an_unknown_code_is_never_final_and_http_5xx_and_429_are_blamed_on_the_service() {
     let token = json!({"errcode": 0, "code": 0, "access_token": "t", "tenant_access_token": "t"});
     for (kind, _) in robots("127.0.0.1:1".parse().unwrap()) {
         let (usual, body) = unknown_refusal(kind);

@@ -13,7 +13,7 @@ const JSON: TextFormat = TextFormat { escape: plain, size: json_bytes };
 const ROOM: Room = Room { all: 4_000, paragraph: 20, line: 5, link: 8, alerts: 3 };
 
 #[test]
-fn the_worst_come_first_and_what_is_over_last() {
+fn the_worst_alerts_come_first_and_resolved_ones_last() {
     let mut over = alert("Over", "critical");
     over.status = Status::Resolved;
     let odd = alert("Odd", "");

@@ -113,7 +113,7 @@ async fn listen(stream: impl AsyncRead + AsyncWrite + Unpin, keeps: &Kept) {
 
 /// One message in its parts: `priority`, `at`, `host`, `program`, `process`, `sort`, the values of each
 /// element below its id, and `text`.
-pub fn read(message: &[u8]) -> Result<Value, String> {
+pub(crate) fn read(message: &[u8]) -> Result<Value, String> {
     let message = std::str::from_utf8(message).map_err(|error| error.to_string())?;
     let (priority, rest) = message
         .strip_prefix('<')
