@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_can_change_is_not_run() {
+    fn a_program_that_others_can_change_is_not_run() {
         let dir = folder();
         for (path, mode) in [(dir.path().join("call.sh"), 0o775), (dir.path().to_owned(), 0o777)] {
             set_mode(&path, mode);
