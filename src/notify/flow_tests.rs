@@ -282,7 +282,7 @@ async fn crash_between_send_and_receipt_sends_again_under_the_same_id() {
 }
 
 #[tokio::test]
-async fn what_is_no_webhook_is_refused_for_good() {
+async fn a_body_that_is_not_a_webhook_is_refused_permanently() {
     let shared = Shared::new(declared(&[]));
     let node = Node::start(&shared, 1).await;
     let response = node.notify.intake.accept("ops", b"{\"text\": 1}").await;

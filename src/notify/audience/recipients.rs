@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_receiver_reaches_nobody_through_what_another_project_owns() {
+    fn a_receiver_cannot_use_objects_of_another_project() {
         let mut declared = watchkeep_model::fixture::Declared::new();
         let hook = |project: &str| serde_json::json!({"type": "webhook", "url": "http://x/y", "project": project});
         declared.put(Kind::Channel, "shop", hook("shop"));

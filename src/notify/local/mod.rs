@@ -91,7 +91,7 @@ impl Local {
         Arc::new(Self { spool, main, leadership, lookup, secrets, hold, reached })
     }
 
-    fn leads(&self) -> bool {
+    fn is_leading(&self) -> bool {
         self.leadership.borrow().is_leader
     }
 
@@ -102,7 +102,7 @@ impl Local {
     /// See [`reachability`].
     async fn reaches(&self, channel: &str) -> bool {
         let mut open_since = None;
-        while self.leads() {
+        while self.is_leading() {
             let at = self.reached().get(channel).copied();
             if at.is_some_and(|at| at.elapsed() < REACHED_TTL) {
                 return true;

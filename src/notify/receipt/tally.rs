@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn with_too_many_the_count_says_from_when_on_it_counted() {
+    fn with_too_many_receipts_the_tally_reports_a_shorter_period() {
         let many: Vec<_> = (0..COUNTED as u64 + 10)
             .map(|n| receipt(10_000 + n, "delivered", &[(A, "shop")]))
             .collect();

@@ -56,7 +56,7 @@ async fn a_secret_made_again_under_its_name_has_no_value() {
 }
 
 #[test]
-fn what_is_empty_too_long_or_unknown_is_refused() {
+fn an_empty_or_too_long_value_or_an_unknown_secret_is_refused() {
     let mut declared = Declared::new();
     declared.put(Kind::Secret, "smtp", json!({}));
     let secrets = secrets(&Shared::new(declared));

@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_written_at_the_same_time_is_a_few_entries() {
+    async fn concurrent_writes_become_a_few_log_entries() {
         let (shared, entries) = counted();
         let together = GroupCommit::new(Memory::node(&shared, 1));
         let row = |n: u32| {

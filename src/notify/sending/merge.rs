@@ -88,7 +88,7 @@ mod tests {
     use watchkeep_model::UnixMs;
 
     #[test]
-    fn what_comes_later_does_not_keep_the_others_from_the_next_way() {
+    fn merging_a_later_delivery_does_not_postpone_the_fallback() {
         let delivery = |minute: u64, lasts: u64| {
             let new = Destination::default().delivery("ops", Vec::new(), UnixMs(minute * 60_000));
             Delivery { expires_at: UnixMs((minute + lasts) * 60_000), ..new }

@@ -142,7 +142,7 @@ async fn take(store: &Store, item: Item, by: Person) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_answers_up_to_the_third_step_whose_card_ends_them_on_all_nodes() {
+async fn acknowledging_the_card_of_the_third_step_ends_the_escalation_on_all_nodes() {
     let three = Three::start().await;
     let bot = telegram::start().await;
     declare_steps(&three, &bot).await;

@@ -11,7 +11,7 @@ use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::Kind;
 
 #[tokio::test]
-async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {
+async fn a_refused_alert_and_its_resolution_arrive_over_the_fallback() {
     let gone = Faulty::start(vec![FakeResponse::status(404, "")]).await;
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let url = |server| format!("http://{server}/hook/ops");
@@ -38,7 +38,7 @@ async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {
 }
 
 #[tokio::test]
-async fn what_fails_over_two_channels_arrives_once_by_the_next() {
+async fn an_alert_that_fails_on_two_channels_arrives_once_over_the_fallback() {
     let gone = Faulty::start(vec![FakeResponse::status(404, "")]).await;
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let url = |server| format!("http://{server}/hook/ops");

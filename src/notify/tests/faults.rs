@@ -39,7 +39,7 @@ fn ids(server: &Faulty) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn every_fault_on_the_way_to_the_end_is_in_the_receipt_with_its_answer() {
+async fn every_failed_attempt_is_in_the_receipt_with_its_response() {
     let server = Faulty::start(vec![
         FakeResponse::status(500, "boom"),
         FakeResponse::with(429, "Retry-After: 1\r\n", "slow down"),

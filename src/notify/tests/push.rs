@@ -59,7 +59,7 @@ async fn a_message_is_sent_once_however_often_it_is_pushed_with_its_key() {
 }
 
 #[tokio::test]
-async fn what_is_queued_when_a_node_dies_is_sent_by_the_next() {
+async fn a_queued_message_is_sent_by_the_next_leader() {
     let (inbox, shared) = site().await;
     let first = Node::start(&shared, 1).await;
     let second = Node::start(&shared, 2).await;
@@ -71,7 +71,7 @@ async fn what_is_queued_when_a_node_dies_is_sent_by_the_next() {
 }
 
 #[tokio::test]
-async fn what_would_reach_nobody_is_refused() {
+async fn a_message_without_recipients_is_refused() {
     let (_inbox, shared) = site().await;
     let node = Node::start(&shared, 1).await;
     for (receiver, wanted) in [

@@ -75,7 +75,7 @@ async fn a_hundred_alerts_arrive_by_name_as_messages_and_a_digest() {
 }
 
 #[tokio::test]
-async fn a_service_that_drops_what_is_too_much_without_a_word_is_never_sent_so_much() {
+async fn the_limit_of_a_service_that_silently_drops_messages_is_never_exceeded() {
     let (service, _tokens) = wecom_app::start().await;
     let spec = json!({"type": "wecom-app", "url": service.url(""), "corp_id": wecom_app::CORP,
         "agent_id": wecom_app::AGENT, "app_secret": "app", "users": wecom_app::MEMBERS});
@@ -94,7 +94,7 @@ async fn a_service_that_drops_what_is_too_much_without_a_word_is_never_sent_so_m
 }
 
 #[tokio::test]
-async fn what_the_robot_refuses_is_in_the_receipt_and_holds_no_secret() {
+async fn the_robots_refusal_is_in_the_receipt_without_a_secret() {
     let robot = Robot::start(Requirements {
         keyword: Some("告警".to_owned()),
         ..Requirements::default()

@@ -66,7 +66,7 @@ async fn an_alert_arrives_despite_its_template_and_the_owner_is_notified_once_pe
 }
 
 #[tokio::test]
-async fn the_owner_of_a_channel_hears_elsewhere_that_its_template_fails() {
+async fn a_failing_template_is_reported_to_its_owner_over_another_channel() {
     let (inbox, mut declared) = site().await;
     let url = format!("{}/hook/ops", inbox.url());
     let spec = json!({"type": "webhook", "url": url, "template": "{\"text\": {{ title }}}"});

@@ -126,7 +126,7 @@ async fn the_fallback_gets_one_message_however_often_the_channel_is_retried() {
 }
 
 #[tokio::test]
-async fn an_alert_that_reaches_its_receiver_in_no_way_goes_to_the_admins_and_so_does_its_end() {
+async fn an_undeliverable_alert_and_its_resolution_go_to_the_admins() {
     let hook = json!({"type": "webhook"});
     let site =
         Site::new(hook, FakeResponse::status(404, ""), json!({"channels": ["vendor"]})).await;
@@ -203,7 +203,7 @@ async fn a_paid_message_is_not_retried_once_its_alert_is_over() {
 }
 
 #[tokio::test]
-async fn what_the_daily_limit_stops_goes_to_the_fallback_also_under_the_next_leader() {
+async fn messages_over_the_daily_limit_go_to_the_fallback_also_under_the_next_leader() {
     let hook = json!({"type": "webhook", "daily_limit": 2});
     let receiver = json!({"channels": ["vendor"], "fallback": ["chat"]});
     let site = Site::new(hook, FakeResponse::status(200, ""), receiver).await;

@@ -119,7 +119,7 @@ async fn an_unreachable_rotation_leaves_a_failed_receipt() {
 }
 
 #[tokio::test]
-async fn quiet_hours_hold_back_what_is_not_worse_than_they_say() {
+async fn quiet_hours_delay_alerts_up_to_their_severity() {
     let quiet = |up_to: &str| json!({"channels": ["ann-1"], "quiet_hours": {"from": "07:00", "to": "09:00", "up_to": up_to}});
     // The alert is critical.
     for (up_to, minute) in [("critical", 60), ("warning", 1)] {

@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn what_watches_nothing_has_no_picture() {
+    fn an_alert_without_series_has_no_picture() {
         for url in ["", "http://node/graph", "http://node/graph?g0.expr=up+%3E", "up"] {
             assert_eq!(subject(vec![watching("X", "", &[], url)]), None, "{url}");
         }

@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_tells_its_unit_also_within_what_keeps_it() {
+    fn the_unit_follows_from_the_metric_name_where_the_expression_preserves_it() {
         for (expression, wanted) in [
             ("node_memory_MemAvailable_bytes{job=\"node\"}", Unit::Bytes),
             (

@@ -131,7 +131,7 @@ fn all_new_alerts_of_a_webhook_are_one_message_per_channel_and_doubles_are_none(
 }
 
 #[test]
-fn what_alertmanager_left_out_of_a_webhook_is_not_over() {
+fn an_alert_missing_from_a_webhook_is_not_resolved() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     rehearsal.post("ops", &webhook(&[("X", "firing"), ("Y", "firing")], ""), 11_000);
     // Its status is that of the alerts that it has: what still fires was cut off.
@@ -171,7 +171,7 @@ fn an_unknown_resolution_notifies_nobody_and_its_late_firing_notifies_once() {
 }
 
 #[test]
-fn alert_is_repeated_after_its_interval_whatever_alertmanager_has_to_say_in_between() {
+fn alert_is_repeated_after_its_interval_whatever_webhooks_arrive_in_between() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     let firing = |others: &[&str], reason| {
         let all: Vec<_> = ["X"].iter().chain(others).map(|name| (*name, "firing")).collect();
@@ -213,7 +213,7 @@ fn only_what_a_spool_did_not_send_is_sent() {
 }
 
 #[test]
-fn spool_that_comes_back_after_the_end_still_says_that_it_is_over() {
+fn spool_that_is_handed_over_after_the_end_still_causes_a_resolution() {
     let mut rehearsal = Rehearsal::new(&[("a", true)]);
     assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
     rehearsal.notified.insert(NotifiedLocally {

@@ -111,7 +111,7 @@ async fn an_end_waits_for_the_muted_hours_of_its_route() {
 }
 
 #[tokio::test]
-async fn what_an_older_release_left_open_is_closed_and_only_a_recent_end_is_sent() {
+async fn open_episodes_of_an_older_release_are_closed_and_only_a_recent_end_is_sent() {
     let (confirmed, pending) = (Some((Status::Confirmed, 20)), Some((Status::Pending, 20)));
     for (minute, row, end, n_sent, is_open) in [
         (30, None, Some((5, None)), 1, false),

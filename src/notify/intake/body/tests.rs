@@ -36,7 +36,7 @@ async fn plain_and_gzip_bodies_come_out_the_same() {
 }
 
 #[tokio::test]
-async fn what_inflates_beyond_the_limit_is_too_large_however_small_it_came() {
+async fn the_limit_applies_to_the_inflated_size() {
     let bomb = gzip(&vec![0; MAX_BODY_BYTES + 1]);
     assert!(bomb.len() < MAX_BODY_BYTES / 100);
     let refused = Budget::default().read(&mut inbound(Some("gzip"), in_chunks(&bomb))).await;
@@ -47,7 +47,7 @@ async fn what_inflates_beyond_the_limit_is_too_large_however_small_it_came() {
 }
 
 #[tokio::test]
-async fn an_over_large_body_is_read_to_its_end_so_that_the_answer_is_heard() {
+async fn an_oversized_body_is_read_to_its_end_so_that_the_response_arrives() {
     let chunk = Bytes::from(vec![b'x'; 1 << 20]);
     let mut too_large = inbound(None, vec![chunk; (MAX_BODY_BYTES >> 20) + 3]);
     let refused = Budget::default().read(&mut too_large).await;
@@ -68,7 +68,7 @@ async fn a_damaged_or_unknown_encoding_is_named() {
 }
 
 #[tokio::test]
-async fn a_body_without_room_is_asked_to_come_again_and_fits_once_there_is_room() {
+async fn a_body_over_the_memory_budget_is_refused_until_memory_is_free() {
     let budget = Budget(Arc::new(Semaphore::new(2)));
     let body = vec![Bytes::from(vec![1; BLOCK_BYTES + 1])];
     let held = budget.read(&mut inbound(None, body.clone())).await.unwrap();

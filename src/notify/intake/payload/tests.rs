@@ -103,7 +103,7 @@ fn last_of_doubled_keys_wins() {
 }
 
 #[test]
-fn what_is_not_json_or_not_version_4_is_refused_with_a_reason_that_quotes_nothing() {
+fn invalid_json_or_another_version_is_refused_without_quoting_the_body() {
     let deep = format!("{}{}", "[".repeat(10_000), "]".repeat(10_000));
     let nested = body(&format!("[{{\"labels\":{deep}}}]"));
     let cases = [

@@ -15,7 +15,7 @@ fn who(handling: &Handling) -> Option<&str> {
 }
 
 #[test]
-fn an_alert_is_taken_once_and_from_somebody_only_on_purpose() {
+fn an_alert_is_acknowledged_once_and_taken_over_only_on_request() {
     let mut handling = Handling::of(None, at(0), at(1));
     assert_eq!(handling.act(&act("ann", 1, TAKE)), Ok(true));
     assert_eq!(handling.act(&act("ann", 2, TAKE)), Ok(false), "it is hers already");
@@ -38,7 +38,7 @@ fn an_alert_is_taken_once_and_from_somebody_only_on_purpose() {
 }
 
 #[test]
-fn what_fires_anew_is_nobodys_and_what_was_done_is_kept() {
+fn a_new_firing_has_no_holder_but_keeps_the_history() {
     let mut handling = Handling::of(None, at(0), at(1));
     handling.act(&act("ann", 1, TAKE)).unwrap();
     // Replicas differ in when it began.
@@ -105,13 +105,13 @@ async fn a_firing_with_the_start_of_one_that_was_over_is_another() {
 }
 
 #[tokio::test]
-async fn rows_go_when_nothing_was_done_for_long_unless_somebody_has_what_fires() {
+async fn old_rows_expire_unless_their_alert_fires_and_has_a_holder() {
     let decisions = decisions();
     decisions.post("firing", 0, 1).await;
     decisions.act(act("ann", 2, TAKE), 0).await;
     let is_past = |oldest| {
         let (key, _, row) = decisions.0.rows(Space::Care, &[], 1).unwrap().remove(0);
-        is_past(&*decisions.0, &key, &row, at(oldest)).unwrap()
+        is_expired(&*decisions.0, &key, &row, at(oldest)).unwrap()
     };
     assert!(!is_past(2) && !is_past(3), "it fires");
     decisions.post("resolved", 0, 10).await;

@@ -10,7 +10,7 @@ fn failed(kind: Kind, name: &str) -> TemplateFailure {
 }
 
 #[test]
-fn the_owner_is_whoever_is_nearest_and_can_be_reached() {
+fn the_nearest_reachable_owner_is_notified() {
     let mut declared = Declared::new();
     let channels = ["a", "b", "c", "d", "e"];
     for name in channels {
@@ -40,7 +40,7 @@ fn the_owner_is_whoever_is_nearest_and_can_be_reached() {
 }
 
 #[test]
-fn a_channel_is_not_asked_to_say_that_its_own_template_fails() {
+fn a_failing_template_is_not_reported_over_its_own_channel() {
     let mut declared = Declared::new();
     for name in ["hook", "phone"] {
         declared.put(Kind::Channel, name, json!({"type": "webhook", "url": "http://x/y"}));
@@ -82,7 +82,7 @@ fn a_fault_is_there_for_as_long_as_the_template_is() {
 }
 
 #[test]
-fn the_owner_reads_what_is_wrong_where_in_their_language() {
+fn the_notice_names_the_error_and_its_place_in_the_owners_language() {
     for (kind, language, wanted) in [
         (Kind::Receiver, Language::En, "Line 2, alert DiskFull: undefined value."),
         (Kind::Channel, Language::En, "Line 2: undefined value."),

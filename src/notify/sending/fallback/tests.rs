@@ -91,7 +91,7 @@ async fn messages_that_fail_together_read_the_others_once() {
 }
 
 #[test]
-fn what_one_of_several_people_gets_goes_over_no_other_channel() {
+fn an_alert_that_one_of_several_recipients_got_needs_no_fallback() {
     let episodes = firing(&["X"]);
     let [ann, bob] =
         ["ann@corp.example", "bob@corp.example"].map(|to| message("mail", to, &episodes));
@@ -108,7 +108,7 @@ fn what_one_of_several_people_gets_goes_over_no_other_channel() {
 }
 
 #[test]
-fn an_end_goes_to_no_channel_that_takes_none() {
+fn a_resolution_skips_channels_that_send_no_resolutions() {
     let (shared, episodes) = (ops(), firing(&["X"]));
     let chat = json!({"type": "webhook", "url": "http://chat.example/", "send_resolved": false});
     shared.declared.lock().unwrap().put(Kind::Channel, "chat", chat);
@@ -119,7 +119,7 @@ fn an_end_goes_to_no_channel_that_takes_none() {
 }
 
 #[test]
-fn what_people_did_about_an_alert_is_worth_no_other_channel() {
+fn an_update_about_an_action_has_no_fallback() {
     let (shared, mut episodes) = (ops(), firing(&["X", "ANN is handling X"]));
     // Updates and messages of programs are stored as closed episodes.
     episodes[1].span.closed_at = Some(now());
@@ -135,7 +135,7 @@ fn what_people_did_about_an_alert_is_worth_no_other_channel() {
 }
 
 #[test]
-fn what_was_split_differently_goes_over_the_next_channel_once() {
+fn alerts_that_were_split_differently_go_over_the_fallback_once() {
     let (shared, episodes) = (ops(), firing(&["X", "Y", "Z"]));
     let first = follows(&shared, &message("mail", "", &episodes[..2]), &episodes[..2]);
     assert_eq!(first.len(), 1);

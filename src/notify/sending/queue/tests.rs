@@ -160,7 +160,7 @@ fn backlog_is_merged_only_as_far_as_one_message_names_it() {
 }
 
 #[test]
-fn what_has_waited_for_the_morning_comes_in_one_message_and_is_not_late() {
+fn deliveries_delayed_by_quiet_hours_are_merged_and_not_late() {
     let mut queue = Queue::default();
     let night = |id: u64| {
         let person = InPerson { quiet_until: Some(NOW), ..InPerson::default() };
@@ -184,7 +184,7 @@ fn what_has_waited_for_the_morning_comes_in_one_message_and_is_not_late() {
 }
 
 #[test]
-fn a_new_delivery_goes_at_once_where_nothing_is_in_its_way() {
+fn a_new_delivery_goes_at_once_if_nothing_blocks_it() {
     let tuning = Tuning { per_channel: 2, ..Tuning::default() };
     let mut queue = Queue::default();
     let new = delivery(9, "a", &[9]);

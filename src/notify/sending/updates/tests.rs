@@ -83,7 +83,7 @@ async fn every_recipient_except_the_taker_sees_who_took_an_alert() {
 }
 
 #[tokio::test]
-async fn what_is_done_within_seconds_is_one_message() {
+async fn actions_within_seconds_become_one_message() {
     let decisions = notified_alert().await;
     does(&decisions, &act("cho", 2, TAKE)).await;
     let comment = Act { text: "a new disk".to_owned(), ..act("cho", 2, ActionRequest::Comment) };
@@ -110,7 +110,7 @@ async fn a_line_that_comes_while_the_others_are_sent_goes_with_the_next() {
 }
 
 #[tokio::test]
-async fn what_is_over_or_would_confuse_an_older_binary_is_no_news() {
+async fn no_update_is_sent_for_a_resolved_alert_or_at_an_older_feature_level() {
     let decisions = notified_alert().await;
     decisions.0.shared.declared.lock().unwrap().at_level(LEVEL - 1);
     let take = act("ann", 2, TAKE);

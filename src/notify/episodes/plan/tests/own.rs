@@ -59,7 +59,7 @@ fn a_firing_is_notified_at_once_unless_a_replica_may_be_wrong() {
 }
 
 #[test]
-fn a_later_round_decides_about_what_was_held() {
+fn a_later_round_decides_about_held_alerts() {
     let outcome = |coverage, status| new().retried().after_round(80, coverage, status).outcome();
     assert_eq!(outcome(Coverage::Complete, Some(TableStatus::Confirmed)), "notified");
     assert_eq!(outcome(Coverage::Complete, None), "dropped");

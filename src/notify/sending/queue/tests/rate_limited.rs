@@ -72,7 +72,7 @@ fn five_hundred_alerts_are_named_within_the_minute_of_a_robot_with_short_message
 }
 
 #[test]
-fn where_messages_need_a_gap_what_waits_for_it_goes_together() {
+fn deliveries_that_wait_for_a_required_gap_are_merged() {
     let rate_limit = channel::rate_limit("slack").unwrap();
     let sent = sent_all(&mut filled("slack", 100), NOW, 100);
     assert!(sent.len() <= 2 + DIGESTS, "{sent:?}");
