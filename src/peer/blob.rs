@@ -42,7 +42,7 @@ pub type FindBlob = Arc<dyn Fn(&str) -> Option<PathBuf> + Send + Sync>;
 pub enum BlobError {
     #[error("`{0}` is not a SHA-256 in lower-case hex")]
     Name(String),
-    /// The peer did not answer.
+    /// The peer did not respond.
     #[error(transparent)]
     Call(#[from] CallError),
     /// The peer does not have it, or refuses.

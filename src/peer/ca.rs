@@ -173,8 +173,8 @@ impl Authority {
         self.former.iter().map(|it| it.ca_pem.as_str())
     }
 
-    /// What a server sends after its own certificate, so that the hash of this CA or of a former one is enough for a
-    /// client. Verifiers try them in this order, and `watchkeep login` remembers the last.
+    /// The certificates that a server sends after its own, so that a client needs only the hash of this CA or of a former
+    /// one. Verifiers try them in this order, and `watchkeep login` remembers the last.
     pub fn chain(&self) -> Result<Vec<CertificateDer<'static>>, CaError> {
         let links = self.former.iter().map(|it| it.successor_pem.as_str());
         links.chain(self.former()).chain([self.pem()]).map(parse_certificate).collect()

@@ -1,4 +1,4 @@
-//! What a certificate of the cluster says about its holder.
+//! Identifies the holder of a cluster certificate by its DNS name.
 //!
 //! | role | subject alternative names |
 //! | --- | --- |
@@ -24,19 +24,19 @@ pub enum Holder {
     Host(HostId),
 }
 
-/// The DNS name that stands for a node in its certificate.
+/// The DNS name that identifies a node in its certificate.
 #[must_use]
 pub fn node_name(node: NodeId, cluster_id: &str) -> String {
     format!("node-{node}.{cluster_id}.wk")
 }
 
-/// The DNS name that stands for supervised programs in their certificates.
+/// The DNS name that identifies supervised programs in their certificates.
 #[must_use]
 pub fn component_name(cluster_id: &str) -> String {
     format!("component.{cluster_id}.wk")
 }
 
-/// The DNS name that stands for a host in its certificate.
+/// The DNS name that identifies a host in its certificate.
 #[must_use]
 pub fn host_name(host: HostId, cluster_id: &str) -> String {
     format!("host-{host}.{cluster_id}.wk")
@@ -172,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_stands_for_one_holder_of_one_cluster() {
+    fn a_name_identifies_one_holder_of_one_cluster() {
         let id = NodeId(u64::MAX);
         assert_eq!(holder(&node_name(id, "ab12"), "ab12"), Some(Holder::Node(id)));
         assert_eq!(holder(&component_name("ab12"), "ab12"), Some(Holder::Component));

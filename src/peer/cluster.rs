@@ -7,7 +7,7 @@ use watchkeep_model::{NodeId, observed::NodeStatus};
 /// The latest known status of a node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ObservedNode {
-    /// As it reported it.
+    /// The status that the node reported.
     pub status: NodeStatus,
     /// Milliseconds since that report.
     pub age_ms: u64,
@@ -16,7 +16,7 @@ pub struct ObservedNode {
 /// Why a request for another node's component or log failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ReachError {
-    /// The node or its component does not answer.
+    /// The node or its component does not respond.
     #[error("{0}")]
     Unreachable(String),
     /// There is no such node, component or log.

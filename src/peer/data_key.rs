@@ -73,7 +73,7 @@ pub enum KeyError {
     #[error("line {line} of the key file {path} is not a `CLUSTER_ID BASE64` pair")]
     Line {
         path: PathBuf,
-        /// From 1.
+        /// The line number, from 1.
         line: usize,
     },
     /// The file holds another key for this cluster.
@@ -117,7 +117,7 @@ impl DataKey {
         self.0.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// From what [`Self::to_base64`] gives. The first key seals until the cluster's record is opened.
+    /// The inverse of [`Self::to_base64`]. The first key is used for sealing until the cluster's record is opened.
     #[must_use]
     pub fn from_base64(text: &str) -> Option<Self> {
         let mut keys = text.split(',').map(Key::parse);

@@ -48,7 +48,7 @@ pub enum IdentityError {
         dir: PathBuf,
         /// In node.json.
         found: String,
-        /// Of the formation record.
+        /// The value in the formation record.
         wanted: String,
     },
     /// The system gave no randomness.

@@ -34,9 +34,9 @@ use tracing::warn;
 use watchkeep_base::{redact::Secret, shutdown::Shutdown};
 use watchkeep_model::{NodeId, process::RunAs, rpc::CallError};
 
-/// Where an Alertmanager takes alerts.
+/// The path at which Alertmanager accepts alerts.
 const ALERTS: &str = "api/v2/alerts";
-/// For what is forwarded; the intake has a limit of its own.
+/// The limit for forwarded bodies; the intake has its own.
 const MAX_BODY: usize = 16 << 20;
 
 /// An incoming webhook whose body has not been read yet.
@@ -68,9 +68,9 @@ pub struct LocalPort {
     pub me: NodeId,
     /// The bearer token that callers must present.
     pub token: Arc<Secret<String>>,
-    /// To the components of this node.
+    /// Forwards to the components of this node.
     pub forwarder: Forwarder,
-    /// To other nodes.
+    /// Forwards to other nodes.
     pub client: PeerClient,
     /// The intake.
     pub notify: Arc<dyn NotifyHandler>,

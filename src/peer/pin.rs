@@ -60,7 +60,7 @@ impl Pin {
 struct Verifier(Pin);
 
 impl Verifier {
-    /// The CA that the pin stands for, among what the server sent.
+    /// The pinned CA, if it is among the certificates that the server sent.
     fn pinned(&self, sent: &[CertificateDer<'_>]) -> Option<CertificateDer<'static>> {
         if let Some(ca) = &self.0.ca {
             return Some(ca.clone());

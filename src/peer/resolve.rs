@@ -31,7 +31,7 @@ pub enum ResolveError {
     /// Not `host[:port]`.
     #[error("`{text}` is not an address: write host or host:port (port 1 to 65535)")]
     Syntax {
-        /// What was written.
+        /// The invalid text.
         text: String,
     },
     /// The same entry twice.
@@ -58,7 +58,7 @@ pub enum ResolveError {
          or give each node an address of its own with --listen"
     )]
     Ambiguous {
-        /// Those that fit.
+        /// The matching entries.
         entries: String,
     },
     /// The entry names another port than the one we listen on.
@@ -118,7 +118,7 @@ impl Endpoint {
         }
     }
 
-    /// The addresses it stands for now, at least one.
+    /// Resolves it to at least one address.
     pub async fn resolve(&self) -> Result<Vec<SocketAddr>, ResolveError> {
         let addresses = lookup(&self.host).await?;
         Ok(addresses.into_iter().map(|address| SocketAddr::new(address, self.port)).collect())
@@ -199,7 +199,7 @@ pub struct OwnPlace {
     pub peer_port: u16,
 }
 
-/// Which entry is this machine, and under which address the others reach it.
+/// Finds this machine among the entries. Returns its index, and the address at which the others reach it.
 ///
 /// # Errors
 /// None or several fit, a name does not resolve, or the entry names another port.

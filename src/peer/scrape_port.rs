@@ -41,7 +41,7 @@ pub type OwnMetrics = Arc<dyn Fn() -> String + Send + Sync>;
 /// The metrics of a built-in exporter, if there is one of this name. Blocking.
 pub type InnerExporters = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 
-/// What can be scraped here: name → whole URL of its metrics.
+/// The targets that can be scraped here: name → full URL of its metrics.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ScrapeTable {
     /// Below `/components/`.
@@ -95,7 +95,7 @@ impl ScrapePort {
         Ok(Self { shared, router })
     }
 
-    /// What the port serves, for a tunnel.
+    /// The routes of the port, for serving them on a tunnel.
     pub fn router(&self) -> Router {
         self.router.clone()
     }

@@ -186,7 +186,7 @@ async fn only_nodes_of_this_cluster_pass_the_cluster_port() {
 }
 
 #[tokio::test]
-async fn without_a_client_certificate_there_is_no_answer() {
+async fn without_a_client_certificate_there_is_no_response() {
     let authority = authority();
     let one = start(&authority, 1, vec![], Router::new()).await;
     let mut roots = rustls::RootCertStore::empty();

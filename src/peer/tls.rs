@@ -105,7 +105,7 @@ macro_rules! verify_signatures_with_provider {
 pub(crate) use verify_signatures_with_provider;
 
 impl Identity {
-    /// From PEM texts. `ca_pem` may hold several CAs.
+    /// Builds it from PEM texts. `ca_pem` may hold several CAs.
     pub fn new(
         node: NodeId,
         cluster_id: &str,
@@ -138,7 +138,7 @@ impl Identity {
         Ok(identity)
     }
 
-    /// For calling members.
+    /// The TLS configuration for calling members.
     pub fn client_config(&self) -> Result<ClientConfig, TlsError> {
         let mut config = ClientConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
@@ -149,7 +149,7 @@ impl Identity {
         Ok(config)
     }
 
-    /// For calling servers that `verifier` accepts, with one ALPN protocol.
+    /// The TLS configuration for calling servers that `verifier` accepts, with one ALPN protocol.
     pub(super) fn client_config_by(
         &self,
         verifier: Arc<dyn ServerCertVerifier>,
@@ -165,7 +165,7 @@ impl Identity {
         Ok(config)
     }
 
-    /// For a port that requires a client certificate whose holder `accept` allows.
+    /// The TLS configuration of a port that requires a client certificate whose holder `accept` allows.
     pub fn server_config(&self, accept: fn(Holder) -> bool) -> Result<ServerConfig, TlsError> {
         self.mutual_tls_config(accept, self.chain.clone(), self.roots(&[])?)
     }
@@ -197,7 +197,7 @@ impl Identity {
         Ok(config)
     }
 
-    /// For a port that requires no client certificate. Sends the CA too, for clients that know only its hash.
+    /// The TLS configuration of a port without client certificates. It sends the CA too, for clients that know only its hash.
     pub fn open_server_config(&self) -> Result<ServerConfig, TlsError> {
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?

@@ -17,7 +17,7 @@ const BYTES: usize = 20;
 #[derive(Debug, Clone)]
 pub struct FormationToken(Secret<Vec<u8>>);
 
-/// What a token file holds.
+/// The content of a token file.
 #[derive(Debug, Clone)]
 pub enum Token {
     /// For forming a cluster, and for coming back to it soon after.
@@ -81,7 +81,7 @@ pub enum TokenError {
     #[error("this token is for role {role}: make one with `watchkeep token new --role {wanted}`")]
     Role {
         role: String,
-        /// What is needed here.
+        /// The kind of token that is needed here.
         wanted: &'static str,
     },
     /// The file cannot be read.

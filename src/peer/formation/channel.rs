@@ -207,7 +207,7 @@ pub(crate) async fn dial(entry: &Endpoint) -> Result<TcpStream, ConnectionError>
     Err(last)
 }
 
-/// What went wrong with a connection, for people.
+/// Describes a connection error for operators.
 pub(crate) fn explain(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::ConnectionRefused => "connection refused".to_owned(),

@@ -48,7 +48,7 @@ impl FormationListener for Listener {
             match served {
                 Ok(Ok(())) => {}
                 Ok(Err(ChannelError::WrongToken)) => {
-                    turn_away(&negotiation, format!("{} came with a wrong token", from.ip()));
+                    reject(&negotiation, format!("{} came with a wrong token", from.ip()));
                 }
                 Ok(Err(error)) => debug!(%from, %error, "formation connection ended"),
                 Err(_) => debug!(%from, "formation connection too slow"),
@@ -95,7 +95,7 @@ fn introduce(negotiation: &Negotiation, hello: &Hello, from: SocketAddr) -> Repl
     if !known || hello.list_hash != list_hash(&negotiation.plan) {
         let list = hello.list.join(",");
         let name = &hello.cluster_name;
-        turn_away(negotiation, format!("{} was started with --cluster {list} ({name})", from.ip()));
+        reject(negotiation, format!("{} was started with --cluster {list} ({name})", from.ip()));
     }
     let own = negotiation.hello();
     // A node that we have not reached yet is up, so start the next round now.
@@ -124,7 +124,7 @@ async fn step(
 }
 
 /// Shows a rejected caller in the status, and logs it unless it is a repeat.
-fn turn_away(negotiation: &Negotiation, reason: String) {
+fn reject(negotiation: &Negotiation, reason: String) {
     negotiation.status.send_if_modified(|status| {
         let is_new = status.turned_away.as_ref() != Some(&reason);
         if is_new {

@@ -149,7 +149,7 @@ pub struct Formation {
 }
 
 impl Formation {
-    /// Reads what is on disk. Blocking.
+    /// Loads the state of formation from disk. Blocking.
     pub fn open(plan: Plan, dir: NodeDir, keys: KeyFile) -> Result<Self, FormationError> {
         let token = plan.token.clone();
         let alone = plan.entries.len() == 1;
@@ -177,7 +177,7 @@ impl Formation {
         Some(Arc::new(listener::Listener::new(Arc::clone(&self.negotiation), secure)))
     }
 
-    /// What it is waiting for.
+    /// The progress of formation, with what it is waiting for.
     #[must_use]
     pub fn status(&self) -> watch::Receiver<FormationStatus> {
         self.negotiation.status.subscribe()

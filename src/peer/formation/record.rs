@@ -35,8 +35,8 @@ pub enum Origin {
     Restored,
 }
 
-/// What all members agreed on. Holds no secret: the CA key is sealed with the data key, which
-/// travels beside the record and is kept elsewhere.
+/// The founding record of a cluster, which all members agreed on. It holds no secret: the CA key is sealed with the data
+/// key, which is sent beside the record and stored elsewhere.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     format: u32,
