@@ -25,7 +25,7 @@ use watchkeep_model::{
 const TIMEOUT: Duration = Duration::from_secs(15);
 /// For uploading or downloading a whole object.
 const TRANSFER_TIMEOUT: Duration = Duration::from_mins(30);
-/// Of a response that is read as text.
+/// The most bytes of a response that is read as text.
 const MAX_BYTES: usize = 1 << 16;
 
 /// Services that need the bucket in the host name (virtual-hosted style). The others take it in the path.
