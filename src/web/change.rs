@@ -230,7 +230,7 @@ pub async fn dry_run(
     Ok(outcome)
 }
 
-/// What an earlier request with the same idempotency key wrote, in any of its attempts. Needs a quorum.
+/// The result of an earlier request with the same idempotency key, from any of its attempts. Needs a quorum.
 async fn earlier_write(deps: &Deps, author: &Author) -> Result<Option<Written>, Problem> {
     if !author.has_key {
         return Ok(None);

@@ -222,7 +222,7 @@ impl From<MetricsError> for Problem {
 }
 
 impl From<WriteError> for Problem {
-    /// Callers that know what a precondition stands for map it themselves. Here it is a plain conflict.
+    /// A failed precondition becomes a plain conflict. Callers that know its meaning map it themselves.
     fn from(error: WriteError) -> Self {
         match error {
             WriteError::Precondition(failed) => {

@@ -62,15 +62,15 @@ pub enum PublicTls {
 /// How long the listener waits for a client.
 #[derive(Debug, Clone, Copy)]
 pub struct Timeouts {
-    /// For each of: the first byte, the TLS handshake, a request's header.
+    /// The timeout for each of: the first byte, the TLS handshake, a request's header.
     pub head: Duration,
-    /// For the whole body of an unauthenticated request.
+    /// The timeout for the whole body of an unauthenticated request.
     pub open_body: Duration,
     /// Between two chunks of a body.
     pub body: Duration,
     /// Between two requests on a connection.
     pub idle: Duration,
-    /// For the client to read more of a response.
+    /// The timeout for the client to read more of a response.
     pub write: Duration,
 }
 

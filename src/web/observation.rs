@@ -1,4 +1,4 @@
-//! What Prometheus reports of all monitors, shared by the routes that show their state.
+//! The scrape results and signals of all monitors from Prometheus, shared by the routes that show their state.
 
 use crate::{
     AppState,
@@ -25,7 +25,7 @@ struct Cache {
     past_signals: SingleFlight<Signals>,
 }
 
-/// What Prometheus says of all monitors, queried at most once a second; less often on a large site.
+/// Queries Prometheus for the state of all monitors, at most once a second; less often on a large site.
 ///
 /// # Errors
 /// 500: building the catalog panicked.

@@ -17,7 +17,7 @@ pub struct UnroutedLine {
     pub message: String,
 }
 
-/// Those of the projects that the client may see.
+/// The lines for the projects that the client may see.
 #[must_use]
 pub fn lines(deps: &Deps, outcome: &Outcome) -> Vec<UnroutedLine> {
     // A site with its own Alertmanager has its routes there.

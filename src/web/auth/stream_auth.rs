@@ -41,7 +41,7 @@ impl StreamAuth {
 
     /// Resolves the credential again: whether it is still the same actor with the same rights.
     pub fn is_valid(&mut self) -> bool {
-        // A node that was removed from its cluster shows nothing of it any more.
+        // A node that was removed from its cluster must not show the cluster's data any more.
         if self.state.deps().is_err() {
             return false;
         }

@@ -12,9 +12,9 @@ pub struct Limits {
     pub all: usize,
     /// The part of `all` that is reserved for loopback.
     pub spare: usize,
-    /// From one source: an IPv4 address or an IPv6 /64. Trusted proxies are exempt.
+    /// The most connections from one source: an IPv4 address or an IPv6 /64. Trusted proxies are exempt.
     pub source: usize,
-    /// From loopback, where local proxies and health checks come from.
+    /// The most from loopback, where local proxies and health checks come from.
     pub loopback: usize,
 }
 
