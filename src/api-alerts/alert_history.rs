@@ -46,15 +46,15 @@ pub(crate) struct AlertChange {
     from_state: &'static str,
     /// `pending`, `firing`, `resolved`, or `inactive` for a pending alert that cleared.
     state: &'static str,
-    /// Of the expression; none where it is not known or not finite.
+    /// The value of the expression; none if it is unknown or not finite.
     value: Option<f64>,
-    /// Of `resolved`, RFC 3339: when it began to fire, if the history still has that.
+    /// For `resolved`: when it began to fire, RFC 3339, if the history still has that.
     #[serde(skip_serializing_if = "Option::is_none")]
     started: Option<String>,
-    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`.
+    /// For `resolved`, if known: `recovered`, `replaced`, `removed` or `changed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     end_reason: Option<&'static str>,
-    /// Of `resolved`: who had acknowledged it, or had it assigned, last.
+    /// For `resolved`: the last person who acknowledged it or was assigned to it.
     #[serde(skip_serializing_if = "Option::is_none")]
     handled_by: Option<String>,
 }

@@ -168,7 +168,7 @@ async fn observed_maintenances(
 }
 
 impl MaintenanceState {
-    /// For a caller who may see only these of its monitors.
+    /// Confines it for a client that may see only these of its monitors.
     fn redacted(self, covered: Vec<&Monitor>) -> Self {
         Self {
             name: String::new(),

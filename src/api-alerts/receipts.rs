@@ -165,7 +165,7 @@ pub struct ReceiptPerson {
 pub struct ReceiptNotTold {
     /// Name of the contact.
     pub contact: String,
-    /// `not_on_call`, `away`, or `unreachable`: it was their turn, but none of their channels worked.
+    /// `not_on_call`, `away`, or `unreachable`: they were on call, but none of their channels worked.
     pub why: String,
 }
 

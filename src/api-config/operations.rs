@@ -48,8 +48,8 @@ pub(crate) fn list_operation(kind: Kind) -> Operation {
     let parameters =
         watchkeep_web::list::ListQuery::into_params(|| None).into_iter().map(Into::into);
     operation.parameters = Some(parameters.collect());
-    let answer = response(&format!("{}Page", pascal(kind)), "One page");
-    operation.responses.responses.insert("200".into(), answer.build().into());
+    let success = response(&format!("{}Page", pascal(kind)), "One page");
+    operation.responses.responses.insert("200".into(), success.build().into());
     operation
 }
 
@@ -57,8 +57,8 @@ pub(crate) fn list_operation(kind: Kind) -> Operation {
 pub(crate) fn read_operation(kind: Kind) -> Operation {
     let mut operation = of_kind(kind, "read", format!("Read one of {}.", kind.plural()));
     operation.parameters = Some(vec![name_parameter().build().into()]);
-    let answer = response(&format!("{}Resource", pascal(kind)), "The object, with its ETag");
-    operation.responses.responses.insert("200".into(), answer.build().into());
+    let success = response(&format!("{}Resource", pascal(kind)), "The object, with its ETag");
+    operation.responses.responses.insert("200".into(), success.build().into());
     operation
 }
 
@@ -88,8 +88,8 @@ pub(crate) fn put_operation(kind: Kind) -> Operation {
         .required(Some(Required::True));
     operation.request_body = Some(body.build().into());
     for (status, description) in [("200", "Replaced, or as it was"), ("201", "Created")] {
-        let answer = response(&format!("{}Resource", pascal(kind)), description);
-        operation.responses.responses.insert(status.into(), answer.build().into());
+        let success = response(&format!("{}Resource", pascal(kind)), description);
+        operation.responses.responses.insert(status.into(), success.build().into());
     }
     operation
 }

@@ -27,7 +27,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(windows_script)).add(Policy::Open, routes!(windows_installer))
 }
 
-/// What is appended to the line goes to the script.
+/// The command line that installs it. Arguments appended to the line are passed to the script.
 pub(super) fn line(url: &str, pin: Option<&str>, state: &DeclaredState) -> String {
     let members = state.members.values().filter(|member| !member.gone);
     let nodes: Vec<String> = members.map(|member| format!("'{}'", member.address)).collect();
@@ -51,7 +51,7 @@ async fn installer(deps: &Deps) -> Result<Option<Program>, Problem> {
 #[utoipa::path(get, path = "/install/windows", tag = "hosts",
     responses((status = 200, description = "For PowerShell", body = String, content_type = "text/plain")))]
 async fn windows_script(ScopedDeps(deps): ScopedDeps) -> Result<Response, Problem> {
-    // Without an installer the script says so: the line would show nothing but the status of an error.
+    // A missing installer is reported by the script, since the command line would show only an HTTP status.
     let sha256 = installer(&deps).await?.map(|it| it.sha256).unwrap_or_default();
     Ok(([(header::CACHE_CONTROL, "no-store")], SCRIPT.replace("@SHA256@", &sha256)).into_response())
 }

@@ -229,21 +229,21 @@ fn declared(
     language: Language,
 ) -> Result<(Name, Declaration), Problem> {
     let secrets = form.secrets.into_iter().map(|(field, value)| (field, Secret::new(value)));
-    let answers = pack.form_values(form.values, secrets.collect()).map_err(invalid_fields)?;
+    let form_values = pack.form_values(form.values, secrets.collect()).map_err(invalid_fields)?;
     let title = form.title.trim();
     let named = match form.name.filter(|name| !name.is_empty()) {
         Some(name) => name,
-        None if !title.is_empty() => unused_name(state, pack.derived_name(title, &answers)),
+        None if !title.is_empty() => unused_name(state, pack.derived_name(title, &form_values)),
         None if pack.needs_name() => {
             return Err(Problem::invalid(vec![ProblemItem::new("name", "WK-1005", "is missing")]));
         }
-        None => pack.usual_name(&answers),
+        None => pack.usual_name(&form_values),
     };
     let bad_name = |error: watchkeep_model::name::NameError| {
         Problem::invalid(vec![ProblemItem::new("name", "WK-1004", error.to_string())])
     };
     let service: Name = named.parse().map_err(bad_name)?;
-    let mut declaration = pack.declare(&service, answers, language).map_err(bad_name)?;
+    let mut declaration = pack.declare(&service, form_values, language).map_err(bad_name)?;
     declaration.set_title(title);
     Ok((service, declaration))
 }

@@ -76,7 +76,7 @@ async fn try_website(
     let url = Url::parse(&trial.address).ok().filter(|it| matches!(it.scheme(), "http" | "https"));
     let url =
         url.ok_or_else(|| invalid("address", "must begin with https:// or http://".to_owned()))?;
-    // Whoever may try an address could also monitor it.
+    // A client may test only an address that it could also monitor.
     let spec = json!({"job": "blackbox-http", "project": trial.project, "targets": [trial.address], "check": {}});
     let name = format!("trial-{:x}", watchkeep_base::unguessable::id128()).parse();
     let name = name.map_err(|error| Problem::internal(format!("{error}")))?;
@@ -92,7 +92,7 @@ async fn try_website(
         let client = guard.client(&url, &deps.lookup, tls, |it| {
             it.timeout(TIMEOUT).danger_accept_invalid_certs(trial.insecure)
         })?;
-        judge(&trial, &url, client.get(url.clone()).send().await?).await
+        check_response(&trial, &url, client.get(url.clone()).send().await?).await
     };
     let result = result.await;
     Ok(axum::Json(
@@ -100,7 +100,7 @@ async fn try_website(
     ))
 }
 
-async fn judge(
+async fn check_response(
     trial: &WebsiteTrial,
     url: &Url,
     mut response: reqwest::Response,

@@ -53,7 +53,7 @@ pub(crate) struct ObservedRule {
     rule: String,
     /// `alerting` or `recording`.
     kind: &'static str,
-    /// Of its group.
+    /// The project of its group.
     project: String,
     /// Its label `severity`, the group's where it has none; may be empty.
     severity: String,
@@ -81,8 +81,7 @@ pub(crate) struct ObservedRule {
     /// It fires often and briefly: at least ten times in 7 days, on average for less than 10
     /// minutes.
     noisy: bool,
-    /// Of a rule that came with Watchkeep: `original`, or `changed` by somebody here. None for all
-    /// others.
+    /// For a rule that came with Watchkeep: `original`, or `changed` by a user. None for all others.
     built_in: Option<&'static str>,
     /// Titles of the receivers in `audiences`; empty = nobody; none for a recording rule.
     receivers_words: Option<String>,
@@ -100,7 +99,7 @@ pub(crate) struct ObservedRule {
     updated: String,
     /// Who changed it.
     by: String,
-    /// Of the group, for `If-Match`.
+    /// The revision of its group, for `If-Match`.
     revision: String,
 }
 
@@ -112,7 +111,7 @@ struct ActiveAlert {
     state: &'static str,
     /// RFC 3339: since when the condition holds.
     active_at: String,
-    /// Of the expression; none where it is not finite.
+    /// The value of the expression; none if it is not finite.
     value: Option<f64>,
     /// As in Alertmanager.
     fingerprint: String,

@@ -1,6 +1,6 @@
 //! `POST /alertmanager/api/v2/alerts`: alerts of `amtool alert add`, scripts and other Prometheus servers.
 //!
-//! Whoever may write a project's rules may post its alerts. They go to every Alertmanager, because Alertmanagers do
+//! A client that may write a project's rules may post its alerts. They go to every Alertmanager, because Alertmanagers do
 //! not share alerts.
 
 use super::{posted_silences::operation, proxy};

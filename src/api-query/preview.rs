@@ -148,11 +148,11 @@ struct PreviewSeries {
 /// One firing.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct PreviewFiring {
-    /// Of the series, without its name.
+    /// The labels of the series, without its name.
     labels: Labels,
-    /// From the evaluation that made it fire.
+    /// The time of the evaluation that made it fire.
     from_s: i64,
-    /// To the one that ended it; none = it still fires.
+    /// The time of the evaluation that ended it; none = it still fires.
     to_s: Option<i64>,
 }
 

@@ -35,12 +35,12 @@ pub(crate) struct RuleAudience {
     projects: Vec<String>,
     /// How many projects there are.
     n_projects: usize,
-    /// Of one such alert, for `/api/v1/routes/explain`.
+    /// The labels of one such alert, for `/api/v1/routes/explain`.
     labels: Labels,
 }
 
 impl RuleAudience {
-    /// Those within `projects`; the one that reaches nobody first.
+    /// The audiences within `projects`; the one without recipients comes first.
     pub(crate) fn list(state: &DeclaredState, all: &[Audience], projects: &Projects) -> Vec<Self> {
         let mut by_receivers: BTreeMap<&[String], Self> = BTreeMap::new();
         for audience in all.iter().filter(|it| is_within(it, projects)) {

@@ -32,7 +32,7 @@ pub(crate) struct RuleTemplates {
 struct RuleTemplate {
     /// Stable.
     id: String,
-    /// Templates of a group stand together.
+    /// Templates of one group are listed together.
     group: String,
     title: LocalText,
     about: LocalText,

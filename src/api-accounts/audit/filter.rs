@@ -4,7 +4,7 @@ use super::{AuditLine, AuditQuery};
 use watchkeep_model::UnixMs;
 use watchkeep_web::error::Problem;
 
-/// Is applied to lines after they were confined to what the client may see.
+/// Selects audit lines. It is applied after they were confined to what the client may see.
 pub(super) struct Filter {
     query: AuditQuery,
     /// In lower case.

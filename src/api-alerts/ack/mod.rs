@@ -52,7 +52,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct AckQuery {
     /// The signed ticket from the message.
     t: String,
-    /// Take the alert over from whoever has acknowledged it.
+    /// Take the alert over from the person who has acknowledged it.
     over: Option<String>,
     /// Silence the alert instead of acknowledging it: for `1h`, `4h`, or until `tomorrow`.
     silence: Option<String>,

@@ -1,4 +1,4 @@
-//! Faults of connectivity: tells nodes that are down from nodes that only cannot be reached.
+//! Faults of connectivity: distinguishes nodes that are down from nodes that only cannot be reached.
 
 use super::{FaultLine, NodeLine, SILENT_AGE_MS, STORAGE_FAILED};
 use std::collections::{BTreeMap, BTreeSet};
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_hears_nobody_but_can_connect_is_itself_unreachable() {
+    fn a_node_that_receives_nothing_but_can_connect_is_itself_unreachable() {
         let long = 3 * SILENT_AGE_MS;
         assert_eq!(codes_of_second([0, 0], &[]), [""; 0]);
         assert_eq!(codes_of_second([long, long], &[]), ["WK-3002 node/vm2"]);

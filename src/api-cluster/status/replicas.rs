@@ -1,4 +1,4 @@
-//! What the silence of a node means for its Prometheus.
+//! The effect of an unresponsive node on its replicas of Prometheus.
 
 use super::{FaultLine, has_quorum};
 use std::time::Duration;

@@ -75,7 +75,7 @@ pub(crate) struct StorageNode {
     free: Option<u64>,
     /// The data blocks of Garage that belong on it.
     pieces: u64,
-    /// Those that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
+    /// The blocks that it has yet to check, and to fetch if they are missing. Each new one is checked some minutes later.
     waiting: u64,
     /// Why it does not respond; empty = it does.
     error: String,

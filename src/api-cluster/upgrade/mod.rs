@@ -85,7 +85,7 @@ pub(crate) struct UpgradePrograms {
     added: Vec<String>,
     /// Known already.
     present: Vec<String>,
-    /// Older than what is known, and left out.
+    /// Programs that are older than the known versions, and are left out.
     older: Vec<String>,
 }
 

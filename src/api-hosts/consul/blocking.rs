@@ -1,9 +1,9 @@
 //! Consul's blocking queries: the response is delayed until its content changes.
 //!
-//! The index is that of the last change of what is declared, or of the last report that the response is made of;
-//! for health, that of the scrapes is added. A client with a lower index gets its response at once. Otherwise the
-//! response is made again after each change that concerns it, and sent when it differs. A higher index waits too, as in
-//! Consul: nodes see a failed scrape at different times, and a client behind a load balancer must not spin.
+//! The index is that of the last change to the declared state, or of the last report that the response is built from; for
+//! health, the index of the scrapes is added. A client with a lower index gets its response at once. Otherwise the
+//! response is rebuilt after each relevant change, and sent when it differs. A higher index waits too, as in Consul:
+//! nodes see a failed scrape at different times, and a client behind a load balancer must not spin.
 
 use super::{checks, query::ConsulQuery, scrapes::ScrapeWatch};
 use axum::{

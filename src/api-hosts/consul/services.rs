@@ -33,7 +33,7 @@ pub(super) struct Instance {
     pub(super) tags: Vec<String>,
     /// Labels of its series, dimensions included.
     pub(super) meta: Labels,
-    /// Of its last change.
+    /// The revision of its last change.
     pub(super) revision: u64,
     pub(super) checks: Vec<(String, Check)>,
 }

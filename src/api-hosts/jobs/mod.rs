@@ -41,7 +41,7 @@ struct JobStatus {
     late: bool,
     /// It has neither failed nor is it late, but an outage of the cluster may have lost its report.
     report_may_be_lost: bool,
-    /// Of the oldest run that has not ended.
+    /// The start of the oldest run that has not ended.
     running_since: Option<String>,
     /// The last run that ended.
     last: Option<JobReport>,

@@ -14,7 +14,7 @@ pub fn files(key: &DataKey) -> [(&'static str, Secret<String>); 2] {
     [(KEY_FILE, Secret::new(sealing)), (USER_HEADER_FILE, user_header_text(key))]
 }
 
-/// The auth proxy header with the user's name. Its name is the secret: Grafana believes whoever knows it.
+/// The auth proxy header with the user's name. The header's name is the secret: Grafana trusts any request that has it.
 pub(super) fn user_header(key: &DataKey) -> Result<HeaderName, Problem> {
     let name = HeaderName::try_from(user_header_text(key).expose().as_str());
     name.map_err(|error| Problem::internal(error.to_string()))

@@ -1,4 +1,4 @@
-//! What Grafana needs before a user opens a page, and cannot get from files.
+//! Prepares Grafana before a user opens a page, with the objects that it cannot be given in files.
 //!
 //! - An admin: while its organisation has none, Grafana refuses every user whose role has changed. The first request of
 //!   Watchkeep's own account creates one, also in the new database of a node that has taken over.

@@ -86,7 +86,7 @@ struct MonitorAvailability {
     removed: bool,
     /// None if it was not observed.
     availability: Option<f64>,
-    /// With data, and outside of maintenance.
+    /// The time with data, outside of maintenance.
     observed_seconds: u64,
     down_seconds: u64,
     maintenance_seconds: u64,
@@ -96,7 +96,7 @@ struct MonitorAvailability {
 /// A time in which a monitor was down.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorOutage {
-    /// Of the monitor; none if that was removed.
+    /// The monitor's id; none if it was removed.
     id: Option<String>,
     title: String,
     project: String,
@@ -112,17 +112,17 @@ struct MonitorOutage {
 /// What a machine used, from 0 to 1; none without data.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MachineLoad {
-    /// Of its monitor.
+    /// The id of its monitor.
     id: String,
     name: String,
     title: String,
     project: String,
     cpu_average: Option<f64>,
-    /// Of the busiest five minutes; beyond a week, of a longer time.
+    /// The CPU use in the busiest five minutes; for periods over a week, in a longer interval.
     cpu_peak: Option<f64>,
     memory_average: Option<f64>,
     memory_peak: Option<f64>,
-    /// Of the fullest file system.
+    /// The peak use of the fullest file system.
     disk_peak: Option<f64>,
 }
 

@@ -26,7 +26,7 @@ use watchkeep_web::{
     routes,
 };
 
-/// As long as the history of alerts is kept.
+/// The retention of the alert history.
 const PERIOD_MS: u64 = 30 * 86_400_000;
 /// Each outage takes a query for its cause.
 const MAX_EVENTS: usize = 20;
@@ -57,9 +57,9 @@ struct MonitorEvent {
     /// RFC 3339; none while it lasts.
     to: Option<String>,
     seconds: u64,
-    /// Of an outage: its reason, in the language of the request. Otherwise the name of the alert.
+    /// For an outage its reason, in the language of the request. Otherwise the name of the alert.
     cause: String,
-    /// Of its alert; none if the outage raised none.
+    /// The fingerprint of its alert; none if the outage raised none.
     fingerprint: Option<String>,
     /// Who acknowledged that alert.
     handled_by: Option<String>,

@@ -24,7 +24,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     ])
 }
 
-/// Those that the client may see, within the scope that it asks for.
+/// The monitors that the client may see, within the requested scope.
 pub(crate) fn visible<'o>(deps: &Deps, scope: &Scope, mut all: Vec<Status<'o>>) -> Vec<Status<'o>> {
     all.retain(|status| {
         let labels = &status.entry.monitor.labels;

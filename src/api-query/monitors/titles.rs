@@ -14,7 +14,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// The display names of the sources of series.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorTitles {
-    /// By the label `instance`. Those that are called by their address, or have several titles, are left out.
+    /// Titles by the label `instance`. Instances that are titled by their address, or have several titles, are left out.
     titles: BTreeMap<String, String>,
 }
 

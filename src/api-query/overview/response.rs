@@ -116,7 +116,7 @@ pub(crate) struct DepartmentHealth {
     pub(super) department: Option<Named>,
     /// A contact.
     pub(super) owner: Option<Named>,
-    /// That of its worst project.
+    /// The state of its worst project.
     #[schema(value_type = String)]
     pub(super) state: State,
     /// How many of its projects are in which state.

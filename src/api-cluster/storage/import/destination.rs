@@ -1,4 +1,4 @@
-//! What the cluster would keep of old blocks, and which project their series belong to.
+//! Finds the retention limits that apply to imported blocks, and the project that each of their series belongs to.
 
 use super::sink::Sink;
 use crate::program;
