@@ -29,7 +29,7 @@ use watchkeep_peer::{
     resolve::Endpoint,
 };
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
-use watchkeep_upgrade::{files::Files, host::Follower};
+use watchkeep_upgrade::{files::Files, host::AgentUpgrade};
 
 /// For enrolling, and for the installed agent to start.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -94,12 +94,12 @@ impl AgentSettings {
         tokio::spawn(node::cancel_probation_on_stop(stop_signal.clone(), data.path.clone()));
         let successor = stop_signal.clone();
         let follow = |nodes, port: watch::Receiver<PersistentListeners>| {
-            let follower = Follower {
+            let follower = AgentUpgrade {
                 nodes,
                 files: Files::new(&data.path, "agent"),
                 data_dir: data.path.clone(),
-                exec_into: Box::new(move |program, said| {
-                    successor.exec_into(program, said.takes(&port.borrow()));
+                exec_into: Box::new(move |program, report| {
+                    successor.exec_into(program, report.listeners_to_pass(&port.borrow()));
                 }),
                 own: None,
                 refused: None,

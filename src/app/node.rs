@@ -239,7 +239,7 @@ pub(super) struct PublicSide {
 pub(super) async fn cancel_probation_on_stop(stop_signal: StopSignal, data_dir: PathBuf) {
     stop_signal.to_end.cancelled().await;
     if stop_signal.programs_end() {
-        probation::call_off(&data_dir);
+        probation::cancel_watchdog(&data_dir);
     }
 }
 

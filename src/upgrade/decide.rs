@@ -23,14 +23,14 @@ pub struct UpgradeView<'a> {
     pub voters: &'a [NodeId],
     pub leader: Option<NodeId>,
     /// The nodes' statuses.
-    pub seen: &'a [ObservedNode],
+    pub statuses: &'a [ObservedNode],
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
     /// The upgrade is over: it succeeded, or failed for this reason.
     End(Result<(), String>),
-    /// Give the turn to this node, or clear it.
+    /// Let this node switch now; `None` when the last one has finished.
     Turn(Option<NodeId>),
     Wait(Wait),
 }
@@ -45,13 +45,13 @@ pub struct Wait {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum WaitsOn {
     /// Respond.
-    Answer,
+    Response,
     /// Respond, because quorum would be lost while the next node restarts.
     Quorum,
     /// Fetch the binary and check that it runs.
     File,
     /// Switch to the new binary.
-    Exchange,
+    Switch,
     /// Have this component ready and caught up.
     Program(String),
 }
@@ -60,17 +60,17 @@ impl Wait {
     /// The reason to end the upgrade, if this wait has lasted too long.
     #[must_use]
     pub fn expired(&self, waited: Duration, is_rehearsal: bool, name: &str) -> Option<String> {
-        let is_silent = matches!(self.on, WaitsOn::Answer | WaitsOn::Quorum);
+        let is_silent = matches!(self.on, WaitsOn::Response | WaitsOn::Quorum);
         let (limit, span) = match is_rehearsal && is_silent {
             true => (Duration::from_secs(20), "20 seconds"),
             false => (Duration::from_mins(15), "15 minutes"),
         };
         (waited >= limit).then(|| match &self.on {
-            WaitsOn::Answer | WaitsOn::Quorum => {
+            WaitsOn::Response | WaitsOn::Quorum => {
                 format!("{name} has not responded for {span}: bring it back or remove it, and start again")
             }
             WaitsOn::File => format!("{name} has not fetched and tried the binary in {span}"),
-            WaitsOn::Exchange => format!("{name} has not returned with the new binary in {span}"),
+            WaitsOn::Switch => format!("{name} has not returned with the new binary in {span}"),
             WaitsOn::Program(program) => format!("{program} on {name} has not caught up in {span}"),
         })
     }
@@ -85,7 +85,7 @@ pub fn decide(view: &UpgradeView<'_>) -> Step {
         // A node that was removed from the cluster in the meantime blocks nothing.
         let in_progress = view.members.contains_key(&node) && view.state(node) != Some(State::Done);
         return match in_progress {
-            true => wait(node, WaitsOn::Exchange),
+            true => wait(node, WaitsOn::Switch),
             false => Step::Turn(None),
         };
     }
@@ -99,7 +99,7 @@ pub fn decide(view: &UpgradeView<'_>) -> Step {
     }
     if view.plan.rehearsal {
         let silent = unprepared.first();
-        return silent.map_or(Step::End(Ok(())), |node| wait(*node, WaitsOn::Answer));
+        return silent.map_or(Step::End(Ok(())), |node| wait(*node, WaitsOn::Response));
     }
     let ready = remaining.iter().copied().filter(|node| view.is_responding(*node));
     // The leader goes last, so that leadership moves only once.
@@ -108,7 +108,7 @@ pub fn decide(view: &UpgradeView<'_>) -> Step {
             Some(wait) => Step::Wait(wait),
             None => Step::Turn(Some(next)),
         },
-        (None, Some(silent)) => wait(*silent, WaitsOn::Answer),
+        (None, Some(silent)) => wait(*silent, WaitsOn::Response),
         (None, None) => Step::End(Ok(())),
     }
 }
@@ -143,14 +143,14 @@ impl UpgradeView<'_> {
 
     /// A node's status, if it is fresh. A status from before its binary was switched does not count.
     fn status(&self, node: NodeId) -> Option<&NodeStatus> {
-        let observed = self.seen.iter().find(|seen| seen.status.id == node)?;
+        let observed = self.statuses.iter().find(|it| it.status.id == node)?;
         let since = self.reports.get(&node).filter(|report| report.state == State::Done);
         let is_new = since.is_none_or(|report| observed.status.at >= report.at);
         (observed.age_ms < FRESH_MS && is_new).then_some(&observed.status)
     }
 
-    fn is_before_exchange(&self, node: NodeId) -> bool {
-        let last = self.seen.iter().find(|seen| seen.status.id == node);
+    fn has_status_from_before_switch(&self, node: NodeId) -> bool {
+        let last = self.statuses.iter().find(|it| it.status.id == node);
         let report = self.reports.get(&node);
         report.is_some_and(|report| last.is_none_or(|last| last.status.at < report.at))
     }
@@ -161,14 +161,15 @@ impl UpgradeView<'_> {
 
     /// What prevents `next` from restarting now.
     fn blocker_for(&self, next: NodeId) -> Option<Wait> {
-        let away = |node: &NodeId| *node != next && !self.is_responding(*node);
-        if let Some(silent) = self.members.keys().copied().find(away) {
+        let is_unresponsive = |node: &NodeId| *node != next && !self.is_responding(*node);
+        if let Some(silent) = self.members.keys().copied().find(is_unresponsive) {
             let staying =
                 self.voters.iter().filter(|node| **node != next && self.is_responding(**node));
             if staying.count() <= self.voters.len() / 2 {
                 // Its report can arrive before the first status of its new binary.
-                let is_returning = self.has_done(silent) && self.is_before_exchange(silent);
-                let on = if is_returning { WaitsOn::Exchange } else { WaitsOn::Quorum };
+                let is_returning =
+                    self.has_done(silent) && self.has_status_from_before_switch(silent);
+                let on = if is_returning { WaitsOn::Switch } else { WaitsOn::Quorum };
                 return Some(Wait { node: silent, on });
             }
         }

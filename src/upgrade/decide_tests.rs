@@ -14,10 +14,10 @@ struct Scenario {
     reports: BTreeMap<NodeId, Report>,
     members: BTreeMap<NodeId, Member>,
     voters: Vec<NodeId>,
-    seen: Vec<ObservedNode>,
+    statuses: Vec<ObservedNode>,
 }
 
-fn seen(node: NodeId) -> ObservedNode {
+fn observed_node(node: NodeId) -> ObservedNode {
     let prometheus = ComponentStatus {
         node,
         name: "prometheus".into(),
@@ -61,8 +61,8 @@ impl Scenario {
     fn of(n_members: u8) -> Self {
         let members = fixture::cluster(n_members).members;
         let voters: Vec<NodeId> = members.keys().copied().collect();
-        let seen = voters.iter().copied().map(seen).collect();
-        Self { plan: a_plan("a"), reports: BTreeMap::new(), members, voters, seen }
+        let statuses = voters.iter().copied().map(observed_node).collect();
+        Self { plan: a_plan("a"), reports: BTreeMap::new(), members, voters, statuses }
     }
 
     /// Three nodes that have the binary.
@@ -88,14 +88,17 @@ impl Scenario {
     }
 
     fn silent(mut self, node: NodeId) -> Self {
-        self.seen.iter_mut().filter(|it| it.status.id == node).for_each(|it| it.age_ms = FRESH_MS);
+        self.statuses
+            .iter_mut()
+            .filter(|it| it.status.id == node)
+            .for_each(|it| it.age_ms = FRESH_MS);
         self
     }
 
     /// Changes the status of a node's Prometheus.
     fn runs(mut self, node: NodeId, change: impl Fn(&mut ComponentStatus)) -> Self {
-        let of_node = self.seen.iter_mut().filter(|seen| seen.status.id == node);
-        of_node.for_each(|seen| change(&mut seen.status.components[0]));
+        let of_node = self.statuses.iter_mut().filter(|it| it.status.id == node);
+        of_node.for_each(|it| change(&mut it.status.components[0]));
         self
     }
 
@@ -106,7 +109,7 @@ impl Scenario {
             members: &self.members,
             voters: &self.voters,
             leader: Some(IDS[0]),
-            seen: &self.seen,
+            statuses: &self.statuses,
         })
     }
 }
@@ -116,14 +119,14 @@ fn turn(node: NodeId) -> Step {
 }
 
 #[test]
-fn nobody_goes_before_all_have_the_binary_and_the_leader_goes_last() {
+fn no_node_switches_before_all_have_the_binary_and_the_leader_is_last() {
     let [one, two, three] = IDS;
     let scenario = Scenario::of(3).with_report(one, State::Ready);
     assert_eq!(scenario.next(), wait(two, WaitsOn::File));
     let scenario = Scenario::ready();
     assert_eq!(scenario.next(), turn(two));
     let scenario = scenario.turn(two);
-    assert_eq!(scenario.next(), wait(two, WaitsOn::Exchange));
+    assert_eq!(scenario.next(), wait(two, WaitsOn::Switch));
     let mut scenario = scenario.with_report(two, State::Done);
     assert_eq!(scenario.next(), Step::Turn(None));
     scenario.plan.turn = None;
@@ -147,7 +150,7 @@ fn a_rehearsal_collects_all_reports_and_switches_nothing() {
     let refused = Scenario::of(3).rehearsed().with_report(IDS[0], State::Refused);
     assert_eq!(refused.next(), wait(IDS[1], WaitsOn::File), "the others may have more to say");
     let silent = refused.with_report(IDS[1], State::Ready).silent(IDS[2]);
-    assert_eq!(silent.next(), wait(IDS[2], WaitsOn::Answer));
+    assert_eq!(silent.next(), wait(IDS[2], WaitsOn::Response));
     let all = silent.with_report(IDS[2], State::Refused).next();
     assert_eq!(all, Step::End(Err("vm1: it is broken; vm3: it is broken".into())));
 }
@@ -157,7 +160,7 @@ fn a_node_restarts_only_if_the_others_keep_quorum() {
     let [one, two, three] = IDS;
     let away = Scenario::ready().silent(three);
     assert_eq!(away.next(), wait(three, WaitsOn::Quorum));
-    // Of five one may be away; it has its turn when it is back.
+    // One of five may be down; it switches when it is back.
     let five = (1..=4)
         .fold(Scenario::of(5), |scenario, id| scenario.with_report(NodeId(id), State::Ready));
     let mut five = five.silent(NodeId(5));
@@ -165,8 +168,8 @@ fn a_node_restarts_only_if_the_others_keep_quorum() {
     for node in [one, two, three, NodeId(4)] {
         five = five.with_report(node, State::Done);
     }
-    assert_eq!(five.next(), wait(NodeId(5), WaitsOn::Answer));
-    // One and two have nobody to spare, and are exchanged all the same.
+    assert_eq!(five.next(), wait(NodeId(5), WaitsOn::Response));
+    // Clusters of one or two nodes lose their quorum during a switch, and are upgraded anyway.
     assert_eq!(Scenario::of(1).with_report(one, State::Ready).next(), turn(one));
     assert_eq!(
         Scenario::of(2).with_report(one, State::Ready).with_report(two, State::Ready).next(),
@@ -175,7 +178,7 @@ fn a_node_restarts_only_if_the_others_keep_quorum() {
 }
 
 #[test]
-fn programs_have_their_state_before_the_next_node_goes() {
+fn components_catch_up_before_the_next_node_switches() {
     let [_, two, three] = IDS;
     let program =
         |scenario: Scenario| scenario.next() == wait(three, WaitsOn::Program("prometheus".into()));
@@ -184,7 +187,7 @@ fn programs_have_their_state_before_the_next_node_goes() {
     assert!(program(of_three(|it| it.state = ProcessState::Starting)));
     assert!(program(of_three(|it| it.state = ProcessState::BackOff)));
     let mut down = of_three(|it| it.state = ProcessState::BackOff);
-    down.seen[2].status.at = UnixMs(DOWN_MS);
+    down.statuses[2].status.at = UnixMs(DOWN_MS);
     assert_eq!(down.next(), turn(two), "it was down for long before");
 }
 
@@ -193,8 +196,8 @@ fn a_status_from_before_the_switch_does_not_count() {
     let [_, two, three] = IDS;
     let mut scenario = Scenario::ready().with_report(two, State::Done);
     scenario.reports.get_mut(&two).unwrap().at = UnixMs(5_000);
-    assert_eq!(scenario.next(), wait(two, WaitsOn::Exchange), "the new one has said nothing yet");
-    scenario.seen[1].status.at = UnixMs(5_000);
+    assert_eq!(scenario.next(), wait(two, WaitsOn::Switch), "the new one has said nothing yet");
+    scenario.statuses[1].status.at = UnixMs(5_000);
     assert_eq!(scenario.next(), turn(three));
 }
 
@@ -206,14 +209,14 @@ fn a_removed_node_blocks_nothing() {
 }
 
 #[test]
-fn whatever_happens_one_goes_at_a_time_and_it_ends() {
+fn one_node_switches_at_a_time_and_the_upgrade_always_ends() {
     use proptest::prelude::*;
     let events = proptest::collection::vec((0..4_u8, 0..5_u8), 60);
     proptest!(|(n_members in 1..=5_u8, events in events)| {
         let mut scenario = Scenario::of(n_members);
         let mut gone = BTreeSet::new();
-        for (event, who) in events {
-            let node = NodeId(u64::from(who % n_members) + 1);
+        for (event, index) in events {
+            let node = NodeId(u64::from(index % n_members) + 1);
             match (event, scenario.plan.turn) {
                 // The node with the turn finishes; the others only prepare.
                 (0 | 1, Some(turn)) => scenario = scenario.with_report(turn, State::Done),
@@ -223,8 +226,8 @@ fn whatever_happens_one_goes_at_a_time_and_it_ends() {
                 (2, _) if gone.len() + 1 < usize::from(n_members) => { gone.insert(node); }
                 _ => gone.clear(),
             }
-            for seen in &mut scenario.seen {
-                seen.age_ms = if gone.contains(&seen.status.id) { FRESH_MS } else { 0 };
+            for observed in &mut scenario.statuses {
+            observed.age_ms = if gone.contains(&observed.status.id) { FRESH_MS } else { 0 };
             }
             let before = scenario.plan.turn;
             if let Step::Turn(next) = scenario.next() {
@@ -238,15 +241,15 @@ fn whatever_happens_one_goes_at_a_time_and_it_ends() {
             }
         }
         // Once all nodes respond, the upgrade finishes.
-        scenario.seen.iter_mut().for_each(|seen| seen.age_ms = 0);
+        scenario.statuses.iter_mut().for_each(|it| it.age_ms = 0);
         let mut end = None;
         for _ in 0..100 {
             match scenario.next() {
-                Step::End(how) => end = Some(how),
+                Step::End(outcome) => end = Some(outcome),
                 Step::Turn(turn) => scenario.plan.turn = turn,
                 Step::Wait(Wait { node, on: WaitsOn::File }) => scenario = scenario.with_report(node, State::Ready),
                 Step::Wait(Wait { node, on }) => {
-                    prop_assert_eq!(on, WaitsOn::Exchange);
+                    prop_assert_eq!(on, WaitsOn::Switch);
                     scenario = scenario.with_report(node, State::Done);
                 }
             }
@@ -260,9 +263,9 @@ fn a_rehearsal_gives_up_on_a_silent_node_sooner_than_an_upgrade() {
     let ends = |on, seconds, is_rehearsal| {
         Wait { node: NodeId(2), on }.expired(Duration::from_secs(seconds), is_rehearsal, "b")
     };
-    assert_eq!(ends(WaitsOn::Answer, 19, true), None);
-    assert!(ends(WaitsOn::Answer, 20, true).unwrap().starts_with("b has not responded"));
+    assert_eq!(ends(WaitsOn::Response, 19, true), None);
+    assert!(ends(WaitsOn::Response, 20, true).unwrap().starts_with("b has not responded"));
     assert_eq!(ends(WaitsOn::File, 899, true), None);
-    assert_eq!(ends(WaitsOn::Answer, 899, false), None);
-    assert!(ends(WaitsOn::Answer, 900, false).unwrap().contains("15 minutes"));
+    assert_eq!(ends(WaitsOn::Response, 899, false), None);
+    assert!(ends(WaitsOn::Response, 900, false).unwrap().contains("15 minutes"));
 }

@@ -39,7 +39,7 @@ pub enum Staged {
     /// To replace it.
     Next,
     /// To be probed.
-    Look,
+    Probe,
 }
 
 /// The binaries of one node, or of an agent. Cheap to clone.
@@ -94,38 +94,38 @@ impl Files {
     }
 
     /// Like [`Self::path`], but creates the folder.
-    pub fn place(&self, sha256: &str) -> io::Result<PathBuf> {
+    pub fn create_path(&self, sha256: &str) -> io::Result<PathBuf> {
         fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
         Ok(self.dir.join(sha256))
     }
 
     /// A temporary path for receiving a file.
     pub fn incoming(&self) -> io::Result<Incoming> {
-        Ok(Incoming(self.place(&format!("{INCOMING}{:016x}", random::next_u64()))?))
+        Ok(Incoming(self.create_path(&format!("{INCOMING}{:016x}", random::next_u64()))?))
     }
 
     /// Stores a complete file under its checksum.
     pub fn keep(&self, incoming: &Incoming, sha256: &str) -> io::Result<()> {
-        fs::rename(&incoming.0, self.place(sha256)?)?;
+        fs::rename(&incoming.0, self.create_path(sha256)?)?;
         atomic_file::sync_dir(&self.dir)
     }
 
     /// Writes a binary's metadata.
-    pub fn note(&self, known: &StoredBinary) -> io::Result<()> {
-        let note = serde_json::to_vec(known).map_err(io::Error::other)?;
-        let path = self.place(&format!("{}.json", known.build.sha256))?;
-        atomic_file::write_if_changed(&path, &note, 0o600).map(|_| ())
+    pub fn write_metadata(&self, binary: &StoredBinary) -> io::Result<()> {
+        let json = serde_json::to_vec(binary).map_err(io::Error::other)?;
+        let path = self.create_path(&format!("{}.json", binary.build.sha256))?;
+        atomic_file::write_if_changed(&path, &json, 0o600).map(|_| ())
     }
 
     /// The metadata of a binary, if both are stored.
     #[must_use]
-    pub fn known(&self, sha256: &str) -> Option<StoredBinary> {
+    pub fn metadata(&self, sha256: &str) -> Option<StoredBinary> {
         if !sum::is_sum(sha256) {
             return None;
         }
-        let note = fs::read(self.dir.join(format!("{sha256}.json"))).ok()?;
-        let known = serde_json::from_slice::<StoredBinary>(&note).ok()?;
-        self.has(&known.build).then_some(known)
+        let json = fs::read(self.dir.join(format!("{sha256}.json"))).ok()?;
+        let binary = serde_json::from_slice::<StoredBinary>(&json).ok()?;
+        self.has(&binary.build).then_some(binary)
     }
 
     /// Removes everything except the binaries with these checksums and those younger than `age`.
@@ -165,7 +165,7 @@ impl Files {
     /// Stores the running program; returns its checksum and size in bytes.
     pub fn keep_own(&self) -> io::Result<(String, u64)> {
         let (sha256, size) = sum::of_reader(&mut File::open(OWN)?)?;
-        let metadata = fs::metadata(self.place(&sha256)?);
+        let metadata = fs::metadata(self.create_path(&sha256)?);
         if !metadata.is_ok_and(|metadata| metadata.len() == size) {
             let copy = self.incoming()?;
             let mut to =
@@ -205,7 +205,7 @@ impl Files {
         name.push(installed.file_name().unwrap_or_default());
         name.push(match staged {
             Staged::Next => format!(".{}.next", self.owner),
-            Staged::Look => format!(".{}.look", self.owner),
+            Staged::Probe => format!(".{}.look", self.owner),
         });
         Ok(installed.with_file_name(name))
     }

@@ -17,16 +17,16 @@ fn binaries_are_found_by_checksum_and_removed_when_unused() {
     let files = Files::new(dir.path(), NodeId(1));
     files.retain(&[], Duration::ZERO).unwrap();
     let (one, two) = (kept(&files, "one"), kept(&files, "two"));
-    let known = StoredBinary { build: one.clone(), signer: Some("k".into()) };
-    files.note(&known).unwrap();
-    assert_eq!(files.known(&one.sha256), Some(known));
-    assert_eq!((files.known(&two.sha256), files.known("../one")), (None, None));
+    let stored = StoredBinary { build: one.clone(), signer: Some("k".into()) };
+    files.write_metadata(&stored).unwrap();
+    assert_eq!(files.metadata(&one.sha256), Some(stored));
+    assert_eq!((files.metadata(&two.sha256), files.metadata("../one")), (None, None));
     let partial = files.incoming().unwrap();
     atomic_file::write(partial.path(), b"half", 0o600).unwrap();
     files.retain(&[], Duration::from_hours(1)).unwrap();
     assert!(files.has(&one), "somebody may be about to take it");
     files.retain(&[&two.sha256], Duration::ZERO).unwrap();
-    assert!(files.has(&two) && !files.has(&one) && files.known(&one.sha256).is_none());
+    assert!(files.has(&two) && !files.has(&one) && files.metadata(&one.sha256).is_none());
     assert!(partial.path().exists());
     files.sweep().unwrap();
     assert!(files.has(&two) && !partial.path().exists());
@@ -61,7 +61,7 @@ fn the_own_program_is_kept_once() {
 }
 
 #[test]
-fn a_file_is_known_by_its_beginning() {
+fn the_kind_of_a_file_is_detected_from_its_first_bytes() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("file");
     let of = |bytes: &[u8]| {

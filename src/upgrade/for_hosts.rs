@@ -151,7 +151,9 @@ impl ForHosts {
     /// `None` during an upgrade, and if the nodes were updated by hand: their programs may then differ, and hosts would
     /// switch back and forth.
     async fn build(&self) -> anyhow::Result<Option<Build>> {
-        let Some(plan) = rows::plan(&self.store)?.1.filter(is_everywhere) else { return Ok(None) };
+        let Some(plan) = rows::plan(&self.store)?.1.filter(is_installed_everywhere) else {
+            return Ok(None);
+        };
         let read = || async { anyhow::Ok(spawn_blocking(Own::read).await??) };
         let own = self.own.get_or_try_init(read).await?;
         Ok((own.whole == plan.to.sha256).then(|| own.build.clone()))
@@ -174,7 +176,7 @@ fn audience(store: &Store, plan: &Plan, now: UnixMs) -> Result<Audience, StoreEr
     Ok(Audience::of(&hosts, Duration::from_millis(age)))
 }
 
-fn is_everywhere(plan: &Plan) -> bool {
+fn is_installed_everywhere(plan: &Plan) -> bool {
     !plan.rehearsal && plan.end.as_ref().is_some_and(|end| end.done)
 }
 
@@ -204,24 +206,25 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = testing::single(dir.path()).await;
         // With an embedded bundle, the node's file differs from what hosts get.
-        let (whole, alone) = (build("2"), Build { sha256: "alone".into(), ..build("2") });
-        let own = OnceCell::from(Own { whole: whole.sha256.clone(), build: alone.clone() });
+        let (whole, without_bundle) = (build("2"), Build { sha256: "alone".into(), ..build("2") });
+        let own =
+            OnceCell::from(Own { whole: whole.sha256.clone(), build: without_bundle.clone() });
         let permits = Arc::new(Semaphore::new(1));
         let state = ForHosts { store: store.clone(), own, permits, cache: Mutex::default() };
         assert_eq!(state.build().await.unwrap(), None, "no upgrade yet");
         let other = Build { sha256: "other".into(), ..whole.clone() };
-        for (to, end, wanted) in [
+        for (to, end, expected) in [
             (&whole, None, None),
             (&whole, Some(false), None),
             (&other, Some(true), None),
-            (&whole, Some(true), Some(alone)),
+            (&whole, Some(true), Some(without_bundle)),
         ] {
             let end = end.map(|done| PlanOutcome { at: UnixMs(1), done, why: String::new() });
             let plan = Plan { to: to.clone(), end, ..a_plan("a") };
             let put = vec![rows::put_plan(&plan).unwrap()];
             let write = command("test".into(), String::new(), Vec::new(), put).unwrap();
             store.write(write, testing::PATIENCE).await.unwrap();
-            assert_eq!(state.build().await.unwrap(), wanted, "{plan:?}");
+            assert_eq!(state.build().await.unwrap(), expected, "{plan:?}");
         }
         store.close().await.unwrap();
     }
@@ -231,18 +234,18 @@ mod tests {
         let permits = Arc::new(Semaphore::new(1));
         let permit = || Arc::clone(&permits).try_acquire_owned();
         let file = || tokio::io::repeat(7).take(8 * CHUNK_BYTES as u64);
-        let mut taken = Box::pin(chunks(file(), permit().unwrap()));
+        let mut download = Box::pin(chunks(file(), permit().unwrap()));
         for _ in 0..4 {
             // Slow, but still reading.
             tokio::time::sleep(STALL_TIMEOUT * 3 / 4).await;
-            assert!(!taken.next().await.unwrap().unwrap().is_empty());
+            assert!(!download.next().await.unwrap().unwrap().is_empty());
             assert!(permit().is_err());
         }
         tokio::time::sleep(STALL_TIMEOUT * 2).await;
         let next = chunks(file(), permit().unwrap());
         let n_bytes = next.fold(0, |n, chunk| async move { n + chunk.unwrap().len() });
         assert_eq!(n_bytes.await, 8 * CHUNK_BYTES);
-        assert!(taken.count().await < 4, "it is not whole");
+        assert!(download.count().await < 4, "it is not whole");
     }
 
     #[tokio::test]

@@ -2,13 +2,13 @@
 //! place, so its exporters keep running. It is rolled back if the new program reaches no node.
 
 use super::{
-    exchange,
     files::{self, Files, Staged},
     for_hosts::{FILE, PROGRAM},
     probation::{Probation, Runs},
     probe::{self, ProbeReport},
     rows::Build,
     staging::ExecInto,
+    switch,
 };
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
@@ -33,7 +33,8 @@ const MAX_RESPONSE_BYTES: usize = 64 << 10;
 /// The client for the nodes, once the agent is running.
 pub type Nodes = watch::Receiver<Option<Arc<HostClient>>>;
 
-pub struct Follower {
+/// Keeps an agent's program the same as that of its nodes.
+pub struct AgentUpgrade {
     pub nodes: Nodes,
     pub files: Files,
     pub data_dir: PathBuf,
@@ -44,7 +45,7 @@ pub struct Follower {
     pub refused: Option<String>,
 }
 
-impl Follower {
+impl AgentUpgrade {
     /// Cancel safe: progress is recorded in files.
     pub async fn run(mut self) -> Infallible {
         // Partial files of an earlier run; leftovers do no harm.
@@ -58,8 +59,8 @@ impl Follower {
     }
 
     fn pause(&self) -> Duration {
-        let trial = Probation::read(&self.data_dir);
-        if trial.is_some_and(|trial| files::is_own(&trial.staged)) {
+        let probation = Probation::read(&self.data_dir);
+        if probation.is_some_and(|probation| files::is_own(&probation.staged)) {
             return PROBATION_INTERVAL;
         }
         let jitter = random::next_u64() % u64::try_from(INTERVAL.as_millis()).unwrap_or(1);
@@ -71,7 +72,7 @@ impl Follower {
         let nodes = nodes.ok().flatten().context("the agent ends")?;
         let response = get(&nodes, PROGRAM).await?;
         // This program has enrolled, listens and has reached a node, so it works.
-        self.finish_exchange().await?;
+        self.finish_switch().await?;
         if response.status() != StatusCode::OK {
             // Nothing new, or a node without this endpoint.
             return Ok(());
@@ -90,7 +91,7 @@ impl Follower {
         let Some((staged, probe_report)) = self.prepare(&nodes, &build).await? else {
             return Ok(());
         };
-        self.exchange(&build, staged, &probe_report).await
+        self.switch(&build, staged, &probe_report).await
     }
 
     /// Stages and probes the program. `None` if it does not run here.
@@ -105,7 +106,7 @@ impl Follower {
         let (files, sha256) = (self.files.clone(), build.sha256.clone());
         let staged = spawn_blocking(move || files.stage(&sha256, Staged::Next)).await?;
         let why = match staged {
-            Ok(staged) => match probe::ask(&staged, &probe::own_line()).await {
+            Ok(staged) => match probe::run_probe(&staged, &probe::own_command_line()).await {
                 Ok(probe_report) => return Ok(Some((staged, probe_report))),
                 Err(error) => anyhow::Error::from(error),
             },
@@ -135,19 +136,19 @@ impl Follower {
     }
 
     /// Restarts this agent as the new program. Returns only on error.
-    async fn exchange(
+    async fn switch(
         &self,
         build: &Build,
         staged: PathBuf,
         probe_report: &ProbeReport,
     ) -> anyhow::Result<()> {
         let plan: String = build.sha256.chars().take(16).collect();
-        let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan);
+        let before = Probation::read(&self.data_dir).filter(|probation| probation.plan == plan);
         if let Some(before) = &before {
             successor::cancel(&before.mark)?;
         }
         let tries = before.map_or(0, |before| before.tries) + 1;
-        let trial = Probation {
+        let probation = Probation {
             mark: Probation::mark(&self.data_dir, &plan, tries),
             plan,
             tries,
@@ -158,34 +159,34 @@ impl Follower {
             // Exporters are adopted before any node is contacted.
             programs: BTreeMap::new(),
         };
-        exchange::begin(trial, &self.data_dir).await?;
+        switch::begin(probation, &self.data_dir).await?;
         tracing::warn!(version = build.version, tries, "this agent goes on as a new program");
         (self.exec_into)(staged, probe_report);
         std::future::pending().await
     }
 
-    async fn finish_exchange(&mut self) -> anyhow::Result<()> {
-        let Some((trial, runs)) = exchange::in_progress(&self.data_dir).await? else {
+    async fn finish_switch(&mut self) -> anyhow::Result<()> {
+        let Some((probation, runs)) = switch::in_progress(&self.data_dir).await? else {
             return Ok(());
         };
         match runs {
             Runs::New => {
-                trial.install()?;
-                tracing::info!(program = %trial.installed.display(), "the new program stays");
+                probation.install()?;
+                tracing::info!(program = %probation.installed.display(), "the new program stays");
             }
             Runs::Installed => {}
             Runs::Old => {
                 // A single exit may have any cause, so it is retried.
-                if trial.failed().is_none() {
+                if probation.failed().is_none() {
                     return Ok(());
                 }
                 tracing::warn!(
                     "the program of the nodes ended here, or reached none: it is taken back"
                 );
-                self.refuse(trial.sha256.clone())?;
+                self.refuse(probation.sha256.clone())?;
             }
         }
-        exchange::end(&trial, &self.data_dir).await?;
+        switch::end(&probation, &self.data_dir).await?;
         Ok(self.files.retain(&[], Duration::ZERO)?)
     }
 
@@ -211,7 +212,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let data_dir = dir.path().to_owned();
         let (_, nodes) = watch::channel(None);
-        let follower = Follower {
+        let upgrade = AgentUpgrade {
             nodes,
             files: Files::new(&data_dir, "agent"),
             data_dir: data_dir.clone(),
@@ -219,10 +220,10 @@ mod tests {
             own: None,
             refused: None,
         };
-        assert!(follower.pause() >= INTERVAL);
+        assert!(upgrade.pause() >= INTERVAL);
         std::fs::create_dir(data_dir.join("run")).unwrap();
         let own = files::installed().unwrap();
-        let trial = Probation {
+        let probation = Probation {
             plan: "a".into(),
             tries: 1,
             sha256: String::new(),
@@ -232,9 +233,9 @@ mod tests {
             watch: None,
             programs: BTreeMap::new(),
         };
-        trial.write(&data_dir).unwrap();
-        assert_eq!(follower.pause(), PROBATION_INTERVAL);
-        trial.end(&data_dir).unwrap();
-        assert!(follower.pause() >= INTERVAL);
+        probation.write(&data_dir).unwrap();
+        assert_eq!(upgrade.pause(), PROBATION_INTERVAL);
+        probation.end(&data_dir).unwrap();
+        assert!(upgrade.pause() >= INTERVAL);
     }
 }

@@ -44,7 +44,7 @@ pub struct IntakeOptions {
 
 /// The contents of an upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Taken {
+pub struct Upload {
     /// A binary that a plan can use.
     pub binary: Option<StoredBinary>,
     /// The import result of a bundle's programs.
@@ -118,7 +118,7 @@ impl Intake {
     /// A binary that was uploaded to this node.
     #[must_use]
     pub fn known(&self, sha256: &str) -> Option<StoredBinary> {
-        self.files.known(sha256)
+        self.files.metadata(sha256)
     }
 
     /// The running program, which is stored for rollback.
@@ -126,29 +126,31 @@ impl Intake {
         let files = self.files.clone();
         let kept = spawn_blocking(move || {
             let (sha256, size) = files.keep_own()?;
-            if let Some(known) = files.known(&sha256) {
-                return Ok(known.build);
+            if let Some(stored) = files.metadata(&sha256) {
+                return Ok(stored.build);
             }
             let build = build(sha256, size, ProbeReport::own());
-            files.note(&StoredBinary { build: build.clone(), signer: None }).map(|()| build)
+            files
+                .write_metadata(&StoredBinary { build: build.clone(), signer: None })
+                .map(|()| build)
         });
         kept.await.map_err(io::Error::other)?
     }
 
     /// Accepts the complete upload in `file`, given its checksum and size. Nothing is kept on error.
-    pub async fn take(
+    pub async fn accept(
         &self,
         file: Incoming,
         (sha256, size): (String, u64),
         options: IntakeOptions,
-    ) -> Result<Taken, IntakeError> {
+    ) -> Result<Upload, IntakeError> {
         let _guard = self.lock.lock().await;
         match files::kind(file.path())? {
             Kind::Program(arch) if arch != Some(Arch::current()) => Err(IntakeError::machine(arch)),
             Kind::Program(_) => {
                 self.files.keep(&file, &sha256)?;
                 let binary = self.binary((sha256, size), None, options).await?;
-                Ok(Taken { binary: Some(binary), programs: None })
+                Ok(Upload { binary: Some(binary), programs: None })
             }
             Kind::Bundle => self.bundle(file, options).await,
             Kind::Other => Err(IntakeError::Foreign),
@@ -166,9 +168,9 @@ impl Intake {
         let report = probed.inspect_err(|_| {
             let _ = std::fs::remove_file(self.files.path(&sha256));
         })?;
-        let known = StoredBinary { build: build(sha256, size, report), signer };
-        self.files.note(&known)?;
-        Ok(known)
+        let stored = StoredBinary { build: build(sha256, size, report), signer };
+        self.files.write_metadata(&stored)?;
+        Ok(stored)
     }
 
     async fn probe_stored(
@@ -177,9 +179,10 @@ impl Intake {
         options: IntakeOptions,
     ) -> Result<ProbeReport, IntakeError> {
         let (files, sum) = (self.files.clone(), sha256.to_owned());
-        let staged = spawn_blocking(move || files.stage(&sum, Staged::Look)).await;
-        let report = probe::ask(&staged.map_err(io::Error::other)??, &probe::own_line()).await;
-        self.files.unstage(Staged::Look);
+        let staged = spawn_blocking(move || files.stage(&sum, Staged::Probe)).await;
+        let report =
+            probe::run_probe(&staged.map_err(io::Error::other)??, &probe::own_command_line()).await;
+        self.files.unstage(Staged::Probe);
         let (report, runs) = (report?, ProbeReport::own().version);
         if version::compare(&report.version, &runs).is_lt() && !options.allow_older {
             return Err(IntakeError::Older { version: report.version, runs });
@@ -187,7 +190,7 @@ impl Intake {
         Ok(report)
     }
 
-    async fn bundle(&self, file: Incoming, options: IntakeOptions) -> Result<Taken, IntakeError> {
+    async fn bundle(&self, file: Incoming, options: IntakeOptions) -> Result<Upload, IntakeError> {
         let (intake, trust) = (self.clone(), (self.current_trust)());
         let opened = spawn_blocking(move || {
             let opened = intake.open(file.path(), trust);
@@ -215,7 +218,7 @@ impl Intake {
         if !options.rehearsal && !programs.added.is_empty() {
             self.added.notify_one();
         }
-        Ok(Taken { binary, programs: Some(programs) })
+        Ok(Upload { binary, programs: Some(programs) })
     }
 
     /// Opens a bundle and stores its binary for this architecture. Blocking.
@@ -245,11 +248,11 @@ mod tests {
     use watchkeep_base::atomic_file;
     use watchkeep_bundle::sum;
 
-    async fn take(intake: &Intake, bytes: &[u8]) -> Result<Taken, IntakeError> {
+    async fn accept(intake: &Intake, bytes: &[u8]) -> Result<Upload, IntakeError> {
         let file = intake.incoming().unwrap();
         atomic_file::write(file.path(), bytes, 0o600).unwrap();
         let found = (sum::of_bytes(bytes), bytes.len() as u64);
-        intake.take(file, found, IntakeOptions::default()).await
+        intake.accept(file, found, IntakeOptions::default()).await
     }
 
     #[tokio::test]
@@ -257,14 +260,14 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let intake = intake(dir.path());
         let elf = |machine: u8| [b"\x7fELF".as_slice(), &[0; 14], &[machine, 0, 1, 0]].concat();
-        let foreign = take(&intake, b"#!/bin/sh\n").await.unwrap_err();
+        let foreign = accept(&intake, b"#!/bin/sh\n").await.unwrap_err();
         assert!(matches!(foreign, IntakeError::Foreign), "{foreign}");
-        let other = take(&intake, &elf(243)).await.unwrap_err();
+        let other = accept(&intake, &elf(243)).await.unwrap_err();
         assert!(other.to_string().contains("other machines"), "{other}");
         let own = if Arch::current() == Arch::Amd64 { 62 } else { 183 };
-        let broken = take(&intake, &elf(own)).await.unwrap_err();
+        let broken = accept(&intake, &elf(own)).await.unwrap_err();
         assert!(matches!(broken, IntakeError::Probe(_)), "{broken}");
-        let damaged = take(&intake, b"PK\x03\x04").await.unwrap_err();
+        let damaged = accept(&intake, b"PK\x03\x04").await.unwrap_err();
         assert!(matches!(damaged, IntakeError::Bundle(_)), "{damaged}");
         let left = std::fs::read_dir(dir.path().join("binaries")).unwrap().count();
         assert_eq!(left, 0, "something stays of what was refused");

@@ -1,14 +1,14 @@
 //! Rolling upgrades of the Watchkeep binary, and rollback.
 //!
 //! ```text
-//! file ─► intake (any node): checked, kept ─► row `plan` ──────────────┐
-//!                                                                      ▼
-//!   conductor (on the leader): decide (pure) ─► whose turn it is ─► row `plan`
-//!                                                                      │
-//!   taker (each node): has it? does it run here? ─► row `node/ID`      │
-//!                      its turn ◄──────────────────────────────────────┘
-//!                        └─► exec in place, watched ─► proven: file replaced ─► row `node/ID`
-//!                                                  └─► else the old one runs again, and the plan stops
+//! file ─► intake (any node): checked, stored ─► row `plan` ──────────────┐
+//!                                                                        ▼
+//!   coordinator (on the leader): decide (pure) ─► next node ─► row `plan`
+//!                                                                        │
+//!   staging (each node): fetch and probe the binary ─► row `node/ID`     │
+//!   switch (the next node) ◄─────────────────────────────────────────────┘
+//!     └─► exec in place, with a watchdog ─► healthy: file replaced ─► row `node/ID`
+//!                                       └─► else the old binary runs again, and the plan stops
 //! ```
 //!
 //! Invariants: one node restarts at a time, and only while the others can do without it. After a crash at any step,
@@ -19,9 +19,8 @@
 //!
 //! Used by `app`, which shuts the node down for the switch, and by `web`, which accepts uploads and shows progress.
 
-pub mod conductor;
+pub mod coordinator;
 pub mod decide;
-mod exchange;
 pub mod files;
 pub mod for_hosts;
 pub mod host;
@@ -31,6 +30,7 @@ pub mod probation;
 pub mod probe;
 pub mod rows;
 pub mod staging;
+mod switch;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
 

@@ -2,7 +2,7 @@
 //! reads it, or the old one after a rollback.
 //!
 //! ```text
-//! file written ─► watch begins ─► exec ─► proven ─► staged file renamed over the installed one ─► file gone
+//! record written ─► watchdog starts ─► exec ─► healthy ─► staged file renamed over the installed one ─► record removed
 //! ```
 //! Invariant: until that rename every start of the node runs the old binary, and afterwards the new one. What remains
 //! to be done follows from which of the two runs. Different versions share the format, so fields are only added.
@@ -108,9 +108,9 @@ impl Probation {
 }
 
 /// Cancels the watchdog on a requested shutdown, so that it does not restart the node. Blocking.
-pub fn call_off(data_dir: &Path) {
-    if let Some(trial) = Probation::read(data_dir)
-        && let Err(error) = successor::cancel(&trial.mark)
+pub fn cancel_watchdog(data_dir: &Path) {
+    if let Some(probation) = Probation::read(data_dir)
+        && let Err(error) = successor::cancel(&probation.mark)
     {
         tracing::warn!(%error, "the watch over the new binary goes on");
     }
@@ -134,7 +134,7 @@ fn failed(tries: u32, verdict: Option<Verdict>) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn trial(dir: &Path) -> Probation {
+    fn probation(dir: &Path) -> Probation {
         fs::create_dir_all(dir.join("run")).unwrap();
         Probation {
             plan: "a".into(),
@@ -151,49 +151,49 @@ mod tests {
     #[test]
     fn the_record_exists_from_write_to_end() {
         let dir = tempfile::tempdir().unwrap();
-        let trial = trial(dir.path());
+        let probation = probation(dir.path());
         assert_eq!(Probation::read(dir.path()), None);
-        trial.write(dir.path()).unwrap();
-        assert!(trial.mark.exists());
-        assert_eq!(Probation::read(dir.path()), Some(trial.clone()));
-        call_off(dir.path());
-        assert!(!trial.mark.exists() && Probation::read(dir.path()).is_some());
+        probation.write(dir.path()).unwrap();
+        assert!(probation.mark.exists());
+        assert_eq!(Probation::read(dir.path()), Some(probation.clone()));
+        cancel_watchdog(dir.path());
+        assert!(!probation.mark.exists() && Probation::read(dir.path()).is_some());
         for _ in 0..2 {
-            trial.end(dir.path()).unwrap();
+            probation.end(dir.path()).unwrap();
             assert_eq!(Probation::read(dir.path()), None);
         }
-        assert_ne!(trial.mark, Probation::mark(dir.path(), "a", 2));
+        assert_ne!(probation.mark, Probation::mark(dir.path(), "a", 2));
     }
 
     #[test]
     fn which_binary_runs_is_seen_from_the_files() {
         let dir = tempfile::tempdir().unwrap();
         let own = files::installed().unwrap();
-        let mut trial = trial(dir.path());
-        atomic_file::write(&trial.staged, b"new", 0o755).unwrap();
-        trial.installed = own.clone();
-        assert_eq!(trial.runs().unwrap(), Runs::Old);
-        let (staged, new) = (trial.staged.clone(), trial.sha256.clone());
-        trial.staged = own.clone();
-        assert_eq!(trial.runs().unwrap(), Runs::New);
+        let mut probation = probation(dir.path());
+        atomic_file::write(&probation.staged, b"new", 0o755).unwrap();
+        probation.installed = own.clone();
+        assert_eq!(probation.runs().unwrap(), Runs::Old);
+        let (staged, new) = (probation.staged.clone(), probation.sha256.clone());
+        probation.staged = own.clone();
+        assert_eq!(probation.runs().unwrap(), Runs::New);
         // Renamed, and then killed before anything else.
         fs::remove_file(&staged).unwrap();
-        trial.staged = staged;
-        trial.sha256 = sum::of_reader(&mut File::open(OWN).unwrap()).unwrap().0;
-        assert_eq!(trial.runs().unwrap(), Runs::Installed);
-        trial.sha256 = new;
-        assert_eq!(trial.runs().unwrap(), Runs::Old, "somebody has removed the staged file");
+        probation.staged = staged;
+        probation.sha256 = sum::of_reader(&mut File::open(OWN).unwrap()).unwrap().0;
+        assert_eq!(probation.runs().unwrap(), Runs::Installed);
+        probation.sha256 = new;
+        assert_eq!(probation.runs().unwrap(), Runs::Old, "somebody has removed the staged file");
     }
 
     #[test]
     fn a_proven_binary_takes_the_place_of_the_old_one() {
         let dir = tempfile::tempdir().unwrap();
-        let trial = trial(dir.path());
-        atomic_file::write(&trial.staged, b"new", 0o755).unwrap();
-        atomic_file::write(&trial.installed, b"old", 0o755).unwrap();
-        trial.install().unwrap();
-        assert_eq!(fs::read(&trial.installed).unwrap(), b"new");
-        assert!(!trial.staged.exists());
+        let probation = probation(dir.path());
+        atomic_file::write(&probation.staged, b"new", 0o755).unwrap();
+        atomic_file::write(&probation.installed, b"old", 0o755).unwrap();
+        probation.install().unwrap();
+        assert_eq!(fs::read(&probation.installed).unwrap(), b"new");
+        assert!(!probation.staged.exists());
     }
 
     #[test]
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn another_version_reads_it() {
+    fn a_record_with_missing_and_unknown_fields_is_read() {
         let dir = tempfile::tempdir().unwrap();
         fs::create_dir(dir.path().join("run")).unwrap();
         let text = br#"{"plan": "a", "tries": 2, "sha256": "ab", "staged": "/bin/.w.1",

@@ -57,14 +57,14 @@ impl ProbeReport {
 
     /// The listeners to pass on to it. A binary that cannot inherit them would find their ports in use.
     #[must_use]
-    pub fn takes(&self, ports: &PersistentListeners) -> PersistentListeners {
+    pub fn listeners_to_pass(&self, ports: &PersistentListeners) -> PersistentListeners {
         if self.takes_ports { ports.clone() } else { PersistentListeners::default() }
     }
 }
 
 /// The command line of this node.
 #[must_use]
-pub fn own_line() -> Vec<String> {
+pub fn own_command_line() -> Vec<String> {
     env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect()
 }
 
@@ -90,12 +90,12 @@ fn check_loadable(program: &Path) -> io::Result<bool> {
     Ok(is_loadable(&head, length))
 }
 
-/// Probes `program`. `line` is a command line without the program's name, or empty.
-pub async fn ask(program: &Path, line: &[String]) -> Result<ProbeReport, ProbeError> {
+/// Probes `program`. `command_line` is a command line without the program's name, or empty.
+pub async fn run_probe(program: &Path, command_line: &[String]) -> Result<ProbeReport, ProbeError> {
     let mut args = vec![SUBCOMMAND.to_owned()];
-    if !line.is_empty() {
+    if !command_line.is_empty() {
         args.push("--".to_owned());
-        args.extend_from_slice(line);
+        args.extend_from_slice(command_line);
     }
     match check_loadable(program) {
         Ok(true) => {}
@@ -137,7 +137,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let program = dir.path().join("program");
         atomic_file::write(&program, lines.as_bytes(), 0o755).unwrap();
-        ask(&program, &["up".to_owned()]).await
+        run_probe(&program, &["up".to_owned()]).await
     }
 
     #[tokio::test]
@@ -149,8 +149,12 @@ mod tests {
 
     #[tokio::test]
     async fn broken_refusing_and_foreign_programs_are_rejected() {
-        let no = probe_script("#!/bin/sh\necho 'unknown key `x`' >&2\nexit 2\n").await.unwrap_err();
-        assert!(matches!(&no, ProbeError::Refuses(stderr) if stderr == "unknown key `x`"), "{no}");
+        let refused =
+            probe_script("#!/bin/sh\necho 'unknown key `x`' >&2\nexit 2\n").await.unwrap_err();
+        assert!(
+            matches!(&refused, ProbeError::Refuses(stderr) if stderr == "unknown key `x`"),
+            "{refused}"
+        );
         probe_script("\x7fELF").await.unwrap_err();
         assert!(matches!(probe_script("#!/bin/sh\nkill -9 $$\n").await, Err(ProbeError::Runs(_))));
         assert!(matches!(probe_script("#!/bin/sh\necho hello\n").await, Err(ProbeError::Foreign)));
@@ -169,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn versions_understand_each_other() {
+    fn a_report_of_another_version_is_read() {
         let text = r#"{"version": "9.1.0", "level": 7, "arch": "arm64", "of_tomorrow": 1}"#;
         let report: ProbeReport = serde_json::from_str(text).unwrap();
         assert_eq!((report.level, report.arch), (7, Arch::Arm64));

@@ -1,5 +1,5 @@
 //! Each node's part in a plan: it fetches the binary, checks that it runs, and reports. The switch itself is in
-//! `exchange`.
+//! `switch`.
 
 use super::{
     files::{self, Files, OWN, Staged},
@@ -20,7 +20,7 @@ use watchkeep_task::{RoundResult, Task};
 /// Retry interval while no event arrives.
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 pub(super) const DEADLINE: Duration = Duration::from_secs(5);
-/// How long an unused binary is kept, since somebody may be about to use it.
+/// How long an unused binary is kept, since a plan may be about to use it.
 const UNUSED_RETENTION: Duration = Duration::from_hours(24);
 
 /// Shuts the node down and execs this program, given its probe report.
@@ -28,7 +28,8 @@ pub type ExecInto = Box<dyn Fn(PathBuf, &ProbeReport) + Send + Sync>;
 /// Reports a fault, or clears it with `None`.
 pub type FaultReporter = Box<dyn Fn(Option<String>) + Send + Sync>;
 
-pub struct Taker {
+/// The task on every node that follows the upgrade plan.
+pub struct NodeUpgrade {
     pub me: NodeId,
     pub store: Store,
     /// Fetches binaries from other nodes.
@@ -38,12 +39,12 @@ pub struct Taker {
     pub files: Files,
     pub data_dir: PathBuf,
     pub exec_into: ExecInto,
-    pub say: FaultReporter,
+    pub report_fault: FaultReporter,
     /// Checksum of the running program, computed on first use.
     pub own: Option<String>,
 }
 
-impl Task for Taker {
+impl Task for NodeUpgrade {
     type State = Subscription;
     const STARTS_AT_ONCE: bool = true;
 
@@ -58,30 +59,30 @@ impl Task for Taker {
     }
 }
 
-impl Taker {
+impl NodeUpgrade {
     async fn advance(&mut self) -> anyhow::Result<()> {
-        self.finish_exchange().await?;
+        self.finish_switch().await?;
         let Some(plan) = rows::plan(&self.store)?.1 else {
-            (self.say)(None);
+            (self.report_fault)(None);
             return Ok(());
         };
-        let mine = rows::reports(&self.store, &plan.id)?.remove(&self.me);
-        let state = mine.as_ref().map(|report| report.state);
-        (self.say)(mine.and_then(|report| fault_message(&plan, &report)));
+        let own_report = rows::reports(&self.store, &plan.id)?.remove(&self.me);
+        let state = own_report.as_ref().map(|report| report.state);
+        (self.report_fault)(own_report.and_then(|report| fault_message(&plan, &report)));
         if state != Some(State::Done) && self.runs(&plan.to).await? {
             return self.report(&plan, State::Done, String::new()).await;
         }
         match state {
-            _ if plan.end.is_some() => self.tidy(&plan).await,
+            _ if plan.end.is_some() => self.clean_up(&plan).await,
             None => {
-                self.forget_exchange()?;
+                self.discard_switch()?;
                 let (state, why) = match self.prepare(&plan).await? {
                     Ok(()) => (State::Ready, String::new()),
                     Err(why) => (State::Refused, why),
                 };
                 self.report(&plan, state, why).await
             }
-            Some(State::Ready) if plan.turn == Some(self.me) => self.exchange(&plan).await,
+            Some(State::Ready) if plan.turn == Some(self.me) => self.switch(&plan).await,
             Some(_) => Ok(()),
         }
     }
@@ -140,7 +141,7 @@ impl Taker {
         if let Err(error) = spawn_blocking(move || files.keep_own()).await? {
             return Ok(Err(format!("it cannot keep the present binary for the way back: {error}")));
         }
-        let probed = probe::ask(&staged, &probe::own_line()).await;
+        let probed = probe::run_probe(&staged, &probe::own_command_line()).await;
         if plan.rehearsal {
             self.files.unstage(Staged::Next);
         }
@@ -157,10 +158,10 @@ impl Taker {
     /// Fetches from any node that has it. If none has it yet, that is an outer error and is retried.
     async fn fetch(&self, build: &Build) -> anyhow::Result<Result<(), String>> {
         let others = self.store.state().members.keys().copied().collect::<Vec<_>>();
-        let place = self.files.place(&build.sha256)?;
+        let path = self.files.create_path(&build.sha256)?;
         let mut last = None;
         for node in others.into_iter().filter(|node| *node != self.me) {
-            match fetch_blob(&self.client, node, &build.sha256, build.size, &place).await {
+            match fetch_blob(&self.client, node, &build.sha256, build.size, &path).await {
                 Ok(()) => {
                     tracing::info!(version = build.version, from = %node, "binary fetched");
                     return Ok(Ok(()));
@@ -190,16 +191,16 @@ impl Taker {
     }
 
     /// Removes everything that a rollback does not need.
-    async fn tidy(&self, plan: &Plan) -> anyhow::Result<()> {
-        self.forget_exchange()?;
+    async fn clean_up(&self, plan: &Plan) -> anyhow::Result<()> {
+        self.discard_switch()?;
         let (files, plan) = (self.files.clone(), plan.clone());
-        let tidied = spawn_blocking(move || {
+        let cleaned = spawn_blocking(move || {
             files.unstage(Staged::Next);
             let back = plan.back.as_ref().map(|back| back.sha256.as_str());
             let keep: Vec<&str> = back.into_iter().chain([plan.to.sha256.as_str()]).collect();
             files.retain(&keep, UNUSED_RETENTION)
         });
-        Ok(tidied.await??)
+        Ok(cleaned.await??)
     }
 }
 

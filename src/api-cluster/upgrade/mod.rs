@@ -127,7 +127,7 @@ async fn take_upgrade_file(
         let detail = "the file is larger than any binary or bundle";
         return Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "WK-2004", detail));
     }
-    let taken = deps.upgrades.take(file, received, options).await.map_err(refused)?;
+    let taken = deps.upgrades.accept(file, received, options).await.map_err(refused)?;
     tracing::info!(actor = identity.actor, ?taken, "a file for an upgrade");
     let signer = taken.programs.as_ref().and_then(|programs| programs.signer.clone());
     Ok(axum::Json(UpgradeFile {

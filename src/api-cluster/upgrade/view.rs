@@ -4,7 +4,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use watchkeep_model::NodeId;
 use watchkeep_upgrade::{
-    Build, Plan, Report, State, conductor,
+    Build, Plan, Report, State, coordinator,
     decide::{Step, Wait, WaitsOn},
     rows,
 };
@@ -105,7 +105,7 @@ fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
     };
     let step = match &plan.end {
         Some(_) => None,
-        None => Some(conductor::next(&deps.store, &*deps.cluster, &plan)?),
+        None => Some(coordinator::next(&deps.store, &*deps.cluster, &plan)?),
     };
     let waits = match step {
         Some(Step::Wait(Wait { node, on })) => Some(waits(name(node), on)),
@@ -141,10 +141,10 @@ fn describe(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
 
 fn waits(node: String, on: WaitsOn) -> UpgradeWait {
     let (on, program) = match on {
-        WaitsOn::Answer => ("answer", None),
+        WaitsOn::Response => ("answer", None),
         WaitsOn::Quorum => ("quorum", None),
         WaitsOn::File => ("file", None),
-        WaitsOn::Exchange => ("exchange", None),
+        WaitsOn::Switch => ("exchange", None),
         WaitsOn::Program(program) => ("program", Some(program)),
     };
     UpgradeWait { node, on: on.to_owned(), program }

@@ -35,7 +35,7 @@ use watchkeep_region::{RegionPolling, RegionSync};
 use watchkeep_report::ScheduledMessages;
 use watchkeep_silence::sync::Syncer;
 use watchkeep_task::{Runner, TaskSpec};
-use watchkeep_upgrade::{conductor::Conductor, staging::Taker};
+use watchkeep_upgrade::{coordinator::Coordinator, staging::NodeUpgrade};
 use watchkeep_web::deps::Deps;
 
 /// For rounds that copy programs between machines, or query a month of metrics.
@@ -123,7 +123,7 @@ impl Node {
         runner.spawn(leader("relocation"), Relocation::new(store(), view()));
         runner.spawn(leader("shards"), ShardTransition { store: store(), fleet: view() });
         runner.spawn(leader("feature-level"), Raiser::new(store(), members::levels(board())));
-        runner.spawn(leader("upgrade-plan"), Conductor { store: store(), cluster: view() });
+        runner.spawn(leader("upgrade-plan"), Coordinator { store: store(), cluster: view() });
         let (key, say) =
             (self.formed.data_key.clone(), Arc::new(self.notes.reporter("garage", "WK-3040")));
         runner.spawn(
@@ -225,7 +225,7 @@ impl Node {
     pub(super) fn start_tasks_when_ready(
         &self,
         first_password: FirstPassword,
-        upgrade: Option<Taker>,
+        upgrade: Option<NodeUpgrade>,
     ) {
         self.runner.spawn(every_node("first-password"), first_password);
         if let Some(upgrade) = upgrade {

@@ -4,7 +4,7 @@ use super::Node;
 use std::sync::Arc;
 use watchkeep_provision::sources;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
-use watchkeep_upgrade::{Intake, staging::Taker};
+use watchkeep_upgrade::{Intake, staging::NodeUpgrade};
 
 impl Node {
     /// Accepts binaries and bundles that are uploaded to this node.
@@ -25,19 +25,19 @@ impl Node {
 
     /// Follows plans, once this node is up: a new binary proves itself by that. `ports` stay open for the next one;
     /// without one they close with this node.
-    pub(super) fn upgrade_task(&self, ports: PersistentListeners) -> Taker {
+    pub(super) fn upgrade_task(&self, ports: PersistentListeners) -> NodeUpgrade {
         let stop_signal = self.signals.stop_signal.clone();
-        Taker {
+        NodeUpgrade {
             me: self.me.id,
             store: self.store.clone(),
             client: self.client.clone(),
             cluster: Arc::new(self.view()),
             files: self.binaries.clone(),
             data_dir: self.data.path.clone(),
-            exec_into: Box::new(move |program, said| {
-                stop_signal.exec_into(program, said.takes(&ports))
+            exec_into: Box::new(move |program, report| {
+                stop_signal.exec_into(program, report.listeners_to_pass(&ports))
             }),
-            say: Box::new(self.notes.reporter("upgrade", "WK-3034")),
+            report_fault: Box::new(self.notes.reporter("upgrade", "WK-3034")),
             own: None,
         }
     }

@@ -1,11 +1,11 @@
-//! A node's turn: it execs the new binary, which must become healthy before it is installed.
+//! Switches a node to the new binary: it execs that binary, which must become healthy before it is installed.
 
 use super::{
     files::{self, OWN, Staged},
     probation::{Probation, Runs},
     probe,
     rows::{self, Plan, State},
-    staging::{DEADLINE, Taker},
+    staging::{DEADLINE, NodeUpgrade},
 };
 use anyhow::Context as _;
 use std::{collections::BTreeMap, env, ffi::OsString, path::Path, time::Duration};
@@ -21,52 +21,52 @@ const HEALTH_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Records an attempt and starts the watchdog, before this process execs the new binary.
-pub(super) async fn begin(mut trial: Probation, data_dir: &Path) -> anyhow::Result<()> {
-    trial.write(data_dir)?;
+pub(super) async fn begin(mut probation: Probation, data_dir: &Path) -> anyhow::Result<()> {
+    probation.write(data_dir)?;
     let watch = Watch {
-        mark: trial.mark.clone(),
+        mark: probation.mark.clone(),
         lock: data_dir.join("lock"),
-        before: trial.installed.clone(),
+        before: probation.installed.clone(),
         timeout: HEALTH_TIMEOUT,
     };
     // Collected because the iterator is not `Send`.
     let args: Vec<OsString> = env::args_os().skip(1).collect();
     let started = watch.start(Path::new(OWN), args).await;
-    trial.watch = Some(started.context("nobody would watch over the new binary")?);
-    Ok(trial.write(data_dir)?)
+    probation.watch = Some(started.context("nobody would watch over the new binary")?);
+    Ok(probation.write(data_dir)?)
 }
 
 /// The attempt in progress, and which binary this process is.
 pub(super) async fn in_progress(data_dir: &Path) -> anyhow::Result<Option<(Probation, Runs)>> {
-    let Some(trial) = Probation::read(data_dir) else { return Ok(None) };
-    let copy = trial.clone();
+    let Some(probation) = Probation::read(data_dir) else { return Ok(None) };
+    let copy = probation.clone();
     let runs = spawn_blocking(move || copy.runs()).await??;
-    Ok(Some((trial, runs)))
+    Ok(Some((probation, runs)))
 }
 
 /// Cleans up after an attempt.
-pub(super) async fn end(trial: &Probation, data_dir: &Path) -> anyhow::Result<()> {
-    trial.end(data_dir)?;
-    if let Some(watch) = trial.watch {
+pub(super) async fn end(probation: &Probation, data_dir: &Path) -> anyhow::Result<()> {
+    probation.end(data_dir)?;
+    if let Some(watch) = probation.watch {
         successor::reap(watch).await;
     }
     Ok(())
 }
 
-impl Taker {
+impl NodeUpgrade {
     /// Restarts this node as the new binary, unless that has used up its attempts.
-    pub(super) async fn exchange(&self, plan: &Plan) -> anyhow::Result<()> {
+    pub(super) async fn switch(&self, plan: &Plan) -> anyhow::Result<()> {
         // Confirms that the plan was not stopped, and that the new binary will find a quorum.
         self.store.barrier(DEADLINE).await?;
         if rows::plan(&self.store)?.1.as_ref() != Some(plan) {
             return Ok(());
         }
-        let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan.id);
+        let before = Probation::read(&self.data_dir).filter(|probation| probation.plan == plan.id);
         if let Some(before) = &before {
             if let Some(why) = before.failed() {
                 self.report(plan, State::Returned, why).await?;
                 self.files.unstage(Staged::Next);
-                return self.forget_exchange();
+                return self.discard_switch();
             }
             successor::cancel(&before.mark)?;
         }
@@ -75,7 +75,7 @@ impl Taker {
             Err(why) => return self.report(plan, State::Returned, why).await,
         };
         // Probe again: the conf file may have changed since the plan began.
-        let probe_report = match probe::ask(&staged, &probe::own_line()).await {
+        let probe_report = match probe::run_probe(&staged, &probe::own_command_line()).await {
             Ok(probe_report) => probe_report,
             Err(error) => {
                 let why = ErrorChain(&error).to_string();
@@ -86,7 +86,7 @@ impl Taker {
         // For this node's own rollback.
         spawn_blocking(move || files.keep_own()).await?.context("cannot keep the old binary")?;
         let tries = before.map_or(0, |before| before.tries) + 1;
-        let trial = Probation {
+        let probation = Probation {
             plan: plan.id.clone(),
             tries,
             sha256: plan.to.sha256.clone(),
@@ -96,31 +96,31 @@ impl Taker {
             watch: None,
             programs: self.programs(),
         };
-        begin(trial, &self.data_dir).await?;
+        begin(probation, &self.data_dir).await?;
         tracing::warn!(version = plan.to.version, tries, "this node goes on as a new binary");
         (self.exec_into)(staged, &probe_report);
         std::future::pending().await
     }
 
     /// A new binary must do this first, because its report depends on it.
-    pub(super) async fn finish_exchange(&self) -> anyhow::Result<()> {
-        let Some((trial, runs)) = in_progress(&self.data_dir).await? else { return Ok(()) };
+    pub(super) async fn finish_switch(&self) -> anyhow::Result<()> {
+        let Some((probation, runs)) = in_progress(&self.data_dir).await? else { return Ok(()) };
         match runs {
             Runs::Old => return Ok(()),
             Runs::New => {
-                self.wait_until_healthy(&trial).await;
-                trial.install()?;
-                tracing::info!(program = %trial.installed.display(), "the new binary stays");
+                self.wait_until_healthy(&probation).await;
+                probation.install()?;
+                tracing::info!(program = %probation.installed.display(), "the new binary stays");
             }
             Runs::Installed => {}
         }
-        end(&trial, &self.data_dir).await
+        end(&probation, &self.data_dir).await
     }
 
     /// Returns once the previously ready components are back and this node reaches a quorum. If that never happens,
     /// the watchdog kills this process.
-    async fn wait_until_healthy(&self, trial: &Probation) {
-        let mut missing = trial.programs.clone();
+    async fn wait_until_healthy(&self, probation: &Probation) {
+        let mut missing = probation.programs.clone();
         loop {
             let components = self.components();
             missing.retain(|name, pid| !components.iter().any(|it| is_back(it, name, *pid)));
@@ -132,8 +132,8 @@ impl Taker {
     }
 
     fn components(&self) -> Vec<ComponentStatus> {
-        let own = self.cluster.nodes().into_iter().find(|seen| seen.status.id == self.me);
-        own.map(|seen| seen.status.components).unwrap_or_default()
+        let own = self.cluster.nodes().into_iter().find(|node| node.status.id == self.me);
+        own.map(|node| node.status.components).unwrap_or_default()
     }
 
     fn programs(&self) -> BTreeMap<String, u32> {
@@ -142,8 +142,9 @@ impl Taker {
     }
 
     /// Discards any attempt in progress.
-    pub(super) fn forget_exchange(&self) -> anyhow::Result<()> {
-        Ok(Probation::read(&self.data_dir).map_or(Ok(()), |trial| trial.end(&self.data_dir))?)
+    pub(super) fn discard_switch(&self) -> anyhow::Result<()> {
+        Ok(Probation::read(&self.data_dir)
+            .map_or(Ok(()), |probation| probation.end(&self.data_dir))?)
     }
 }
 

@@ -26,14 +26,14 @@ const MAX_REASON_CHARS: usize = 1_000;
 /// The next step of `plan`, based on this node's view of the cluster.
 pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, StoreError> {
     let (state, raft) = (store.state(), store.raft().borrow().clone());
-    let (reports, seen) = (rows::reports(store, &plan.id)?, cluster.nodes());
+    let (reports, statuses) = (rows::reports(store, &plan.id)?, cluster.nodes());
     Ok(decide(&UpgradeView {
         plan,
         reports: &reports,
         members: &state.members,
         voters: &raft.voters,
         leader: raft.leader,
-        seen: &seen,
+        statuses: &statuses,
     }))
 }
 
@@ -44,13 +44,13 @@ pub struct Waiting {
     since: Instant,
 }
 
-/// A task of the leader.
-pub struct Conductor {
+/// The leader's task that lets one node after the other switch, and ends the plan.
+pub struct Coordinator {
     pub store: Store,
     pub cluster: Arc<dyn Cluster>,
 }
 
-impl Task for Conductor {
+impl Task for Coordinator {
     type State = Option<Waiting>;
 
     async fn wait(&mut self, _: &mut Option<Waiting>) {
@@ -62,7 +62,7 @@ impl Task for Conductor {
     }
 }
 
-impl Conductor {
+impl Coordinator {
     /// Turns a wait that has lasted too long into a failure; returns other steps unchanged.
     fn with_timeout(&self, step: Step, plan: &Plan, waiting: &mut Option<Waiting>) -> Step {
         let earlier = waiting.take();
@@ -181,18 +181,18 @@ mod tests {
         // Each round simulates a new leader with no memory.
         let round = async || {
             let cluster = Arc::new(Alone(tokio::sync::watch::Sender::new(0)));
-            Conductor { store: store.clone(), cluster }.round(&mut None).await.unwrap();
+            Coordinator { store: store.clone(), cluster }.round(&mut None).await.unwrap();
             rows::plan(&store).unwrap().1.unwrap()
         };
         assert_eq!(round().await, a_plan("a"), "the node has said nothing yet");
         let cluster = Arc::new(Alone(tokio::sync::watch::Sender::new(0)));
-        let conductor = Conductor { store: store.clone(), cluster };
+        let coordinator = Coordinator { store: store.clone(), cluster };
         let wait = Wait { node: ME, on: crate::decide::WaitsOn::File };
         let after = |minutes, plan: &str| {
             let since = Instant::now().checked_sub(Duration::from_mins(minutes));
             let mut waiting =
                 since.map(|since| Waiting { plan: plan.into(), wait: wait.clone(), since });
-            conductor.with_timeout(Step::Wait(wait.clone()), &a_plan("a"), &mut waiting)
+            coordinator.with_timeout(Step::Wait(wait.clone()), &a_plan("a"), &mut waiting)
         };
         assert_eq!(
             [after(14, "a"), after(15, "earlier")],
