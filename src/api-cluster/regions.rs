@@ -8,7 +8,7 @@ use watchkeep_access::Policy;
 use watchkeep_api_alerts::{alerts::Alert, receipts::Receipt};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Region};
-use watchkeep_region::{self as region, Handed, Lost, RegionObservation};
+use watchkeep_region::{self as region, Lost, RegionObservation, SyncResult};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -131,7 +131,7 @@ pub(crate) struct RegionDetail {
 #[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
 async fn observed_regions(ScopedDeps(deps): ScopedDeps) -> axum::Json<Vec<ObservedRegion>> {
-    let (state, seen) = (deps.unconfined_state(), deps.regions.seen());
+    let (state, seen) = (deps.unconfined_state(), deps.regions.observations());
     let names = state.of(Kind::Region).map(|region| region.name.as_str());
     let regions = names.filter_map(|name| observed(&deps, &state, name, seen.get(name)));
     axum::Json(regions.collect())
@@ -145,7 +145,7 @@ async fn observed_region(
     ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
 ) -> Result<axum::Json<RegionDetail>, Problem> {
-    let seen = deps.regions.seen().remove(&name);
+    let seen = deps.regions.observations().remove(&name);
     let region = observed(&deps, &deps.unconfined_state(), &name, seen.as_ref());
     let region = region.ok_or_else(|| Problem::missing(format!("region {name}")))?;
     let figures = seen.and_then(|seen| seen.last_status).map(|(_, figures)| figures);
@@ -193,13 +193,13 @@ fn observed(
                 severities: alerts.severities.clone(),
             }),
         }),
-        handed: deps.regions.handed(name).map(Into::into),
+        handed: deps.regions.sync_result(name).map(Into::into),
     })
 }
 
-impl From<Handed> for RegionHanded {
-    fn from(handed: Handed) -> Self {
-        let Handed { since, n_objects, stays, trouble } = handed;
+impl From<SyncResult> for RegionHanded {
+    fn from(result: SyncResult) -> Self {
+        let SyncResult { since, n_objects, preserved: stays, error: trouble } = result;
         Self { since: since.to_string(), n_objects, stays, trouble }
     }
 }
@@ -208,9 +208,9 @@ impl From<&Lost> for RegionLost {
     fn from(lost: &Lost) -> Self {
         Self {
             since: lost.since.to_string(),
-            meaning: lost.trouble.kind.as_str().to_owned(),
-            text: lost.trouble.kind.words().to_owned(),
-            said: lost.trouble.detail.clone(),
+            meaning: lost.error.kind.as_str().to_owned(),
+            text: lost.error.kind.advice().to_owned(),
+            said: lost.error.detail.clone(),
         }
     }
 }
@@ -223,12 +223,12 @@ impl From<&region::Node> for RegionNode {
 
 /// Regions that this node cannot query, or that lack rules or dashboards.
 pub(super) fn faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
-    deps.regions.seen().into_iter().filter_map(|(name, seen)| {
+    deps.regions.observations().into_iter().filter_map(|(name, seen)| {
         let (code, message, since) = if let Some(lost) = seen.lost {
-            (region::CODE, format!("cannot be queried: {}", lost.trouble), lost.since)
+            (region::CODE, format!("cannot be queried: {}", lost.error), lost.since)
         } else {
-            let handed = deps.regions.handed(&name).filter(|it| !it.trouble.is_empty())?;
-            ("WK-3051", format!("lacks rules or dashboards: {}", handed.trouble), handed.since)
+            let handed = deps.regions.sync_result(&name).filter(|it| !it.error.is_empty())?;
+            ("WK-3051", format!("lacks rules or dashboards: {}", handed.error), handed.since)
         };
         Some(FaultLine {
             node: None,

@@ -99,18 +99,18 @@ impl RegionClient {
     ) -> Result<Response, RegionError> {
         let (n_servers, last) = (self.servers.len(), self.last.load(Ordering::Relaxed));
         let mut first_error = None;
-        for at in (0..n_servers).map(|next| (last + next) % n_servers) {
-            let server = &self.servers[at];
+        for index in (0..n_servers).map(|next| (last + next) % n_servers) {
+            let server = &self.servers[index];
             let url = format!("{}{path}?{query}", server.base);
             match self.send(server, build(&server.client, url)).await {
                 Ok(response) => {
-                    self.last.store(at, Ordering::Relaxed);
+                    self.last.store(index, Ordering::Relaxed);
                     return Ok(response);
                 }
-                Err(trouble) if trouble.is_server_specific() => {
-                    first_error.get_or_insert(trouble);
+                Err(error) if error.is_server_specific() => {
+                    first_error.get_or_insert(error);
                 }
-                Err(trouble) => return Err(trouble),
+                Err(error) => return Err(error),
             }
         }
         Err(first_error
@@ -128,7 +128,7 @@ impl RegionClient {
         let response = response.map_err(|error| RegionError::of_error(&server.base, error))?;
         match RegionError::of_status(&server.base, response.status()) {
             None => Ok(response),
-            Some(trouble) => Err(with_problem(trouble, response).await),
+            Some(error) => Err(with_problem(error, response).await),
         }
     }
 
@@ -160,15 +160,15 @@ async fn read<T: DeserializeOwned>(path: &str, mut response: Response) -> Result
 }
 
 /// Adds the details of a Watchkeep problem response, if it is one.
-async fn with_problem(trouble: RegionError, response: Response) -> RegionError {
+async fn with_problem(error: RegionError, response: Response) -> RegionError {
     let problem: Value = read("", response).await.unwrap_or_default();
     let text = |value: &Value| {
         value.as_str().unwrap_or_default().chars().take(MAX_MESSAGE_CHARS).collect::<String>()
     };
-    let errors = problem["errors"].as_array().into_iter().flatten();
+    let items = problem["errors"].as_array().into_iter().flatten();
     let validation_errors =
-        errors.map(|error| (text(&error["path"]), text(&error["message"]))).collect();
-    RegionError { validation_errors, ..trouble.with_message(&text(&problem["detail"])) }
+        items.map(|item| (text(&item["path"]), text(&item["message"]))).collect();
+    RegionError { validation_errors, ..error.with_message(&text(&problem["detail"])) }
 }
 
 impl Server {

@@ -49,7 +49,7 @@ impl ErrorKind {
 
     /// What is wrong, and what to do about it.
     #[must_use]
-    pub const fn words(self) -> &'static str {
+    pub const fn advice(self) -> &'static str {
         match self {
             Self::Secret => {
                 "its secret holds no API token: make one in the region with `watchkeep token new \
@@ -88,8 +88,8 @@ pub struct RegionError {
 impl fmt::Display for RegionError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.detail.as_str() {
-            "" => f.write_str(self.kind.words()),
-            detail => write!(f, "{} ({detail})", self.kind.words()),
+            "" => f.write_str(self.kind.advice()),
+            detail => write!(f, "{} ({detail})", self.kind.advice()),
         }
     }
 }

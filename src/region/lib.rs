@@ -14,8 +14,8 @@ mod client;
 mod error;
 mod federate;
 mod figures;
-mod hand_down;
 mod state;
+mod sync;
 #[cfg(test)]
 mod tests;
 mod watch;
@@ -23,6 +23,6 @@ mod watch;
 pub use error::{CODE, ErrorKind, RegionError};
 pub use federate::router;
 pub use figures::{Alerts, Figures, Node};
-pub use hand_down::{Handed, RegionSync};
 pub use state::{Lost, RegionObservation};
+pub use sync::{RegionSync, SyncResult};
 pub use watch::{RegionPolling, Regions};

@@ -18,7 +18,7 @@ pub struct RegionObservation {
 pub struct Lost {
     pub since: UnixMs,
     /// The latest error.
-    pub trouble: RegionError,
+    pub error: RegionError,
 }
 
 impl RegionObservation {
@@ -26,9 +26,9 @@ impl RegionObservation {
     pub(super) fn after(self, at: UnixMs, result: Result<Figures, RegionError>) -> Self {
         match result {
             Ok(figures) => Self { last_status: Some((at, Arc::new(figures))), lost: None },
-            Err(trouble) => {
+            Err(error) => {
                 let since = self.lost.map_or(at, |lost| lost.since);
-                Self { last_status: self.last_status, lost: Some(Lost { since, trouble }) }
+                Self { last_status: self.last_status, lost: Some(Lost { since, error }) }
             }
         }
     }
@@ -40,13 +40,13 @@ mod tests {
 
     #[test]
     fn a_lost_region_keeps_its_last_status_and_the_time_of_its_loss() {
-        let trouble = |kind| Err(RegionError::new(kind, ""));
-        let seen = RegionObservation::default().after(UnixMs(1), Ok(Figures::default()));
-        let lost = seen.after(UnixMs(2), trouble(ErrorKind::Timeout));
-        let lost = lost.after(UnixMs(3), trouble(ErrorKind::Unreachable));
+        let error = |kind| Err(RegionError::new(kind, ""));
+        let reachable = RegionObservation::default().after(UnixMs(1), Ok(Figures::default()));
+        let lost = reachable.after(UnixMs(2), error(ErrorKind::Timeout));
+        let lost = lost.after(UnixMs(3), error(ErrorKind::Unreachable));
         assert_eq!(lost.last_status.as_ref().unwrap().0, UnixMs(1));
         let found = lost.lost.clone().unwrap();
-        assert_eq!((found.since, found.trouble.kind), (UnixMs(2), ErrorKind::Unreachable));
+        assert_eq!((found.since, found.error.kind), (UnixMs(2), ErrorKind::Unreachable));
         let back = lost.after(UnixMs(4), Ok(Figures::default()));
         assert_eq!((back.lost, back.last_status.unwrap().0), (None, UnixMs(4)));
     }

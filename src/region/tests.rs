@@ -51,7 +51,7 @@ fn client(servers: &[SocketAddr], token: &str, allow: &[SocketAddr]) -> RegionCl
 
 async fn get_status(client: &RegionClient) -> Result<Value, (ErrorKind, String)> {
     let response = client.read::<Value>("/api/v1/status", "").await;
-    response.map_err(|trouble| (trouble.kind, trouble.detail))
+    response.map_err(|error| (error.kind, error.detail))
 }
 
 #[tokio::test]

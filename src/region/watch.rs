@@ -34,7 +34,7 @@ pub struct Regions {
     secret: SecretValue,
     lookup: Lookup,
     clients: Mutex<BTreeMap<String, Arc<RegionClient>>>,
-    seen: Mutex<BTreeMap<String, RegionObservation>>,
+    observations: Mutex<BTreeMap<String, RegionObservation>>,
 }
 
 /// On every node, polls all regions every few seconds, and at once when one is declared.
@@ -65,7 +65,7 @@ impl Task for RegionPolling {
 impl Regions {
     #[must_use]
     pub fn new(store: Store, secret: SecretValue, lookup: Lookup) -> Self {
-        Self { store, secret, lookup, clients: Mutex::default(), seen: Mutex::default() }
+        Self { store, secret, lookup, clients: Mutex::default(), observations: Mutex::default() }
     }
 
     fn declared(&self) -> Vec<Revision> {
@@ -79,7 +79,7 @@ impl Regions {
         join_all(polling).await;
         let is_declared = |name: &String| names.contains(&name.as_str());
         lock(&self.clients).retain(|name, _| is_declared(name));
-        lock(&self.seen).retain(|name, _| is_declared(name));
+        lock(&self.observations).retain(|name, _| is_declared(name));
     }
 
     async fn poll(&self, state: &DeclaredState, name: &str) {
@@ -87,12 +87,13 @@ impl Regions {
             let (_, client) = self.client(state, name)?;
             figures::fetch(&client, LIST_TIMEOUT).await
         };
-        let late = || RegionError::new(ErrorKind::Timeout, format!("{} s", POLL_TIMEOUT.as_secs()));
-        let result = timeout(POLL_TIMEOUT, polling).await.unwrap_or_else(|_| Err(late()));
-        let mut seen = lock(&self.seen);
-        let before = seen.remove(name).unwrap_or_default();
+        let timed_out =
+            || RegionError::new(ErrorKind::Timeout, format!("{} s", POLL_TIMEOUT.as_secs()));
+        let result = timeout(POLL_TIMEOUT, polling).await.unwrap_or_else(|_| Err(timed_out()));
+        let mut observations = lock(&self.observations);
+        let before = observations.remove(name).unwrap_or_default();
         let after = before.after(UnixMs(now_unix_ms()), result);
-        seen.insert(name.to_owned(), after);
+        observations.insert(name.to_owned(), after);
     }
 
     /// A region's spec and client.
@@ -128,8 +129,8 @@ impl Regions {
 
     /// The latest observation of each region, by name.
     #[must_use]
-    pub fn seen(&self) -> BTreeMap<String, RegionObservation> {
-        lock(&self.seen).clone()
+    pub fn observations(&self) -> BTreeMap<String, RegionObservation> {
+        lock(&self.observations).clone()
     }
 }
 

@@ -74,7 +74,7 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("alert-state", "observe/rules/observed.rs", "State"),
     ("alert-known", "observe/rules/track.rs", "TrackedAlert"),
     ("turn", "reconcile/lease.rs", "Row"),
-    ("region-handed", "region/hand_down.rs", "Handed"),
+    ("region-handed", "region/sync.rs", "SyncResult"),
     ("draft", "api-config/drafts.rs", "DraftContent"),
     ("preferences", "web/preferences.rs", "Preferences"),
     ("preferences-home", "web/preferences.rs", "Home"),
@@ -149,7 +149,7 @@ const WRITERS: &[&str] = &[
     "reconcile/lease.rs",
     "reconcile/safety/refused/two_leaders.rs",
     "reconcile/spread.rs",
-    "region/hand_down.rs",
+    "region/sync.rs",
     "upgrade/rows.rs",
 ];
 

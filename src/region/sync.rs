@@ -23,13 +23,13 @@ use watchkeep_task::{RoundResult, Task};
 const LABEL: &str = "regions";
 const KINDS: [Kind; 2] = [Kind::RuleGroup, Kind::Dashboard];
 const INTERVAL: Duration = Duration::from_secs(5);
-/// An unchanged list is resent after this time, in case somebody deleted its objects.
+/// An unchanged list is resent after this time, in case its objects were deleted in the region.
 const RESEND_INTERVAL: Duration = Duration::from_mins(5);
 const ROW_PREFIX: &str = "region/";
 const DEADLINE: Duration = Duration::from_secs(5);
 const ROLE_TOO_LOW: &str = "the role of the token is too low there: for rules and dashboards it needs \
                        `operator`, everywhere";
-/// Stored names of objects that a region preserves.
+/// The most names of preserved objects that are stored.
 const MAX_PRESERVED: usize = 100;
 const MAX_REFUSALS: usize = 5;
 /// Region rows read at once.
@@ -38,15 +38,17 @@ const MAX_REGIONS: usize = 1_000;
 /// The result of sending a region's list. Stored in [`Space::Cluster`] as `region/NAME`; binaries that do not know
 /// the row ignore it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Handed {
+pub struct SyncResult {
     /// When the result last changed. Level 4.
     pub since: UnixMs,
     /// Objects on the list. Level 4.
     pub n_objects: usize,
     /// What the region preserves: `rule-group/disks`, `rule-group/disks/spec/rules`. Level 4.
-    pub stays: Vec<String>,
+    #[serde(rename = "stays")]
+    pub preserved: Vec<String>,
     /// What it refused and why; empty if it accepted everything. Level 4.
-    pub trouble: String,
+    #[serde(rename = "trouble")]
+    pub error: String,
 }
 
 /// A region's objects, by kind. Built every round but serialised only for sending, because dashboards are large.
@@ -116,7 +118,7 @@ fn resend_delay(n_failed: u32) -> Duration {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum SendOutcome {
-    /// Accepted, or refused until somebody changes something.
+    /// Accepted, or refused for a reason that a retry does not change.
     Settled,
     /// Worth retrying.
     Failed,
@@ -160,8 +162,8 @@ impl Task for RegionSync {
 impl Regions {
     /// Reachable regions that have not received their current list recently.
     fn due(&self, state: &DeclaredState, sent: &BTreeMap<String, Sent>) -> Vec<Due> {
-        let seen = self.seen().into_iter().filter(|(_, seen)| seen.lost.is_none());
-        let due = seen.filter_map(|(region, _)| {
+        let reachable = self.observations().into_iter().filter(|(_, it)| it.lost.is_none());
+        let due = reachable.filter_map(|(region, _)| {
             let list = List::of(state, &region);
             let (_, client) = self.client(state, &region).ok()?;
             let is_up_to_date = sent.get(&region).is_some_and(|before| {
@@ -169,7 +171,7 @@ impl Regions {
                     && Arc::ptr_eq(&before.client, &client)
                     && before.at.elapsed() < resend_delay(before.n_failed)
             });
-            let has_list = list.n_objects() > 0 || self.handed(&region).is_some();
+            let has_list = list.n_objects() > 0 || self.sync_result(&region).is_some();
             (has_list && !is_up_to_date).then_some(Due { region, list, client })
         });
         due.collect()
@@ -177,7 +179,7 @@ impl Regions {
 
     /// The result of sending a region's list; `None` if it has no list.
     #[must_use]
-    pub fn handed(&self, region: &str) -> Option<Handed> {
+    pub fn sync_result(&self, region: &str) -> Option<SyncResult> {
         let row = self.store.row(Space::Cluster, &key(region)).ok()??;
         serde_json::from_slice(&row.1).ok()
     }
@@ -201,16 +203,16 @@ impl Regions {
         list: &List,
         client: &RegionClient,
     ) -> SendOutcome {
-        let (stays, trouble, outcome) = match self.send(list, client).await {
-            Ok((stays, refusals)) => (stays, refusals.join("; "), SendOutcome::Settled),
+        let (preserved, error, outcome) = match self.send(list, client).await {
+            Ok((preserved, refusals)) => (preserved, refusals.join("; "), SendOutcome::Settled),
             Err(RegionError { kind: ErrorKind::Role, .. }) => {
                 (Vec::new(), ROLE_TOO_LOW.to_owned(), SendOutcome::Settled)
             }
-            Err(trouble) => (Vec::new(), trouble.to_string(), SendOutcome::Failed),
+            Err(error) => (Vec::new(), error.to_string(), SendOutcome::Failed),
         };
-        let before = self.handed(region);
+        let before = self.sync_result(region);
         let now = UnixMs(now_unix_ms());
-        let mut after = Handed { since: now, n_objects: list.n_objects(), stays, trouble };
+        let mut after = SyncResult { since: now, n_objects: list.n_objects(), preserved, error };
         if let Some(before) = &before {
             after.since = before.since;
             if *before == after {
@@ -218,7 +220,7 @@ impl Regions {
             }
             after.since = now;
         }
-        let is_cleared = after.n_objects == 0 && after.trouble.is_empty();
+        let is_cleared = after.n_objects == 0 && after.error.is_empty();
         if let Err(error) = self.record(region, (!is_cleared).then_some(after)).await {
             tracing::info!(region, error, "what a region was handed down is noted later");
         }
@@ -234,7 +236,7 @@ impl Regions {
     ) -> Result<(Vec<String>, Vec<String>), RegionError> {
         // A region may have several centres, each with its own list.
         let centre: String = self.store.state().meta.cluster_id.chars().take(12).collect();
-        let (mut stays, mut refusals) = (Vec::new(), Vec::new());
+        let (mut preserved, mut refusals) = (Vec::new(), Vec::new());
         for (kind, all) in &list.0 {
             let path = format!("/api/v1/{}", kind.plural());
             let mut rest: Vec<&Resource> = all.iter().map(AsRef::as_ref).collect();
@@ -243,13 +245,13 @@ impl Regions {
                 let query =
                     format!("source=centre-{centre}&prune={}&max_removed=100", n_sent == all.len());
                 let items: Vec<Value> = rest.iter().map(|it| item(it)).collect();
-                let trouble = match client.put(&path, &query, &json!({ "items": items })).await {
+                let failure = match client.put(&path, &query, &json!({ "items": items })).await {
                     Ok(response) => break response,
-                    Err(trouble) => trouble,
+                    Err(failure) => failure,
                 };
                 rest.retain(|it| {
                     let prefix = format!("{}/", it.key());
-                    let error = trouble
+                    let error = failure
                         .validation_errors
                         .iter()
                         .find(|(path, _)| format!("{path}/").starts_with(&prefix));
@@ -259,21 +261,21 @@ impl Regions {
                     error.is_none()
                 });
                 if rest.len() == n_sent {
-                    return Err(trouble);
+                    return Err(failure);
                 }
             };
-            stays.extend(response.stays);
+            preserved.extend(response.stays);
         }
-        stays.truncate(MAX_PRESERVED);
+        preserved.truncate(MAX_PRESERVED);
         refusals.truncate(MAX_REFUSALS);
-        Ok((stays, refusals))
+        Ok((preserved, refusals))
     }
 
-    async fn record(&self, region: &str, handed: Option<Handed>) -> Result<(), String> {
-        let change = match handed {
+    async fn record(&self, region: &str, sync_result: Option<SyncResult>) -> Result<(), String> {
+        let change = match sync_result {
             None => Change::DeleteRow(Space::Cluster, key(region)),
-            Some(handed) => {
-                let row = serde_json::to_vec(&handed).map_err(|error| error.to_string())?;
+            Some(sync_result) => {
+                let row = serde_json::to_vec(&sync_result).map_err(|error| error.to_string())?;
                 Change::PutRow(Space::Cluster, key(region), row.into())
             }
         };
@@ -308,12 +310,12 @@ mod tests {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Region, "eu", json!({}));
         for name in ["eu", "gone"] {
-            let (since, stays, trouble) = (UnixMs(0), Vec::new(), String::new());
-            let handed = Handed { since, n_objects: 1, stays, trouble };
-            regions.record(name, Some(handed)).await.unwrap();
+            let (since, preserved, error) = (UnixMs(0), Vec::new(), String::new());
+            let sync_result = SyncResult { since, n_objects: 1, preserved, error };
+            regions.record(name, Some(sync_result)).await.unwrap();
         }
         regions.remove_stale_rows(&state).await;
-        assert!(regions.handed("eu").is_some() && regions.handed("gone").is_none());
+        assert!(regions.sync_result("eu").is_some() && regions.sync_result("gone").is_none());
     }
 
     #[test]
