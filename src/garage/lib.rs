@@ -9,9 +9,9 @@
 //! [`watchkeep_render::garage`] defines how Garage is run. Called by `app` (the loop) and `web` (the bucket's key).
 
 mod api;
-pub mod keeper;
 pub mod keys;
+pub mod layout_sync;
 mod plan;
 
-pub use keeper::Keeper;
 pub use keys::files;
+pub use layout_sync::LayoutSync;

@@ -19,20 +19,22 @@ pub(super) fn changes(
     garages: &BTreeMap<NodeId, Option<String>>,
     roles: &[Role],
 ) -> Vec<Change> {
-    let of = |node: NodeId| roles.iter().find(|role| role.zone == node.to_string());
-    let known = |node: NodeId| {
-        let id = garages.get(&node)?.clone().or_else(|| Some(of(node)?.id.clone()))?;
+    let role_of = |node: NodeId| roles.iter().find(|role| role.zone == node.to_string());
+    let with_id = |node: NodeId| {
+        let id = garages.get(&node)?.clone().or_else(|| Some(role_of(node)?.id.clone()))?;
         Some((node, id))
     };
-    let present: Vec<(NodeId, String)> = garages.keys().filter_map(|node| known(*node)).collect();
-    let holds = |node: NodeId| of(node).is_some_and(|role| role.capacity.is_some());
+    let present: Vec<(NodeId, String)> = garages.keys().filter_map(|node| with_id(*node)).collect();
+    let stores_data = |node: NodeId| role_of(node).is_some_and(|role| role.capacity.is_some());
     let only = match place.copies {
-        1 => {
-            present.iter().find(|(node, _)| holds(*node)).or(present.first()).map(|(node, _)| *node)
-        }
+        1 => present
+            .iter()
+            .find(|(node, _)| stores_data(*node))
+            .or(present.first())
+            .map(|(node, _)| *node),
         _ => None,
     };
-    let wanted: Vec<Role> = present
+    let desired: Vec<Role> = present
         .into_iter()
         .map(|(node, id)| Role {
             id,
@@ -43,12 +45,12 @@ pub(super) fn changes(
             tags: Vec::new(),
         })
         .collect();
-    if wanted.iter().filter(|role| role.capacity.is_some()).count() < usize::from(place.copies) {
+    if desired.iter().filter(|role| role.capacity.is_some()).count() < usize::from(place.copies) {
         return Vec::new();
     }
-    let removed = roles.iter().filter(|role| wanted.iter().all(|it| it.id != role.id));
+    let removed = roles.iter().filter(|role| desired.iter().all(|it| it.id != role.id));
     let removed = removed.map(|role| Change::Remove { id: role.id.clone(), remove: true });
-    let new = wanted.iter().filter(|role| !roles.contains(role)).cloned().map(Change::Set);
+    let new = desired.iter().filter(|role| !roles.contains(role)).cloned().map(Change::Set);
     removed.chain(new).collect()
 }
 

@@ -124,11 +124,11 @@ impl Node {
         runner.spawn(leader("shards"), ShardTransition { store: store(), fleet: view() });
         runner.spawn(leader("feature-level"), Raiser::new(store(), members::levels(board())));
         runner.spawn(leader("upgrade-plan"), Coordinator { store: store(), cluster: view() });
-        let (key, say) =
+        let (key, report_fault) =
             (self.formed.data_key.clone(), Arc::new(self.notes.reporter("garage", "WK-3040")));
         runner.spawn(
             leader("garage"),
-            watchkeep_garage::Keeper { store: store(), cluster: view(), key, say },
+            watchkeep_garage::LayoutSync { store: store(), cluster: view(), key, report_fault },
         );
         runner.spawn(every_node("region-polling"), RegionPolling(Arc::clone(&self.regions)));
         runner.spawn(leader("region-sync"), RegionSync(Arc::clone(&self.regions)));

@@ -32,12 +32,12 @@ const GRACE_ROUNDS: u32 = 15;
 pub type FaultReporter = Arc<dyn Fn(Option<String>) + Send + Sync>;
 
 /// On the leader, joins the Garage nodes into one object store.
-pub struct Keeper {
+pub struct LayoutSync {
     pub store: Store,
     pub cluster: Arc<dyn Cluster>,
     /// The bucket's access key is derived from it.
     pub key: DataKey,
-    pub say: FaultReporter,
+    pub report_fault: FaultReporter,
 }
 
 enum Round {
@@ -49,13 +49,13 @@ enum Round {
 /// What the leader keeps between rounds.
 #[derive(Default)]
 pub struct Progress {
-    /// Of the last round.
+    /// The declared state of the last round.
     state: Option<Arc<DeclaredState>>,
-    new: BTreeSet<String>,
+    unfilled: BTreeSet<String>,
     incomplete_rounds: u32,
 }
 
-impl Task for Keeper {
+impl Task for LayoutSync {
     type State = Progress;
     const STARTS_AT_ONCE: bool = true;
 
@@ -75,7 +75,7 @@ impl Task for Keeper {
         let storage = state.settings().storage.clone();
         let missing = match garage::place(storage.as_ref()) {
             None => None,
-            Some(place) => match self.join(state, place, &mut progress.new).await {
+            Some(place) => match self.join(state, place, &mut progress.unfilled).await {
                 Ok(Round::Complete) => None,
                 Ok(Round::Incomplete(what)) => Some(what.to_owned()),
                 Err(error) => Some(error.to_string()),
@@ -85,23 +85,23 @@ impl Task for Keeper {
             if missing.is_some() { progress.incomplete_rounds + 1 } else { 0 };
         // What is missing has a fault of its own, so the round does not fail.
         if !(1..=GRACE_ROUNDS).contains(&progress.incomplete_rounds) {
-            (self.say)(missing);
+            (self.report_fault)(missing);
         }
         Ok(())
     }
 
     async fn stop(&mut self, _: Progress) {
-        (self.say)(None);
+        (self.report_fault)(None);
     }
 }
 
-impl Keeper {
-    /// `new` holds Garage nodes that got a role and have yet to fetch their data.
+impl LayoutSync {
+    /// `unfilled` holds the Garage nodes that got a role and have yet to fetch their data.
     async fn join(
         &self,
         state: &DeclaredState,
         place: &SitePlace,
-        new: &mut BTreeSet<String>,
+        unfilled: &mut BTreeSet<String>,
     ) -> Result<Round, GarageError> {
         let garages = self.garages(state).await;
         let first = garages.iter().find(|(_, id)| id.is_some());
@@ -115,7 +115,7 @@ impl Keeper {
         if !changes.is_empty() {
             tracing::info!(version = layout.version + 1, ?changes, "Garage gets another layout");
             garage.apply_layout(&layout, &changes).await?;
-            new.extend(garages.into_values().flatten().filter(|id| !has_role(&layout, id)));
+            unfilled.extend(garages.into_values().flatten().filter(|id| !has_role(&layout, id)));
             return Ok(Round::Incomplete("the nodes have just got their parts"));
         }
         if layout.roles.is_empty() {
@@ -124,7 +124,7 @@ impl Keeper {
             ));
         }
         self.ensure_bucket(garage, plan::quota(place, &layout.roles)).await?;
-        finish_layout_change(garage, &layout, new).await
+        finish_layout_change(garage, &layout, unfilled).await
     }
 
     /// The Garage id of each member; `None` if its Garage does not respond.
@@ -158,11 +158,11 @@ async fn connect_peers(
     state: &DeclaredState,
     garages: &BTreeMap<NodeId, Option<String>>,
 ) -> Result<(), GarageError> {
-    let seen = garage.peers().await?;
-    let is_seen = |id: &String| seen.iter().any(|peer| peer.is_up && peer.id == *id);
+    let peers = garage.peers().await?;
+    let is_connected = |id: &String| peers.iter().any(|peer| peer.is_up && peer.id == *id);
     let unconnected = garages.iter().filter_map(|(node, id)| {
         let (id, member) = (id.as_ref()?, state.members.get(node)?);
-        (!is_seen(id)).then(|| format!("{id}@{}", garage::rpc_of(member)))
+        (!is_connected(id)).then(|| format!("{id}@{}", garage::rpc_of(member)))
     });
     let unconnected: Vec<String> = unconnected.collect();
     if unconnected.is_empty() {
@@ -181,7 +181,7 @@ async fn connect_peers(
 async fn finish_layout_change(
     garage: Garage<'_>,
     layout: &Layout,
-    new: &mut BTreeSet<String>,
+    unfilled: &mut BTreeSet<String>,
 ) -> Result<Round, GarageError> {
     if garage.is_draining().await? {
         let down = garage.peers().await?.into_iter().filter(|peer| !peer.is_up);
@@ -192,9 +192,9 @@ async fn finish_layout_change(
         }
         return Ok(Round::Incomplete("what changed its place is still on the way"));
     }
-    while let Some(id) = new.first().cloned() {
+    while let Some(id) = unfilled.first().cloned() {
         garage.refill(&id).await?;
-        new.remove(&id);
+        unfilled.remove(&id);
     }
     Ok(Round::Complete)
 }
