@@ -3,7 +3,7 @@
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_membership::level::{self, Binaries, Binary, Pace, Step};
+use watchkeep_membership::level::{self, Binaries, Binary, RollbackWindow, Step};
 use watchkeep_model::{
     Kind, NodeId,
     audit::Verb,
@@ -107,7 +107,7 @@ async fn confirm(
     if wanted == state.meta.feature_level {
         return current_level(&deps);
     }
-    let (_, pace) = level::pace(&deps.store)?;
+    let (_, pace) = level::rollback_window(&deps.store)?;
     let now = state.meta.feature_level;
     let includes_wanted = |step: &Step| (now + 1..=step.level).contains(&wanted);
     let Some(step) = level::next(&state, &binaries(&deps), &pace).filter(includes_wanted) else {
@@ -152,11 +152,11 @@ async fn pace(
     }
     let why = wait_s.map_or("only when confirmed".to_owned(), |wait| format!("after {wait} s"));
     loop {
-        let (unchanged, before) = level::pace(&deps.store)?;
+        let (unchanged, before) = level::rollback_window(&deps.store)?;
         if before.wait_s == wait_s {
             return current_level(&deps);
         }
-        let put = level::put_pace(&Pace { wait_s, ..before });
+        let put = level::put_rollback_window(&RollbackWindow { wait_s, ..before });
         let put = put.map_err(|error| Problem::internal(error.to_string()))?;
         let mut note = identity.note(Verb::LevelRaise).about("level");
         note.why.clone_from(&why);
@@ -174,7 +174,7 @@ fn conflict(detail: String) -> Problem {
 }
 
 fn current_level(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
-    let (state, (_, pace)) = (deps.state(), level::pace(&deps.store)?);
+    let (state, (_, pace)) = (deps.state(), level::rollback_window(&deps.store)?);
     let next = level::next(&state, &binaries(deps), &pace);
     Ok(axum::Json(Level {
         level: state.meta.feature_level,

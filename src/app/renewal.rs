@@ -21,7 +21,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(3600);
 pub(super) struct Renewal {
     pub(super) current: watch::Receiver<Arc<Current>>,
     /// The step of a replacement whose certificates are in use.
-    pub(super) shown_step: watch::Sender<u64>,
+    pub(super) active_key_step: watch::Sender<u64>,
     pub(super) facts: watch::Sender<Option<Arc<NodeFacts>>>,
     pub(super) me: Member,
     pub(super) data_dir: PathBuf,
@@ -55,7 +55,7 @@ impl Renewal {
             let outdated = facts.as_deref().filter(|it| it.component_tls != component_tls).cloned();
             outdated.map(|it| *facts = Some(Arc::new(NodeFacts { component_tls, ..it }))).is_some()
         });
-        self.shown_step.send_replace(step);
+        self.active_key_step.send_replace(step);
         Ok(())
     }
 

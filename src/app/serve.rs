@@ -86,7 +86,7 @@ pub(super) struct Node {
     formed: FormedNode,
     current: watch::Sender<Arc<Current>>,
     /// The step of a replacement of the keys whose certificates are in use.
-    shown_step: watch::Sender<u64>,
+    active_key_step: watch::Sender<u64>,
     /// What is known of this machine; `None` until the bundles are unpacked.
     facts: watch::Sender<Option<Arc<NodeFacts>>>,
     formation: Formation,
@@ -170,7 +170,7 @@ impl Node {
             host_table: watch::Sender::default(),
             me,
             current: watch::Sender::new(Arc::new(current)),
-            shown_step: watch::Sender::new(formed.record.replacement.step),
+            active_key_step: watch::Sender::new(formed.record.replacement.step),
             facts: watch::Sender::default(),
             formed,
             formation,
@@ -272,14 +272,14 @@ impl Node {
         LocalCopies::new(self.data.join("backups"))
     }
 
-    fn patience(&self) -> Timeouts {
+    fn timeouts(&self) -> Timeouts {
         Timeouts::from(self.options.profile)
     }
 
     fn renewal(&self, users: CertificateUsers) -> Renewal {
         Renewal {
             current: self.current.subscribe(),
-            shown_step: self.shown_step.clone(),
+            active_key_step: self.active_key_step.clone(),
             facts: self.facts.clone(),
             me: self.me.clone(),
             data_dir: self.data.path.clone(),

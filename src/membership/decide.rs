@@ -19,7 +19,7 @@ pub struct LeaderView<'a> {
     /// Nodes that currently respond, including this one.
     pub responding: &'a BTreeSet<NodeId>,
     /// Learners that have been healthy for long enough to vote.
-    pub fit: &'a BTreeSet<NodeId>,
+    pub promotable: &'a BTreeSet<NodeId>,
     /// How long a member has not responded.
     pub silent: &'a dyn Fn(NodeId) -> Duration,
     /// A member that is silent for this long may be replaced.
@@ -38,9 +38,9 @@ pub enum Step {
     Change(VoterChange),
     RemoveLearner(NodeId),
     /// The node has left Raft: record it as removed, and by whom.
-    Forget(NodeId, String),
+    RecordRemoval(NodeId, String),
     /// The node votes: make it a full member, and record the node that it replaced as removed.
-    Settle(NodeId, Option<NodeId>),
+    CompleteJoin(NodeId, Option<NodeId>),
 }
 
 /// `None` = nothing to do for now.
@@ -49,7 +49,10 @@ pub fn decide(view: &LeaderView<'_>) -> Option<Step> {
     if view.raft.joint {
         return Some(Step::Finish);
     }
-    settle(view).or_else(|| leave(view)).or_else(|| add_learner(view)).or_else(|| promote(view))
+    complete_join(view)
+        .or_else(|| leave(view))
+        .or_else(|| add_learner(view))
+        .or_else(|| promote(view))
 }
 
 fn joining<'a>(view: &LeaderView<'a>) -> impl Iterator<Item = (NodeId, Option<NodeId>)> + use<'a> {
@@ -59,11 +62,11 @@ fn joining<'a>(view: &LeaderView<'a>) -> impl Iterator<Item = (NodeId, Option<No
     })
 }
 
-fn settle(view: &LeaderView<'_>) -> Option<Step> {
+fn complete_join(view: &LeaderView<'_>) -> Option<Step> {
     let mut voting = joining(view).filter(|(node, _)| view.raft.voters.contains(node));
     // A node that was to be replaced but still votes has come back in the meantime, and stays.
     let out = |old: &NodeId| !view.raft.voters.contains(old) && view.members.contains_key(old);
-    voting.next().map(|(node, old)| Step::Settle(node, old.filter(out)))
+    voting.next().map(|(node, old)| Step::CompleteJoin(node, old.filter(out)))
 }
 
 fn leave(view: &LeaderView<'_>) -> Option<Step> {
@@ -73,7 +76,7 @@ fn leave(view: &LeaderView<'_>) -> Option<Step> {
             return Some(Step::RemoveLearner(*node));
         }
         if !view.raft.voters.contains(node) {
-            return Some(Step::Forget(*node, by.clone()));
+            return Some(Step::RecordRemoval(*node, by.clone()));
         }
         let change = VoterChange { remove: BTreeSet::from([*node]), ..VoterChange::default() };
         if !has_quorum_without(view, &change.remove) {
@@ -109,7 +112,7 @@ fn promote(view: &LeaderView<'_>) -> Option<Step> {
         let may_replace = old.is_none_or(|old| (view.silent)(old) >= view.dead);
         let has_room = old.is_some()
             || view.raft.voters.len() + change.add.len() - change.remove.len() < MAX_VOTERS;
-        if view.fit.contains(&node) && may_replace && has_room {
+        if view.promotable.contains(&node) && may_replace && has_room {
             change.add.insert(node);
             change.remove.extend(old);
         } else if view.responding.contains(&node) && has_room {

@@ -9,7 +9,7 @@ struct Scenario {
     members: BTreeMap<NodeId, Member>,
     standings: BTreeMap<NodeId, Standing>,
     responding: BTreeSet<NodeId>,
-    fit: BTreeSet<NodeId>,
+    promotable: BTreeSet<NodeId>,
     silent: Duration,
 }
 
@@ -39,7 +39,7 @@ impl Scenario {
             members: all.iter().map(|id| (*id, member(*id))).collect(),
             standings: BTreeMap::new(),
             responding: all,
-            fit: BTreeSet::new(),
+            promotable: BTreeSet::new(),
             silent: Duration::ZERO,
             raft,
         }
@@ -59,8 +59,8 @@ impl Scenario {
         self
     }
 
-    fn fit(mut self, nodes: &[u64]) -> Self {
-        self.fit = ids(nodes);
+    fn promotable(mut self, nodes: &[u64]) -> Self {
+        self.promotable = ids(nodes);
         self
     }
 
@@ -81,7 +81,7 @@ impl Scenario {
             members: &self.members,
             standings: &self.standings,
             responding: &self.responding,
-            fit: &self.fit,
+            promotable: &self.promotable,
             silent: &silent,
             dead: Duration::from_secs(60),
         })
@@ -104,22 +104,26 @@ fn an_admitted_node_is_a_learner_until_it_is_stable() {
     assert_eq!(scenario.next(), Some(Step::AddLearner(NodeId(3))));
     let learning = || Scenario::of(&[1, 2], &[3]).joins(3, None);
     assert_eq!(learning().next(), None, "not healthy for long enough");
-    assert_eq!(learning().fit(&[3]).next(), change(&[3], &[]));
+    assert_eq!(learning().promotable(&[3]).next(), change(&[3], &[]));
     let voting = Scenario::of(&[1, 2, 3], &[]).joins(3, None);
-    assert_eq!(voting.next(), Some(Step::Settle(NodeId(3), None)));
+    assert_eq!(voting.next(), Some(Step::CompleteJoin(NodeId(3), None)));
 }
 
 #[test]
 fn one_grows_to_three_at_once_when_two_are_on_their_way() {
     let both = || Scenario::of(&[1], &[2, 3]).joins(2, None).joins(3, None);
-    assert_eq!(both().fit(&[2]).next(), None, "two voters are worse than one");
-    assert_eq!(both().fit(&[2, 3]).next(), change(&[2, 3], &[]));
-    assert_eq!(both().fit(&[2]).mute(3, 5).next(), change(&[2], &[]), "the other does not come");
+    assert_eq!(both().promotable(&[2]).next(), None, "two voters are worse than one");
+    assert_eq!(both().promotable(&[2, 3]).next(), change(&[2, 3], &[]));
+    assert_eq!(
+        both().promotable(&[2]).mute(3, 5).next(),
+        change(&[2], &[]),
+        "the other does not come"
+    );
 }
 
 #[test]
 fn a_change_that_was_left_half_done_is_finished_before_anything_else() {
-    let mut scenario = Scenario::of(&[1, 2, 3], &[4]).joins(4, None).leaves(2).fit(&[4]);
+    let mut scenario = Scenario::of(&[1, 2, 3], &[4]).joins(4, None).leaves(2).promotable(&[4]);
     scenario.raft.joint = true;
     assert_eq!(scenario.next(), Some(Step::Finish));
 }
@@ -129,7 +133,7 @@ fn a_voter_leaves_in_one_change_and_is_then_forgotten() {
     let voter = Scenario::of(&[1, 2, 3], &[]).leaves(3);
     assert_eq!(voter.next(), change(&[], &[3]));
     let out = Scenario::of(&[1, 2], &[]).leaves(3);
-    assert_eq!(out.next(), Some(Step::Forget(NodeId(3), "ann".into())));
+    assert_eq!(out.next(), Some(Step::RecordRemoval(NodeId(3), "ann".into())));
     let learner = Scenario::of(&[1, 2], &[3]).leaves(3);
     assert_eq!(learner.next(), Some(Step::RemoveLearner(NodeId(3))));
 }
@@ -150,20 +154,21 @@ fn no_node_leaves_if_the_rest_would_lack_quorum() {
 
 #[test]
 fn a_dead_voter_is_swapped_for_its_successor_in_one_change() {
-    let scenario = || Scenario::of(&[1, 2, 3], &[4]).joins(4, Some(3)).fit(&[4]);
+    let scenario = || Scenario::of(&[1, 2, 3], &[4]).joins(4, Some(3)).promotable(&[4]);
     assert_eq!(scenario().next(), None, "the old one answers");
     assert_eq!(scenario().mute(3, 59).next(), None);
     assert_eq!(scenario().mute(3, 60).next(), change(&[4], &[3]));
     let mut swapped = Scenario::of(&[1, 2, 4], &[]).joins(4, Some(3));
     swapped.members.insert(NodeId(3), member(NodeId(3)));
-    assert_eq!(swapped.next(), Some(Step::Settle(NodeId(4), Some(NodeId(3)))));
+    assert_eq!(swapped.next(), Some(Step::CompleteJoin(NodeId(4), Some(NodeId(3)))));
 }
 
 #[test]
 fn beyond_seven_voters_machines_stay_learners() {
-    let scenario = Scenario::of(&[1, 2, 3, 4, 5, 6, 7], &[8]).joins(8, None).fit(&[8]);
+    let scenario = Scenario::of(&[1, 2, 3, 4, 5, 6, 7], &[8]).joins(8, None).promotable(&[8]);
     assert_eq!(scenario.next(), None);
-    let swap = Scenario::of(&[1, 2, 3, 4, 5, 6, 7], &[8]).joins(8, Some(7)).fit(&[8]).mute(7, 99);
+    let swap =
+        Scenario::of(&[1, 2, 3, 4, 5, 6, 7], &[8]).joins(8, Some(7)).promotable(&[8]).mute(7, 99);
     assert_eq!(swap.next(), change(&[8], &[7]));
 }
 
@@ -172,7 +177,7 @@ fn any_rows_lead_to_an_end_and_never_to_a_cluster_without_a_voter() {
     use proptest::prelude::*;
     let nodes = proptest::collection::vec((0..4_u8, any::<bool>(), any::<bool>()), 6);
     proptest!(|(nodes in nodes)| {
-        let mut scenario = Scenario::of(&[1], &[]).fit(&[1, 2, 3, 4, 5, 6, 7]);
+        let mut scenario = Scenario::of(&[1], &[]).promotable(&[1, 2, 3, 4, 5, 6, 7]);
         for (node, (action, votes, learns)) in (2..).zip(nodes) {
             if votes {
                 scenario.raft.voters.insert(NodeId(node));
@@ -225,11 +230,11 @@ fn apply(scenario: &mut Scenario, step: &Step) {
         Step::RemoveLearner(node) => {
             scenario.raft.learners.remove(node);
         }
-        Step::Forget(node, by) => {
+        Step::RecordRemoval(node, by) => {
             scenario.members.remove(node);
             scenario.standings.insert(*node, removed(by));
         }
-        Step::Settle(node, old) => {
+        Step::CompleteJoin(node, old) => {
             scenario.standings.remove(node);
             if let Some(old) = old {
                 scenario.members.remove(old);

@@ -72,7 +72,7 @@ impl Gate {
     async fn decide(
         &self,
         request: &JoinRequest,
-        shown: (&str, &str),
+        presented: (&str, &str),
         JoinConnection { from, at }: JoinConnection,
     ) -> anyhow::Result<Verdict> {
         self.store.barrier(DEADLINE).await?;
@@ -82,12 +82,12 @@ impl Gate {
                 return Ok(Verdict::Wait("the cluster is still being formed".into()));
             }
             let unchanged = rows::standing_unchanged(&self.store, request.member.id)?;
-            let token = rows::token(&self.store, shown.0)?;
+            let token = rows::token(&self.store, presented.0)?;
             let standings = rows::standings(&self.store)?;
             let verdict = judge(&Facts {
                 request,
                 from: from.ip(),
-                shown,
+                presented,
                 token: token.as_ref().map(|(_, token)| token),
                 meta: &state.meta,
                 members: &state.members,
@@ -103,7 +103,7 @@ impl Gate {
             };
             let actor = format!("node/{}", request.member.id);
             let mut conditions = vec![token_unchanged, unchanged];
-            let mut changes = joining(&state, request, (shown.0, after), *replaces)?;
+            let mut changes = joining(&state, request, (presented.0, after), *replaces)?;
             if let Some(old) = drops {
                 conditions.push(rows::standing_unchanged(&self.store, *old)?);
                 changes.push(leaving(*old, &actor)?);
@@ -111,7 +111,7 @@ impl Gate {
             if let Some(me) = self.corrected(&state, at) {
                 changes.push(rows::put_member(&me)?);
             }
-            let why = format!("joins with token {}", shown.0);
+            let why = format!("joins with token {}", presented.0);
             changes.push((&join_note(request, from, &actor, &why)).into());
             let write = command(actor, why, conditions, changes)?;
             match self.store.write(write, DEADLINE).await {

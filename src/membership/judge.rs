@@ -14,7 +14,7 @@ pub(super) struct Facts<'a> {
     /// Where the connection comes from.
     pub(super) from: IpAddr,
     /// Id of the presented token, and the hash of its secret.
-    pub(super) shown: (&'a str, &'a str),
+    pub(super) presented: (&'a str, &'a str),
     pub(super) token: Option<&'a JoinToken>,
     pub(super) meta: &'a ClusterMeta,
     pub(super) members: &'a BTreeMap<NodeId, Member>,
@@ -41,7 +41,7 @@ pub(super) enum Verdict {
 }
 
 pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
-    let token = match JoinToken::verify(facts.token, facts.shown, NODE_ROLE) {
+    let token = match JoinToken::verify(facts.token, facts.presented, NODE_ROLE) {
         Ok(token) => token,
         Err(error) => return Verdict::Refuse(error.to_string()),
     };
@@ -55,7 +55,7 @@ fn check_id(facts: &Facts<'_>) -> Option<Verdict> {
     let node = facts.request.member.id;
     let advice = "move its data directory away, it then joins as a new node";
     match facts.standings.get(&node) {
-        Some(Standing::Joining { token, .. }) if token == facts.shown.0 => {
+        Some(Standing::Joining { token, .. }) if token == facts.presented.0 => {
             Some(Verdict::AlreadyAdmitted)
         }
         Some(Standing::Joining { .. }) => None,
@@ -76,7 +76,7 @@ fn check_id(facts: &Facts<'_>) -> Option<Verdict> {
 /// A refusal if the token or the binary's level does not allow joining now.
 fn check_eligibility(facts: &Facts<'_>, token: &JoinToken) -> Option<Verdict> {
     let address = facts.request.member.address;
-    if let Err(error) = token.admits(facts.shown.0, facts.now, address, facts.from) {
+    if let Err(error) = token.admits(facts.presented.0, facts.now, address, facts.from) {
         return Some(Verdict::Refuse(error.to_string()));
     }
     if facts.request.level < facts.meta.feature_level {
@@ -101,19 +101,20 @@ fn check_address(facts: &Facts<'_>, token: &JoinToken) -> Verdict {
     let Some(old) = facts.members.values().find(same_address) else {
         return Verdict::Admit { token, replaces: None, drops: None };
     };
-    let who = format!("{} is the address of node {} ({})", candidate.address, old.id, old.name);
+    let conflict =
+        format!("{} is the address of node {} ({})", candidate.address, old.id, old.name);
     match facts.standings.get(&old.id) {
         Some(Standing::Joining { .. }) => {
             Verdict::Admit { token, replaces: None, drops: Some(old.id) }
         }
         Some(Standing::Leaving { .. } | Standing::Removed { .. }) => {
-            Verdict::Wait(format!("{who}, which is being removed"))
+            Verdict::Wait(format!("{conflict}, which is being removed"))
         }
         None => {
             let (silent, dead) = ((facts.silent)(old.id), facts.timeouts.dead);
             if silent < dead {
                 return Verdict::Wait(format!(
-                    "{who}, silent for {} s: it is replaced once it counts as dead, after {} s",
+                    "{conflict}, silent for {} s: it is replaced once it counts as dead, after {} s",
                     silent.as_secs(),
                     dead.as_secs()
                 ));

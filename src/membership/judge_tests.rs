@@ -17,7 +17,7 @@ fn member(id: u64, last: u8) -> Member {
     }
 }
 
-/// Three members on 10.0.0.1 to .3; node 9 asks from 10.0.0.4 with a good token.
+/// Three members on 10.0.0.1 to .3; node 9 wants to join from 10.0.0.4 with a valid token.
 struct Scenario {
     request: JoinRequest,
     from: IpAddr,
@@ -61,7 +61,7 @@ impl Scenario {
         judge(&Facts {
             request: &self.request,
             from: self.from,
-            shown: ("k7", self.hash),
+            presented: ("k7", self.hash),
             token: Some(&self.token),
             meta: &meta,
             members: &members,
@@ -85,7 +85,7 @@ impl Scenario {
 }
 
 #[test]
-fn a_good_token_lets_in_and_is_used_once() {
+fn a_valid_token_admits_and_is_used_once() {
     let scenario = Scenario::new();
     let Verdict::Admit { token, replaces, drops } = scenario.verdict() else { panic!() };
     assert_eq!((token.uses_left, replaces, drops), (Some(0), None, None));
@@ -131,7 +131,7 @@ fn an_admitted_node_can_retry_even_with_a_used_up_token() {
 }
 
 #[test]
-fn a_removed_a_leaving_and_a_forgetful_id_never_come_back() {
+fn the_id_of_a_removed_leaving_or_current_member_is_refused() {
     let mut scenario = Scenario::new();
     let removed = Standing::Removed { at: UnixMs(1), by: "ann".into(), name: "mon4".into() };
     scenario.standings.insert(NodeId(9), removed);
@@ -145,7 +145,7 @@ fn a_removed_a_leaving_and_a_forgetful_id_never_come_back() {
 }
 
 #[test]
-fn the_place_of_a_member_is_taken_only_once_that_counts_as_dead() {
+fn a_member_is_replaced_only_once_it_counts_as_dead() {
     let mut scenario = Scenario::new();
     scenario.request.member = member(9, 3);
     scenario.silent = 14;

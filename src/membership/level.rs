@@ -31,7 +31,7 @@ use watchkeep_task::{RoundResult, Task};
 const INTERVAL: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(5);
 const META: &[u8] = b"meta";
-const PACE: &[u8] = b"level";
+const WINDOW: &[u8] = b"level";
 const DAY_S: u64 = 24 * 3600;
 
 /// A node's binary.
@@ -51,7 +51,7 @@ pub type Levels = Arc<dyn Fn() -> Binaries + Send + Sync>;
 /// ignores.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Pace {
+pub struct RollbackWindow {
     /// Seconds from the last binary change until the level rises automatically; `None` = only on request.
     /// Level 2.
     pub wait_s: Option<u64>,
@@ -61,7 +61,7 @@ pub struct Pace {
     pub binaries: BTreeMap<NodeId, Binary>,
 }
 
-impl Default for Pace {
+impl Default for RollbackWindow {
     fn default() -> Self {
         Self { wait_s: Some(DAY_S), exchanged: None, binaries: Binaries::new() }
     }
@@ -81,17 +81,17 @@ pub struct Step {
 /// The next raise that this binary knows: to the highest level that all members support. `None` while the cluster is
 /// not formed.
 #[must_use]
-pub fn next(state: &DeclaredState, heard: &Binaries, pace: &Pace) -> Option<Step> {
+pub fn next(state: &DeclaredState, reported: &Binaries, window: &RollbackWindow) -> Option<Step> {
     let next = state.meta.feature_level + 1;
     if next == 1 || next > FEATURE_LEVEL || state.members.is_empty() {
         return None;
     }
-    let known = |node: &NodeId| heard.get(node).map(|binary| binary.level);
+    let known = |node: &NodeId| reported.get(node).map(|binary| binary.level);
     let common_level = state.members.keys().map(known).min().flatten().unwrap_or(next);
     let level = if next <= FIRST_RELEASE { next } else { common_level.clamp(next, FEATURE_LEVEL) };
     let behind = state.members.keys().map(|node| (*node, known(node)));
     let behind = behind.filter(|(_, known)| known.is_none_or(|known| known < level)).collect();
-    let rises = match (pace.wait_s, pace.exchanged) {
+    let rises = match (window.wait_s, window.exchanged) {
         _ if level <= FIRST_RELEASE => Some(UnixMs(0)),
         (Some(wait), Some(exchanged)) => {
             Some(UnixMs(exchanged.0.saturating_add(wait.saturating_mul(1000))))
@@ -101,22 +101,22 @@ pub fn next(state: &DeclaredState, heard: &Binaries, pace: &Pace) -> Option<Step
     Some(Step { level, behind, rises })
 }
 
-/// The stored pace, and a precondition that it is unchanged.
-pub fn pace(store: &Store) -> Result<(Precondition, Pace), StoreError> {
-    let row = store.row(Space::Cluster, PACE)?;
-    let same = Precondition::Row(
+/// The stored rollback window, and a precondition that it is unchanged.
+pub fn rollback_window(store: &Store) -> Result<(Precondition, RollbackWindow), StoreError> {
+    let row = store.row(Space::Cluster, WINDOW)?;
+    let unchanged = Precondition::Row(
         Space::Cluster,
-        Bytes::from_static(PACE),
+        Bytes::from_static(WINDOW),
         row.as_ref().map(|(revision, _)| *revision),
     );
-    let pace = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
-    Ok((same, pace.unwrap_or_default()))
+    let window = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+    Ok((unchanged, window.unwrap_or_default()))
 }
 
-/// The change that stores the pace.
-pub fn put_pace(pace: &Pace) -> serde_json::Result<Change> {
-    let row = serde_json::to_vec(pace)?.into();
-    Ok(Change::PutRow(Space::Cluster, Bytes::from_static(PACE), row))
+/// The change that stores the rollback window.
+pub fn put_rollback_window(window: &RollbackWindow) -> serde_json::Result<Change> {
+    let row = serde_json::to_vec(window)?.into();
+    Ok(Change::PutRow(Space::Cluster, Bytes::from_static(WINDOW), row))
 }
 
 /// The change that raises the level, and a precondition that the `meta` row is unchanged.
@@ -132,37 +132,42 @@ pub fn raise(store: &Store, level: u32) -> anyhow::Result<(Precondition, Change)
     let is_higher = before.is_some_and(|before| before < u64::from(level));
     anyhow::ensure!(is_higher, "the feature level has just changed");
     meta["feature_level"] = level.into();
-    let same = Precondition::Row(Space::Cluster, Bytes::from_static(META), Some(revision));
+    let unchanged = Precondition::Row(Space::Cluster, Bytes::from_static(META), Some(revision));
     let meta = serde_json::to_vec(&meta)?.into();
-    Ok((same, Change::PutRow(Space::Cluster, Bytes::from_static(META), meta)))
+    Ok((unchanged, Change::PutRow(Space::Cluster, Bytes::from_static(META), meta)))
 }
 
-/// A task of the leader.
-pub struct Raiser {
+/// The leader's task that records changes of binaries, and raises the level when that is due.
+pub struct LevelRaiser {
     store: Store,
     levels: Levels,
     supported_since: Option<Instant>,
 }
 
-impl Raiser {
+impl LevelRaiser {
     #[must_use]
     pub fn new(store: Store, levels: Levels) -> Self {
         Self { store, levels, supported_since: None }
     }
 
     async fn check(&mut self) -> anyhow::Result<()> {
-        let (state, heard) = (self.store.state(), (self.levels)());
-        let (same, mut known) = pace(&self.store)?;
-        let step = next(&state, &heard, &known);
-        let all_heard = state.members.keys().all(|node| heard.contains_key(node));
-        let Some(step) = step.filter(|_| all_heard) else {
+        let (state, reported) = (self.store.state(), (self.levels)());
+        let (window_unchanged, mut window) = rollback_window(&self.store)?;
+        let step = next(&state, &reported, &window);
+        let all_reported = state.members.keys().all(|node| reported.contains_key(node));
+        let Some(step) = step.filter(|_| all_reported) else {
             self.supported_since = None;
             return Ok(());
         };
-        if known.record(&state, &heard, UnixMs(now_unix_ms())) {
+        if window.record(&state, &reported, UnixMs(now_unix_ms())) {
             self.supported_since = None;
             let why = "a binary was exchanged".to_owned();
-            let write = command("system".to_owned(), why, vec![same], vec![put_pace(&known)?])?;
+            let write = command(
+                "system".to_owned(),
+                why,
+                vec![window_unchanged],
+                vec![put_rollback_window(&window)?],
+            )?;
             self.store.write(write, DEADLINE).await?;
             return Ok(());
         }
@@ -180,7 +185,7 @@ impl Raiser {
         let note = Note::done(UnixMs(now_unix_ms()), "system", Verb::LevelRaise);
         let note = Note { why: why.clone(), ..note }.about(format!("level/{}", step.level));
         let changes = vec![put, (&note).into()];
-        let write = command("system".to_owned(), why, vec![same, unchanged], changes)?;
+        let write = command("system".to_owned(), why, vec![window_unchanged, unchanged], changes)?;
         self.store.write(write, DEADLINE).await?;
         self.supported_since = None;
         tracing::info!(level = step.level, "the cluster's feature level was raised");
@@ -188,7 +193,7 @@ impl Raiser {
     }
 }
 
-impl Task for Raiser {
+impl Task for LevelRaiser {
     type State = ();
 
     async fn wait(&mut self, _: &mut ()) {
@@ -209,10 +214,10 @@ fn is_steady(supported_since: Instant, now: Instant) -> bool {
     now.duration_since(supported_since) >= Timings::get().level_steady
 }
 
-impl Pace {
-    /// Records the members' current binaries, which must all be in `heard`. Returns whether they changed.
-    fn record(&mut self, state: &DeclaredState, heard: &Binaries, now: UnixMs) -> bool {
-        let members = heard.iter().filter(|(node, _)| state.members.contains_key(node));
+impl RollbackWindow {
+    /// Records the members' current binaries, which must all be in `reported`. Returns whether they changed.
+    fn record(&mut self, state: &DeclaredState, reported: &Binaries, now: UnixMs) -> bool {
+        let members = reported.iter().filter(|(node, _)| state.members.contains_key(node));
         let binaries: Binaries = members.map(|(node, it)| (*node, it.clone())).collect();
         let is_changed = self.exchanged.is_none() || self.binaries != binaries;
         if is_changed {
@@ -235,7 +240,7 @@ mod tests {
         state
     }
 
-    fn heard(state: &DeclaredState, levels: &[u32]) -> Binaries {
+    fn reported(state: &DeclaredState, levels: &[u32]) -> Binaries {
         let binary = |level: &u32| Binary { level: *level, version: "1".to_owned() };
         state.members.keys().copied().zip(levels.iter().map(binary)).collect()
     }
@@ -245,46 +250,47 @@ mod tests {
         let state = cluster(FIRST_RELEASE);
         let ids: Vec<NodeId> = state.members.keys().copied().collect();
         let behind = |levels: &[u32]| {
-            let step = next(&state, &heard(&state, levels), &Pace::default()).unwrap();
+            let step = next(&state, &reported(&state, levels), &RollbackWindow::default()).unwrap();
             assert_eq!(step.level, FIRST_RELEASE + 1);
             step.behind
         };
         assert!(behind(&[3, 3, 3]).is_empty());
         assert_eq!(behind(&[3, 2, 3]), [(ids[1], Some(2))], "an older binary");
         assert_eq!(behind(&[3, 3]), [(ids[2], None)], "one is not heard of");
-        let common_level = heard(&state, &[FEATURE_LEVEL, FEATURE_LEVEL, FEATURE_LEVEL + 1]);
-        let far = next(&state, &common_level, &Pace::default()).unwrap();
+        let common_level = reported(&state, &[FEATURE_LEVEL, FEATURE_LEVEL, FEATURE_LEVEL + 1]);
+        let far = next(&state, &common_level, &RollbackWindow::default()).unwrap();
         assert_eq!((far.level, far.behind.len()), (FEATURE_LEVEL, 0), "nobody confirms twice");
         for none in [FEATURE_LEVEL, 0] {
             let state = cluster(none);
-            assert_eq!(next(&state, &heard(&state, &[99; 3]), &Pace::default()), None);
+            assert_eq!(next(&state, &reported(&state, &[99; 3]), &RollbackWindow::default()), None);
         }
     }
 
     #[test]
     fn rollback_stays_possible_for_a_day_after_the_last_binary_change() {
         let state = cluster(FIRST_RELEASE);
-        let (old, new) = (heard(&state, &[3, 3, 2]), heard(&state, &[3, 3, 3]));
-        let mut pace = Pace::default();
-        let rises = |pace: &Pace| next(&state, &new, pace).unwrap().rises.map(|at| at.0);
-        assert_eq!(rises(&pace), None, "nothing is known of exchanges yet");
-        assert!(pace.record(&state, &old, UnixMs(1)));
-        assert!(pace.record(&state, &new, UnixMs(5)));
-        assert!(!pace.record(&state, &new, UnixMs(9)), "the same binaries");
-        assert_eq!(rises(&pace), Some(5 + DAY));
+        let (old, new) = (reported(&state, &[3, 3, 2]), reported(&state, &[3, 3, 3]));
+        let mut window = RollbackWindow::default();
+        let rises =
+            |window: &RollbackWindow| next(&state, &new, window).unwrap().rises.map(|at| at.0);
+        assert_eq!(rises(&window), None, "nothing is known of exchanges yet");
+        assert!(window.record(&state, &old, UnixMs(1)));
+        assert!(window.record(&state, &new, UnixMs(5)));
+        assert!(!window.record(&state, &new, UnixMs(9)), "the same binaries");
+        assert_eq!(rises(&window), Some(5 + DAY));
         let mut patched = new.clone();
         patched.values_mut().next_back().unwrap().version = "1.0.1".to_owned();
-        assert!(pace.record(&state, &patched, UnixMs(7)), "a version that knows the same level");
-        assert_eq!(rises(&pace), Some(7 + DAY));
-        pace.wait_s = None;
-        assert_eq!(rises(&pace), None, "only when somebody says so");
+        assert!(window.record(&state, &patched, UnixMs(7)), "a version that knows the same level");
+        assert_eq!(rises(&window), Some(7 + DAY));
+        window.wait_s = None;
+        assert_eq!(rises(&window), None, "only when somebody says so");
     }
 
     #[test]
     fn up_to_the_first_release_nothing_is_waited_for() {
         let state = cluster(1);
-        let never = Pace { wait_s: None, ..Pace::default() };
-        let step = next(&state, &heard(&state, &[2, 3, 3]), &never).unwrap();
+        let never = RollbackWindow { wait_s: None, ..RollbackWindow::default() };
+        let step = next(&state, &reported(&state, &[2, 3, 3]), &never).unwrap();
         assert_eq!((step.level, step.behind.len(), step.rises), (2, 0, Some(UnixMs(0))));
     }
 
@@ -296,10 +302,10 @@ mod tests {
     }
 
     #[test]
-    fn missing_pace_fields_get_defaults() {
-        let pace: Pace = serde_json::from_str("{}").unwrap();
-        assert_eq!(pace, Pace::default());
-        let never: Pace = serde_json::from_str(r#"{"wait_s": null}"#).unwrap();
+    fn missing_fields_of_the_window_get_defaults() {
+        let window: RollbackWindow = serde_json::from_str("{}").unwrap();
+        assert_eq!(window, RollbackWindow::default());
+        let never: RollbackWindow = serde_json::from_str(r#"{"wait_s": null}"#).unwrap();
         assert_eq!(never.wait_s, None);
     }
 }

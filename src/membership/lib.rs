@@ -21,12 +21,12 @@ pub mod address_book;
 pub mod decide;
 pub mod gate;
 mod judge;
-pub mod keeper;
 pub mod keys;
 pub mod level;
 pub mod relocation;
 pub mod rows;
 pub mod status;
+pub mod sync;
 
 use std::time::Duration;
 use watchkeep_store::{

@@ -23,16 +23,16 @@ use watchkeep_store::{
 };
 use watchkeep_task::{RoundResult, Task};
 
-/// A node that was heard more recently is responding.
+/// A node whose last status is more recent than this counts as responding.
 pub const SILENT: Duration = Duration::from_secs(10);
-/// The wait where a shard has no replica left.
+/// The wait if a shard has no replica left.
 const WITHOUT_PARTNER: Duration = Duration::from_secs(30);
 /// Earlier releases follow `gone`, but would never clear it.
 const LEVEL: u32 = 5;
 const INTERVAL: Duration = Duration::from_secs(2);
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// For how long a node has not been heard.
+/// How long ago a node last sent its status.
 pub type Silence<'a> = &'a dyn Fn(NodeId) -> Duration;
 
 /// The shards whose Prometheus are all on silent nodes.
@@ -61,7 +61,7 @@ pub fn moves_in(state: &DeclaredState, node: NodeId, silence: Silence<'_>) -> Op
     Some(movable.map(wait).min()?.saturating_sub(silence(node)))
 }
 
-/// The next member whose row has to change, as it is to be.
+/// The next member whose row has to change, with the change applied.
 fn next(state: &DeclaredState, silence: Silence<'_>) -> Option<Member> {
     let changes = |member: &&Member| match member.gone {
         true => silence(member.id) < SILENT,
@@ -70,7 +70,7 @@ fn next(state: &DeclaredState, silence: Silence<'_>) -> Option<Member> {
     state.members.values().find(changes).map(|it| Member { gone: !it.gone, ..it.clone() })
 }
 
-/// A task of the leader.
+/// The leader's task that sets and clears `Member::gone`.
 pub struct Relocation {
     store: Store,
     cluster: Arc<dyn Cluster>,
@@ -103,8 +103,8 @@ impl Task for Relocation {
 async fn relocate(store: &Store, cluster: &dyn Cluster, uptime: Duration) -> anyhow::Result<()> {
     let (state, nodes) = (store.state(), cluster.nodes());
     let member = next(&state, &|id| {
-        let heard = nodes.iter().find(|node| node.status.id == id);
-        heard.map_or(uptime, |node| Duration::from_millis(node.age_ms))
+        let observed = nodes.iter().find(|node| node.status.id == id);
+        observed.map_or(uptime, |node| Duration::from_millis(node.age_ms))
     });
     let Some(member) = member else { return Ok(()) };
     let key = bytes::Bytes::from(member.id.to_string());

@@ -55,7 +55,7 @@ impl Node {
             status_age(self.board.clone()),
             self.current.subscribe(),
             self.formed.data_key.clone(),
-            self.patience(),
+            self.timeouts(),
             audit_refusals(self.state.clone()),
             self.reached_at(),
         ));
@@ -104,7 +104,7 @@ impl Node {
             key_file: KeyFile::new(&self.options.key_file),
             data_key: self.formed.data_key.clone(),
             current: self.current.clone(),
-            shown: self.shown_step.subscribe(),
+            active_step: self.active_key_step.subscribe(),
             wake_reconciler: Arc::new(move || facts.send_modify(|_| {})),
             resealers: &SEALED_ROWS,
         })
@@ -149,9 +149,9 @@ async fn resolve_fallback_addresses(client: PeerClient, cluster: Vec<String>) {
 
 /// The age of a node's last status.
 fn status_age(board: Board) -> SilenceOf {
-    Arc::new(move |node| {
-        let seen = board.all().into_iter().find(|seen| seen.status.id == node)?;
-        Some(Duration::from_millis(seen.age_ms))
+    Arc::new(move |id| {
+        let node = board.all().into_iter().find(|node| node.status.id == id)?;
+        Some(Duration::from_millis(node.age_ms))
     })
 }
 
@@ -164,9 +164,9 @@ pub(super) fn audit_refusals(state: AppState) -> Refused {
 pub(super) fn levels(board: Board) -> Levels {
     const FRESH_MS: u64 = 10_000;
     Arc::new(move || {
-        let fresh = board.all().into_iter().filter(|seen| seen.age_ms < FRESH_MS);
+        let fresh = board.all().into_iter().filter(|node| node.age_ms < FRESH_MS);
         let binary = |it: NodeStatus| (it.id, Binary { level: it.level, version: it.version });
-        fresh.map(|seen| binary(seen.status)).collect()
+        fresh.map(|node| binary(node.status)).collect()
     })
 }
 

@@ -18,10 +18,10 @@ use watchkeep_health::{failing_rules, unnotified};
 use watchkeep_job::JobClock;
 use watchkeep_membership::{
     address_book::AddressBook,
-    keeper::Keeper,
-    level::Raiser,
+    level::LevelRaiser,
     relocation::Relocation,
     status::{absent::AbsenceLog, board::StatusBroadcast},
+    sync::MembershipSync,
 };
 use watchkeep_observe::{metadata::MetadataRefresh, rules::FiringTracker};
 use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
@@ -119,10 +119,10 @@ impl Node {
         );
         runner.spawn(every_node("absent-members"), AbsenceLog::new(board(), store(), me));
         runner.spawn(every_node("keys"), self.replacer()?);
-        runner.spawn(leader("membership"), Keeper::new(store(), me, self.patience()));
+        runner.spawn(leader("membership"), MembershipSync::new(store(), me, self.timeouts()));
         runner.spawn(leader("relocation"), Relocation::new(store(), view()));
         runner.spawn(leader("shards"), ShardTransition { store: store(), fleet: view() });
-        runner.spawn(leader("feature-level"), Raiser::new(store(), members::levels(board())));
+        runner.spawn(leader("feature-level"), LevelRaiser::new(store(), members::levels(board())));
         runner.spawn(leader("upgrade-plan"), Coordinator { store: store(), cluster: view() });
         let (key, report_fault) =
             (self.formed.data_key.clone(), Arc::new(self.notes.reporter("garage", "WK-3040")));

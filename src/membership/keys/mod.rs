@@ -2,9 +2,9 @@
 //!
 //! | row of the cluster space | written by | holds |
 //! | --- | --- | --- |
-//! | `keys/request` | the API | nothing: the leader is to begin |
+//! | `keys/request` | the API | nothing; it asks the leader to begin |
 //! | `keys`, with `ca` and `ca_key` | the leader | the stage |
-//! | `keys/node/ID` | that node | the step that it has taken |
+//! | `keys/node/ID` | that node | the last step that it has completed |
 
 mod replacer;
 

@@ -1,4 +1,4 @@
-//! Every node takes the stored step of a replacement, and the leader writes the next one.
+//! Replaces the CA and the data key in steps: every node applies the stored step, and the leader then writes the next.
 
 use super::{REQUEST, STAGE, awaited, completed_step, is_requested, node_row, put, stored};
 use crate::command;
@@ -53,7 +53,7 @@ pub struct Replacer {
     /// Updated by this task.
     pub current: watch::Sender<Arc<Current>>,
     /// The step whose certificates this node presents and has given to its components.
-    pub shown: watch::Receiver<u64>,
+    pub active_step: watch::Receiver<u64>,
     /// Makes this node report its programs as of the present index, without waiting for its timer.
     pub wake_reconciler: Arc<dyn Fn() + Send + Sync>,
     pub resealers: &'static [Resealer],
@@ -82,7 +82,7 @@ impl Task for Replacer {
 }
 
 impl Replacer {
-    /// `complete` has a step, and since when all nodes have taken it.
+    /// `complete` holds a step, and the time since when all nodes have completed it.
     async fn check(&self, complete: &mut Option<(u64, Instant)>) -> anyhow::Result<()> {
         let (revision, keys) = stored(&self.store)?;
         let (step, stage) = (keys.replacement.step, keys.replacement.stage);
@@ -137,8 +137,8 @@ impl Replacer {
             let next = spawn_blocking(move || current.with_keys(keys, &own.dir, &own.data_key));
             self.current.send_replace(Arc::new(next.await??));
         }
-        let is_shown = keys.replacement.stage != Stage::Done && *self.shown.borrow() == step;
-        if is_shown
+        let is_active = keys.replacement.stage != Stage::Done && *self.active_step.borrow() == step;
+        if is_active
             && completed_step(&self.store, me)?
                 .is_none_or(|(_, completed_step)| completed_step < step)
         {
@@ -155,9 +155,9 @@ impl Replacer {
             let response =
                 self.transport.call(*node, Lane::Bulk, METHODS, Bytes::new(), DEADLINE).await;
             let text = Secret::new(String::from_utf8(response.unwrap_or_default().to_vec())?);
-            let theirs = DataKey::from_base64(text.expose());
-            if let Some(theirs) = theirs.filter(|it| keys.open(&self.cluster_id(), it).is_ok()) {
-                return self.add_key(theirs).await;
+            let fetched = DataKey::from_base64(text.expose());
+            if let Some(fetched) = fetched.filter(|it| keys.open(&self.cluster_id(), it).is_ok()) {
+                return self.add_key(fetched).await;
             }
         }
         anyhow::bail!(

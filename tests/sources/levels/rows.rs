@@ -37,7 +37,7 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("keys-former", "peer/replacement.rs", "Former"),
     ("keys-other", "peer/replacement.rs", "Other"),
     ("keys-stage", "peer/replacement.rs", "Stage"),
-    ("level", "membership/level.rs", "Pace"),
+    ("level", "membership/level.rs", "RollbackWindow"),
     ("level-binary", "membership/level.rs", "Binary"),
     ("member", "model/cluster.rs", "Member"),
     ("meta", "model/cluster.rs", "ClusterMeta"),

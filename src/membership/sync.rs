@@ -24,8 +24,8 @@ const INTERVAL: Duration = Duration::from_millis(500);
 const MAX_LAG: u64 = 1000;
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// A task of the leader.
-pub struct Keeper {
+/// The leader's task that adds learners, promotes them to voters, and removes nodes.
+pub struct MembershipSync {
     store: Store,
     me: NodeId,
     timeouts: Timeouts,
@@ -34,7 +34,7 @@ pub struct Keeper {
     leader_since: Option<Instant>,
 }
 
-impl Task for Keeper {
+impl Task for MembershipSync {
     type State = ();
     const STARTS_AT_ONCE: bool = true;
 
@@ -53,7 +53,7 @@ impl Task for Keeper {
     }
 }
 
-impl Keeper {
+impl MembershipSync {
     #[must_use]
     pub fn new(store: Store, me: NodeId, timeouts: Timeouts) -> Self {
         Self { store, me, timeouts, healthy: BTreeMap::new(), leader_since: None }
@@ -65,28 +65,28 @@ impl Keeper {
         self.update_health(&progress);
         let standings = rows::standings(&self.store)?;
         let raft = self.store.membership();
-        let settled = |standing: &Standing| matches!(standing, Standing::Removed { .. });
-        if !raft.joint && standings.values().all(settled) {
+        let is_removed = |standing: &Standing| matches!(standing, Standing::Removed { .. });
+        if !raft.joint && standings.values().all(is_removed) {
             return Ok(());
         }
         let state = self.store.state();
         let silent = |node: NodeId| {
-            let heard = progress.get(&node).and_then(|progress| progress.silent);
-            heard.unwrap_or_else(|| leader_since.elapsed())
+            let silence = progress.get(&node).and_then(|progress| progress.silent);
+            silence.unwrap_or_else(|| leader_since.elapsed())
         };
         let fresh = |(node, progress): (&NodeId, &Progress)| {
             progress.silent.is_some_and(|silent| silent < self.timeouts.fresh).then_some(*node)
         };
         let responding = progress.iter().filter_map(fresh).chain([self.me]).collect();
         let stable = |(_, since): &(&NodeId, &Instant)| since.elapsed() >= self.timeouts.stable;
-        let fit = self.healthy.iter().filter(stable).map(|(node, _)| *node).collect();
+        let promotable = self.healthy.iter().filter(stable).map(|(node, _)| *node).collect();
         let step = decide(&LeaderView {
             me: self.me,
             raft: &raft,
             members: &state.members,
             standings: &standings,
             responding: &responding,
-            fit: &fit,
+            promotable: &promotable,
             silent: &silent,
             dead: self.timeouts.dead,
         });
@@ -98,14 +98,14 @@ impl Keeper {
             Step::AddLearner(node) => self.store.add_learner(node).await?,
             Step::Change(change) => self.store.change_voters(&raft, &change).await?,
             Step::RemoveLearner(node) => self.store.remove_learner(&raft, node).await?,
-            Step::Forget(node, by) => {
-                let changes = forget(&state, node, by)?;
+            Step::RecordRemoval(node, by) => {
+                let changes = record_removal(&state, node, by)?;
                 self.write(changes, node, standings.get(&node)).await?;
             }
-            Step::Settle(node, old) => {
+            Step::CompleteJoin(node, old) => {
                 let mut changes = vec![rows::put_standing(node, None)?];
                 if let Some(old) = old {
-                    changes.extend(forget(&state, old, format!("node/{node}"))?);
+                    changes.extend(record_removal(&state, old, format!("node/{node}"))?);
                 }
                 self.write(changes, node, standings.get(&node)).await?;
             }
@@ -147,7 +147,11 @@ impl Keeper {
 }
 
 /// Removes the member and retires its id.
-fn forget(state: &DeclaredState, node: NodeId, by: String) -> serde_json::Result<Vec<Change>> {
+fn record_removal(
+    state: &DeclaredState,
+    node: NodeId,
+    by: String,
+) -> serde_json::Result<Vec<Change>> {
     let name = state.members.get(&node).map(|member| member.name.clone()).unwrap_or_default();
     let at = UnixMs(now_unix_ms());
     let note =
