@@ -121,6 +121,20 @@ impl Meta {
     }
 }
 
+/// Why a block cannot be imported, and what to do.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum NotImportable {
+    #[error("meta.json: {0}")]
+    InvalidMeta(&'static str),
+    #[error("it is a downsampled block of Thanos; import the raw blocks")]
+    Downsampled,
+    #[error(
+        "it holds deleted series; send the old Prometheus \
+         `POST /api/v1/admin/tsdb/clean_tombstones`, and import again"
+    )]
+    Tombstones,
+}
+
 /// A block on disk.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Block {
@@ -177,16 +191,14 @@ impl Block {
     ///
     /// # Errors
     /// Why it cannot, and what to do.
-    pub fn check_importable(&self) -> Result<(), String> {
-        self.meta.check(&self.meta.ulid).map_err(|why| format!("{META}: {why}"))?;
+    pub fn check_importable(&self) -> Result<(), NotImportable> {
+        self.meta.check(&self.meta.ulid).map_err(NotImportable::InvalidMeta)?;
         if self.meta.thanos.downsample.resolution != 0 {
-            return Err("it is a downsampled block of Thanos; import the raw blocks".to_owned());
+            return Err(NotImportable::Downsampled);
         }
         // Tombstones refer to series by their place in the index, and Thanos ignores them.
         if fs::metadata(self.dir.join("tombstones")).is_ok_and(|it| it.len() > EMPTY_TOMBSTONES) {
-            return Err("it holds deleted series; send the old Prometheus \
-                `POST /api/v1/admin/tsdb/clean_tombstones`, and import again"
-                .to_owned());
+            return Err(NotImportable::Tombstones);
         }
         Ok(())
     }
@@ -252,7 +264,7 @@ pub(crate) mod tests {
         assert_eq!(block.check_importable(), Ok(()));
 
         atomic_file::write(&dir.join("tombstones"), &[0; 20], 0o644).unwrap();
-        assert!(block.check_importable().unwrap_err().contains("clean_tombstones"));
+        assert_eq!(block.check_importable(), Err(NotImportable::Tombstones));
         fs::remove_file(dir.join(INDEX)).unwrap();
         assert!(read().unwrap_err().to_string().starts_with("index: "));
     }

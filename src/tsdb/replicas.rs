@@ -21,7 +21,7 @@ use std::{
 use watchkeep_base::{atomic_file, disk, random};
 use watchkeep_model::{
     NodeId,
-    rpc::{Lane, Refusal, Service, Transport},
+    rpc::{CallError, Lane, Refusal, Service, Transport},
     shard::Shard,
 };
 
@@ -179,7 +179,19 @@ impl Service for LocalBlocks {
     }
 }
 
-/// The blocks on all nodes, as seen from one. Errors are messages for the user.
+/// Why a request about the blocks of a node failed.
+#[derive(Debug, thiserror::Error)]
+pub enum BlockRequestError {
+    /// This node could not execute it.
+    #[error(transparent)]
+    Local(#[from] Refusal),
+    #[error(transparent)]
+    Call(#[from] CallError),
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+}
+
+/// The blocks on all nodes, as seen from one.
 #[derive(Clone)]
 pub struct ReplicaBlocks {
     /// This node.
@@ -200,17 +212,22 @@ impl ReplicaBlocks {
         node: NodeId,
         shard: Shard,
         upload_list: Option<String>,
-    ) -> Result<Vec<StoredBlock>, String> {
+    ) -> Result<Vec<StoredBlock>, BlockRequestError> {
         let request = Request::List { component: shard.prometheus().to_owned(), upload_list };
-        serde_json::from_slice(&self.send(node, &request, None).await?)
-            .map_err(|error| error.to_string())
+        Ok(serde_json::from_slice(&self.send(node, &request, None).await?)?)
     }
 
     /// Copies one file of a block to a node.
     ///
     /// # Errors
     /// The node does not respond, or cannot write it.
-    pub async fn put(&self, node: NodeId, id: &str, path: &str, file: &Path) -> Result<(), String> {
+    pub async fn put(
+        &self,
+        node: NodeId,
+        id: &str,
+        path: &str,
+        file: &Path,
+    ) -> Result<(), BlockRequestError> {
         let request = Request::Put { id: id.to_owned(), path: path.to_owned() };
         self.send(node, &request, Some(file.to_owned())).await.map(drop)
     }
@@ -219,7 +236,7 @@ impl ReplicaBlocks {
     ///
     /// # Errors
     /// The node does not respond, or lacks a file.
-    pub async fn commit(&self, node: NodeId, meta: &Meta) -> Result<(), String> {
+    pub async fn commit(&self, node: NodeId, meta: &Meta) -> Result<(), BlockRequestError> {
         self.send(node, &Request::Commit(Box::new(meta.clone())), None).await.map(drop)
     }
 
@@ -228,16 +245,16 @@ impl ReplicaBlocks {
         node: NodeId,
         request: &Request,
         file: Option<PathBuf>,
-    ) -> Result<Bytes, String> {
-        let body = Bytes::from(serde_json::to_vec(request).map_err(|error| error.to_string())?);
+    ) -> Result<Bytes, BlockRequestError> {
+        let body = Bytes::from(serde_json::to_vec(request)?);
         if node == self.me {
-            return self.local.clone().serve(body, file).await.map_err(|Refusal(why)| why);
+            return Ok(self.local.clone().serve(body, file).await?);
         }
         let response = match file {
             Some(file) => self.transport.send_file(node, FILE, body, file, FILE_TIMEOUT).await,
             None => self.transport.call(node, Lane::Bulk, CALL, body, CALL_TIMEOUT).await,
         };
-        response.map_err(|error| error.to_string())
+        Ok(response?)
     }
 }
 

@@ -35,8 +35,10 @@ pub(super) async fn only(deps: &Deps) -> Vec<LocalOnlyBlocks> {
         let name = state.members.get(&node)?.name.clone();
         let listed = timeout(super::TIMEOUT, deps.blocks.list(node, shard, upload_list.clone()));
         Some(async move {
-            let listed =
-                listed.await.unwrap_or_else(|_| Err("the node does not respond".to_owned()));
+            let listed = match listed.await {
+                Ok(listed) => listed.map_err(|error| error.to_string()),
+                Err(_) => Err("the node does not respond".to_owned()),
+            };
             summary(name, shard.prometheus(), listed)
         })
     });

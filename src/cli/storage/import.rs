@@ -102,7 +102,7 @@ fn read_blocks(dir: &Path, report: &mut Report) -> Result<Vec<Block>, Stop> {
     for (id, block) in found {
         match block
             .map_err(|error| error.to_string())
-            .and_then(|it| it.check_importable().map(|()| it))
+            .and_then(|it| it.check_importable().map(|()| it).map_err(|error| error.to_string()))
         {
             Ok(block) => blocks.push(block),
             Err(why) => report.unreadable.push((id, why)),
