@@ -184,7 +184,7 @@ impl Copies {
     ///
     /// # Errors
     /// The node does not respond, or cannot write it.
-    pub async fn put(
+    pub(crate) async fn put(
         &self,
         node: NodeId,
         request: &CopyRequest,
@@ -197,7 +197,11 @@ impl Copies {
     ///
     /// # Errors
     /// The node does not respond, or cannot remove one.
-    pub async fn prune(&self, node: NodeId, oldest_kept: &CopyRequest) -> Result<(), String> {
+    pub(crate) async fn prune(
+        &self,
+        node: NodeId,
+        oldest_kept: &CopyRequest,
+    ) -> Result<(), String> {
         self.send(node, oldest_kept, None).await
     }
 
