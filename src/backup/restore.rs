@@ -112,9 +112,9 @@ pub(crate) fn new_cluster(
     let node = node_dir.node_id();
     let mut record = None;
     let index = store::restore(dir, node, snapshot, |backup| {
-        let made = adapt(backup, node, data_key, why).map_err(|error| format!("{error:#}"))?;
-        record = Some(made.0);
-        Ok(made.1)
+        let (new_record, changes) = adapt(backup, node, data_key, why)?;
+        record = Some(new_record);
+        Ok(changes)
     })?;
     let record = record.ok_or_else(|| anyhow!("the snapshot was not looked at"))?;
     formation::keep_restored(&node_dir, &KeyFile::new(key_file), &record, data_key)?;

@@ -23,11 +23,12 @@ use bytes::Bytes;
 use openraft::EmptyNode;
 use std::{
     collections::{BTreeMap, BTreeSet},
+    error::Error,
     fs, io,
     path::Path,
 };
 use tokio::sync::Mutex;
-use watchkeep_base::atomic_file;
+use watchkeep_base::{atomic_file, error_chain::ErrorChain};
 use watchkeep_model::{
     NodeId, Revision,
     cluster::{AUDIT_LEVEL, DeclaredState},
@@ -92,7 +93,7 @@ pub fn restore(
     dir: &Path,
     node: NodeId,
     backup: &Path,
-    adapt: impl FnOnce(&BackupState<'_>) -> Result<Vec<Change>, String>,
+    adapt: impl FnOnce(&BackupState<'_>) -> Result<Vec<Change>, Box<dyn Error + Send + Sync>>,
 ) -> Result<u64, StoreError> {
     let (state_path, log_path) = (dir.join("state.redb"), dir.join("raft-log.redb"));
     let snapshots = dir.join("snapshots");
@@ -104,8 +105,9 @@ pub fn restore(
     let state = File::open(&state_path, node, STATE_CACHE_BYTES)?;
     let meta = fill(&state, backup).map_err(failed(backup))?;
     let (_, declared) = load(&state).map_err(failed(&state_path))?;
-    let changes = adapt(&BackupState { state: &declared, file: &state })
-        .map_err(|reason| StoreError::Open { path: backup.to_owned(), reason })?;
+    let changes = adapt(&BackupState { state: &declared, file: &state }).map_err(|error| {
+        StoreError::Open { path: backup.to_owned(), reason: ErrorChain(&*error).to_string() }
+    })?;
     let last = first_log_id(&meta, node);
     adapt_state(&state, &declared, (node, last), changes).map_err(failed(&state_path))?;
     let log = File::open(&log_path, node, LOG_CACHE_BYTES)?;
