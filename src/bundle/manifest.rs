@@ -189,14 +189,19 @@ impl fmt::Display for Arch {
     }
 }
 
-impl std::str::FromStr for Arch {
-    type Err = String;
+/// A text that names no architecture.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("`{0}` is not an architecture: amd64 or arm64")]
+pub struct UnknownArch(String);
 
-    fn from_str(text: &str) -> std::result::Result<Self, String> {
+impl std::str::FromStr for Arch {
+    type Err = UnknownArch;
+
+    fn from_str(text: &str) -> std::result::Result<Self, UnknownArch> {
         match text {
             "amd64" => Ok(Self::Amd64),
             "arm64" => Ok(Self::Arm64),
-            _ => Err(format!("`{text}` is not an architecture: amd64 or arm64")),
+            _ => Err(UnknownArch(text.to_owned())),
         }
     }
 }

@@ -70,7 +70,7 @@ pub fn tar_gz(
 ///
 /// # Errors
 /// A reason with the path in it.
-pub fn tree_path(raw: &[u8], strip: u32) -> std::result::Result<Option<String>, String> {
+pub(crate) fn tree_path(raw: &[u8], strip: u32) -> std::result::Result<Option<String>, String> {
     let shown = String::from_utf8_lossy(raw).chars().take(120).collect::<String>();
     let refuse = |why: &str| Err(format!("`{}` {why}", shown.escape_debug()));
     let Ok(text) = std::str::from_utf8(raw) else { return refuse("is not UTF-8") };
