@@ -8,7 +8,7 @@ mod place;
 #[cfg(test)]
 mod samples_tests;
 
-pub use base_path::BasePath;
+pub use base_path::{BasePath, InvalidBasePath};
 pub use first::{FirstConf, PasswordHash};
 
 use http::Uri;
@@ -194,12 +194,13 @@ pub enum ConfError {
     Read { path: PathBuf, source: std::io::Error },
     /// It is not valid; the text names line, column and key.
     #[error("{path}: {reason}")]
-    Invalid {
-        path: PathBuf,
-        /// The parser's message.
-        reason: String,
-    },
+    Invalid { path: PathBuf, reason: InvalidConf },
 }
+
+/// Why the text of a conf file is invalid. It names line and key, and repeats no secret.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidConf(String);
 
 impl ConfFile {
     /// Reads `path`; `None` and a missing default file give the defaults.
@@ -221,16 +222,17 @@ impl ConfFile {
     ///
     /// # Errors
     /// The parser's message with line, column and key.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let conf: Self = toml::from_str(text).map_err(|error| place::without_secrets(&error))?;
+    pub fn parse(text: &str) -> Result<Self, InvalidConf> {
+        let conf: Self =
+            toml::from_str(text).map_err(|error| InvalidConf(place::without_secrets(&error)))?;
         if conf.public.cert.is_some() != conf.public.key.is_some() {
-            return Err("[public]: `cert` and `key` go together".into());
+            return Err(InvalidConf("[public]: `cert` and `key` go together".into()));
         }
         if let Some(Err((key, reason))) = conf.first.as_ref().map(FirstConf::check) {
-            return Err(place::named(text, "first", key, &reason));
+            return Err(InvalidConf(place::named(text, "first", key, &reason)));
         }
         if let Err((key, reason)) = conf.components.check() {
-            return Err(place::named(text, "components", key, &reason));
+            return Err(InvalidConf(place::named(text, "components", key, &reason)));
         }
         Ok(conf)
     }
@@ -261,7 +263,9 @@ mod tests {
 
     #[test]
     fn unknown_keys_are_errors_that_name_line_and_key() {
-        let error = ConfFile::parse("listen = \"127.0.0.1\"\n[ports]\npublik = 1\n").unwrap_err();
+        let error = ConfFile::parse("listen = \"127.0.0.1\"\n[ports]\npublik = 1\n")
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("line 3") && error.contains("publik"), "{error}");
     }
 
@@ -275,7 +279,7 @@ mod tests {
             ("alertmanagers = [\"http://a:1\"]\n", ["line 2", "`off`"]),
             ("off = [\"alertmanager\"]\nalertmanagers = [\"a:1\"]\n", ["line 3", "http://"]),
         ] {
-            let error = parse(lines).unwrap_err();
+            let error = parse(lines).unwrap_err().to_string();
             assert!(named.iter().all(|word| error.contains(word)), "{error}");
         }
     }
@@ -284,7 +288,7 @@ mod tests {
     fn a_password_in_the_address_of_an_alertmanager_is_refused_and_not_repeated() {
         for url in ["http://ann:horse@10.0.0.5:9093", "http://10.0.0.5:9093/?token=horse"] {
             let lines = format!("off = [\"alertmanager\"]\nalertmanagers = [\"{url}\"]\n");
-            let error = ConfFile::parse(&format!("[components]\n{lines}")).unwrap_err();
+            let error = ConfFile::parse(&format!("[components]\n{lines}")).unwrap_err().to_string();
             assert!(error.contains("line 3") && error.contains("http://10.0.0.5:9093"), "{error}");
             assert!(!error.contains("horse"), "{error}");
         }
@@ -293,18 +297,22 @@ mod tests {
     #[test]
     fn the_password_of_a_mirror_or_proxy_is_never_repeated() {
         let conf = ConfFile::parse("[bundle]\nproxy = \"http://ann:horse@proxy:3128\"\n").unwrap();
-        let error = ConfFile::parse("[bundle]\nmirror = \"ftp://ann:horse@mirror\"\n").unwrap_err();
+        let error = ConfFile::parse("[bundle]\nmirror = \"ftp://ann:horse@mirror\"\n")
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("line 2") && error.contains("https://"), "{error}");
         assert!(!format!("{conf:?} {error}").contains("horse"), "{conf:?} {error}");
     }
 
     #[test]
     fn wrong_types_are_errors_that_name_the_line() {
-        let error = ConfFile::parse("[ports]\npublic = \"x\"\n").unwrap_err();
+        let error = ConfFile::parse("[ports]\npublic = \"x\"\n").unwrap_err().to_string();
         assert!(error.contains("line 2"), "{error}");
         let proxies = "[public]\ntrusted_proxies = [\n  \"10.0.0.0/8\",\n  \"10.0.0.0/40\",\n]\n";
-        let error = ConfFile::parse(proxies).unwrap_err();
+        let error = ConfFile::parse(proxies).unwrap_err().to_string();
         assert!(error.contains("line 2") && error.contains("`10.0.0.0/40`"), "{error}");
-        assert!(ConfFile::parse("[public]\ncert = \"a\"\n").unwrap_err().contains("`key`"));
+        assert!(
+            ConfFile::parse("[public]\ncert = \"a\"\n").unwrap_err().to_string().contains("`key`")
+        );
     }
 }

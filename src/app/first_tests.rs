@@ -13,7 +13,7 @@ fn with_conf(conf: Option<&FirstConf>) -> FirstOptions<'_> {
 }
 
 fn first(lines: &str) -> anyhow::Result<First> {
-    let conf = ConfFile::parse(&format!("[first]\n{lines}")).map_err(|error| anyhow!(error))?;
+    let conf = ConfFile::parse(&format!("[first]\n{lines}"))?;
     First::read(with_conf(conf.first.as_ref()))
 }
 

@@ -14,9 +14,18 @@ impl Default for BasePath {
     }
 }
 
+/// Why a text cannot be the portal's path prefix.
+#[derive(Debug, thiserror::Error)]
+pub enum InvalidBasePath {
+    #[error("`{0}` is not a path like /monitor")]
+    Malformed(String),
+    #[error("`{0}` is a path of Watchkeep's own: choose another one")]
+    Reserved(String),
+}
+
 impl TryFrom<String> for BasePath {
-    type Error = String;
-    fn try_from(text: String) -> Result<Self, String> {
+    type Error = InvalidBasePath;
+    fn try_from(text: String) -> Result<Self, InvalidBasePath> {
         let path = text.trim_matches('/');
         if path.is_empty() {
             return Ok(Self::default());
@@ -26,10 +35,10 @@ impl TryFrom<String> for BasePath {
             !part.is_empty() && !part.starts_with('.') && part.bytes().all(plain)
         };
         if !text.starts_with('/') || !path.split('/').all(is_plain) {
-            return Err(format!("`{text}` is not a path like /monitor"));
+            return Err(InvalidBasePath::Malformed(text));
         }
         if router::is_own(&format!("/{path}")) {
-            return Err(format!("`{text}` is a path of Watchkeep's own: choose another one"));
+            return Err(InvalidBasePath::Reserved(text));
         }
         Ok(Self(format!("/{path}/")))
     }

@@ -34,7 +34,7 @@ mod tests {
     use crate::conf::ConfFile;
 
     fn refused(text: &str) -> String {
-        ConfFile::parse(text).unwrap_err()
+        ConfFile::parse(text).unwrap_err().to_string()
     }
 
     #[test]
