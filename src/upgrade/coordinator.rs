@@ -72,8 +72,7 @@ impl Coordinator {
         *waiting = Some(Waiting { plan: plan.id.clone(), wait: wait.clone(), since });
         let state = self.store.state();
         let name = state.members.get(&wait.node).map_or("a node", |member| &member.name);
-        wait.expired(since.elapsed(), plan.rehearsal, name)
-            .map_or(step.clone(), |why| Step::End(Err(why)))
+        wait.expired(since.elapsed(), plan.rehearsal, name).map_or(step.clone(), Step::Abort)
     }
 
     /// Takes one step, without overwriting what another leader has written in the meantime.
@@ -85,10 +84,11 @@ impl Coordinator {
         match self.with_timeout(next(&self.store, &*self.cluster, &plan)?, &plan, waiting) {
             Step::Wait(_) => return Ok(()),
             Step::Turn(turn) => plan.turn = turn,
-            Step::End(outcome) => {
-                let done = outcome.is_ok();
-                let why: String =
-                    outcome.err().unwrap_or_default().chars().take(MAX_REASON_CHARS).collect();
+            end @ (Step::Complete | Step::Abort(_)) => {
+                let (done, why): (bool, String) = match end {
+                    Step::Abort(why) => (false, why.chars().take(MAX_REASON_CHARS).collect()),
+                    _ => (true, String::new()),
+                };
                 let note = Note::done(at, "system", Verb::Upgrade).about(format!("to {version}"));
                 let summary = match (done, plan.rehearsal) {
                     (true, true) => "it can run on every node".to_owned(),
@@ -198,7 +198,7 @@ mod tests {
             [after(14, "a"), after(15, "earlier")],
             [0, 1].map(|_| Step::Wait(wait.clone()))
         );
-        assert!(matches!(after(15, "a"), Step::End(Err(why)) if why.contains("15 minutes")));
+        assert!(matches!(after(15, "a"), Step::Abort(why) if why.contains("15 minutes")));
         put(vec![rows::put_report(ME, &report("a", State::Ready)).unwrap()]).await;
         assert_eq!(round().await.turn, Some(ME));
         assert_eq!(round().await.turn, Some(ME), "it is at it");

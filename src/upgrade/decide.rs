@@ -28,8 +28,10 @@ pub struct UpgradeView<'a> {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
-    /// The upgrade is over: it succeeded, or failed for this reason.
-    End(Result<(), String>),
+    /// The upgrade has succeeded.
+    Complete,
+    /// The upgrade ends for this reason.
+    Abort(String),
     /// Let this node switch now; `None` when the last one has finished.
     Turn(Option<NodeId>),
     Wait(Wait),
@@ -79,7 +81,7 @@ impl Wait {
 #[must_use]
 pub fn decide(view: &UpgradeView<'_>) -> Step {
     if let Some(why) = failure(view) {
-        return Step::End(Err(why));
+        return Step::Abort(why);
     }
     if let Some(node) = view.plan.turn {
         // A node that was removed from the cluster in the meantime blocks nothing.
@@ -99,7 +101,7 @@ pub fn decide(view: &UpgradeView<'_>) -> Step {
     }
     if view.plan.rehearsal {
         let silent = unprepared.first();
-        return silent.map_or(Step::End(Ok(())), |node| wait(*node, WaitsOn::Response));
+        return silent.map_or(Step::Complete, |node| wait(*node, WaitsOn::Response));
     }
     let ready = remaining.iter().copied().filter(|node| view.is_responding(*node));
     // The leader goes last, so that leadership moves only once.
@@ -109,7 +111,7 @@ pub fn decide(view: &UpgradeView<'_>) -> Step {
             None => Step::Turn(Some(next)),
         },
         (None, Some(silent)) => wait(*silent, WaitsOn::Response),
-        (None, None) => Step::End(Ok(())),
+        (None, None) => Step::Complete,
     }
 }
 

@@ -133,26 +133,26 @@ fn no_node_switches_before_all_have_the_binary_and_the_leader_is_last() {
     assert_eq!(scenario.next(), turn(three));
     let scenario = scenario.with_report(three, State::Done);
     assert_eq!(scenario.next(), turn(one));
-    assert_eq!(scenario.with_report(one, State::Done).next(), Step::End(Ok(())));
+    assert_eq!(scenario.with_report(one, State::Done).next(), Step::Complete);
 }
 
 #[test]
 fn a_refusal_or_rollback_stops_the_upgrade_with_its_reason() {
     for state in [State::Refused, State::Returned] {
         let scenario = Scenario::ready().with_report(IDS[1], state).turn(IDS[1]);
-        assert_eq!(scenario.next(), Step::End(Err("vm2: it is broken".into())));
+        assert_eq!(scenario.next(), Step::Abort("vm2: it is broken".into()));
     }
 }
 
 #[test]
 fn a_rehearsal_collects_all_reports_and_switches_nothing() {
-    assert_eq!(Scenario::ready().rehearsed().next(), Step::End(Ok(())));
+    assert_eq!(Scenario::ready().rehearsed().next(), Step::Complete);
     let refused = Scenario::of(3).rehearsed().with_report(IDS[0], State::Refused);
     assert_eq!(refused.next(), wait(IDS[1], WaitsOn::File), "the others may have more to say");
     let silent = refused.with_report(IDS[1], State::Ready).silent(IDS[2]);
     assert_eq!(silent.next(), wait(IDS[2], WaitsOn::Response));
     let all = silent.with_report(IDS[2], State::Refused).next();
-    assert_eq!(all, Step::End(Err("vm1: it is broken; vm3: it is broken".into())));
+    assert_eq!(all, Step::Abort("vm1: it is broken; vm3: it is broken".into()));
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn one_node_switches_at_a_time_and_the_upgrade_always_ends() {
         let mut end = None;
         for _ in 0..100 {
             match scenario.next() {
-                Step::End(outcome) => end = Some(outcome),
+                step @ (Step::Complete | Step::Abort(_)) => end = Some(step),
                 Step::Turn(turn) => scenario.plan.turn = turn,
                 Step::Wait(Wait { node, on: WaitsOn::File }) => scenario = scenario.with_report(node, State::Ready),
                 Step::Wait(Wait { node, on }) => {
@@ -254,7 +254,7 @@ fn one_node_switches_at_a_time_and_the_upgrade_always_ends() {
                 }
             }
         }
-        prop_assert_eq!(end, Some(Ok(())));
+        prop_assert_eq!(end, Some(Step::Complete));
     });
 }
 
