@@ -192,7 +192,11 @@ impl Regions {
             rows.iter().map_while(|(key, ..)| str::from_utf8(key).ok()?.strip_prefix(ROW_PREFIX));
         for name in names.filter(|name| state.get(Kind::Region, name).is_none()) {
             if let Err(error) = self.record(name, None).await {
-                tracing::info!(region = name, error, "a region's last row is removed later");
+                tracing::info!(
+                    region = name,
+                    error = error.to_string(),
+                    "a region's last row is removed later"
+                );
             }
         }
     }
@@ -222,7 +226,11 @@ impl Regions {
         }
         let is_cleared = after.n_objects == 0 && after.error.is_empty();
         if let Err(error) = self.record(region, (!is_cleared).then_some(after)).await {
-            tracing::info!(region, error, "what a region was handed down is noted later");
+            tracing::info!(
+                region,
+                error = error.to_string(),
+                "what a region was handed down is noted later"
+            );
         }
         outcome
     }
@@ -271,18 +279,18 @@ impl Regions {
         Ok((preserved, refusals))
     }
 
-    async fn record(&self, region: &str, sync_result: Option<SyncResult>) -> Result<(), String> {
+    async fn record(&self, region: &str, sync_result: Option<SyncResult>) -> RoundResult {
         let change = match sync_result {
             None => Change::DeleteRow(Space::Cluster, key(region)),
             Some(sync_result) => {
-                let row = serde_json::to_vec(&sync_result).map_err(|error| error.to_string())?;
+                let row = serde_json::to_vec(&sync_result)?;
                 Change::PutRow(Space::Cluster, key(region), row.into())
             }
         };
         let why = format!("rules and dashboards for the region {region}");
-        let command = Command::new("system", why, Vec::new(), vec![change]);
-        let command = command.map_err(|error| error.to_string())?;
-        self.store.write(command, DEADLINE).await.map(drop).map_err(|error| error.to_string())
+        let command = Command::new("system", why, Vec::new(), vec![change])?;
+        self.store.write(command, DEADLINE).await?;
+        Ok(())
     }
 }
 
