@@ -9,7 +9,7 @@ fn main() -> std::process::ExitCode {
     commit::set(env!("WATCHKEEP_COMMIT"));
     cli::main(Programs {
         up: programs::up,
-        settle: programs::settle,
+        check_options: programs::check_options,
         preflight: programs::preflight,
         agent: programs::agent,
         demo: programs::demo,

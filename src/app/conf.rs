@@ -203,7 +203,7 @@ pub enum ConfError {
 pub struct InvalidConf(String);
 
 impl ConfFile {
-    /// Reads `path`; `None` and a missing default file give the defaults.
+    /// Reads `path`. A missing file gives the defaults, unless `must_exist` is set.
     ///
     /// # Errors
     /// An unreadable or invalid file.

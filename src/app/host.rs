@@ -94,7 +94,7 @@ impl AgentSettings {
         tokio::spawn(node::cancel_probation_on_stop(stop_signal.clone(), data.path.clone()));
         let successor = stop_signal.clone();
         let follow = |nodes, port: watch::Receiver<PersistentListeners>| {
-            let follower = AgentUpgrade {
+            let upgrade = AgentUpgrade {
                 nodes,
                 files: Files::new(&data.path, "agent"),
                 data_dir: data.path.clone(),
@@ -104,10 +104,10 @@ impl AgentSettings {
                 own: None,
                 refused: None,
             };
-            follower.run()
+            upgrade.run()
         };
-        let to_end = stop_signal.to_end.clone();
-        Box::pin(agent::run(options, follow, to_end, || stop_signal.programs_end())).await
+        let shutdown = stop_signal.shutdown.clone();
+        Box::pin(agent::run(options, follow, shutdown, || stop_signal.stops_programs())).await
     }
 
     /// Enrols the host, installs the agent and starts it. Steps that are already done are skipped.
@@ -149,8 +149,8 @@ impl AgentSettings {
         };
         machine.start().await?;
         if !self.wait_until_listening().await {
-            let look = machine.where_to_look();
-            bail!("the agent was started but does not keep running; see {look}");
+            let logs = machine.where_to_look();
+            bail!("the agent was started but does not keep running; see {logs}");
         }
         output::line(&format!(
             "{name} is now a host; {} starts the agent at boot",

@@ -128,8 +128,8 @@ pub(crate) async fn run_with(
     let bootstrap = Bootstrap { options: &options, data: &data, ports: listeners.ports };
     let started = tokio::select! {
         started = bootstrap.start(&peer, &startup_status) => started?,
-        () = signals.stop_signal.to_end.cancelled() => {
-            if signals.stop_signal.programs_end() {
+        () = signals.stop_signal.shutdown.cancelled() => {
+            if signals.stop_signal.stops_programs() {
                 leftovers::end(&data, dir.node_id()).await;
             }
             signals.work.cancel();
@@ -237,8 +237,8 @@ pub(super) struct PublicSide {
 
 /// Cancels the probation of an upgrade when the node is stopped with its programs, so that it is not restarted.
 pub(super) async fn cancel_probation_on_stop(stop_signal: StopSignal, data_dir: PathBuf) {
-    stop_signal.to_end.cancelled().await;
-    if stop_signal.programs_end() {
+    stop_signal.shutdown.cancelled().await;
+    if stop_signal.stops_programs() {
         probation::cancel_watchdog(&data_dir);
     }
 }

@@ -1,4 +1,4 @@
-//! Ties the notifier to the ports that reach it.
+//! Builds the notifier and connects it to its listeners.
 
 use super::{
     conf::{BrandConf, NotifyConf},

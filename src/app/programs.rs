@@ -61,7 +61,7 @@ pub fn up(args: UpArgs) -> Outcome {
 ///
 /// # Errors
 /// What is wrong with them.
-pub fn settle(args: UpArgs) -> Result<(), Stop> {
+pub fn check_options(args: UpArgs) -> Result<(), Stop> {
     NodeOptions::load(args).map(drop).map_err(|error| Stop::Failed(error.into()))
 }
 
@@ -172,7 +172,7 @@ pub fn demo(args: DemoArgs) -> Outcome {
             is_minimal: args.minimal,
             component_user: super::machine::plain_user(),
         };
-        Ok(demo::run::run(options, stop_signal.to_end).await?)
+        Ok(demo::run::run(options, stop_signal.shutdown).await?)
     })
 }
 

@@ -26,7 +26,7 @@ pub(crate) async fn wait_for_stop(
 ) -> anyhow::Result<()> {
     tracing::error!(reason, "not a member");
     startup_status.send_replace(reason.to_owned());
-    signals.stop_signal.to_end.cancelled().await;
+    signals.stop_signal.shutdown.cancelled().await;
     signals.work.cancel();
     signals.public.cancel();
     listeners.stopped().await;

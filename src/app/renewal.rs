@@ -13,10 +13,10 @@ use watchkeep_peer::{
 use watchkeep_render::{CertificatePaths, NodeFacts};
 use watchkeep_task::{RoundResult, Task};
 
-/// A certificate is due for thirty days before it ends.
+/// Frequent enough: renewal is due thirty days before a certificate expires.
 const CHECK_INTERVAL: Duration = Duration::from_secs(3600);
 
-/// All that is needed to renew; components read their own certificate again by themselves.
+/// Renews the certificates. Components reload theirs on their own.
 #[derive(Clone)]
 pub(super) struct Renewal {
     pub(super) current: watch::Receiver<Arc<Current>>,

@@ -165,7 +165,7 @@ fn process_fault(process: &ProcessStatus) -> Option<Fault> {
         (ProcessState::Starting, Some(failing)) => {
             format!("{name} is being started again: {}", failure_text(failing))
         }
-        // It was not ready in time, or somebody stops it.
+        // It was not ready in time, or it is being stopped.
         (ProcessState::Stopping, Some(failing)) => {
             format!("{name} is being stopped: {}", failure_text(failing))
         }

@@ -23,9 +23,9 @@ use watchkeep_supervise::inherited_sockets::PersistentListeners;
 /// Records whether and how the node is to stop. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct StopSignal {
-    /// Cancelled when the node is to end.
-    pub to_end: Shutdown,
-    programs_end: Arc<AtomicBool>,
+    /// Cancelled when the node must stop.
+    pub shutdown: Shutdown,
+    stops_programs: Arc<AtomicBool>,
     successor: Arc<OnceLock<Successor>>,
 }
 
@@ -41,38 +41,38 @@ impl StopSignal {
     /// Whether the programs stop with the node. They do only on request, since a node that fails is
     /// restarted.
     #[must_use]
-    pub fn programs_end(&self) -> bool {
-        self.programs_end.load(Ordering::SeqCst)
+    pub fn stops_programs(&self) -> bool {
+        self.stops_programs.load(Ordering::SeqCst)
     }
 
-    /// Ends the node and its programs.
+    /// Stops the node and its programs.
     pub fn stop(&self) {
-        self.programs_end.store(true, Ordering::SeqCst);
-        self.to_end.cancel();
+        self.stops_programs.store(true, Ordering::SeqCst);
+        self.shutdown.cancel();
     }
 
-    /// Ends the node alone.
+    /// Stops the node but leaves its programs running.
     pub fn restart(&self) {
-        self.to_end.cancel();
+        self.shutdown.cancel();
     }
 
-    /// Ends the node alone; its process then goes on as `program`, which finds `ports` open.
+    /// Stops only the node; the process then executes `program`, which inherits `ports`.
     pub fn exec_into(&self, program: PathBuf, ports: PersistentListeners) {
-        // The first one counts.
+        // The first request wins.
         let _ = self.successor.set(Successor { program, ports });
-        self.to_end.cancel();
+        self.shutdown.cancel();
     }
 
     /// The binary to execute once the node has stopped, if any.
     #[must_use]
     pub fn successor(&self) -> Option<Successor> {
-        self.successor.get().filter(|_| !self.programs_end()).cloned()
+        self.successor.get().filter(|_| !self.stops_programs()).cloned()
     }
 
     /// Handles signals. A second request to stop exits the process at once.
     pub(super) async fn listen(self) {
         let Ok(mut signals) = Signals::new() else { return };
-        while !self.programs_end() {
+        while !self.stops_programs() {
             match signals.next().await {
                 StopRequest::Restart => self.restart(),
                 StopRequest::Stop => self.stop(),
@@ -119,12 +119,12 @@ mod tests {
     #[test]
     fn programs_stop_only_on_request_and_a_restart_does_not_undo_it() {
         let stop_signal = StopSignal::default();
-        assert!(!stop_signal.programs_end());
+        assert!(!stop_signal.stops_programs());
         stop_signal.restart();
-        assert!(stop_signal.to_end.is_cancelled() && !stop_signal.programs_end());
+        assert!(stop_signal.shutdown.is_cancelled() && !stop_signal.stops_programs());
         stop_signal.stop();
         stop_signal.restart();
-        assert!(stop_signal.programs_end());
+        assert!(stop_signal.stops_programs());
     }
 
     #[test]
@@ -133,7 +133,7 @@ mod tests {
         let program = |stop_signal: &StopSignal| stop_signal.successor().map(|next| next.program);
         assert_eq!(program(&stop_signal), None);
         stop_signal.exec_into("/new".into(), PersistentListeners::default());
-        assert!(stop_signal.to_end.is_cancelled() && !stop_signal.programs_end());
+        assert!(stop_signal.shutdown.is_cancelled() && !stop_signal.stops_programs());
         assert_eq!(program(&stop_signal), Some("/new".into()));
         stop_signal.stop();
         assert_eq!(program(&stop_signal), None);

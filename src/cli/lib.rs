@@ -238,7 +238,7 @@ pub struct Programs {
     /// `watchkeep up`
     pub up: fn(up::UpArgs) -> Outcome,
     /// Checks that `watchkeep up` would accept these flags
-    pub settle: fn(up::UpArgs) -> Result<(), Stop>,
+    pub check_options: fn(up::UpArgs) -> Result<(), Stop>,
     /// `watchkeep check --machine`, for a node with these flags and these other members
     pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<watchkeep_preflight::Finding>, Stop>,
     /// `watchkeep agent`, with these nodes and this data directory

@@ -23,7 +23,7 @@ pub(super) fn run(args: SelfCheckArgs, programs: &Programs) -> Outcome {
         let line = iter::once("watchkeep".into()).chain(args.line);
         let read = Cli::try_parse_from(line).map_err(|error| Stop::Usage(error.to_string()))?;
         match read.command {
-            Command::Up(up) => (programs.settle)(*up)?,
+            Command::Up(up) => (programs.check_options)(*up)?,
             // An agent reads no conf file.
             Command::Agent(agent) if agent.command.is_none() => {}
             _ => {
@@ -46,7 +46,7 @@ mod tests {
     fn programs() -> Programs {
         Programs {
             up: |_| unreachable!("nothing is started"),
-            settle: |up: UpArgs| match up.cluster.is_empty() {
+            check_options: |up: UpArgs| match up.cluster.is_empty() {
                 true => Ok(()),
                 false => Err(Stop::Usage("no token".to_owned())),
             },

@@ -1,5 +1,5 @@
-//! Addresses of this machine at which others may reach it, the likeliest first: that of the way to
-//! the default gateway, then those of real network cards, then the rest (bridges of containers,
+//! Addresses of this machine at which others may reach it, the most likely first: the interface of
+//! the default route, then physical network cards, then the rest (container bridges,
 //! tunnels). Read from the kernel's own tables; nothing is sent and no name is looked up.
 
 use std::{
@@ -9,17 +9,17 @@ use std::{
     path::Path,
 };
 
-/// Those that somebody can connect to while this node listens on `listen`. Empty on a machine that
-/// is connected to nothing.
+/// The addresses that accept connections while this node listens on `listen`. Empty on a machine
+/// without a network.
 #[must_use]
 pub fn candidates(listen: IpAddr) -> Vec<IpAddr> {
     let read = |name: &str| fs::read_to_string(Path::new("/proc/net").join(name));
     let [trie, route, inet6] =
         ["fib_trie", "route", "if_inet6"].map(|name| read(name).unwrap_or_default());
     let is_card = |device: &str| Path::new("/sys/class/net").join(device).join("device").exists();
-    let mut found = of_v4(&trie, &route, &is_card);
+    let mut found = ranked_v4(&trie, &route, &is_card);
     if listen.is_ipv6() {
-        found.extend(of_v6(&inet6, &is_card));
+        found.extend(ranked_v6(&inet6, &is_card));
     }
     found
 }
@@ -49,7 +49,7 @@ fn routes(text: &str) -> Vec<Route> {
     text.lines().skip(1).filter_map(parse).collect()
 }
 
-fn of_v4(trie: &str, route: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr> {
+fn ranked_v4(trie: &str, route: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr> {
     let routes = routes(route);
     let default = routes.iter().filter(|route| route.mask == 0).min_by_key(|route| route.metric);
     let rank = |address: &Ipv4Addr| {
@@ -58,7 +58,7 @@ fn of_v4(trie: &str, route: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr>
         let own = connected.filter(|route| bits & route.mask == route.net).max_by_key(|r| r.mask);
         match (own, default) {
             (Some(own), Some(to)) if own.device == to.device => {
-                // Of several on that card the one in the gateway's own net.
+                // Among several on that card, prefer the one in the gateway's subnet.
                 u8::from(to.gateway & own.mask != own.net)
             }
             (Some(own), _) if is_card(&own.device) => 2,
@@ -88,11 +88,11 @@ fn local_v4(trie: &str) -> Vec<Ipv4Addr> {
     found.into_keys().collect()
 }
 
-fn of_v6(inet6: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr> {
+fn ranked_v6(inet6: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr> {
     let parse = |line: &str| {
         let fields: Vec<&str> = line.split_whitespace().collect();
         let [address, _, _, scope, flags, device] = fields[..] else { return None };
-        // Of global scope, and neither temporary (privacy) nor one that somebody else has.
+        // Global scope, and neither temporary (privacy extensions) nor a possible duplicate.
         let usable = scope == "00" && u8::from_str_radix(flags, 16).ok()? & 0x49 == 0;
         let address = Ipv6Addr::from(u128::from_str_radix(address, 16).ok()?);
         usable.then(|| (!is_card(device), address))
@@ -106,7 +106,7 @@ fn of_v6(inet6: &str, is_card: &dyn Fn(&str) -> bool) -> Vec<IpAddr> {
 mod tests {
     use super::*;
 
-    /// As the kernel writes it, with what does not matter here left out.
+    /// The kernel's format, without the irrelevant lines.
     fn trie(addresses: &[&str]) -> String {
         let one = |address: &&str| format!("     |-- {address}\n        /32 host LOCAL\n");
         format!(
@@ -129,20 +129,21 @@ mod tests {
     #[test]
     fn the_address_towards_the_default_gateway_comes_first() {
         let default = "eth1 00000000 0107A8C0 0003 0 0 100 00000000 0 0 0\n";
-        let found = of_v4(&trie(&THREE), &format!("{HEAD}{default}{NETS}"), &|d| d != "docker0");
+        let found =
+            ranked_v4(&trie(&THREE), &format!("{HEAD}{default}{NETS}"), &|d| d != "docker0");
         assert_eq!(texts(&found), ["192.168.7.5", "10.0.0.5", "172.17.0.1"]);
     }
 
     #[test]
     fn without_a_gateway_real_cards_come_before_bridges() {
-        let found = of_v4(&trie(&THREE), &format!("{HEAD}{NETS}"), &|d| d != "docker0");
+        let found = ranked_v4(&trie(&THREE), &format!("{HEAD}{NETS}"), &|d| d != "docker0");
         assert_eq!(texts(&found), ["10.0.0.5", "192.168.7.5", "172.17.0.1"]);
     }
 
     #[test]
     fn a_machine_that_is_connected_to_nothing_has_none() {
-        assert!(of_v4(&trie(&["127.0.0.1", "169.254.3.4"]), HEAD, &|_| true).is_empty());
-        assert!(of_v4("", "", &|_| true).is_empty());
+        assert!(ranked_v4(&trie(&["127.0.0.1", "169.254.3.4"]), HEAD, &|_| true).is_empty());
+        assert!(ranked_v4("", "", &|_| true).is_empty());
     }
 
     #[test]
@@ -151,6 +152,6 @@ mod tests {
                     20010db8000000000000000000000009 04 40 00 01     eth0\n\
                     20010db8000000000000000000000002 04 40 00 80     eth0\n\
                     00000000000000000000000000000001 01 80 10 80       lo\n";
-        assert_eq!(texts(&of_v6(text, &|_| true)), ["2001:db8::2"]);
+        assert_eq!(texts(&ranked_v6(text, &|_| true)), ["2001:db8::2"]);
     }
 }

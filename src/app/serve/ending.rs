@@ -30,7 +30,7 @@ impl Node {
         let mut failed = self.store.failed();
         let mut removed = self.client.removed();
         tokio::select! {
-            () = self.signals.stop_signal.to_end.cancelled() => EndReason::Requested,
+            () = self.signals.stop_signal.shutdown.cancelled() => EndReason::Requested,
             () = self.shutdown.cancelled() => EndReason::Requested,
             reason = failed.wait_for(Option::is_some) => {
                 EndReason::Failed(reason.ok().and_then(|reason| reason.clone()).unwrap_or_default())
@@ -78,7 +78,7 @@ impl Node {
     /// Stops the programs, or leaves them for the next start to adopt: neither a restart nor a failure
     /// of the node is a reason to stop monitoring.
     async fn stop_or_release_programs(&self, end: &EndReason) {
-        if !matches!(end, EndReason::Removed(_)) && !self.signals.stop_signal.programs_end() {
+        if !matches!(end, EndReason::Removed(_)) && !self.signals.stop_signal.stops_programs() {
             tracing::info!("the programs go on; the next start adopts them");
             return self.supervisor.release().await;
         }
