@@ -96,13 +96,13 @@ pub fn plan_change(
     goal: &Goal,
 ) -> Result<(RollbackPlan, Vec<Change>), VersionError> {
     let plan = plan(&items(store)?, &left(store)?, component, goal)?;
-    let leave = plan.leave.iter().filter_map(|left| {
+    let mark = plan.mark.iter().filter_map(|left| {
         let row = serde_json::to_vec(left).ok()?;
         Some(Change::PutRow(Space::Bundle, rollback::key(&left.sha256).into(), row.into()))
     });
-    let take =
-        plan.take.iter().map(|sum| Change::DeleteRow(Space::Bundle, rollback::key(sum).into()));
-    let changes = leave.chain(take).collect();
+    let unmark =
+        plan.unmark.iter().map(|sum| Change::DeleteRow(Space::Bundle, rollback::key(sum).into()));
+    let changes = mark.chain(unmark).collect();
     Ok((plan, changes))
 }
 

@@ -82,9 +82,9 @@ pub struct Form {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Upstream {
-    /// Taken unless another is asked for.
+    /// The default version.
     pub version: String,
-    /// Of the archive. Empty for a program that is only taken from a folder.
+    /// URL of the archive. Empty for a program that is only taken from a folder.
     #[serde(default)]
     pub url: String,
     /// Of the release's own sums: lines `<hex>  <file>`, or a bare digest. None = it has none.

@@ -1,6 +1,6 @@
 //! What this node has: accepted items, their blobs, and the components unpacked from them.
 //!
-//! The folders are the truth and nothing is cached, so that `watchkeep bundle import` works
+//! All state is on disk and nothing is cached, so that `watchkeep bundle import` works
 //! beside a running node. `DATA/blobs/items.json` lists what was accepted and under which key; a
 //! row whose key is no longer trusted is not offered. All functions block: call them from
 //! `spawn_blocking`.
@@ -131,10 +131,10 @@ impl Library {
         Ok(cluster.iter().filter(wanted).cloned().collect())
     }
 
-    /// Takes one blob of an item the cluster vouches for, as a peer sends it.
+    /// Stores a blob received from a peer, for an item that the cluster has accepted.
     ///
     /// # Errors
-    /// `WrongSum`, `Io`; then nothing was taken.
+    /// `WrongSum`, `Io`; nothing is stored in either case.
     pub fn add_blob(&self, row: Accepted, content: &mut dyn Read) -> Result<()> {
         let _lock = self.blobs.lock()?;
         let path = self.blobs.path(&row.item.sha256);

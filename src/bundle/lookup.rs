@@ -21,16 +21,16 @@ pub struct Locations {
     pub binary: Option<PathBuf>,
     /// `--bundle`: one that cannot be used is an error.
     pub named: Vec<PathBuf>,
-    /// Folders whose `*.wkb` are taken; one that cannot be used is reported and passed over.
+    /// Folders whose `*.wkb` are imported; an unusable one is reported and skipped.
     pub folders: Vec<PathBuf>,
 }
 
-/// What one bundle brought, or why it was passed over.
+/// What was imported from one bundle, or why it was skipped.
 #[derive(Debug)]
 pub struct BundleOutcome {
     /// Path, for people.
     pub bundle: String,
-    /// What came of it.
+    /// The result of the import.
     pub outcome: Result<ImportReport>,
 }
 

@@ -96,7 +96,7 @@ pub enum Source {
         /// Whole URL.
         url: String,
     },
-    /// A file or directory that somebody had on disk.
+    /// A local file or directory.
     Path {
         /// Its last component.
         file: String,

@@ -39,15 +39,15 @@ pub struct RollbackPlan {
     /// The target version.
     pub to: String,
     /// Versions to mark as rolled back.
-    pub leave: Vec<RolledBack>,
+    pub mark: Vec<RolledBack>,
     /// Sums whose mark is to be removed.
-    pub take: Vec<String>,
+    pub unmark: Vec<String>,
 }
 
 /// Why a rollback is not possible.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RollbackError {
-    /// No bundle brought it.
+    /// No bundle contains the component.
     #[error("component `{0}` in the cluster")]
     Unknown(String),
     /// There is no older version.
@@ -63,14 +63,14 @@ pub enum RollbackError {
     NoSuchVersion {
         /// Component.
         name: String,
-        /// As asked for.
+        /// The requested version.
         version: String,
-        /// Those that there are, the newest first.
+        /// The available versions, newest first.
         known: String,
     },
 }
 
-/// The newest version of `name` that there is.
+/// The newest available version of `name`.
 #[must_use]
 pub fn newest<'a>(items: &'a [Item], name: &str) -> Option<&'a Item> {
     items.iter().filter(|item| item.name.as_str() == name).max_by(|a, b| order(a, b))
@@ -108,26 +108,26 @@ pub fn plan(
         .iter()
         .copied()
         .partition(|item| version::compare(&item.version, &wanted.version) == Ordering::Greater);
-    let leave = newer.into_iter().filter(|item| !rolled_back.contains(&item.sha256)).map(|item| {
+    let mark = newer.into_iter().filter(|item| !rolled_back.contains(&item.sha256)).map(|item| {
         RolledBack {
             name: item.name.clone(),
             version: item.version.clone(),
             sha256: item.sha256.clone(),
         }
     });
-    let again = rest.into_iter().filter(|item| item.version == wanted.version);
-    let take = again.map(|item| item.sha256.clone()).filter(|sum| rolled_back.contains(sum));
+    let target = rest.into_iter().filter(|item| item.version == wanted.version);
+    let unmark = target.map(|item| item.sha256.clone()).filter(|sum| rolled_back.contains(sum));
     Ok(RollbackPlan {
         from: now.version.clone(),
         to: wanted.version.clone(),
-        leave: deduplicate(leave),
-        take: take.collect::<BTreeSet<_>>().into_iter().collect(),
+        mark: deduplicate(mark),
+        unmark: unmark.collect::<BTreeSet<_>>().into_iter().collect(),
     })
 }
 
 /// Removes duplicates: the same blob may be announced by several items.
-fn deduplicate(left: impl Iterator<Item = RolledBack>) -> Vec<RolledBack> {
-    left.map(|left| (left.sha256.clone(), left)).collect::<BTreeMap<_, _>>().into_values().collect()
+fn deduplicate(rows: impl Iterator<Item = RolledBack>) -> Vec<RolledBack> {
+    rows.map(|row| (row.sha256.clone(), row)).collect::<BTreeMap<_, _>>().into_values().collect()
 }
 
 #[cfg(test)]
@@ -164,8 +164,8 @@ mod tests {
     /// The plan, as text.
     fn plan(left: &[&str], to: Option<&str>) -> String {
         let plan = super::plan(&items(), &sums(left), "prometheus", to).unwrap();
-        let leave: Vec<String> = plan.leave.into_iter().map(|left| left.version).collect();
-        format!("{} to {}, leaves {leave:?}, takes {:?}", plan.from, plan.to, plan.take)
+        let mark: Vec<String> = plan.mark.into_iter().map(|left| left.version).collect();
+        format!("{} to {}, leaves {mark:?}, takes {:?}", plan.from, plan.to, plan.unmark)
     }
 
     #[test]

@@ -51,7 +51,7 @@ impl Bundle {
         Self::load(&path.display().to_string(), open_section(path)?, Some(trust))
     }
 
-    /// Opens a file without asking who signed it, to look at it or to sign it. Blocking.
+    /// Opens a file without verifying its signature, to inspect or sign it. Blocking.
     ///
     /// # Errors
     /// `Io`, `Malformed`.

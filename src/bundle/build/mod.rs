@@ -219,12 +219,12 @@ fn chosen(entries: Vec<Entry>, packs: &[Built], request: &Request) -> Result<Vec
             Origin::Upstream(_) => !entry.on_request,
             Origin::Path(..) => true,
         };
-        let asked = request.only.iter().any(|name| name == entry.name.as_str());
-        if asked && !offered && matches!(request.origin, Origin::Debian(_)) {
+        let requested = request.only.iter().any(|name| name == entry.name.as_str());
+        if requested && !offered && matches!(request.origin, Origin::Debian(_)) {
             let reason = format!("Debian has no package of {}; use --from upstream", entry.name);
             return Err(BundleError::Build(reason));
         }
-        Ok(asked || (request.only.is_empty() && offered))
+        Ok(requested || (request.only.is_empty() && offered))
     };
     let mut kept = Vec::new();
     for entry in entries.iter() {

@@ -145,19 +145,19 @@ fn rows_under_a_key_that_is_no_longer_trusted_are_not_offered() {
 fn a_peer_without_bundles_gets_blobs_and_a_wrong_one_is_refused() {
     let sample = Sample::new();
     let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let giver = Library::open(here.path(), trusting(&sample.key)).unwrap();
-    giver.import(&sample.signed, false).unwrap();
-    let taker = Library::open(there.path(), trusting(&sample.key)).unwrap();
-    let missing = taker.missing(&giver.items().unwrap()).unwrap();
+    let sender = Library::open(here.path(), trusting(&sample.key)).unwrap();
+    sender.import(&sample.signed, false).unwrap();
+    let receiver = Library::open(there.path(), trusting(&sample.key)).unwrap();
+    let missing = receiver.missing(&sender.items().unwrap()).unwrap();
     assert_eq!(missing.len(), 2);
-    let error = taker.add_blob(missing[0].clone(), &mut &b"junk"[..]).unwrap_err();
+    let error = receiver.add_blob(missing[0].clone(), &mut &b"junk"[..]).unwrap_err();
     assert!(matches!(error, BundleError::WrongSum { .. }), "{error}");
     for row in missing {
-        let mut blob = giver.open_blob(&row.item.sha256).unwrap();
-        taker.add_blob(row, &mut blob).unwrap();
+        let mut blob = sender.open_blob(&row.item.sha256).unwrap();
+        receiver.add_blob(row, &mut blob).unwrap();
     }
-    assert_eq!(taker.items().unwrap(), giver.items().unwrap());
-    assert!(taker.install("hello").unwrap().is_some());
+    assert_eq!(receiver.items().unwrap(), sender.items().unwrap());
+    assert!(receiver.install("hello").unwrap().is_some());
 }
 
 #[test]

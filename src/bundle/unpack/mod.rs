@@ -1,4 +1,4 @@
-//! Unpacks archives that somebody else made, with no way out of the target directory.
+//! Unpacks untrusted archives without writing outside the target directory.
 //!
 //! Only regular files and directories exist afterwards, with modes 0644, 0755 and 0755 for
 //! directories. A link to one of these files becomes that file; a link that leads out, or a device,
