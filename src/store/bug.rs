@@ -14,7 +14,7 @@ use std::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Bug {
     /// Appends are acknowledged before they are on disk.
-    AnswerBeforeFsync,
+    AckBeforeFsync,
     /// Votes are acknowledged, but lost in a crash.
     VoteNotSynced,
     /// A request's outcome is stored later, in a separate transaction.
@@ -26,7 +26,7 @@ pub(super) const UNSYNCED: Duration = Duration::from_millis(100);
 
 static PLANTED: LazyLock<Option<Bug>> =
     LazyLock::new(|| match std::env::var("WATCHKEEP_CHAOS_BUG").ok()?.as_str() {
-        "answer-before-fsync" => Some(Bug::AnswerBeforeFsync),
+        "answer-before-fsync" => Some(Bug::AckBeforeFsync),
         "vote-not-synced" => Some(Bug::VoteNotSynced),
         "dedup-outside" => Some(Bug::DedupOutside),
         other => panic!("there is no bug {other}"),

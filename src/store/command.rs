@@ -176,7 +176,7 @@ spaces! {
     /// `check/TARGET/ID` → the status reported by a service registered over `/v1`,
     /// `found/HOST/PACK` → marks that this service was once monitored automatically.
     4 Discovery = 26,
-    /// `PROGRAM` → `model::renewal::Renewal` as JSON: the version that hosts run, and the rollout of a newer one.
+    /// `PROGRAM` → `model::version_rollout::VersionRollout` as JSON: the version that hosts run, and the rollout of a newer one.
     4 Renewal = 27,
     /// `clock`, and `run/JOB/…`: what jobs have reported; see the crate `job`.
     5 Job = 28,

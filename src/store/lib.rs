@@ -1,4 +1,4 @@
-//! The replicated store: one Raft group (openraft) over redb. The only module that names
+//! The replicated store: one Raft group (openraft) over redb. The only crate that uses
 //! openraft or redb.
 
 mod applier;

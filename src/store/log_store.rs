@@ -132,7 +132,6 @@ impl LogStore {
     /// `applied` is the state file's durable position. A node applies entries that a majority of the
     /// others has on disk, so after a power cut its own log may end earlier, or end in entries of a
     /// deposed leader. Such a log holds nothing that the state lacks, so it restarts at `applied`.
-    /// that lost. Such a log has nothing that the state lacks: it begins anew behind it.
     pub(super) fn start(
         file: Arc<File>,
         applied: Option<LogId>,

@@ -121,7 +121,7 @@ impl Worker {
         };
         let staged = result.map_err(io::Error::other).and_then(|()| self.stage(&batch));
         #[cfg(feature = "chaos-bugs")]
-        if super::bug::is_planted(super::bug::Bug::AnswerBeforeFsync) && staged.is_ok() {
+        if super::bug::is_planted(super::bug::Bug::AckBeforeFsync) && staged.is_ok() {
             self.reply(batch, &Ok(()));
             thread::sleep(super::bug::UNSYNCED);
             let _ = staged.and_then(|staged| self.commit(staged));

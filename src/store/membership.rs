@@ -2,7 +2,7 @@
 //!
 //! Invariant: a change of voters goes through joint consensus and only against the membership it
 //! was decided on, so concurrent changes cannot overwrite each other. What should change is
-//! decided elsewhere (`app::members`); this module carries it out on the leader.
+//! decided elsewhere (the crate `membership`); this module carries it out on the leader.
 
 use super::{
     Store,
