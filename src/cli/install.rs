@@ -88,7 +88,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
 pub(super) fn complete(args: &CompleteArgs) -> Outcome {
     let mut command = super::command();
     command.build();
-    for next in complete::next(&command, &args.words) {
+    for next in complete::completions(&command, &args.words) {
         output::line(&format!("{}\t{}", next.word, next.about))?;
     }
     Ok(Exit::Done)
@@ -119,7 +119,10 @@ mod tests {
         assert_eq!(args.words, ["bundle", "--", "bu"]);
         let words = |words: &[&str]| {
             let words: Vec<String> = words.iter().map(|&word| word.to_owned()).collect();
-            complete::next(&built(), &words).into_iter().map(|next| next.word).collect::<Vec<_>>()
+            complete::completions(&built(), &words)
+                .into_iter()
+                .map(|next| next.word)
+                .collect::<Vec<_>>()
         };
         assert_eq!(words(&["bundle", "em"]), ["embed"]);
         assert_eq!(words(&["--output", ""]), ["table", "json"]);

@@ -4,7 +4,7 @@ use clap::{Arg, Command};
 
 /// A completion.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Next {
+pub struct Completion {
     /// The word.
     pub word: String,
     /// A one-line description.
@@ -14,7 +14,7 @@ pub struct Next {
 /// The completions of the last of `words`, which exclude the program's name. Empty where a file name or
 /// a free value is expected. `command` is the built root command.
 #[must_use]
-pub fn next(command: &Command, words: &[String]) -> Vec<Next> {
+pub fn completions(command: &Command, words: &[String]) -> Vec<Completion> {
     let Some((last, before)) = words.split_last() else { return Vec::new() };
     let (mut command, mut pending_flag, mut n_values) = (command, None::<&Arg>, 0);
     for word in before {
@@ -44,7 +44,7 @@ pub fn next(command: &Command, words: &[String]) -> Vec<Next> {
             subcommands(command).chain(values).collect()
         }
     };
-    found.into_iter().filter(|next| next.word.starts_with(last.as_str())).collect()
+    found.into_iter().filter(|found| found.word.starts_with(last.as_str())).collect()
 }
 
 /// The flag that `word` names, unless the word includes its value.
@@ -56,33 +56,33 @@ fn flag<'a>(command: &'a Command, word: &str) -> Option<&'a Arg> {
     command.get_arguments().find(matches_word)
 }
 
-fn flags(command: &Command) -> Vec<Next> {
+fn flags(command: &Command) -> Vec<Completion> {
     let shown = command.get_arguments().filter(|arg| !arg.is_hide_set());
     let of = |arg: &Arg| {
         let about = arg.get_help().map(ToString::to_string).unwrap_or_default();
-        Some(Next::new(format!("--{}", arg.get_long()?), &about))
+        Some(Completion::new(format!("--{}", arg.get_long()?), &about))
     };
     shown.filter_map(of).collect()
 }
 
-fn subcommands(command: &Command) -> impl Iterator<Item = Next> {
+fn subcommands(command: &Command) -> impl Iterator<Item = Completion> {
     let shown = command.get_subcommands().filter(|sub| !sub.is_hide_set());
     shown.map(|sub| {
         let about = sub.get_about().map(ToString::to_string).unwrap_or_default();
-        Next::new(sub.get_name().to_owned(), &about)
+        Completion::new(sub.get_name().to_owned(), &about)
     })
 }
 
-fn values(arg: &Arg) -> Vec<Next> {
+fn values(arg: &Arg) -> Vec<Completion> {
     let shown = arg.get_possible_values().into_iter().filter(|value| !value.is_hide_set());
     let of = |value: clap::builder::PossibleValue| {
         let about = value.get_help().map(ToString::to_string).unwrap_or_default();
-        Next::new(value.get_name().to_owned(), &about)
+        Completion::new(value.get_name().to_owned(), &about)
     };
     shown.map(of).collect()
 }
 
-impl Next {
+impl Completion {
     fn new(word: String, about: &str) -> Self {
         Self { word, about: about.lines().next().unwrap_or_default().to_owned() }
     }
@@ -107,7 +107,7 @@ mod tests {
 
     fn words(line: &str) -> Vec<String> {
         let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
-        next(&command(), &words).into_iter().map(|next| next.word).collect()
+        completions(&command(), &words).into_iter().map(|found| found.word).collect()
     }
 
     #[test]
@@ -126,8 +126,11 @@ mod tests {
 
     #[test]
     fn each_comes_with_one_line_about_it() {
-        let found = next(&command(), &["ge".to_owned()]);
-        assert_eq!(found, [Next { word: "get".to_owned(), about: "Show objects".to_owned() }]);
-        assert!(next(&command(), &[]).is_empty());
+        let found = completions(&command(), &["ge".to_owned()]);
+        assert_eq!(
+            found,
+            [Completion { word: "get".to_owned(), about: "Show objects".to_owned() }]
+        );
+        assert!(completions(&command(), &[]).is_empty());
     }
 }
